@@ -20,7 +20,7 @@ use crate::network::state::Network;
 
 pub const DATABASE: &str = "database";
 /// The note code of a writer whose heartbeat is not acknowledged yet.
-pub const UNCONFIRMED: &str = "agent-unconfirmed";
+pub const UNCONFIRMED_CODE: &str = "agent-unconfirmed";
 
 /// An older result fails the check, because the thread that should refresh it is hung.
 const MAX_RESULT_AGE: Duration = Duration::from_secs(2);
@@ -33,12 +33,12 @@ const FIRST_VERDICT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The result of a background thread's probe round.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Answer {
+pub struct ProbeRound {
     pub ok: bool,
     /// The cause of a failure, or a warning.
     pub note: Option<Note>,
     /// When a passing result expires, on the clock of [`clock::now`]; `None` if it only expires by becoming stale.
-    pub until: Option<Duration>,
+    pub expires_at: Option<Duration>,
     pub reports: Vec<ProbeReport>,
     /// Gauge values by metric name.
     pub gauges: BTreeMap<&'static str, u64>,
@@ -67,14 +67,14 @@ impl Verdict {
 
 /// A measurement of a replica's lag behind the current primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Following {
+pub struct LagSample {
     pub lag: Duration,
     /// When the lag was measured.
     pub at: Duration,
 }
 
 struct Entry {
-    answer: Answer,
+    answer: ProbeRound,
     at: Duration,
 }
 
@@ -82,7 +82,7 @@ struct Entry {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GaleraState {
     /// Its rows may differ from the majority's.
-    pub doubtful: bool,
+    pub has_suspect_data: bool,
     pub read_only: bool,
 }
 
@@ -95,7 +95,7 @@ pub struct Board {
     /// The names of the configured verdicts, other than the database's.
     verdict_names: Vec<String>,
     entries: RwLock<BTreeMap<&'static str, Entry>>,
-    following: RwLock<Option<Following>>,
+    lag_sample: RwLock<Option<LagSample>>,
     grant: RwLock<Option<Grant>>,
     reach_report: RwLock<Option<(ReachReport, Duration)>>,
     elections: RwLock<BTreeMap<String, ElectionGroupState>>,
@@ -118,7 +118,7 @@ impl Board {
             metrics: vec![],
             verdict_names: vec![],
             entries: RwLock::default(),
-            following: RwLock::default(),
+            lag_sample: RwLock::default(),
             grant: RwLock::default(),
             reach_report: RwLock::default(),
             elections: RwLock::default(),
@@ -167,14 +167,14 @@ impl Board {
     }
 
     /// Publishes a result with the current time, and logs a change of status.
-    pub fn publish(&self, name: &'static str, answer: Answer) {
+    pub fn publish(&self, name: &'static str, answer: ProbeRound) {
         self.publish_at(name, answer, clock::now());
     }
 
-    pub(crate) fn publish_at(&self, name: &'static str, answer: Answer, at: Duration) {
+    pub(crate) fn publish_at(&self, name: &'static str, answer: ProbeRound, at: Duration) {
         let mut entries = self.entries.write().unwrap_or_else(PoisonError::into_inner);
-        let before = entries.get(name).map(|e| (e.answer.ok, code(&e.answer)));
-        if before.as_ref().is_none_or(|(ok, code_before)| (*ok, code_before) != (answer.ok, &code(&answer))) {
+        let before = entries.get(name).map(|e| (e.answer.ok, change_key(&e.answer)));
+        if before.as_ref().is_none_or(|(ok, code_before)| (*ok, code_before) != (answer.ok, &change_key(&answer))) {
             let why = answer.note.as_ref().map(ToString::to_string).unwrap_or_default();
             tracing::info!(verdict = name, ok = answer.ok, why, "health status changed");
         }
@@ -193,12 +193,12 @@ impl Board {
 
     /// Whether the agent has just started, and has no result yet or awaits its first heartbeat as the writer.
     pub fn awaits_first_verdict(&self, name: &str) -> bool {
-        let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == UNCONFIRMED);
+        let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == UNCONFIRMED_CODE);
         clock::now() < self.started + FIRST_VERDICT_TIMEOUT && self.verdict(name).is_none_or(unconfirmed)
     }
 
     /// The response to a health check of a verdict or an election; `None` if the name is unknown.
-    pub fn answer(&self, name: &str) -> Option<Verdict> {
+    pub fn health_check(&self, name: &str) -> Option<Verdict> {
         if let Some(election) = name.strip_prefix(wire::reach::INCUMBENT) {
             let ok = self.is_incumbent(election);
             return Some(Verdict { verdict: name.to_owned(), ok, note: None, age_ms: 0, still: false });
@@ -212,14 +212,14 @@ impl Board {
     }
 
     /// Publishes this host's replication lag; `None` if it does not follow the primary.
-    pub fn set_following(&self, following: Option<Following>) {
-        *self.following.write().unwrap_or_else(PoisonError::into_inner) = following;
+    pub fn set_lag(&self, following: Option<LagSample>) {
+        *self.lag_sample.write().unwrap_or_else(PoisonError::into_inner) = following;
     }
 
     /// This host's lag behind the current primary; `None` if it does not follow the primary, or the measurement is
     /// stale.
     pub fn lag(&self) -> Option<Duration> {
-        let following = *self.following.read().unwrap_or_else(PoisonError::into_inner);
+        let following = *self.lag_sample.read().unwrap_or_else(PoisonError::into_inner);
         let following = following.filter(|f| clock::now().saturating_sub(f.at) <= MAX_RESULT_AGE)?;
         Some(following.lag)
     }
@@ -277,7 +277,7 @@ impl Board {
     /// Whether this host should keep a virtual IP that another host also claims. False on a partition's minority side.
     fn is_incumbent(&self, election: &str) -> bool {
         let elections = self.elections.read().unwrap_or_else(PoisonError::into_inner);
-        elections.get(election).is_some_and(|state| state.incumbent) && self.network.is_with_majority()
+        elections.get(election).is_some_and(|state| state.incumbent) && self.network.reaches_majority()
     }
 
     /// Publishes the state of each election for which this host is a candidate.
@@ -291,7 +291,7 @@ impl Board {
         let state = elections.get(election)?;
         match &state.candidacy {
             Candidacy::Yields(host) => {
-                Some(wire::reach::yield_note(election, host, state.maintenance, state.handicap.as_ref()))
+                Some(wire::reach::yield_note(election, host, state.maintenance, state.degradation.as_ref()))
             }
             Candidacy::Isolated => Some(isolation_note(election)),
             Candidacy::Unknown | Candidacy::Eligible => {
@@ -306,8 +306,8 @@ impl Board {
         let state = self.elections.read().unwrap_or_else(PoisonError::into_inner).get(election)?.clone();
         let with_election_name = |verdict: Verdict| Verdict { verdict: election.to_owned(), ..verdict };
         let failed = |note| Verdict::failed(election, note);
-        if let Some(generation) = state.outdated {
-            return Some(failed(wire::reach::outdated(election, generation)));
+        if let Some(generation) = state.newer_generation {
+            return Some(failed(wire::reach::outdated_note(election, generation)));
         }
         if let Some(failure) = state.address.and_then(|address| self.links.failure_for(address)) {
             return Some(failed(failure));
@@ -320,10 +320,10 @@ impl Board {
         Some(match state.candidacy {
             _ if !verdict.ok => verdict,
             Candidacy::Yields(host) => {
-                failed(wire::reach::yield_note(election, &host, state.maintenance, state.handicap.as_ref()))
+                failed(wire::reach::yield_note(election, &host, state.maintenance, state.degradation.as_ref()))
             }
             Candidacy::Isolated => failed(isolation_note(election)),
-            Candidacy::Unknown if !state.address.is_some_and(host_system::probes::holds) => {
+            Candidacy::Unknown if !state.address.is_some_and(host_system::probes::has_address) => {
                 failed(Note::new("agent-starting"))
             }
             Candidacy::Unknown | Candidacy::Eligible => verdict,
@@ -338,7 +338,7 @@ impl Board {
     }
 
     /// Every result with its current verdict, by name.
-    pub fn all(&self) -> Vec<(&'static str, Verdict, Answer)> {
+    pub fn all_results(&self) -> Vec<(&'static str, Verdict, ProbeRound)> {
         let now = clock::now();
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
         entries.iter().map(|(name, entry)| (*name, entry.verdict(name, now), entry.answer.clone())).collect()
@@ -349,7 +349,7 @@ impl Entry {
     fn verdict(&self, name: &str, now: Duration) -> Verdict {
         let age = now.saturating_sub(self.at);
         let age_ms = u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
-        let expired = self.answer.ok && self.answer.until.is_some_and(|until| now >= until);
+        let expired = self.answer.ok && self.answer.expires_at.is_some_and(|until| now >= until);
         let (ok, note) = if age > MAX_RESULT_AGE || expired {
             (false, Some(Note::new("agent-stale").with("age", age_ms)))
         } else {
@@ -359,7 +359,7 @@ impl Entry {
     }
 }
 
-fn code(answer: &Answer) -> Option<String> {
+fn change_key(answer: &ProbeRound) -> Option<String> {
     // Error texts can vary between rounds and are not compared, but a change of writer must be logged.
     answer.note.as_ref().map(|n| format!("{} {}", n.code, n.args.get("host").map_or("", String::as_str)))
 }
@@ -371,7 +371,7 @@ mod tests {
     #[test]
     fn a_stale_result_fails_the_check() {
         let board = Board::new("node1");
-        board.publish_at("gateway", Answer { ok: true, ..Answer::default() }, Duration::from_secs(10));
+        board.publish_at("gateway", ProbeRound { ok: true, ..ProbeRound::default() }, Duration::from_secs(10));
         let at = |ms| board.verdict_at("gateway", Duration::from_millis(ms)).unwrap();
         assert!(at(10_000).ok);
         assert!(at(12_000).ok);
@@ -384,14 +384,14 @@ mod tests {
     #[test]
     fn the_still_flag_is_set_on_every_failure_except_the_first_after_a_pass() {
         let board = Board::new("node1").with_verdicts(["gateway".to_owned()].into_iter());
-        let still = || board.answer("gateway").unwrap().still;
+        let still = || board.health_check("gateway").unwrap().still;
         assert!(still(), "before the first probe round");
-        board.publish("gateway", Answer { ok: true, ..Answer::default() });
+        board.publish("gateway", ProbeRound { ok: true, ..ProbeRound::default() });
         assert!(!still());
-        board.publish("gateway", Answer::default());
+        board.publish("gateway", ProbeRound::default());
         assert!(!still());
         assert!(still());
-        assert_eq!(board.answer("nothing"), None);
+        assert_eq!(board.health_check("nothing"), None);
     }
 
     #[test]
@@ -403,9 +403,9 @@ mod tests {
                 verdict: "gateway".into(),
                 address: address.parse().ok(),
                 candidacy,
-                outdated: None,
+                newer_generation: None,
                 maintenance: false,
-                handicap: None,
+                degradation: None,
                 incumbent: false,
                 successor: None,
             };
@@ -415,7 +415,7 @@ mod tests {
         };
         let starting = || (false, "agent-starting".to_owned());
         assert_eq!(verdict_for(Candidacy::Eligible, ""), starting());
-        board.publish("gateway", Answer { ok: true, ..Answer::default() });
+        board.publish("gateway", ProbeRound { ok: true, ..ProbeRound::default() });
         assert_eq!(verdict_for(Candidacy::Eligible, ""), (true, String::new()));
         assert_eq!(verdict_for(Candidacy::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
         assert_eq!(board.yield_note("vip-platform").unwrap().args["host"], "node2");
@@ -428,16 +428,16 @@ mod tests {
             verdict,
             address,
             candidacy: Candidacy::Eligible,
-            outdated: Some(4),
+            newer_generation: Some(4),
             maintenance: false,
-            handicap: None,
+            degradation: None,
             incumbent: false,
             successor: None,
         };
         board.set_elections([("vip-platform".to_owned(), state)].into());
         let verdict = board.election_verdict("vip-platform").unwrap();
         assert!(!verdict.ok && verdict.note.unwrap().code == "reach-outdated", "even if it holds the address");
-        board.publish("gateway", Answer { note: Some(Note::new("http-silent")), ..Answer::default() });
+        board.publish("gateway", ProbeRound { note: Some(Note::new("http-silent")), ..ProbeRound::default() });
         assert_eq!(verdict_for(Candidacy::Eligible, ""), (false, "http-silent".to_owned()));
     }
 
@@ -445,7 +445,11 @@ mod tests {
     fn a_passing_verdict_expires_with_its_lease() {
         let board = Board::new("node1");
         let until = Some(Duration::from_millis(10_700));
-        board.publish_at("database", Answer { ok: true, until, ..Answer::default() }, Duration::from_secs(10));
+        board.publish_at(
+            "database",
+            ProbeRound { ok: true, expires_at: until, ..ProbeRound::default() },
+            Duration::from_secs(10),
+        );
         let at = |ms| board.verdict_at("database", Duration::from_millis(ms)).unwrap().ok;
         assert!(at(10_699));
         assert!(!at(10_700));

@@ -31,10 +31,10 @@ pub struct ElectionGroupState {
     pub address: Option<IpAddr>,
     pub candidacy: Candidacy,
     /// The generation of a newer cluster file that no longer assigns the address to this host.
-    pub outdated: Option<u64>,
+    pub newer_generation: Option<u64>,
     /// This host is in maintenance, which explains why it yields.
     pub maintenance: bool,
-    pub handicap: Option<wire::reach::Degradation>,
+    pub degradation: Option<wire::reach::Degradation>,
     /// This host is the established holder of the address.
     pub incumbent: bool,
     /// The member that takes over because this writer's data may have diverged.

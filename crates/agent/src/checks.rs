@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use host::probes::PROBER;
-use net::probes::Rounds;
+use net::probes::ProbeScheduler;
 use wire::{Note, Probe, ProbeReport};
 
-use crate::board::{Answer, Board};
+use crate::board::{Board, ProbeRound};
 use crate::{Error, worker};
 
 /// The intervals between probe rounds, after a passing and after a failing one.
@@ -18,17 +18,18 @@ pub struct ProbeIntervals {
 }
 
 /// Short, because these verdicts trigger failover and clients may be waiting for recovery.
-pub const VERDICT: ProbeIntervals =
+pub const VERDICT_INTERVALS: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(500), failing: Duration::from_millis(200) };
-pub const METRIC: ProbeIntervals =
+pub const METRIC_INTERVALS: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(1500), failing: Duration::from_millis(1500) };
 /// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have only these.
-const IDLE: ProbeIntervals = ProbeIntervals { passing: Duration::from_secs(1), failing: Duration::from_secs(1) };
+const IDLE_INTERVALS: ProbeIntervals =
+    ProbeIntervals { passing: Duration::from_secs(1), failing: Duration::from_secs(1) };
 
 /// Starts the probe thread. Without probes, the verdict always fails.
 pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, board: &Arc<Board>) -> Result<(), Error> {
-    let intervals = if probes.is_empty() { IDLE } else { intervals };
-    let (mut rounds, board) = (Rounds::new(PROBER, probes), Arc::clone(board));
+    let intervals = if probes.is_empty() { IDLE_INTERVALS } else { intervals };
+    let (mut rounds, board) = (ProbeScheduler::new(PROBER, probes), Arc::clone(board));
     worker::start(name, move || {
         loop {
             let started = Instant::now();
@@ -41,13 +42,13 @@ pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, bo
 }
 
 /// Passes only if all probes pass. The first failed probe supplies the note.
-pub fn evaluate(name: &str, reports: Vec<ProbeReport>) -> Answer {
+pub fn evaluate(name: &str, reports: Vec<ProbeReport>) -> ProbeRound {
     let (ok, note) = match reports.iter().find(|r| !r.ok) {
         _ if reports.is_empty() => (false, Some(Note::new("agent-not-here").with("verdict", name))),
         Some(failed) => (false, failed.note.clone()),
         None => (true, reports.iter().find_map(|r| r.note.clone())),
     };
-    Answer { ok, note, reports, ..Answer::default() }
+    ProbeRound { ok, note, reports, ..ProbeRound::default() }
 }
 
 #[cfg(test)]

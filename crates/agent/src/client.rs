@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use host_system::signed::{self, Challenge};
-use net::http::Get;
+use net::http::GetRequest;
 use serde::de::DeserializeOwned;
 
 /// Together with the probes' own timeout, this stays below keepalived's timeout of two seconds.
@@ -16,7 +16,7 @@ const MAX_BODY_BYTES: usize = 64 * 1024;
 /// Returns the status code and the body.
 pub fn get(address: SocketAddr, path: &str) -> io::Result<(u16, String)> {
     let response =
-        Get { address, host: "localhost", path, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }.send()?;
+        GetRequest { address, host: "localhost", path, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }.send()?;
     if response.truncated { Err(io::ErrorKind::InvalidData.into()) } else { Ok((response.status, response.body)) }
 }
 

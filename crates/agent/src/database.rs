@@ -10,16 +10,16 @@ use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Writer as Candidate};
-use host_database::galera::writer::{self, Writer};
+use host_database::galera::writer::{self, WriterRow};
 use host_database::galera::{Membership, Status, delay_cause, safeguards};
 use host_database::mariadb::{Session, SessionError, UNIT};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
-use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
+use crate::board::{Board, DATABASE, GaleraState, ProbeRound, UNCONFIRMED_CODE};
 use crate::election::{
-    Action, Decision, Election, Fitness, HEARTBEAT_INTERVAL, LATE_HEARTBEAT_AGE, LEASE, MemberState, Outcome, Reason,
-    Row, View,
+    Action, Decision, Election, ElectionRow, Fitness, GaleraView, HEARTBEAT_INTERVAL, LATE_HEARTBEAT_AGE, LEASE,
+    MemberState, Outcome, Reason,
 };
 use crate::grants::GrantClient;
 use crate::lazy_session::LazySession;
@@ -36,9 +36,9 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(35);
 /// How long Galera may need to remove a failed member from its view. No heartbeat commits meanwhile.
 const VIEW_CHANGE_MS: u64 = 10_000;
 /// The start of the client library's error message if nothing listens on the socket.
-const NO_SOCKET: &str = "Could not connect";
+const NO_SOCKET_ERROR: &str = "Could not connect";
 /// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
-const EVICTION_REPORTED: Duration = Duration::from_secs(300);
+const EVICTION_METRIC_DURATION: Duration = Duration::from_secs(300);
 
 /// Starts monitoring the host's database, if it has one.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -46,7 +46,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         return replication::start(config, board);
     }
     let Some(probe) = config.database.first().cloned() else {
-        return checks::start(DATABASE, &[], checks::VERDICT, board);
+        return checks::start(DATABASE, &[], checks::VERDICT_INTERVALS, board);
     };
     match probe.kind {
         ProbeKind::Galera { members } if !config.writers.is_empty() => start_galera(probe, members, config, board),
@@ -54,7 +54,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
             Status::read(session).map(|status| status.probe_result(members))
         }),
         ProbeKind::Mariadb => start_standalone(probe, board, host_database::mariadb::probe_writable_with),
-        _ => checks::start(DATABASE, &config.database, checks::VERDICT, board),
+        _ => checks::start(DATABASE, &config.database, checks::VERDICT_INTERVALS, board),
     }
 }
 
@@ -69,7 +69,7 @@ fn start_standalone(
         let mut connection = LazySession::new(PROBE_TIMEOUT);
         loop {
             let started = Instant::now();
-            let result = connection.with(&check).unwrap_or_else(|error| ProbeResult::bad(error.note()));
+            let result = connection.with(&check).unwrap_or_else(|error| ProbeResult::failed(error.note()));
             board.publish(DATABASE, checks::evaluate(DATABASE, vec![result.into_report(&probe, started.elapsed())]));
             std::thread::sleep(PROBE_INTERVAL.saturating_sub(started.elapsed()));
         }
@@ -91,7 +91,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
         let mut election = Election::new(config.host.clone(), order);
         let mut connection = LazySession::new(PROBE_TIMEOUT);
         let mut changes = WriterChanges::default();
-        let mut canary = Canary { last: None, at: clock::now() };
+        let mut canary = HeartbeatObserver { last: None, at: clock::now() };
         // The last systemd invocation of the server in which its socket existed.
         let mut last_listening = None;
         let mut read_only = false;
@@ -102,15 +102,15 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             // Taken before the probe, so the result is at least this recent.
             let now = clock::now();
             let reading = connection.with(read_member);
-            if activity.tolerates(&reading, clock::now()) {
+            if activity.tolerates_timeout(&reading, clock::now()) {
                 continue;
             }
-            let mut member = member(now, &reading, &config.writers);
+            let mut member = member_state(now, &reading, &config.writers);
             let client_committed = reading.as_ref().is_ok_and(|(status, _)| activity.has_committed(status));
             member.sending = reading.as_ref().is_ok_and(|(status, _)| activity.is_sending(status, now));
             let has_suspect_data = host_database::galera::has_suspect_data();
             if member.fitness != Fitness::Unfit && has_suspect_data {
-                member.fitness = Fitness::Doubtful;
+                member.fitness = Fitness::SuspectData;
             }
             member.granted = grants.latest();
             if let Ok(done) = catch_up_results.try_recv() {
@@ -118,7 +118,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             }
             // The host yields if load balancers on other hosts cannot reach it, or if it is in maintenance.
             let is_paused = host_system::pause::current().is_some();
-            let yield_note = board.yield_note(reach::WRITER).filter(|_| !is_paused);
+            let yield_note = board.yield_note(reach::WRITER_ELECTION).filter(|_| !is_paused);
             member.must_yield = yield_note.is_some();
             let decision = election.step(&member);
             match decision.action {
@@ -149,7 +149,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 grants.query_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
-            if !matches!(&reading, Err(SessionError::Unresponsive(error)) if error.starts_with(NO_SOCKET)) {
+            if !matches!(&reading, Err(SessionError::Unresponsive(error)) if error.starts_with(NO_SOCKET_ERROR)) {
                 last_listening.clone_from(&invocation);
             }
             let is_starting = invocation.is_some() && invocation != last_listening;
@@ -160,11 +160,11 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
                 board.writes.blocked_by(cause);
             }
-            let mut answer = answer(&decision, &probe_result, &reading);
+            let mut answer = decision_to_round(&decision, &probe_result, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
             answer.gauges.insert("quorate_canary_age_milliseconds", canary.age(now));
             if reading.as_ref().is_ok_and(|(status, _)| status.is_inconsistent()) {
-                evicted_until = now + EVICTION_REPORTED;
+                evicted_until = now + EVICTION_METRIC_DURATION;
             }
             answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
             answer.gauges.insert("quorate_galera_diverged", u64::from(host_database::galera::may_differ()));
@@ -173,8 +173,8 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             answer.note = yield_note.or(answer.note);
             answer.reports = vec![probe_result.into_report(&probe, started.elapsed())];
             board.publish_at(DATABASE, answer, now);
-            read_only = reading.is_ok() && connection.with(Session::writable) == Ok(false);
-            board.set_galera(GaleraState { doubtful: has_suspect_data, read_only });
+            read_only = reading.is_ok() && connection.with(Session::is_writable) == Ok(false);
+            board.set_galera(GaleraState { has_suspect_data, read_only });
             // A completed write starts the next round at once, because the verdict may depend on it.
             if let Ok(outcome) = result_rx.recv_timeout(PROBE_INTERVAL.saturating_sub(started.elapsed())) {
                 election.record_outcome(outcome);
@@ -184,9 +184,9 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
 }
 
 /// The result of one probe: the member's status, and the election row or the error from reading it.
-type Reading = Result<(Status, Result<Option<Writer>, SessionError>), SessionError>;
+type MemberReading = Result<(Status, Result<Option<WriterRow>, SessionError>), SessionError>;
 
-fn read_member(session: &mut Session) -> Reading {
+fn read_member(session: &mut Session) -> MemberReading {
     let status = Status::read(session)?;
     match writer::read(session) {
         // Propagated so that the broken connection is dropped before the next probe.
@@ -195,12 +195,12 @@ fn read_member(session: &mut Session) -> Reading {
     }
 }
 
-fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberState {
+fn member_state(now: Duration, reading: &MemberReading, writers: &[Candidate]) -> MemberState {
     let Ok((status, row)) = reading else {
         return MemberState {
             now,
             fitness: Fitness::Unfit,
-            view: View::default(),
+            view: GaleraView::default(),
             row: None,
             paused: false,
             backlog: false,
@@ -217,8 +217,8 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
         _ => Fitness::Unfit,
     };
     let row = row.as_ref().ok().cloned().flatten();
-    let row = row.map(|w| Row { host: w.host, epoch: w.epoch, beat: w.beat });
-    let view = view(&status.incoming, writers);
+    let row = row.map(|w| ElectionRow { host: w.host, epoch: w.epoch, beat: w.beat });
+    let view = parse_view(&status.incoming, writers);
     let backlog = status.number("wsrep_local_recv_queue") != Some(0);
     MemberState {
         now,
@@ -234,8 +234,8 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
 }
 
 /// Maps the addresses in `wsrep_incoming_addresses` to host names. An arbitrator has an empty entry.
-fn view(incoming: &str, writers: &[Candidate]) -> View {
-    let mut view = View::default();
+fn parse_view(incoming: &str, writers: &[Candidate]) -> GaleraView {
+    let mut view = GaleraView::default();
     for entry in incoming.split(',').map(str::trim).filter(|e| !e.is_empty()) {
         let address: Option<IpAddr> = entry
             .parse::<SocketAddr>()
@@ -250,7 +250,7 @@ fn view(incoming: &str, writers: &[Candidate]) -> View {
     view
 }
 
-fn answer(decision: &Decision, probe_result: &ProbeResult, reading: &Reading) -> Answer {
+fn decision_to_round(decision: &Decision, probe_result: &ProbeResult, reading: &MemberReading) -> ProbeRound {
     let note = match &decision.reason {
         // A writer in a degraded cluster passes with a warning. For an unfit member, the probe's note has the cause.
         Reason::Writer | Reason::Unfit | Reason::Yielding => probe_result.note.clone(),
@@ -258,14 +258,14 @@ fn answer(decision: &Decision, probe_result: &ProbeResult, reading: &Reading) ->
             Ok((_, Err(error))) => error.note(),
             _ => Note::new("database-no-table"),
         }),
-        Reason::Unconfirmed => Some(Note::new(UNCONFIRMED)),
-        Reason::Other(host) => Some(Note::new("agent-other-writes").with("host", host)),
+        Reason::Unconfirmed => Some(Note::new(UNCONFIRMED_CODE)),
+        Reason::OtherWriter(host) => Some(Note::new("agent-other-writes").with("host", host)),
         Reason::Vacant => Some(Note::new(wire::code::AGENT_NO_WRITER)),
     };
-    Answer { ok: decision.is_writer(), note, until: decision.until, ..Answer::default() }
+    ProbeRound { ok: decision.is_writer(), note, expires_at: decision.expires_at, ..ProbeRound::default() }
 }
 
-fn gauges(me: &str, reading: &Reading, changes: u64) -> BTreeMap<&'static str, u64> {
+fn gauges(me: &str, reading: &MemberReading, changes: u64) -> BTreeMap<&'static str, u64> {
     let mut gauges = BTreeMap::from([("quorate_writer_changes_total", changes)]);
     if let Ok((status, row)) = reading {
         gauges.insert("quorate_galera_cluster_size", status.size as u64);
@@ -299,7 +299,7 @@ struct Activity {
 impl Activity {
     /// Whether this is a timeout so soon after a reply that the last verdict remains valid, at most until its lease
     /// expires.
-    fn tolerates(&self, reading: &Reading, now: Duration) -> bool {
+    fn tolerates_timeout(&self, reading: &MemberReading, now: Duration) -> bool {
         reading.as_ref().is_err_and(SessionError::is_timeout)
             && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL_TOLERANCE)
     }
@@ -327,7 +327,7 @@ struct WriterChanges {
 }
 
 impl WriterChanges {
-    fn observe(&mut self, row: Option<&Row>) {
+    fn observe(&mut self, row: Option<&ElectionRow>) {
         let Some(row) = row.filter(|r| !r.host.is_empty()) else { return };
         if self.last.as_ref().is_some_and(|last| *last != row.host) {
             self.count += 1;
@@ -337,14 +337,14 @@ impl WriterChanges {
 }
 
 /// Tracks when this member last observed a new heartbeat from the writer, which sends one every second.
-struct Canary {
+struct HeartbeatObserver {
     last: Option<(u64, u64)>,
     at: Duration,
 }
 
-impl Canary {
+impl HeartbeatObserver {
     /// Returns whether a heartbeat has committed since the previous row.
-    fn observe(&mut self, now: Duration, row: Option<&Row>) -> bool {
+    fn observe(&mut self, now: Duration, row: Option<&ElectionRow>) -> bool {
         let Some(beat) = row.map(|row| (row.epoch, row.beat)).filter(|beat| self.last != Some(*beat)) else {
             return false;
         };
@@ -365,13 +365,13 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
         let written = connection.with(|session| {
             // A former writer that is bootstrapped manually still finds its own name in the row.
             let is_new_lease = last_commit.is_none_or(|at| at.elapsed() > LEASE);
-            if is_new_lease && split_brain::find_rival(session).is_some() {
+            if is_new_lease && split_brain::find_split(session).is_some() {
                 return Ok(false);
             }
             writer::prepare(session)?;
             match action {
                 Action::Claim { seen, beat } => writer::claim(session, me, seen, beat),
-                Action::Beat { epoch } => writer::beat(session, me, epoch),
+                Action::Heartbeat { epoch } => writer::write_heartbeat(session, me, epoch),
                 Action::Resign { epoch } => writer::resign(session, me, epoch),
             }
         });
@@ -383,7 +383,7 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
         if let (Action::Claim { seen, .. }, Outcome::Done) = (action, outcome) {
             tracing::info!(epoch = seen + 1, "this host is now the writer");
         }
-        if let (Action::Claim { .. } | Action::Beat { .. }, Outcome::Done) = (action, outcome) {
+        if let (Action::Claim { .. } | Action::Heartbeat { .. }, Outcome::Done) = (action, outcome) {
             board.writes.heartbeat_committed();
             last_commit = Some(Instant::now());
         }
@@ -423,7 +423,7 @@ mod tests {
     #[test]
     fn galera_incoming_addresses_are_mapped_to_hosts() {
         let view = |incoming: &str| {
-            let view = view(incoming, &writers());
+            let view = parse_view(incoming, &writers());
             (view.hosts.join(""), view.unknown_members)
         };
         assert_eq!(view("10.0.0.2:3306,10.0.0.1:3306"), ("ba".into(), 0));
@@ -438,21 +438,21 @@ mod tests {
 
     #[test]
     fn an_unresponsive_server_is_unfit_with_a_note() {
-        let reading: Reading = Err(SessionError::Unresponsive("refused".into()));
-        let member = member(Duration::ZERO, &reading, &writers());
+        let reading: MemberReading = Err(SessionError::Unresponsive("refused".into()));
+        let member = member_state(Duration::ZERO, &reading, &writers());
         assert_eq!(member.fitness, Fitness::Unfit);
         let decision = Election::new("a", vec!["a".into()]).step(&member);
-        let seen = ProbeResult::bad(SessionError::Unresponsive("refused".into()).note());
-        let answer = answer(&decision, &seen, &reading);
+        let seen = ProbeResult::failed(SessionError::Unresponsive("refused".into()).note());
+        let answer = decision_to_round(&decision, &seen, &reading);
         assert!(!answer.ok);
         assert_eq!(answer.note.unwrap().code, "database-silent");
     }
 
     #[test]
     fn the_canary_ages_without_new_heartbeats() {
-        let mut canary = Canary { last: None, at: Duration::from_secs(10) };
-        let row = |beat| Row { host: "a".into(), epoch: 1, beat };
-        let mut age = |ms, row: Option<&Row>| {
+        let mut canary = HeartbeatObserver { last: None, at: Duration::from_secs(10) };
+        let row = |beat| ElectionRow { host: "a".into(), epoch: 1, beat };
+        let mut age = |ms, row: Option<&ElectionRow>| {
             canary.observe(Duration::from_millis(ms), row);
             canary.age(Duration::from_millis(ms))
         };
@@ -465,8 +465,8 @@ mod tests {
 
     #[test]
     fn a_changed_row_proves_a_commit_without_its_acknowledgement() {
-        let mut canary = Canary { last: None, at: Duration::ZERO };
-        let observe = |beat| canary.observe(Duration::ZERO, Some(&Row { host: "a".into(), epoch: 1, beat }));
+        let mut canary = HeartbeatObserver { last: None, at: Duration::ZERO };
+        let observe = |beat| canary.observe(Duration::ZERO, Some(&ElectionRow { host: "a".into(), epoch: 1, beat }));
         assert_eq!([7, 7, 8].map(observe), [false, false, true]);
     }
 
@@ -474,7 +474,7 @@ mod tests {
     fn changes_of_the_writer_are_counted() {
         let mut changes = WriterChanges::default();
         for host in ["", "a", "a", "b", "", "b", "a"] {
-            changes.observe(Some(&Row { host: host.into(), epoch: 0, beat: 0 }));
+            changes.observe(Some(&ElectionRow { host: host.into(), epoch: 0, beat: 0 }));
         }
         changes.observe(None);
         assert_eq!(changes.count, 2);

@@ -10,7 +10,7 @@ use components::agent_config::{Config, Writer};
 use host_system::clock;
 use serde::{Deserialize, Serialize};
 
-use crate::election::{BALANCER_DELAY, Grant, LEASE, Row, View};
+use crate::election::{BALANCER_DELAY, ElectionRow, GaleraView, Grant, LEASE};
 use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/grant";
@@ -55,7 +55,7 @@ impl GrantClient {
     }
 
     /// Requests grants from the members of the view, unless one is unknown. Up to `optional` replies may be missing.
-    pub fn request_grants(&mut self, epoch: u64, view: &View, optional: usize, now: Duration) {
+    pub fn request_grants(&mut self, epoch: u64, view: &GaleraView, optional: usize, now: Duration) {
         if view.unknown_members == 0 {
             let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
             let needed = agents.len().saturating_sub(optional);
@@ -64,7 +64,7 @@ impl GrantClient {
     }
 
     /// Queries whether the writer is busy, unless it is this host.
-    pub fn query_writer(&mut self, row: &Row, now: Duration) {
+    pub fn query_writer(&mut self, row: &ElectionRow, now: Duration) {
         if let Some(&agent) = self.agents.get(&row.host) {
             self.send(GrantRequest { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
         }

@@ -38,14 +38,14 @@ mod worker;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use board::{Answer, Board, Verdict};
+pub use board::{Board, ProbeRound, Verdict};
 pub use components::agent_config::Config;
 use host_system::clock;
 pub use routes::router;
 pub use verdict_query::query_verdict;
 
 /// The name of the agent's configuration file.
-pub const CONFIG: &str = "agent.json";
+pub const CONFIG_FILE: &str = "agent.json";
 
 /// Why the agent cannot run.
 #[derive(Debug, thiserror::Error)]
@@ -53,7 +53,7 @@ pub enum Error {
     #[error("cannot read the agent's configuration {}: {source}; `quorate apply` writes it", path.display())]
     Read { path: PathBuf, source: std::io::Error },
     #[error("the agent's configuration {} is damaged: {source}; `quorate apply` writes it again", path.display())]
-    Damaged { path: PathBuf, source: serde_json::Error },
+    InvalidConfig { path: PathBuf, source: serde_json::Error },
     #[error("the agent cannot start {what}: {source}")]
     Start { what: &'static str, source: std::io::Error },
 }
@@ -72,9 +72,9 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     database::start(&config, &board)?;
     for (name, probes) in &config.verdicts {
         // The name is leaked because the probe thread runs until the process exits.
-        checks::start(name.clone().leak(), probes, checks::VERDICT, &board)?;
+        checks::start(name.clone().leak(), probes, checks::VERDICT_INTERVALS, &board)?;
     }
-    checks::start("others", &config.others, checks::METRIC, &board)?;
+    checks::start("others", &config.others, checks::METRIC_INTERVALS, &board)?;
     links::start(&config, &board)?;
     network::start(&config, &board)?;
     reach::start(&config, &board)?;

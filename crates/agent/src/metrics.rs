@@ -9,7 +9,7 @@ use wire::database::pause;
 use wire::maintenance::MaintenanceEntry;
 use wire::{AWAITED, ProbeReport, reading};
 
-use crate::board::{Answer, Board};
+use crate::board::{Board, ProbeRound};
 
 /// The age at which a result is stale, in milliseconds. It is several times the duration of the slowest probe round.
 pub const STALE_MS: u64 = 10_000;
@@ -18,8 +18,8 @@ pub const STALE_MS: u64 = 10_000;
 const MAINTENANCE_LIMIT_MS: i64 = 24 * 3600 * 1000;
 
 pub fn render(board: &Board) -> String {
-    let all = board.all();
-    let fresh: Vec<&Answer> =
+    let all = board.all_results();
+    let fresh: Vec<&ProbeRound> =
         all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, round)| round).collect();
     let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|round| &round.reports).collect();
     let mut text = String::new();
@@ -90,7 +90,7 @@ pub fn render(board: &Board) -> String {
         write_header(&mut text, metric, help, kind);
         write_sample(&mut text, metric, &[], *value);
     }
-    write_conditions(&mut text, &reports);
+    write_warnings_and_singletons(&mut text, &reports);
     write_galera_group(&mut text, &reports);
     write_virtual_ips(&mut text, &reports);
     write_readings(&mut text, &reports, board.metrics());
@@ -149,7 +149,7 @@ fn write_readings(text: &mut String, reports: &[&ProbeReport], component_metrics
 }
 
 /// Exports the warnings of passing probes, and whether each singleton service has a running instance.
-fn write_conditions(text: &mut String, reports: &[&ProbeReport]) {
+fn write_warnings_and_singletons(text: &mut String, reports: &[&ProbeReport]) {
     let passed = reports.iter().filter(|r| r.ok && r.component != "endpoint");
     let metric = "quorate_probe_warning";
     write_header(text, metric, "A probe passes, but reports a problem that degrades the cluster.", "gauge");
@@ -226,7 +226,7 @@ mod tests {
             took_ms: 7,
         };
         let gauges = [("quorate_galera_cluster_size", 3)].into();
-        board.publish("database", Answer { ok: true, reports: vec![report], gauges, ..Answer::default() });
+        board.publish("database", ProbeRound { ok: true, reports: vec![report], gauges, ..ProbeRound::default() });
         let text = render(&board);
         assert!(text.contains("\nquorate_verdict{name=\"database\"} 1\n"), "{text}");
         assert!(text.contains("\nquorate_probe_ok{component=\"galera\",name=\"mem\\\"ber\"} 1\n"));
@@ -251,7 +251,7 @@ mod tests {
             report("galera", &[("diskFree", "8"), ("diskSize", "80")]),
             report("galera", &[("connections", "499"), ("connectionsLimit", "500")]),
         ];
-        board.publish("others", Answer { ok: true, reports, ..Answer::default() });
+        board.publish("others", ProbeRound { ok: true, reports, ..ProbeRound::default() });
         let text = render(&board);
         for line in [
             "quorate_disk_free_bytes{component=\"etcd\"} 7",
@@ -282,7 +282,7 @@ mod tests {
             took_ms: 1,
         };
         let reports = vec![report("cache", "7"), report("other", "8")];
-        board.publish("others", Answer { ok: true, reports, ..Answer::default() });
+        board.publish("others", ProbeRound { ok: true, reports, ..ProbeRound::default() });
         let text = render(&board);
         assert!(text.contains("# HELP quorate_cache_entries Number of cached entries.\n"), "{text}");
         assert!(text.contains("\nquorate_cache_entries{component=\"cache\"} 7\n"), "{text}");
@@ -305,7 +305,7 @@ mod tests {
             report("here", "10.0.0.11", "yes"),
         ];
         let board = Board::new("node1");
-        board.publish("others", Answer { reports, ..Answer::default() });
+        board.publish("others", ProbeRound { reports, ..ProbeRound::default() });
         let text = render(&board);
         assert_eq!(
             text.lines().filter(|line| line.starts_with("quorate_vip_held")).collect::<Vec<_>>(),
@@ -317,7 +317,7 @@ mod tests {
     fn every_sample_has_a_cluster_label() {
         let board = Board::new("node1").with_cluster("demo");
         let gauges = [("quorate_galera_cluster_size", 3)].into();
-        board.publish("database", Answer { ok: true, gauges, ..Answer::default() });
+        board.publish("database", ProbeRound { ok: true, gauges, ..ProbeRound::default() });
         let text = render(&board);
         let (comments, samples): (Vec<_>, Vec<_>) = text.lines().partition(|l| l.starts_with('#'));
         assert!(!comments.is_empty() && samples.len() > 4, "{text}");
@@ -337,8 +337,11 @@ mod tests {
             readings: [("uuid".to_owned(), "u".to_owned())].into(),
             took_ms: 7,
         };
-        let round =
-            Answer { reports: vec![report], gauges: [("quorate_galera_primary", 1)].into(), ..Answer::default() };
+        let round = ProbeRound {
+            reports: vec![report],
+            gauges: [("quorate_galera_primary", 1)].into(),
+            ..ProbeRound::default()
+        };
         board.publish("database", round.clone());
         let ok = "quorate_probe_ok{component=\"galera\",name=\"member\"}";
         let group = "quorate_galera_group{uuid=\"u\"} 1";

@@ -9,7 +9,7 @@ use std::os::fd::AsFd;
 use listenfd::ListenFd;
 use sd_notify::NotifyState;
 
-const NAME: &str = "port";
+const FD_NAME: &str = "port";
 
 /// The previous agent's socket, if it is bound to this address. Call this before starting any thread or child process:
 /// it changes the environment, and child processes would inherit the socket.
@@ -18,14 +18,14 @@ pub fn inherited(address: SocketAddr) -> Option<TcpListener> {
     if listener.local_addr().is_ok_and(|bound| bound == address) && listener.set_nonblocking(true).is_ok() {
         return Some(listener);
     }
-    let _ = sd_notify::notify(&[NotifyState::FdStoreRemove, NotifyState::FdName(NAME)]);
+    let _ = sd_notify::notify(&[NotifyState::FdStoreRemove, NotifyState::FdName(FD_NAME)]);
     None
 }
 
 /// Stores the socket in systemd for the next agent process.
 pub fn store(listener: &impl AsFd) {
     if let Err(error) =
-        sd_notify::notify_with_fds(&[NotifyState::FdStore, NotifyState::FdName(NAME)], &[listener.as_fd()])
+        sd_notify::notify_with_fds(&[NotifyState::FdStore, NotifyState::FdName(FD_NAME)], &[listener.as_fd()])
     {
         tracing::warn!(%error, "systemd did not store the listening socket: the port will be closed while the agent restarts");
     }

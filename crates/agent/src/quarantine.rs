@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use failover::galera::quarantine::{Condition, MemberStatus, Observation, Quarantine};
 use host_database::galera::{self, MemberReport, QuarantineReport, Status};
-use host_database::mariadb::{DATA, UNIT};
+use host_database::mariadb::{DATA_DIR, UNIT};
 use host_system::history::record_repair;
 use host_system::{disk, network_quality, pause, systemd};
 use wire::network::Impairment;
@@ -39,7 +39,7 @@ pub fn start(host: String) -> Result<(), Error> {
         connection: LazySession::new(SQL_TIMEOUT),
         invocation: systemd::invocation(UNIT),
         quarantine: Quarantine::default(),
-        applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
+        applied_isolation: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
         recorded: false,
         flush: None,
         waits_for_space: false,
@@ -65,7 +65,7 @@ struct Monitor {
     invocation: Option<PathBuf>,
     quarantine: Quarantine,
     /// Whether the server is isolated; `None` if that is unknown.
-    applied: Option<bool>,
+    applied_isolation: Option<bool>,
     /// Whether the start of the current quarantine is recorded in the history.
     recorded: bool,
     /// The disk flush test in progress.
@@ -83,22 +83,23 @@ impl Monitor {
         let observation = self.observe();
         let invocation = systemd::invocation(UNIT);
         if invocation != self.invocation {
-            (self.invocation, self.quarantine, self.applied) = (invocation, Quarantine::default(), Some(false));
+            (self.invocation, self.quarantine, self.applied_isolation) =
+                (invocation, Quarantine::default(), Some(false));
             return Ok(());
         }
         let condition = self.quarantine.observe(&observation);
         self.publish(condition)?;
-        self.quarantine.decide(&observation, || peers().into_iter().map(|peer| peer.condition).collect());
+        self.quarantine.decide(&observation, || fetch_peer_reports().into_iter().map(|peer| peer.condition).collect());
         let isolated = self.quarantine.is_isolated();
-        if self.applied != Some(isolated) && observation.standing != MemberStatus::Unknown {
+        if self.applied_isolation != Some(isolated) && observation.status != MemberStatus::Unknown {
             tracing::info!(isolated, seen = ?observation, "changing this member's isolation");
             // Published first, so that a restarted daemon does not leave the server isolated.
-            self.applied = None;
+            self.applied_isolation = None;
             self.publish(condition)?;
             self.connection.with(|session| galera::set_isolated(session, isolated))?;
-            self.applied = Some(isolated);
+            self.applied_isolation = Some(isolated);
         }
-        self.record();
+        self.record_in_history();
         Ok(())
     }
 
@@ -124,9 +125,9 @@ impl Monitor {
         let has_backlog = status.as_ref().and_then(|status| status.number("wsrep_local_recv_queue")) > Some(0);
         self.waits_for_space = may_block
             && idle >= HEARTBEAT_INTERVAL
-            && ((self.waits_for_space && has_backlog) || disk::is_full(Path::new(DATA)));
+            && ((self.waits_for_space && has_backlog) || disk::is_full(Path::new(DATA_DIR)));
         let blocked = if self.waits_for_space {
-            Some(Note::new("galera-waits-for-space").with("path", DATA))
+            Some(Note::new("galera-waits-for-space").with("path", DATA_DIR))
         } else {
             is_locked.then(|| Note::new("galera-applier-locked"))
         };
@@ -135,7 +136,7 @@ impl Monitor {
         let delay = if tests_disk { delay.max(self.flush_delay()) } else { delay };
         Observation {
             now,
-            standing: status.map_or(MemberStatus::Unknown, |status| status.standing()),
+            status: status.map_or(MemberStatus::Unknown, |status| status.member_status()),
             delay,
             fault: link.or(blocked),
             // One short outage of the writer's link costs less than a failover.
@@ -158,7 +159,7 @@ impl Monitor {
         let started = clock::now();
         let flush = self.flush.take().unwrap_or_else(|| {
             let (finished, flush) = mpsc::channel();
-            thread::spawn(move || disk::flush_test_block(Path::new(DATA)).map(|()| finished.send(())));
+            thread::spawn(move || disk::flush_test_block(Path::new(DATA_DIR)).map(|()| finished.send(())));
             flush
         });
         self.flush = (flush.recv_timeout(MAX_FLUSH_WAIT) == Err(RecvTimeoutError::Timeout)).then_some(flush);
@@ -174,10 +175,10 @@ impl Monitor {
             Note::new("galera-quarantined").with_note("reason", reason).with("seconds", hold.as_secs())
         });
         let member = MemberReport { condition, view: self.view.clone() };
-        QuarantineReport { at: clock::now(), member, isolated: self.applied != Some(false), note }.publish()
+        QuarantineReport { at: clock::now(), member, isolated: self.applied_isolation != Some(false), note }.publish()
     }
 
-    fn record(&mut self) {
+    fn record_in_history(&mut self) {
         let note = match (self.recorded, self.quarantine.reason()) {
             (false, Some((reason, _))) => Note::new("history-galera-quarantined").with_note("reason", reason),
             (true, None) => Note::new("history-galera-released"),
@@ -190,7 +191,7 @@ impl Monitor {
 
 /// Queries the other members' agents in parallel. The reports are unsigned, because a certificate would not pass an MTU
 /// black hole.
-pub fn peers() -> Vec<MemberReport> {
+pub fn fetch_peer_reports() -> Vec<MemberReport> {
     let fetch = |peer: IpAddr| {
         let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(SocketAddr::new(peer, AGENT_PORT), ROUTE).ok())?;
         serde_json::from_str(&body).ok()

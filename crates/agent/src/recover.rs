@@ -11,14 +11,14 @@ use std::path::Path;
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
-use components::agent_config::Recovery as Config;
+use components::agent_config::GaleraRecoveryConfig as Config;
 use failover::galera::{
-    Position, ProgressTracker, RecoveryAction, Report, Shutdown, SplitDetector, State, can_rejoin, decide,
+    Position, ProgressTracker, RecoveryAction, Report, ShutdownTracker, SplitDetector, State, can_rejoin, decide,
 };
 use host_database::galera::{self, Blocker, MemberActivity, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, log_files, orphans, root_login};
-use host_etcd::{Change, Client, Compare, Entry, EtcdError, Swap, Txn};
+use host_etcd::{Change, Client, Compare, Entry, EtcdError, Txn, TxnOutcome};
 use host_system::history::record_repair;
 use host_system::pause;
 use wire::facts::GaleraPosition;
@@ -45,8 +45,8 @@ const BYPASS_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
 /// The pause after such a scan is this multiple of its duration.
 const SCAN_PAUSE_FACTOR: u32 = 100;
-const REPORTS: &str = "quorate/galera/member/";
-const LOCK: &str = "quorate/galera/lead";
+const REPORT_KEY_PREFIX: &str = "quorate/galera/member/";
+const LOCK_KEY: &str = "quorate/galera/lead";
 
 #[derive(Debug, thiserror::Error)]
 enum RoundError {
@@ -62,22 +62,22 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     let mut recovery = Recovery {
         config,
         client: None,
-        lease: None,
-        lock: None,
+        report_lease: None,
+        lock_lease: None,
         published: None,
-        since: ProgressTracker::default(),
+        progress: ProgressTracker::default(),
         stopped: None,
-        shutdown: Shutdown::default(),
+        shutdown: ShutdownTracker::default(),
         last_note: None,
     };
     let writer_epoch = WriterEpoch::default();
-    events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over)?;
+    events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over_events)?;
     // This runs here because the agent has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     quarantine::start(recovery.config.host.clone())?;
     let host = recovery.config.host.clone();
-    worker::start("upkeep", move || upkeep(&host))?;
-    worker::start("bypass", watch_for_bypass)?;
+    worker::start("upkeep", move || run_local_repairs(&host))?;
+    worker::start("bypass", watch_for_unreplicated_writes)?;
     worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
@@ -90,7 +90,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 }
 
 /// Runs the periodic checks and repairs that must not wait for etcd.
-fn upkeep(host: &str) {
+fn run_local_repairs(host: &str) {
     let (mut cached_session, mut last_row, mut was_blocked) = (None, None, false);
     let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
     loop {
@@ -113,7 +113,7 @@ fn upkeep(host: &str) {
             tracing::warn!(%error, "cannot add an event to the history");
         }
         let results = [
-            preserve::note_eviction(session),
+            preserve::record_eviction(session),
             preserve::after_start(session),
             orphans::close(session, "galera").map_err(Into::into),
             if is_paused { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
@@ -132,13 +132,13 @@ fn upkeep(host: &str) {
 }
 
 fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
-    let data = Path::new(mariadb::DATA);
-    if log_files::need_repair(data) { Ok(log_files::repair(session, data, "galera")?) } else { Ok(()) }
+    let data = Path::new(mariadb::DATA_DIR);
+    if log_files::needs_repair(data) { Ok(log_files::repair(session, data, "galera")?) } else { Ok(()) }
 }
 
 /// Detects a failed binary log or a disabled wsrep provider. It has its own thread, because commits are not replicated
 /// until it reacts.
-fn watch_for_bypass() {
+fn watch_for_unreplicated_writes() {
     let (mut cached_session, mut guard) = (None, galera::failed_log::LogGuard::default());
     loop {
         std::thread::sleep(BYPASS_CHECK_INTERVAL);
@@ -146,7 +146,7 @@ fn watch_for_bypass() {
             tracing::warn!(%error, "cannot record that this member may have unreplicated writes");
         }
         let Ok(session) = Session::reuse_or_open(&mut cached_session, REQUEST_TIMEOUT) else { continue };
-        let checked = guard.check(session).map_err(Into::into).and(galera::note_switched_off(session));
+        let checked = guard.check(session).map_err(Into::into).and(galera::record_wsrep_off(session));
         let Err(error) = checked else { continue };
         if session.connection().ping().is_err() {
             cached_session = None;
@@ -185,15 +185,15 @@ struct Recovery {
     config: Config,
     client: Option<Client>,
     /// The lease of this member's report.
-    lease: Option<u64>,
+    report_lease: Option<u64>,
     /// The lease of the bootstrap lock, if this member holds it.
-    lock: Option<u64>,
+    lock_lease: Option<u64>,
     /// The report that is stored in etcd.
     published: Option<Report>,
-    since: ProgressTracker,
+    progress: ProgressTracker,
     /// When the member was stopped, and its position then. The position is determined once per stop.
     stopped: Option<(String, GaleraPosition)>,
-    shutdown: Shutdown,
+    shutdown: ShutdownTracker,
     /// The last published note, so that only changes are logged.
     last_note: Option<Note>,
 }
@@ -202,7 +202,7 @@ impl Recovery {
     fn run_round(&mut self) {
         let activity = galera::current_activity();
         let forced = self.force_stuck_stop(&activity);
-        let own_report = self.report(activity);
+        let own_report = self.build_report(activity);
         let note = match forced.and_then(|()| self.step(&own_report)) {
             Ok(note) => note,
             Err(RoundError::Etcd(error)) => {
@@ -224,7 +224,7 @@ impl Recovery {
     }
 
     fn force_stuck_stop(&mut self, activity: &MemberActivity) -> Result<(), RoundError> {
-        let leaving = if let MemberActivity::Leaves(written) = activity { Some(*written) } else { None };
+        let leaving = if let MemberActivity::Leaving(written) = activity { Some(*written) } else { None };
         if self.shutdown.is_stuck(leaving, pause::current().is_some(), clock::now()) {
             record_repair(Some("galera"), Note::new("history-galera-stop-forced"));
             galera::force_stop()?;
@@ -232,20 +232,20 @@ impl Recovery {
         Ok(())
     }
 
-    fn report(&mut self, activity: MemberActivity) -> Report {
+    fn build_report(&mut self, activity: MemberActivity) -> Report {
         // A quarantined member is not stuck.
         if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
-            self.since = ProgressTracker::default();
+            self.progress = ProgressTracker::default();
         }
-        let catching_up = if let MemberActivity::Runs { catching_up, .. } = activity { catching_up } else { None };
+        let catching_up = if let MemberActivity::Running { catching_up, .. } = activity { catching_up } else { None };
         let (state, position) = match activity {
-            MemberActivity::Runs { primary, uuid, .. } => {
+            MemberActivity::Running { primary, uuid, .. } => {
                 let position = GaleraPosition { uuid, formed: true, ..GaleraPosition::default() };
                 (if primary { State::Primary } else { State::Outside }, position)
             }
-            MemberActivity::Waits => (State::Waiting, galera::group()),
-            MemberActivity::Busy | MemberActivity::Leaves(_) => (State::Busy, galera::group()),
-            MemberActivity::Failed => (State::Failed, galera::group()),
+            MemberActivity::WaitingForPeers => (State::Waiting, galera::saved_identity()),
+            MemberActivity::Busy | MemberActivity::Leaving(_) => (State::Busy, galera::saved_identity()),
+            MemberActivity::Failed => (State::Failed, galera::saved_identity()),
             MemberActivity::Held(position) => (State::Held, position),
             MemberActivity::Stopped(at) => {
                 if self.stopped.as_ref().is_none_or(|(cached_at, _)| *cached_at != at) {
@@ -256,7 +256,7 @@ impl Recovery {
         };
         Report {
             state,
-            lasting: self.since.is_stuck(state, catching_up, clock::now()),
+            lasting: self.progress.is_stuck(state, catching_up, clock::now()),
             position: to_position(&position),
         }
     }
@@ -267,15 +267,15 @@ impl Recovery {
         self.publish_report(own_report, deadline)?;
         if own_report.state == State::Primary {
             // The cluster has recovered. Release the lock, so that the next recovery need not wait for its expiry.
-            if let Some(lock) = self.lock.take() {
+            if let Some(lock) = self.lock_lease.take() {
                 self.client()?.revoke(lock, deadline)?;
             }
             return Ok(None);
         }
         let client = self.client()?;
         let entries = client.range("quorate/galera/", deadline)?.entries;
-        let locked = entries.iter().any(|e| e.key == LOCK);
-        let reports = reports(&entries);
+        let locked = entries.iter().any(|e| e.key == LOCK_KEY);
+        let reports = parse_reports(&entries);
         let action = decide(&self.config.host, &self.config.members, &reports, locked);
         if action == RecoveryAction::Rejoin && !can_rejoin(&reports, is_reachable) {
             return Ok(None);
@@ -292,7 +292,7 @@ impl Recovery {
             }
             // The etcd requests may have taken seconds, during which the member may have rejoined or been stopped
             // manually.
-            if self.report(galera::current_activity()).state != own_report.state {
+            if self.build_report(galera::current_activity()).state != own_report.state {
                 return Ok(self.last_note.clone());
             }
             tracing::info!(act = ?action, ?reports, "recovering");
@@ -310,14 +310,14 @@ impl Recovery {
                 galera::rejoin()?;
             }
             RecoveryAction::Lead => {
-                if self.lock(&entries, Instant::now() + REQUEST_TIMEOUT)? {
-                    galera::lead(&self.config.flag, &self.config.lead)?;
+                if self.try_bootstrap_lock(&entries, Instant::now() + REQUEST_TIMEOUT)? {
+                    galera::bootstrap_cluster(&self.config.flag, &self.config.lead)?;
                     record_repair(Some("galera"), Note::new("history-galera-recovered"));
                 }
             }
         }
         // Restart the timer, regardless of the action's outcome.
-        self.since = ProgressTracker::default();
+        self.progress = ProgressTracker::default();
         if matches!(action, RecoveryAction::Join | RecoveryAction::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));
         }
@@ -337,32 +337,32 @@ impl Recovery {
     /// Keeps this member's report in etcd. It is written only when it changes, because the member that bootstraps
     /// compares the reports' revisions.
     fn publish_report(&mut self, own_report: &Report, deadline: Instant) -> Result<(), EtcdError> {
-        let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own_report));
+        let (lease, is_unchanged) = (self.report_lease, self.published.as_ref() == Some(own_report));
         let client = self.client()?;
         let lease = match lease {
             Some(lease) if client.renew_lease(lease, deadline)? => lease,
             _ => client.grant(REPORT_TTL, deadline)?,
         };
-        if !is_unchanged || self.lease != Some(lease) {
-            let key = format!("{REPORTS}{}", self.config.host);
+        if !is_unchanged || self.report_lease != Some(lease) {
+            let key = format!("{REPORT_KEY_PREFIX}{}", self.config.host);
             let value = serde_json::to_vec(own_report).unwrap_or_default();
             let change = Change::Put { key, value, lease: Some(lease) };
             self.client()?.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)?;
         }
-        (self.lease, self.published) = (Some(lease), Some(own_report.clone()));
+        (self.report_lease, self.published) = (Some(lease), Some(own_report.clone()));
         Ok(())
     }
 
     /// Takes the bootstrap lock, if it is free and no report has changed since it was read.
-    fn lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, EtcdError> {
+    fn try_bootstrap_lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, EtcdError> {
         let host = self.config.host.clone();
         let client = self.client()?;
         let lease = client.grant(LOCK_TTL, deadline)?;
-        let mut compares = vec![Compare::Created { key: LOCK.to_owned(), revision: 0 }];
+        let mut compares = vec![Compare::Created { key: LOCK_KEY.to_owned(), revision: 0 }];
         compares.extend(entries.iter().map(|e| Compare::Modified { key: e.key.clone(), revision: e.mod_revision }));
-        let change = Change::Put { key: LOCK.to_owned(), value: host.into_bytes(), lease: Some(lease) };
-        let taken = matches!(client.txn(&Txn { compares, changes: vec![change] }, deadline)?, Swap::Done(_));
-        self.lock = taken.then_some(lease);
+        let change = Change::Put { key: LOCK_KEY.to_owned(), value: host.into_bytes(), lease: Some(lease) };
+        let taken = matches!(client.txn(&Txn { compares, changes: vec![change] }, deadline)?, TxnOutcome::Committed(_));
+        self.lock_lease = taken.then_some(lease);
         Ok(taken)
     }
 }
@@ -387,7 +387,8 @@ fn to_position(position: &GaleraPosition) -> Position {
     }
 }
 
-fn reports(entries: &[Entry]) -> BTreeMap<String, Report> {
-    let report = |e: &Entry| Some((e.key.strip_prefix(REPORTS)?.to_owned(), serde_json::from_slice(&e.value).ok()?));
+fn parse_reports(entries: &[Entry]) -> BTreeMap<String, Report> {
+    let report =
+        |e: &Entry| Some((e.key.strip_prefix(REPORT_KEY_PREFIX)?.to_owned(), serde_json::from_slice(&e.value).ok()?));
     entries.iter().filter_map(report).collect()
 }

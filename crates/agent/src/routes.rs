@@ -63,7 +63,7 @@ async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> R
     while name == DATABASE && board.awaits_first_verdict(&name) {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    match board.answer(&name) {
+    match board.health_check(&name) {
         Some(verdict) if verdict.ok => (StatusCode::OK, Json(verdict)).into_response(),
         Some(verdict) => (StatusCode::SERVICE_UNAVAILABLE, Json(verdict)).into_response(),
         None => StatusCode::NOT_FOUND.into_response(),
@@ -75,7 +75,7 @@ async fn primary(board: State<Arc<Board>>) -> Response {
     verdict(board, Path("database".to_owned())).await
 }
 
-const MAX_LAG: Duration = Duration::from_secs(10);
+const DEFAULT_MAX_LAG: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
 struct ReplicaQuery {
@@ -85,7 +85,7 @@ struct ReplicaQuery {
 
 /// 200 if this host is a replica that follows the current primary within `max_lag`.
 async fn replica(State(board): State<Arc<Board>>, Query(query): Query<ReplicaQuery>) -> Response {
-    let max_lag = query.max_lag.map_or(MAX_LAG, |s| Duration::from_secs(s.into()));
+    let max_lag = query.max_lag.map_or(DEFAULT_MAX_LAG, |s| Duration::from_secs(s.into()));
     let lag = board.lag();
     let ok = lag.is_some_and(|lag| lag <= max_lag);
     let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };

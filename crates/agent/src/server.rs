@@ -20,7 +20,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
 /// Passes TLS connections to the history thread. The history shares the HTTP port, so it needs no firewall change.
-pub type Handoff = tokio::sync::mpsc::Sender<std::net::TcpStream>;
+pub type TlsHandoff = tokio::sync::mpsc::Sender<std::net::TcpStream>;
 
 /// The first byte of a TLS connection, which no HTTP request begins with.
 const TLS_HANDSHAKE: u8 = 0x16;
@@ -37,7 +37,7 @@ pub async fn serve(
     listen: SocketAddr,
     mut inherited: Option<std::net::TcpListener>,
     router: Router,
-    tls: Handoff,
+    tls: TlsHandoff,
 ) -> io::Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -91,7 +91,7 @@ pub async fn serve_peers(address: SocketAddr, allowed: BTreeSet<IpAddr>, router:
 async fn accept_loop(
     listener: impl Future<Output = TcpListener>,
     router: Router,
-    tls: Handoff,
+    tls: TlsHandoff,
     permits: Arc<Semaphore>,
     allowed: Option<BTreeSet<IpAddr>>,
 ) {
@@ -133,7 +133,7 @@ async fn bind(address: SocketAddr) -> TcpListener {
     }
 }
 
-async fn serve_connection(stream: TcpStream, router: Router, tls: Handoff) -> Result<(), hyper::Error> {
+async fn serve_connection(stream: TcpStream, router: Router, tls: TlsHandoff) -> Result<(), hyper::Error> {
     let _ = stream.set_nodelay(true);
     let mut first = [0];
     if !matches!(timeout(HEADER_TIMEOUT, stream.peek(&mut first)).await, Ok(Ok(1))) {

@@ -7,7 +7,7 @@ use std::time::Instant;
 use retry::Retry;
 
 use super::*;
-use crate::board::{Answer, Board};
+use crate::board::{Board, ProbeRound};
 use crate::router;
 
 /// Starts a server on a free loopback port. It runs until the returned runtime is dropped.
@@ -45,16 +45,16 @@ fn the_verdict_route_serves_cached_results() {
     let starting = get(address, "/verdict/database");
     assert!(starting.starts_with("HTTP/1.0 503") && starting.contains("agent-starting"), "{starting}");
 
-    board.publish("database", Answer { ok: true, ..Answer::default() });
+    board.publish("database", ProbeRound { ok: true, ..ProbeRound::default() });
     assert!(get(address, "/verdict/database").starts_with("HTTP/1.0 200"));
     let note = Some(wire::Note::new("agent-other-writes").with("host", "node2"));
-    board.publish("database", Answer { note, ..Answer::default() });
+    board.publish("database", ProbeRound { note, ..ProbeRound::default() });
     let failing = get(address, "/verdict/database");
     assert!(failing.starts_with("HTTP/1.0 503"), "{failing}");
     assert!(failing.contains(r#""note":{"code":"agent-other-writes","args":{"host":"node2"}}"#), "{failing}");
 
     let old = clock_before(Duration::from_secs(3));
-    board.publish_at("gateway", Answer { ok: true, ..Answer::default() }, old);
+    board.publish_at("gateway", ProbeRound { ok: true, ..ProbeRound::default() }, old);
     let stale = get(address, "/verdict/gateway");
     assert!(stale.starts_with("HTTP/1.0 503") && stale.contains("agent-stale"), "{stale}");
 }
@@ -66,7 +66,7 @@ fn a_restarted_agent_delays_the_response_until_it_has_a_result() {
     let pending = std::thread::spawn(move || get(address, "/verdict/database"));
     for note in [Some(wire::Note::new("agent-unconfirmed")), None] {
         std::thread::sleep(Duration::from_millis(40));
-        board.publish("database", Answer { ok: note.is_none(), note, ..Answer::default() });
+        board.publish("database", ProbeRound { ok: note.is_none(), note, ..ProbeRound::default() });
     }
     assert!(pending.join().unwrap().starts_with("HTTP/1.0 200"));
 }

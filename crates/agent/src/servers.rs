@@ -19,14 +19,14 @@ use crate::board::Board;
 const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    answer(&board, &name, |report| match report {
+    agent_check_response(&board, &name, |report| match report {
         report if report.readings.contains_key(DRAINS) => "drain",
         // Marking a server down also closes the requests that are about to retry on another one. A server that has
         // exited is therefore drained before the gateway's third check fails.
-        report if is_expected(report) && host_service::has_ended(&name) => "drain",
+        report if should_be_running(report) && host_service::refuses_connections(&name) => "drain",
         // A server in maintenance is drained, but remains usable as a last resort.
-        report if serves(report) && board.maintenance().has(board.host()) => "up drain",
-        report if serves(report) => "up ready",
+        report if is_serving(report) && board.maintenance().has(board.host()) => "up drain",
+        report if is_serving(report) => "up ready",
         _ => "down",
     })
 }
@@ -34,27 +34,29 @@ pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) ->
 /// Whether the server is usable as a last resort. The last server is slow because it has all the load, and must not be
 /// removed for that.
 pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    answer(&board, &name, |report| if serves(report) || report.readings.contains_key(SLOW) { "ready" } else { "drain" })
+    agent_check_response(&board, &name, |report| {
+        if is_serving(report) || report.readings.contains_key(SLOW) { "ready" } else { "drain" }
+    })
 }
 
 /// The state of the new version on its spare port. With `maint`, a gateway does not even probe that port.
 pub async fn next_version(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    answer(&board, &name, |report| match report.readings.get(SPARE_MARKER).map(String::as_str) {
+    agent_check_response(&board, &name, |report| match report.readings.get(SPARE_MARKER).map(String::as_str) {
         Some("ready") => "ready",
         Some(_) => "drain",
         None => "maint",
     })
 }
 
-fn serves(report: &ProbeReport) -> bool {
-    report.ok && is_expected(report)
+fn is_serving(report: &ProbeReport) -> bool {
+    report.ok && should_be_running(report)
 }
 
-fn is_expected(report: &ProbeReport) -> bool {
+fn should_be_running(report: &ProbeReport) -> bool {
     !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::singleton::STANDBY)
 }
 
-fn answer(board: &Board, name: &str, keywords: impl Fn(&ProbeReport) -> &'static str) -> Response {
+fn agent_check_response(board: &Board, name: &str, keywords: impl Fn(&ProbeReport) -> &'static str) -> Response {
     let (reports, leaf) = (board.reports(components::SERVICE, MAX_REPORT_AGE), components::service_leaf(name));
     let keywords = reports.iter().find(|report| report.component == leaf).map_or("unknown", keywords);
     let mut response = format!("{keywords}\n").into_response();

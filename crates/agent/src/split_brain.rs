@@ -12,19 +12,19 @@ use crate::quarantine;
 
 /// Finds another primary component that is at least as large as this member's. Only a component without a majority
 /// queries the peers, because an unreachable peer delays the result.
-pub fn find_rival(session: &mut Session) -> Option<Split> {
+pub fn find_split(session: &mut Session) -> Option<Split> {
     let view = Status::read(session).ok()?.view();
     if view.is_empty() || 2 * view.len() > galera_members().len() {
         return None;
     }
-    let rival = rival_size(&view, quarantine::peers().iter().map(|peer| peer.view.as_slice()))?;
+    let rival = rival_size(&view, quarantine::fetch_peer_reports().iter().map(|peer| peer.view.as_slice()))?;
     (rival >= view.len()).then_some(Split { own: view.len(), rival })
 }
 
 /// Runs in the recovery daemon.
 pub fn check(detector: &mut SplitDetector, session: &mut Session) -> Result<(), Error> {
-    let response = detector.observe(find_rival(session), pause::current().is_some());
-    safeguards::publish_split(response >= SplitResponse::Report)?;
+    let response = detector.observe(find_split(session), pause::current().is_some());
+    safeguards::publish_split_brain(response >= SplitResponse::Report)?;
     if response >= SplitResponse::MarkForked {
         preserve::mark_forked()?;
     }

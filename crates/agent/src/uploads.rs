@@ -34,7 +34,7 @@ impl Read for BlockingBody {
     }
 }
 
-async fn answer(request: Request) -> Response {
+async fn handle_request(request: Request) -> Response {
     let (head, body) = request.into_parts();
     let mut body = BlockingBody { body, rest: Bytes::new(), runtime: Handle::current() };
     let work = move || host_registry::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
@@ -52,6 +52,6 @@ pub fn serve() -> io::Result<()> {
         let listener = tokio::net::UnixListener::bind(&path)?;
         // nginx's workers need access. Without the password, the socket allows nothing that the network does not.
         fs::set_permissions(&path, Permissions::from_mode(0o666))?;
-        axum::serve(listener, axum::Router::new().fallback(answer)).await
+        axum::serve(listener, axum::Router::new().fallback(handle_request)).await
     })
 }

@@ -27,7 +27,7 @@ const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 /// Prints the verdict as JSON, and exits with success if it passes.
 pub fn query_verdict(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
-    let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
+    let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG_FILE), verdict);
     // keepalived closes the other end of the pipe, so write errors are ignored.
     let _ = writeln!(io::stdout(), "{body}");
     if passes { ExitCode::SUCCESS } else { ExitCode::FAILURE }
@@ -84,7 +84,7 @@ mod tests {
 
     use super::*;
 
-    fn agent(response: &'static str) -> SocketAddr {
+    fn mock_server(response: &'static str) -> SocketAddr {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         std::thread::spawn(move || {
@@ -129,15 +129,15 @@ mod tests {
 
     #[test]
     fn the_agents_verdict_overrides_the_probes() {
-        let config = config(agent(HEALTHY));
-        assert!(decide(agent(HEALTHY), &config.0, "gateway").0);
-        assert!(!decide(agent(UNHEALTHY), &config.0, "gateway").0);
+        let config = config(mock_server(HEALTHY));
+        assert!(decide(mock_server(HEALTHY), &config.0, "gateway").0);
+        assert!(!decide(mock_server(UNHEALTHY), &config.0, "gateway").0);
     }
 
     #[test]
     fn without_an_agent_the_probes_are_run() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let (healthy, unhealthy) = (config(agent(HEALTHY)), agent(UNHEALTHY));
+        let (healthy, unhealthy) = (config(mock_server(HEALTHY)), mock_server(UNHEALTHY));
         assert!(decide(closed, &healthy.0, "gateway").0);
         let unresponsive = TcpListener::bind("127.0.0.1:0").unwrap();
         let started = Instant::now();
@@ -164,7 +164,7 @@ mod tests {
         assert!(decide(address, Path::new("/nonexistent"), "gateway").0);
         // A newly failing check returns at once, so that the address is released without delay.
         let started = Instant::now();
-        assert!(!decide(agent(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
+        assert!(!decide(mock_server(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
         assert!(started.elapsed() < RECOVERY_WAIT_LIMIT);
     }
 
@@ -177,7 +177,7 @@ mod tests {
             let _ = stream.read(&mut [0; 1024]);
             stream.write_all(UNHEALTHY.as_bytes()).unwrap();
         });
-        assert!(!decide(address, &config(agent(HEALTHY)).0, "gateway").0);
+        assert!(!decide(address, &config(mock_server(HEALTHY)).0, "gateway").0);
         restarted.join().unwrap();
     }
 
@@ -186,7 +186,7 @@ mod tests {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let election = r#""reach":{"choices":[{"name":"vip-platform","verdict":"gateway","candidates":[]}]},"host""#;
         for (response, passes) in [(HEALTHY, true), (UNHEALTHY, false)] {
-            let config = config(agent(response));
+            let config = config(mock_server(response));
             let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, election, 1);
             std::fs::write(&config.0, text).unwrap();
             assert_eq!(decide(closed, &config.0, "vip-platform").0, passes);

@@ -6,12 +6,12 @@ use components::HostFacts;
 use model::{Cluster, Host, Preset};
 use wire::{Facts, Interface, Resource};
 
-fn written(cluster: &Cluster, host: &Host) -> String {
+fn rendered_config(cluster: &Cluster, host: &Host) -> String {
     let interfaces = vec![Interface { name: "ens3".to_owned(), addresses: vec![(host.address, 24)] }];
     let facts = Facts { interfaces, ..Facts::default() };
     let desired = components::by_id("agent").unwrap().desired(HostFacts { cluster, host, facts: &facts });
     let file = |resource: Resource| match resource {
-        Resource::File { path, content, .. } if path.ends_with(agent::CONFIG) => Some(content),
+        Resource::File { path, content, .. } if path.ends_with(agent::CONFIG_FILE) => Some(content),
         _ => None,
     };
     desired.into_iter().find_map(file).unwrap()
@@ -23,7 +23,7 @@ fn the_rendered_configuration_round_trips() {
     for text in [model::preset(Preset::Single), model::preset(Preset::FiveNode), replicated] {
         let cluster = model::parse(text).unwrap();
         for host in &cluster.hosts {
-            let text = written(&cluster, host);
+            let text = rendered_config(&cluster, host);
             let config: agent::Config = serde_json::from_str(&text).unwrap();
             let written: serde_json::Value = serde_json::from_str(&text).unwrap();
             assert_eq!(written, serde_json::to_value(&config).unwrap(), "{} {}", cluster.name, host.name);

@@ -14,13 +14,13 @@ use crate::names::parse_timestamp;
 use crate::snapshot::{self, Snapshot};
 
 pub const PREFIX: &str = "files/";
-pub const BEGUN: &str = "begun";
-pub const ARCHIVE: &str = "age";
-pub const VERIFIED: &str = "verified";
+pub const BEGUN_SUFFIX: &str = "begun";
+pub const ARCHIVE_SUFFIX: &str = "age";
+pub const VERIFIED_SUFFIX: &str = "verified";
 /// File backups are full copies, so their interval is at least a day. One becomes due after half the interval.
 const MIN_INTERVAL_S: u64 = 86_400;
 
-pub fn object(backup: &Snapshot, kind: &str) -> String {
+pub fn object_name(backup: &Snapshot, kind: &str) -> String {
     format!("{PREFIX}{}-{}.{kind}", backup.name(), backup.cluster)
 }
 
@@ -50,8 +50,8 @@ impl FileBackups {
                 .map(|(it, _)| it)
                 .collect()
         };
-        let archives = of_kind(ARCHIVE);
-        Self { begun: of_kind(BEGUN), verified: &of_kind(VERIFIED) & &archives, complete: archives }
+        let archives = of_kind(ARCHIVE_SUFFIX);
+        Self { begun: of_kind(BEGUN_SUFFIX), verified: &of_kind(VERIFIED_SUFFIX) & &archives, complete: archives }
     }
 
     pub fn latest_verified(&self, cluster: &str) -> Option<&Snapshot> {
@@ -65,10 +65,10 @@ impl FileBackups {
     }
 
     /// This cluster's backups to delete. An unverified backup never causes the deletion of a verified one.
-    pub fn outdated(&self, keep: Retention, cluster: &str, now_s: i64) -> Vec<Snapshot> {
+    pub fn expired(&self, keep: Retention, cluster: &str, now_s: i64) -> Vec<Snapshot> {
         let expired_among = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
             let backups: Vec<_> = backups.iter().cloned().collect();
-            snapshot::outdated(keep, &backups, cluster, now_s).into_iter().cloned().collect()
+            snapshot::expired(keep, &backups, cluster, now_s).into_iter().cloned().collect()
         };
         expired_among(&self.verified).into_iter().chain(&expired_among(&self.complete) - &self.verified).collect()
     }
@@ -85,33 +85,33 @@ mod tests {
     const DAY: i64 = 86_400;
 
     /// Each backup is given as its day, its cluster and its object kinds.
-    fn present(backups: &[(i64, &str, &[&str])]) -> FileBackups {
+    fn file_backups(backups: &[(i64, &str, &[&str])]) -> FileBackups {
         let objects = |(day, cluster, kinds): &(i64, &str, &[&str])| {
             let backup = Snapshot { taken_s: day * DAY, host: "db-1.a".to_owned(), cluster: (*cluster).to_owned() };
-            kinds.iter().map(|kind| object(&backup, kind)).collect::<Vec<_>>()
+            kinds.iter().map(|kind| object_name(&backup, kind)).collect::<Vec<_>>()
         };
         FileBackups::from_objects(&backups.iter().flat_map(objects).collect::<Vec<_>>())
     }
 
     #[test]
     fn retention_ignores_other_clusters_and_keeps_the_latest_verified_backup() {
-        let (verified, unverified) = (&[ARCHIVE, VERIFIED][..], &[ARCHIVE][..]);
-        let all = present(&[
+        let (verified, unverified) = (&[ARCHIVE_SUFFIX, VERIFIED_SUFFIX][..], &[ARCHIVE_SUFFIX][..]);
+        let all = file_backups(&[
             (1, "other", verified),
             (2, "own", verified),
             (3, "own", verified),
             (4, "own", unverified),
             (5, "own", unverified),
         ]);
-        let expired = all.outdated(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY);
+        let expired = all.expired(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY);
         assert_eq!(expired.iter().map(|backup| backup.taken_s / DAY).collect::<Vec<_>>(), [2, 4]);
         assert_eq!(all.latest_verified("own").unwrap().taken_s, 3 * DAY);
-        assert_eq!(present(&[(1, "own", &[VERIFIED])]).latest_verified("own"), None, "its archive is gone");
+        assert_eq!(file_backups(&[(1, "own", &[VERIFIED_SUFFIX])]).latest_verified("own"), None, "its archive is gone");
     }
 
     #[test]
     fn a_backup_is_due_at_most_twice_a_day_and_not_while_one_is_running() {
-        let begun = present(&[(1, "own", &[BEGUN])]);
+        let begun = file_backups(&[(1, "own", &[BEGUN_SUFFIX])]);
         assert!(!begun.is_due("own", 3600, DAY + 7200) && begun.is_due("own", 3600, 2 * DAY));
         assert!(begun.is_due("other", 3600, DAY + 7200));
         assert!(

@@ -27,7 +27,7 @@ const GRACE_PERIOD_S: i64 = 600;
 
 /// The end of the archived binary logs, if that is more than two intervals ago. Later writes would be lost with the
 /// database hosts. Logs after a gap are ignored.
-pub fn binlogs_late(status: &BackupStatus, every_s: u64, now_s: i64) -> Option<i64> {
+pub fn binlogs_stale_since(status: &BackupStatus, every_s: u64, now_s: i64) -> Option<i64> {
     let limit = i64::try_from(every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(GRACE_PERIOD_S);
     let last_s = status.gap_s.or(status.binlogs_s).unwrap_or(status.since_s).max(status.since_s);
     (now_s - last_s > limit).then_some(last_s)

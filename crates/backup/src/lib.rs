@@ -15,11 +15,11 @@ pub mod sets;
 pub mod snapshot;
 mod window;
 
-pub use freshness::{Freshness, binlogs_late, freshness};
+pub use freshness::{Freshness, binlogs_stale_since, freshness};
 pub use names::{BackupName, Binlog, format_timestamp, parse_timestamp};
-pub use ownership::{Ownership, identity, latest};
+pub use ownership::{Ownership, cluster_id, latest_backup};
 pub use recovery_target::{format_time, parse_until};
-pub use replay::{Gap, gap_after, latest_recoverable_time, replay, unrecoverable_periods};
-pub use retention::{Expired, retention};
+pub use replay::{UnreachableTarget, gap_after, latest_recoverable_time, select_binlogs, unrecoverable_periods};
+pub use retention::{Expired, select_expired};
 pub use schedule::{BackupCandidate, is_due, select_host, start_delay};
-pub use window::{BinlogFilter, Position, Window};
+pub use window::{BinlogFilter, Position, ReplayRange};

@@ -27,7 +27,7 @@ pub fn parse_timestamp(text: &str) -> Option<i64> {
 /// A backup's start time and host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BackupName {
-    pub begun_s: i64,
+    pub started_s: i64,
     pub host: String,
 }
 
@@ -35,11 +35,11 @@ impl BackupName {
     pub fn parse(text: &str) -> Option<Self> {
         let (time, host) = text.split_once('-')?;
         let is_valid_host = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-        Some(Self { begun_s: parse_timestamp(time)?, host: is_valid_host.then(|| host.to_owned())? })
+        Some(Self { started_s: parse_timestamp(time)?, host: is_valid_host.then(|| host.to_owned())? })
     }
 
     /// The object name for a `kind`: `age`, `json`, `verified`, `failed` or `begun`.
-    pub fn object(&self, kind: &str) -> String {
+    pub fn object_name(&self, kind: &str) -> String {
         format!("base/{self}.{kind}")
     }
 
@@ -52,7 +52,7 @@ impl BackupName {
 
 impl std::fmt::Display for BackupName {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}-{}", format_timestamp(self.begun_s), self.host)
+        write!(f, "{}-{}", format_timestamp(self.started_s), self.host)
     }
 }
 
@@ -71,7 +71,7 @@ pub struct Binlog {
 }
 
 impl Binlog {
-    pub fn object(&self) -> String {
+    pub fn object_name(&self) -> String {
         let cluster = self.cluster.as_ref().map(|c| format!("-{c}")).unwrap_or_default();
         format!(
             "binlog/{}/{}-{}-{:06}{cluster}.age",
@@ -99,7 +99,7 @@ impl Binlog {
 
     /// Whether the log ends before the oldest backup started, so that no restore can use it. Without any backup, it may
     /// belong to one that is in progress.
-    pub fn is_useless(&self, oldest_s: Option<i64>) -> bool {
+    pub fn is_obsolete(&self, oldest_s: Option<i64>) -> bool {
         oldest_s.is_some_and(|oldest| self.to_s < oldest)
     }
 }
@@ -110,17 +110,17 @@ mod tests {
 
     #[test]
     fn names_round_trip() {
-        let name = BackupName { begun_s: 1_795_141_800, host: "db-2".into() };
+        let name = BackupName { started_s: 1_795_141_800, host: "db-2".into() };
         assert_eq!(name.to_string(), "20261120T023000Z-db-2");
         assert_eq!(BackupName::parse("20261120T023000Z-db-2"), Some(name.clone()));
-        assert_eq!(BackupName::from_object_name(&name.object("verified")), Some((name, "verified")));
+        assert_eq!(BackupName::from_object_name(&name.object_name("verified")), Some((name, "verified")));
         let old =
             Binlog { host: "db-2".into(), from_s: 1_795_141_800, to_s: 1_795_142_100, sequence: 17, cluster: None };
-        assert_eq!(old.object(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017.age");
-        assert_eq!(Binlog::from_object_name(&old.object()), Some(old.clone()));
+        assert_eq!(old.object_name(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017.age");
+        assert_eq!(Binlog::from_object_name(&old.object_name()), Some(old.clone()));
         let new = Binlog { cluster: Some("5f0c".into()), ..old };
-        assert_eq!(new.object(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017-5f0c.age");
-        assert_eq!(Binlog::from_object_name(&new.object()), Some(new));
+        assert_eq!(new.object_name(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017-5f0c.age");
+        assert_eq!(Binlog::from_object_name(&new.object_name()), Some(new));
     }
 
     #[test]

@@ -3,14 +3,14 @@
 //! to them.
 
 use sha2::{Digest, Sha256};
-use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
+use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, RecoveryTarget};
 
 use crate::names::Binlog;
 use crate::replay::spans;
-use crate::window::is_past;
+use crate::window::is_past_target;
 
 /// Derives a cluster's ID from its intermediate CA certificate, which is unique to it.
-pub fn identity(certificate: &str) -> String {
+pub fn cluster_id(certificate: &str) -> String {
     Sha256::digest(certificate.as_bytes()).iter().take(8).map(|b| format!("{b:02x}")).collect()
 }
 
@@ -66,15 +66,15 @@ impl Ownership<'_> {
 
 /// Resolves `latest`: the last backup that ended before the recovery target, preferably this cluster's. Failed backups
 /// and safety backups are never selected.
-pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
+pub fn latest_backup<'b>(until: &RecoveryTarget, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
-        let in_time = !matches!(until, Until::Time(at_s) if b.record.ended_s > *at_s);
+        let in_time = !matches!(until, RecoveryTarget::Time(at_s) if b.record.ended_s > *at_s);
         in_time && b.failed.is_none() && !b.record.is_safety()
     };
     // Every cluster numbers its transactions from one, so a GTID must not decide whose backup is restored.
     let only_foreign = backups.iter().filter(usable).all(|b| b.of_another);
     let candidates = backups.iter().filter(usable).filter(|b| b.of_another == only_foreign);
-    candidates.filter(|b| !is_past(&b.record, until)).max_by_key(|b| b.record.begun_s)
+    candidates.filter(|b| !is_past_target(&b.record, until)).max_by_key(|b| b.record.begun_s)
 }
 
 #[cfg(test)]
@@ -89,17 +89,17 @@ mod tests {
     #[test]
     fn latest_skips_safety_and_failed_backups_and_prefers_this_cluster() {
         let mut all = [10, 20, 30, 40, 50].map(|at_s| backup(at_s, false));
-        let name = |until: &Until, all: &[ListedBackup]| latest(until, all).map(|b| b.record.begun_s);
-        assert_eq!(name(&Until::Backup, &all), Some(50));
+        let name = |until: &RecoveryTarget, all: &[ListedBackup]| latest_backup(until, all).map(|b| b.record.begun_s);
+        assert_eq!(name(&RecoveryTarget::Backup, &all), Some(50));
         all[4].record.held_until_s = Some(99);
         all[3].failed =
             Some(wire::backup::FailedVerification { host: "a".into(), at_s: 41, why: wire::Note::new("x") });
         all[2].of_another = true;
-        assert_eq!(name(&Until::Backup, &all), Some(20));
-        assert_eq!(name(&Until::Time(75), &all), Some(10));
+        assert_eq!(name(&RecoveryTarget::Backup, &all), Some(20));
+        assert_eq!(name(&RecoveryTarget::Time(75), &all), Some(10));
         // After all hosts were lost, only the lost cluster's backups exist.
-        assert_eq!(name(&Until::Latest, &all[2..]), Some(30));
-        assert_eq!(name(&Until::Latest, &all[3..]), None);
+        assert_eq!(name(&RecoveryTarget::Latest, &all[2..]), Some(30));
+        assert_eq!(name(&RecoveryTarget::Latest, &all[3..]), None);
     }
 
     #[test]
@@ -114,7 +114,11 @@ mod tests {
             ("0-1-5", &all[..1], Some(10)),
             ("0-1-2", &all[..1], None),
         ] {
-            assert_eq!(latest(&Until::Gtid(gtid.into()), backups).map(|b| b.record.begun_s), expected, "{gtid}");
+            assert_eq!(
+                latest_backup(&RecoveryTarget::Gtid(gtid.into()), backups).map(|b| b.record.begun_s),
+                expected,
+                "{gtid}"
+            );
         }
     }
 

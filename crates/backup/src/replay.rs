@@ -2,22 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
+use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, RecoveryTarget};
 
 use crate::names::Binlog;
 
 /// Why the recovery target cannot be reached.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Gap {
+pub enum UnreachableTarget {
     /// The target is before the end of the backup.
     #[error("the recovery target is earlier than the backup")]
-    Before,
+    BeforeBackup,
     /// No host's logs continue from the backup.
     #[error("no host's binary logs reach back to the start of the backup")]
-    None,
+    NoLogs,
     /// The longest chain of logs ends before the target, at this Unix time.
     #[error("the binary logs end at {0}")]
-    Ends(i64),
+    LogsEnd(i64),
 }
 
 /// The logs to apply, in order: an unbroken chain of one host that starts before the backup. The backup's own host is
@@ -25,36 +25,41 @@ pub enum Gap {
 ///
 /// The caller must stop at the first transaction after the target, not at the first log that was opened after it: a
 /// server that was offline first writes the transactions that it missed into its new log.
-pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Vec<Binlog>, Gap> {
+pub fn select_binlogs(
+    record: &BackupRecord,
+    until: &RecoveryTarget,
+    all: &[Binlog],
+) -> Result<Vec<Binlog>, UnreachableTarget> {
     let target_s = match until {
-        Until::Backup => return Ok(vec![]),
+        RecoveryTarget::Backup => return Ok(vec![]),
         // The data is from some time during the backup, so a target before its end may be unreachable.
-        Until::Time(at_s) if *at_s < record.ended_s => return Err(Gap::Before),
-        Until::Time(at_s) => Some(*at_s),
-        Until::Latest | Until::Gtid(_) => None,
+        RecoveryTarget::Time(at_s) if *at_s < record.ended_s => return Err(UnreachableTarget::BeforeBackup),
+        RecoveryTarget::Time(at_s) => Some(*at_s),
+        RecoveryTarget::Latest | RecoveryTarget::Gtid(_) => None,
     };
-    if *until == Until::Latest
+    if *until == RecoveryTarget::Latest
         && let Some(at_s) = gap_after(record, all)
     {
-        return Err(if at_s > record.ended_s { Gap::Ends(at_s) } else { Gap::None });
+        return Err(if at_s > record.ended_s { UnreachableTarget::LogsEnd(at_s) } else { UnreachableTarget::NoLogs });
     }
     let mut chains: Vec<Vec<Binlog>> =
         by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).collect();
     let is_other_host = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
     // Without a target time, prefer the longest chain: other hosts keep logging while the backup's host is down.
-    let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if target_s.is_none() { end(c) } else { i64::MIN });
-    chains.sort_by_key(|c| (furthest(c), is_other_host(c), std::cmp::Reverse(end(c))));
-    let reaches = |c: &&Vec<Binlog>| target_s.is_none_or(|at_s| end(c) >= at_s);
-    match (chains.iter().find(reaches), chains.iter().map(|c| end(c)).max()) {
+    let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if target_s.is_none() { chain_end(c) } else { i64::MIN });
+    chains.sort_by_key(|c| (furthest(c), is_other_host(c), std::cmp::Reverse(chain_end(c))));
+    let reaches = |c: &&Vec<Binlog>| target_s.is_none_or(|at_s| chain_end(c) >= at_s);
+    match (chains.iter().find(reaches), chains.iter().map(|c| chain_end(c)).max()) {
         (Some(chain), _) => Ok(chain.clone()),
-        (None, Some(end)) => Err(Gap::Ends(end)),
-        (None, None) => Err(Gap::None),
+        (None, Some(end)) => Err(UnreachableTarget::LogsEnd(end)),
+        (None, None) => Err(UnreachableTarget::NoLogs),
     }
 }
 
 /// The latest time that any host's logs can recover from this backup. `None` if only the backup can be restored.
 pub fn latest_recoverable_time(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
-    let ends = by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).map(|chain| end(&chain));
+    let ends =
+        by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).map(|chain| chain_end(&chain));
     ends.max().filter(|at_s| *at_s > record.ended_s)
 }
 
@@ -112,7 +117,7 @@ fn follows(earlier: &Binlog, later: &Binlog) -> bool {
     later.from_s == earlier.to_s && later.sequence == earlier.sequence + 1
 }
 
-fn end(chain: &[Binlog]) -> i64 {
+fn chain_end(chain: &[Binlog]) -> i64 {
     chain.last().map_or(i64::MIN, |b| b.to_s)
 }
 
@@ -159,17 +164,18 @@ mod tests {
     #[test]
     fn logs_are_applied_from_the_backup_if_they_reach_the_target() {
         let all: Vec<_> = (0..5).map(|n| log("a", n * 100, n * 100 + 100, n as u32 + 1)).collect();
-        let sequences =
-            |until| replay(&record(150), &until, &all).map(|c| c.iter().map(|b| b.sequence).collect::<Vec<_>>());
-        assert_eq!(sequences(Until::Backup), Ok(vec![]));
+        let sequences = |until| {
+            select_binlogs(&record(150), &until, &all).map(|c| c.iter().map(|b| b.sequence).collect::<Vec<_>>())
+        };
+        assert_eq!(sequences(RecoveryTarget::Backup), Ok(vec![]));
         // The last log may start with transactions that are older than the log itself.
-        assert_eq!(sequences(Until::Time(160)), Ok(vec![2, 3, 4, 5]));
-        assert_eq!(sequences(Until::Time(350)), Ok(vec![2, 3, 4, 5]));
-        assert_eq!(sequences(Until::Latest), Ok(vec![2, 3, 4, 5]));
-        assert_eq!(sequences(Until::Gtid("0-1-9".into())), Ok(vec![2, 3, 4, 5]));
-        assert_eq!(sequences(Until::Time(154)), Err(Gap::Before));
-        assert_eq!(sequences(Until::Time(501)), Err(Gap::Ends(500)));
-        assert_eq!(replay(&record(600), &Until::Latest, &all), Err(Gap::None));
+        assert_eq!(sequences(RecoveryTarget::Time(160)), Ok(vec![2, 3, 4, 5]));
+        assert_eq!(sequences(RecoveryTarget::Time(350)), Ok(vec![2, 3, 4, 5]));
+        assert_eq!(sequences(RecoveryTarget::Latest), Ok(vec![2, 3, 4, 5]));
+        assert_eq!(sequences(RecoveryTarget::Gtid("0-1-9".into())), Ok(vec![2, 3, 4, 5]));
+        assert_eq!(sequences(RecoveryTarget::Time(154)), Err(UnreachableTarget::BeforeBackup));
+        assert_eq!(sequences(RecoveryTarget::Time(501)), Err(UnreachableTarget::LogsEnd(500)));
+        assert_eq!(select_binlogs(&record(600), &RecoveryTarget::Latest, &all), Err(UnreachableTarget::NoLogs));
     }
 
     #[test]
@@ -179,8 +185,14 @@ mod tests {
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 300, 400, 4)],
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 200, 300, 1)],
         ] {
-            assert_eq!(replay(&record(50), &Until::Time(250), &all), Err(Gap::Ends(200)));
-            assert_eq!(replay(&record(50), &Until::Latest, &all), Err(Gap::Ends(200)));
+            assert_eq!(
+                select_binlogs(&record(50), &RecoveryTarget::Time(250), &all),
+                Err(UnreachableTarget::LogsEnd(200))
+            );
+            assert_eq!(
+                select_binlogs(&record(50), &RecoveryTarget::Latest, &all),
+                Err(UnreachableTarget::LogsEnd(200))
+            );
         }
     }
 
@@ -203,9 +215,9 @@ mod tests {
     #[test]
     fn another_members_logs_are_used_if_they_reach_further() {
         let all = [log("a", 0, 100, 1), log("b", 0, 100, 7), log("b", 100, 200, 8)];
-        let host_for = |at_s| replay(&record(50), &Until::Time(at_s), &all).map(|c| c[0].host.clone());
+        let host_for = |at_s| select_binlogs(&record(50), &RecoveryTarget::Time(at_s), &all).map(|c| c[0].host.clone());
         assert_eq!((host_for(90), host_for(190)), (Ok("a".into()), Ok("b".into())));
-        assert_eq!(replay(&record(50), &Until::Latest, &all).unwrap()[0].host, "b");
+        assert_eq!(select_binlogs(&record(50), &RecoveryTarget::Latest, &all).unwrap()[0].host, "b");
     }
 
     #[test]

@@ -17,7 +17,7 @@ pub struct Expired {
 }
 
 /// Every backup is kept this long: an operator who notices a mistake takes a backup first, and needs the previous one.
-const RECENT_S: i64 = 6 * 3600;
+const MIN_RETENTION_S: i64 = 6 * 3600;
 /// Point-in-time recovery must cover this period, so one older backup is kept.
 const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 
@@ -25,7 +25,7 @@ const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 /// verified one, or else the last. Regardless of `keep`, these are kept too: recent backups, the last one that is a day
 /// old, the latest, the latest verified, and held backups. Nothing is deleted that belongs, or may belong, to another
 /// cluster.
-pub fn retention(
+pub fn select_expired(
     keep: Retention,
     backups: &[ListedBackup],
     binlogs: &[Binlog],
@@ -36,7 +36,9 @@ pub fn retention(
     newest_first.sort_by_key(|b| (-b.record.begun_s, b.record.name.clone()));
     let mut retained: BTreeSet<&str> = BTreeSet::new();
     retained.extend(name(newest_first.first()));
-    for b in newest_first.iter().filter(|b| b.record.held_until_s > Some(now_s) || now_s - b.record.begun_s < RECENT_S)
+    for b in newest_first
+        .iter()
+        .filter(|b| b.record.held_until_s > Some(now_s) || now_s - b.record.begun_s < MIN_RETENTION_S)
     {
         retained.extend(name(Some(b)));
     }
@@ -138,7 +140,7 @@ pub(crate) mod tests {
         let verification = Verification { host: "a".into(), at_s, took_ms: 1, tables: 1, rows: 1 };
         ListedBackup {
             record: BackupRecord {
-                name: crate::names::BackupName { begun_s: at_s, host: "a".into() }.to_string(),
+                name: crate::names::BackupName { started_s: at_s, host: "a".into() }.to_string(),
                 cluster: Some("this".into()),
                 host: "a".into(),
                 begun_s: at_s,
@@ -162,7 +164,7 @@ pub(crate) mod tests {
 
     /// The kept backups, in hours since `MONDAY`.
     fn kept_at(keep: Retention, backups: &[ListedBackup], now_s: i64) -> Vec<i64> {
-        let expired = retention(keep, backups, &[], OWN, now_s).backups;
+        let expired = select_expired(keep, backups, &[], OWN, now_s).backups;
         let mut hours: Vec<i64> = backups
             .iter()
             .filter(|b| !expired.contains(&b.record.name))
@@ -223,7 +225,7 @@ pub(crate) mod tests {
         };
         let logs =
             [log(None, -1), log(Some("lost"), -1), log(Some("this"), 0), log(Some("this"), 2), log(Some("this"), 3)];
-        let expired = |ownership| retention(keep, &all, &logs, ownership, MONDAY + 999 * HOUR).binlogs;
+        let expired = |ownership| select_expired(keep, &all, &logs, ownership, MONDAY + 999 * HOUR).binlogs;
         assert_eq!(expired(OWN), logs[2..4]);
         assert_eq!(
             expired(Ownership { unproven: true, ..OWN }),
@@ -231,7 +233,8 @@ pub(crate) mod tests {
             "the backup without a cluster ID may need them"
         );
         // A host that does not know its cluster ID yet deletes nothing.
-        let without_id = retention(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
+        let without_id =
+            select_expired(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
         assert_eq!(without_id, Expired::default());
     }
 
@@ -259,10 +262,10 @@ pub(crate) mod tests {
         let log = |from_s, to_s| Binlog { host: "b".into(), from_s, to_s, sequence: 1, cluster: Some("this".into()) };
         let logs = [log(MONDAY - 900, MONDAY - 300), log(MONDAY - 300, MONDAY + 300), log(MONDAY + 300, MONDAY + 900)];
         let keep = Retention { daily: 1, weekly: 0 };
-        assert_eq!(retention(keep, &[backup(MONDAY, true)], &logs, OWN, 0).binlogs, logs[..1]);
-        assert_eq!(retention(keep, &[], &logs, OWN, 0).binlogs, []);
+        assert_eq!(select_expired(keep, &[backup(MONDAY, true)], &logs, OWN, 0).binlogs, logs[..1]);
+        assert_eq!(select_expired(keep, &[], &logs, OWN, 0).binlogs, []);
         let without_id = logs.clone().map(|l| Binlog { cluster: None, ..l });
-        assert_eq!(retention(keep, &[backup(MONDAY, true)], &without_id, OWN, 0).binlogs, without_id[..1]);
+        assert_eq!(select_expired(keep, &[backup(MONDAY, true)], &without_id, OWN, 0).binlogs, without_id[..1]);
     }
 
     proptest! {
@@ -271,7 +274,7 @@ pub(crate) mod tests {
             times in prop::collection::btree_map(0i64..40_000_000, any::<bool>(), 1..40), daily in 0u32..9, weekly in 0u32..5,
         ) {
             let all: Vec<_> = times.iter().map(|(t, v)| backup(MONDAY + t, *v)).collect();
-            let expired = retention(Retention { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
+            let expired = select_expired(Retention { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
             let is_kept = |b: &ListedBackup| !expired.contains(&b.record.name);
             prop_assert!(all.last().is_some_and(is_kept));
             prop_assert!(all.iter().rev().find(|b| b.verified.is_some()).is_none_or(is_kept));

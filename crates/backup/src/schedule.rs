@@ -7,11 +7,11 @@ use std::time::Duration;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BackupCandidate {
     /// The server is running and has the data.
-    pub serves: bool,
+    pub is_serving: bool,
     /// The server is the writer or the primary.
-    pub writes: bool,
+    pub is_writer: bool,
     /// The server is a replica that may never catch up, or its data may have diverged.
-    pub behind: bool,
+    pub is_behind: bool,
 }
 
 /// The delay per rank. It is long enough for the previous host to record that it has started.
@@ -29,11 +29,11 @@ pub fn start_delay(hosts: &[String], host: &str, state: BackupCandidate) -> Opti
     let rank = hosts.iter().position(|m| m == host)?;
     let rank = match state {
         _ if hosts.len() == 1 => 0,
-        BackupCandidate { writes: true, .. } => hosts.len(),
-        BackupCandidate { behind: true, .. } => hosts.len() + 1 + rank,
+        BackupCandidate { is_writer: true, .. } => hosts.len(),
+        BackupCandidate { is_behind: true, .. } => hosts.len() + 1 + rank,
         _ => rank,
     };
-    state.serves.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
+    state.is_serving.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
 }
 
 /// Whether a scheduled backup is still needed: none has started within the last half interval.
@@ -51,7 +51,7 @@ mod tests {
     }
 
     fn state(serves: bool, writes: bool) -> BackupCandidate {
-        BackupCandidate { serves, writes, behind: false }
+        BackupCandidate { is_serving: serves, is_writer: writes, is_behind: false }
     }
 
     #[test]
@@ -68,13 +68,13 @@ mod tests {
 
     #[test]
     fn the_writer_is_preferred_to_a_lagging_replica() {
-        let behind = BackupCandidate { behind: true, ..state(true, false) };
+        let behind = BackupCandidate { is_behind: true, ..state(true, false) };
         let choose =
             |all: [BackupCandidate; 3]| select_host(&hosts(), &hosts().into_iter().zip(all).collect()).unwrap();
         assert_eq!(choose([behind, state(true, true), state(true, false)]), "c");
         assert_eq!(choose([behind, state(true, true), behind]), "b");
         assert_eq!(
-            choose([behind, BackupCandidate { writes: true, ..behind }, behind]),
+            choose([behind, BackupCandidate { is_writer: true, ..behind }, behind]),
             "b",
             "every Galera member is outvoted"
         );

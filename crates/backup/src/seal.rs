@@ -26,11 +26,11 @@ type HmacSha256 = Hmac<Sha256>;
 
 /// Why an object cannot be encrypted or decrypted.
 #[derive(Debug, thiserror::Error)]
-pub enum SealError {
+pub enum EncryptionError {
     #[error("not a valid backup private key (age, X25519)")]
-    Identity,
+    InvalidPrivateKey,
     #[error("not a valid backup public key (age, X25519)")]
-    Recipient,
+    InvalidPublicKey,
     /// The key or name is wrong, or the content is modified or truncated.
     #[error("authentication failed: the file was modified, renamed or not written by this cluster")]
     Tampered,
@@ -44,10 +44,10 @@ pub fn new_identity() -> Secret {
     Secret::new(age::x25519::Identity::generate().to_string().expose_secret().to_owned())
 }
 
-fn parse(identity: &Secret) -> Result<age::x25519::Identity, SealError> {
+fn parse_identity(identity: &Secret) -> Result<age::x25519::Identity, EncryptionError> {
     // A key file may contain comments.
     let line = identity.expose().lines().map(str::trim).find(|l| l.starts_with("AGE-SECRET-KEY-"));
-    line.and_then(|l| l.parse().ok()).ok_or(SealError::Identity)
+    line.and_then(|l| l.parse().ok()).ok_or(EncryptionError::InvalidPrivateKey)
 }
 
 /// This many leading bytes of an object identify the key that decrypts it, whatever else its header holds.
@@ -57,25 +57,25 @@ pub const HEADER_BYTES: u64 = 8 << 10;
 pub fn find_decryption_key(head: &[u8], keys: &Secret) -> Option<Secret> {
     let lines = keys.expose().lines().map(str::trim).filter(|l| l.starts_with("AGE-SECRET-KEY-"));
     lines.map(|l| Secret::new(l.to_owned())).find(|key| {
-        let Ok(identity) = parse(key) else { return false };
+        let Ok(identity) = parse_identity(key) else { return false };
         let decryptor = age::Decryptor::new_buffered(head);
         decryptor.is_ok_and(|d| d.decrypt(std::iter::once(&identity as &dyn age::Identity)).is_ok())
     })
 }
 
 /// The first private key in a text, without comments or other lines.
-pub fn first_identity(identity: &Secret) -> Result<Secret, SealError> {
-    Ok(Secret::new(parse(identity)?.to_string().expose_secret().to_owned()))
+pub fn first_identity(identity: &Secret) -> Result<Secret, EncryptionError> {
+    Ok(Secret::new(parse_identity(identity)?.to_string().expose_secret().to_owned()))
 }
 
 /// The public key of an identity, which age calls a recipient.
-pub fn recipient(identity: &Secret) -> Result<String, SealError> {
-    Ok(parse(identity)?.to_public().to_string())
+pub fn recipient(identity: &Secret) -> Result<String, EncryptionError> {
+    Ok(parse_identity(identity)?.to_public().to_string())
 }
 
 /// Derives the MAC key with which hosts authenticate their objects. It reveals nothing about the private key.
-pub fn derive_mac_key(identity: &Secret) -> Result<Secret, SealError> {
-    let key = parse(identity)?.to_string();
+pub fn derive_mac_key(identity: &Secret) -> Result<Secret, EncryptionError> {
+    let key = parse_identity(identity)?.to_string();
     let mut hash = new_mac(key.expose_secret().as_bytes());
     hash.update(MAC_KEY_CONTEXT);
     Ok(Secret::new(hash.finalize().into_bytes().iter().map(|b| format!("{b:02x}")).collect()))
@@ -94,35 +94,35 @@ fn start_mac(mac_key: &Secret, name: &str) -> HmacSha256 {
 }
 
 /// Compresses, encrypts and authenticates data on its way to the target.
-pub struct Sealer<W: Write> {
+pub struct ObjectEncryptor<W: Write> {
     encoder: zstd::Encoder<'static, age::stream::StreamWriter<MacWriter<W>>>,
-    raw: u64,
+    raw_bytes: u64,
 }
 
-impl<W: Write> Sealer<W> {
+impl<W: Write> ObjectEncryptor<W> {
     /// Starts the object `name`.
     #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
-    pub fn new(target: W, name: &str, recipient: &str, mac_key: &Secret) -> Result<Self, SealError> {
-        let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| SealError::Recipient)?;
+    pub fn new(target: W, name: &str, recipient: &str, mac_key: &Secret) -> Result<Self, EncryptionError> {
+        let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| EncryptionError::InvalidPublicKey)?;
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
-            .map_err(|_| SealError::Recipient)?;
+            .map_err(|_| EncryptionError::InvalidPublicKey)?;
         let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(mac_key, name), written: 0 })?;
-        Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw: 0 })
+        Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw_bytes: 0 })
     }
 
     /// Appends the MAC. Returns the writer, the raw size and the stored size.
-    pub fn finish(self) -> Result<(W, u64, u64), SealError> {
+    pub fn finish(self) -> Result<(W, u64, u64), EncryptionError> {
         let mut writer = self.encoder.finish()?.finish()?;
         let mac = writer.hash.clone().finalize().into_bytes();
         writer.target.write_all(&mac)?;
-        Ok((writer.target, self.raw, writer.written + MAC_BYTES as u64))
+        Ok((writer.target, self.raw_bytes, writer.written + MAC_BYTES as u64))
     }
 }
 
-impl<W: Write> Write for Sealer<W> {
+impl<W: Write> Write for ObjectEncryptor<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.encoder.write(bytes)?;
-        self.raw += written as u64;
+        self.raw_bytes += written as u64;
         Ok(written)
     }
 
@@ -156,11 +156,16 @@ impl<W: Write> Write for MacWriter<W> {
 struct TargetError(io::Error);
 
 /// Decrypts an object into `out`. The output may be used only after `Ok`, because the MAC is at the end.
-pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Write) -> Result<u64, SealError> {
-    let key = parse(identity)?;
+pub fn decrypt<R: Read>(
+    target: R,
+    name: &str,
+    identity: &Secret,
+    out: &mut impl Write,
+) -> Result<u64, EncryptionError> {
+    let key = parse_identity(identity)?;
     let mut reader =
         MacReader { target, hash: start_mac(&derive_mac_key(identity)?, name), lookahead: Vec::new(), ended: false };
-    let copied = (|| -> Result<u64, SealError> {
+    let copied = (|| -> Result<u64, EncryptionError> {
         let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut reader)).map_err(classify_age_error)?;
         let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(classify_age_error)?;
         let mut decoder = zstd::Decoder::new(decrypted)?;
@@ -179,18 +184,18 @@ pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Wr
     Ok(copied)
 }
 
-fn classify_age_error(error: age::DecryptError) -> SealError {
+fn classify_age_error(error: age::DecryptError) -> EncryptionError {
     match error {
         age::DecryptError::Io(error) => classify_io_error(error),
-        _ => SealError::Tampered,
+        _ => EncryptionError::Tampered,
     }
 }
 
 /// Any error that does not come from the target means that the object is damaged.
-fn classify_io_error(error: io::Error) -> SealError {
+fn classify_io_error(error: io::Error) -> EncryptionError {
     match error.downcast::<TargetError>() {
-        Ok(TargetError(error)) => SealError::Io(error),
-        Err(_) => SealError::Tampered,
+        Ok(TargetError(error)) => EncryptionError::Io(error),
+        Err(_) => EncryptionError::Tampered,
     }
 }
 
@@ -205,10 +210,10 @@ struct MacReader<R> {
 
 impl<R: Read> MacReader<R> {
     /// Checks that no data remains, and verifies the MAC.
-    fn verify(mut self) -> Result<(), SealError> {
+    fn verify(mut self) -> Result<(), EncryptionError> {
         let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
         let is_valid = self.hash.verify_slice(&self.lookahead).is_ok();
-        if rest == 0 && is_valid { Ok(()) } else { Err(SealError::Tampered) }
+        if rest == 0 && is_valid { Ok(()) } else { Err(EncryptionError::Tampered) }
     }
 }
 
@@ -235,31 +240,31 @@ impl<R: Read> Read for MacReader<R> {
 mod tests {
     use super::*;
 
-    fn sealed(data: &[u8], name: &str, identity: &Secret) -> Vec<u8> {
+    fn encrypted(data: &[u8], name: &str, identity: &Secret) -> Vec<u8> {
         let (recipient, mac_key) = (recipient(identity).unwrap(), derive_mac_key(identity).unwrap());
-        let mut encryptor = Sealer::new(Vec::new(), name, &recipient, &mac_key).unwrap();
+        let mut encryptor = ObjectEncryptor::new(Vec::new(), name, &recipient, &mac_key).unwrap();
         encryptor.write_all(data).unwrap();
         let (object, raw, stored) = encryptor.finish().unwrap();
         assert_eq!((raw, stored), (data.len() as u64, object.len() as u64));
         object
     }
 
-    fn opened(object: &[u8], name: &str, identity: &Secret) -> Result<Vec<u8>, SealError> {
+    fn decrypted(object: &[u8], name: &str, identity: &Secret) -> Result<Vec<u8>, EncryptionError> {
         let mut data = Vec::new();
-        open(object, name, identity, &mut data).map(|_| data)
+        decrypt(object, name, identity, &mut data).map(|_| data)
     }
 
     #[test]
     fn the_private_key_alone_decrypts_an_object() {
         let identity = new_identity();
         for data in [&b""[..], b"row", &[7; 300_000], &(0..400_000u32).flat_map(u32::to_le_bytes).collect::<Vec<_>>()] {
-            let object = sealed(data, "base/x.age", &identity);
-            assert_eq!(opened(&object, "base/x.age", &identity).unwrap(), data);
-            assert!(matches!(opened(&object, "base/x.age", &new_identity()), Err(SealError::Tampered)));
+            let object = encrypted(data, "base/x.age", &identity);
+            assert_eq!(decrypted(&object, "base/x.age", &identity).unwrap(), data);
+            assert!(matches!(decrypted(&object, "base/x.age", &new_identity()), Err(EncryptionError::Tampered)));
         }
         let commented = Secret::new(format!("# of cluster demo\n{}\n", identity.expose()));
         assert_eq!(recipient(&commented).unwrap(), recipient(&identity).unwrap());
-        assert!(matches!(recipient(&Secret::new("AGE-SECRET-KEY-1".into())), Err(SealError::Identity)));
+        assert!(matches!(recipient(&Secret::new("AGE-SECRET-KEY-1".into())), Err(EncryptionError::InvalidPrivateKey)));
     }
 
     #[test]
@@ -276,7 +281,7 @@ mod tests {
             return;
         }
         let (identity, directory) = (new_identity(), tempfile::tempdir().unwrap());
-        let object = sealed(b"row", "base/x.age", &identity);
+        let object = encrypted(b"row", "base/x.age", &identity);
         std::fs::write(directory.path().join("key"), identity.expose()).unwrap();
         std::fs::write(directory.path().join("object"), &object[..object.len() - MAC_BYTES]).unwrap();
         let mut age = std::process::Command::new("age");
@@ -289,7 +294,7 @@ mod tests {
         let key = Secret::new(include_str!("../fixtures/format-1.key").to_owned());
         let object = include_bytes!("../fixtures/format-1.age");
         let data: Vec<u8> = (0..40_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
-        assert_eq!(opened(object, "base/format-1.age", &key).unwrap(), data);
+        assert_eq!(decrypted(object, "base/format-1.age", &key).unwrap(), data);
     }
 
     /// That version had its own implementation of the age format. The backup spans two encrypted chunks.
@@ -297,7 +302,7 @@ mod tests {
     fn a_backup_from_version_dba2f92f_is_decrypted() {
         let key = Secret::new(include_str!("../fixtures/dba2f92f.key").to_owned());
         let name = "files/20261231T195013Z-node3-b7d208f95a418c05.age";
-        let archive = opened(include_bytes!("../fixtures/dba2f92f.age"), name, &key).unwrap();
+        let archive = decrypted(include_bytes!("../fixtures/dba2f92f.age"), name, &key).unwrap();
         let digest =
             <Sha256 as sha2::Digest>::digest(archive).iter().map(|byte| format!("{byte:02x}")).collect::<String>();
         assert_eq!(digest, "6c02b89cceb590978ecc5025ef7491b45e8ef4bc1e2a403d1cae67fac0beb61a");
@@ -306,7 +311,7 @@ mod tests {
     #[test]
     fn the_header_identifies_the_key_that_decrypts_an_object() {
         let (old, new) = (new_identity(), new_identity());
-        let object = sealed(&[7; 100_000], "base/x.age", &old);
+        let object = encrypted(&[7; 100_000], "base/x.age", &old);
         let head = &object[..object.len().min(usize::try_from(HEADER_BYTES).unwrap())];
         let ring = Secret::new(format!("# of two clusters\n{}\n{}\n", new.expose(), old.expose()));
         assert_eq!(find_decryption_key(head, &ring).unwrap().expose(), old.expose());
@@ -321,8 +326,9 @@ mod tests {
     fn any_tampering_is_detected() {
         let identity = new_identity();
         let data: Vec<u8> = (0..100_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
-        let object = sealed(&data, "base/x.age", &identity);
-        let refused = |object: &[u8], name: &str| matches!(opened(object, name, &identity), Err(SealError::Tampered));
+        let object = encrypted(&data, "base/x.age", &identity);
+        let refused =
+            |object: &[u8], name: &str| matches!(decrypted(object, name, &identity), Err(EncryptionError::Tampered));
         for at in [0, 30, 150, 200, object.len() / 2, object.len() - MAC_BYTES - 1, object.len() - 1] {
             let mut changed = object.clone();
             changed[at] ^= 1;
@@ -333,7 +339,8 @@ mod tests {
         assert!(refused(&object, "base/y.age"), "another name");
         // Anyone can encrypt to the public key, but only the cluster's hosts can compute the MAC.
         let wrong_key = Secret::new("guess".into());
-        let mut forged = Sealer::new(Vec::new(), "base/x.age", &recipient(&identity).unwrap(), &wrong_key).unwrap();
+        let mut forged =
+            ObjectEncryptor::new(Vec::new(), "base/x.age", &recipient(&identity).unwrap(), &wrong_key).unwrap();
         forged.write_all(&data).unwrap();
         assert!(refused(&forged.finish().unwrap().0, "base/x.age"), "forged");
     }
@@ -347,10 +354,10 @@ mod tests {
             }
         }
         let identity = new_identity();
-        let object = sealed(&[1; 10_000], "x", &identity);
+        let object = encrypted(&[1; 10_000], "x", &identity);
         for at in [0, 10, object.len() / 2, object.len() - 3] {
-            let outcome = open(Fails(&object[..at]), "x", &identity, &mut Vec::new());
-            assert!(matches!(outcome, Err(SealError::Io(_))), "at {at}: {outcome:?}");
+            let outcome = decrypt(Fails(&object[..at]), "x", &identity, &mut Vec::new());
+            assert!(matches!(outcome, Err(EncryptionError::Io(_))), "at {at}: {outcome:?}");
         }
     }
 }

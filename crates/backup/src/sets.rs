@@ -10,7 +10,7 @@ pub const PREFIX: &str = "platform/";
 /// The limit applies per reason, so that frequent manual sets do not evict the set from before an upgrade.
 const SETS_PER_REASON: usize = 3;
 
-pub fn object(name: &str, cluster: &str) -> String {
+pub fn object_name(name: &str, cluster: &str) -> String {
     format!("{PREFIX}{name}-{cluster}.json")
 }
 
@@ -28,7 +28,7 @@ pub fn latest(sets: &[BackupSet]) -> Option<&BackupSet> {
 
 /// The sets to delete after one was taken for `reason`. A safety set evicts none, because any of them may be about to
 /// be restored.
-pub fn outdated(sets: &[BackupSet], reason: SetReason) -> Vec<&BackupSet> {
+pub fn expired(sets: &[BackupSet], reason: SetReason) -> Vec<&BackupSet> {
     let own_sets = || sets.iter().filter(|set| !set.of_another && reason != SetReason::Restore);
     let newer_count = |set: &BackupSet| {
         // Sets of a failed release never evict a set of a working release.
@@ -64,13 +64,13 @@ mod tests {
 
     #[test]
     fn object_names_round_trip() {
-        assert_eq!(parse_object_name(&object("20261120T023000Z", "5f0c")), Some(("20261120T023000Z", "5f0c")));
+        assert_eq!(parse_object_name(&object_name("20261120T023000Z", "5f0c")), Some(("20261120T023000Z", "5f0c")));
         assert_eq!(parse_object_name("platform/notes.txt"), None);
     }
 
     #[test]
     fn only_newer_complete_sets_with_the_same_reason_expire_a_set() {
-        let deleted = |sets: &[BackupSet], reason| Vec::from_iter(outdated(sets, reason).iter().map(|set| set.taken_s));
+        let deleted = |sets: &[BackupSet], reason| Vec::from_iter(expired(sets, reason).iter().map(|set| set.taken_s));
         let mut all = sets(&[Upgrade, Manual, Manual, Manual, Manual]);
         assert_eq!(deleted(&all, Manual), [1]);
         assert_eq!(deleted(&all, Restore), [0; 0]);

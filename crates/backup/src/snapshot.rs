@@ -18,9 +18,9 @@ pub const INTERVAL_S: i64 = 3600;
 /// Each host waits this much longer than the previous one, and takes a snapshot only if none has appeared.
 const STAGGER_S: i64 = 600;
 /// Every snapshot is kept this long.
-const RECENT_S: i64 = 24 * 3600;
+const MIN_RETENTION_S: i64 = 24 * 3600;
 /// The minimum age at which the latest snapshot is reported as overdue.
-const LATE_S: i64 = 3 * INTERVAL_S;
+const OVERDUE_AGE_S: i64 = 3 * INTERVAL_S;
 
 /// One snapshot at the target.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,12 +41,12 @@ pub fn folder(instance: EtcdInstance) -> &'static str {
 }
 
 impl Snapshot {
-    pub fn object(&self, instance: EtcdInstance) -> String {
+    pub fn object_name(&self, instance: EtcdInstance) -> String {
         format!("{}{}-{}.age", folder(instance), self.name(), self.cluster)
     }
 
     /// The object with the Kubernetes CAs that belong to this snapshot.
-    pub fn ca_object(&self) -> String {
+    pub fn ca_object_name(&self) -> String {
         format!("{}{}-{}.pki", folder(EtcdInstance::Kubernetes), self.name(), self.cluster)
     }
 
@@ -72,12 +72,12 @@ pub fn is_due(rank: usize, latest_s: Option<i64>, configured_s: i64, now_s: i64)
 /// Returns `last_s` if the next snapshot is overdue. Snapshots are taken when binary logs are archived, which may be
 /// infrequent.
 pub fn overdue_since(last_s: i64, binlogs_every_s: u64, now_s: i64) -> Option<i64> {
-    let limit = i64::try_from(binlogs_every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(LATE_S);
+    let limit = i64::try_from(binlogs_every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(OVERDUE_AGE_S);
     (now_s - last_s > limit).then_some(last_s)
 }
 
 /// This cluster's snapshots to delete. All of the last 24 hours are kept, and the last of each day and week in `keep`.
-pub fn outdated<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: i64) -> Vec<&'s Snapshot> {
+pub fn expired<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: i64) -> Vec<&'s Snapshot> {
     let mut newest_first: Vec<&Snapshot> = all.iter().filter(|s| s.cluster == cluster).collect();
     newest_first.sort_by_key(|s| std::cmp::Reverse(s.taken_s));
     let last_of = |count: u32, period: fn(i64) -> i64| {
@@ -87,31 +87,31 @@ pub fn outdated<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: 
         last
     };
     let kept = [last_of(keep.daily.max(1), day), last_of(keep.weekly, week)].concat();
-    newest_first.iter().copied().filter(|s| now_s - s.taken_s >= RECENT_S && !kept.contains(s)).collect()
+    newest_first.iter().copied().filter(|s| now_s - s.taken_s >= MIN_RETENTION_S && !kept.contains(s)).collect()
 }
 
 /// Verifies that a snapshot is intact: etcd appends the SHA-256 digest of its content.
 #[derive(Clone, Default)]
 pub struct SnapshotVerifier {
     digest: Sha256,
-    last: Vec<u8>,
+    tail: Vec<u8>,
     bytes: u64,
 }
 
-const DIGEST: usize = 32;
+const DIGEST_BYTES: usize = 32;
 /// etcd's database is written in pages, which are a multiple of this.
-const PAGE: u64 = 512;
+const PAGE_BYTES: u64 = 512;
 
 impl SnapshotVerifier {
     pub fn update(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
-        self.last.extend_from_slice(bytes);
-        let content_len = self.last.len().saturating_sub(DIGEST);
-        self.digest.update(self.last.drain(..content_len).as_slice());
+        self.tail.extend_from_slice(bytes);
+        let content_len = self.tail.len().saturating_sub(DIGEST_BYTES);
+        self.digest.update(self.tail.drain(..content_len).as_slice());
     }
 
     pub fn is_intact(self) -> bool {
-        self.bytes % PAGE == DIGEST as u64 && self.digest.finalize().as_slice() == self.last
+        self.bytes % PAGE_BYTES == DIGEST_BYTES as u64 && self.digest.finalize().as_slice() == self.tail
     }
 }
 
@@ -129,13 +129,16 @@ mod tests {
     #[test]
     fn names_round_trip() {
         let snapshot = at(0);
-        assert_eq!(snapshot.object(EtcdInstance::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
+        assert_eq!(snapshot.object_name(EtcdInstance::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
         assert_eq!(
-            Snapshot::from_object_name(EtcdInstance::Cluster, &snapshot.object(EtcdInstance::Cluster)),
+            Snapshot::from_object_name(EtcdInstance::Cluster, &snapshot.object_name(EtcdInstance::Cluster)),
             Some(snapshot)
         );
-        assert_eq!(Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).object(EtcdInstance::Cluster)), None);
-        assert_eq!(Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).ca_object()), None);
+        assert_eq!(
+            Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).object_name(EtcdInstance::Cluster)),
+            None
+        );
+        assert_eq!(Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).ca_object_name()), None);
         for object in ["etcd/x.age", "etcd/20261116T000000Z-5f0c", "base/20261116T000000Z-db-2.age", "etcd/-a-b.age"] {
             assert_eq!(Snapshot::from_object_name(EtcdInstance::Cluster, object), None, "{object}");
         }
@@ -153,13 +156,13 @@ mod tests {
     fn retention_keeps_24_hours_and_the_last_of_each_day_and_week() {
         let all: Vec<_> = (0..24 * 30).map(at).collect();
         let now_s = MONDAY + 24 * 30 * HOUR;
-        let deleted = outdated(Retention { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
+        let deleted = expired(Retention { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
         let kept: Vec<_> = all.iter().filter(|s| !deleted.contains(s)).map(|s| (s.taken_s - MONDAY) / HOUR).collect();
         // The thirty days end on a Tuesday. Kept: the last of two Sundays and of Monday, and the last 24 hours.
         let hours: Vec<_> = [24 * 21 - 1, 24 * 28 - 1, 24 * 29 - 1].into_iter().chain(24 * 29 + 1..24 * 30).collect();
         assert_eq!(kept, hours);
-        assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
-        assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all[..1], "5f0c", now_s), Vec::<&Snapshot>::new());
+        assert_eq!(expired(Retention { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
+        assert_eq!(expired(Retention { daily: 0, weekly: 0 }, &all[..1], "5f0c", now_s), Vec::<&Snapshot>::new());
     }
 
     #[test]

@@ -8,29 +8,29 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-use wire::backup::{BackupRecord, Until};
+use wire::backup::{BackupRecord, RecoveryTarget};
 
-use crate::replay::Gap;
+use crate::replay::UnreachableTarget;
 
 pub(crate) const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// The fields are: timestamp, event type, server ID, length, offset of the next event, and flags.
-pub(crate) const HEADER: usize = 19;
+pub(crate) const HEADER_BYTES: usize = 19;
 /// The header and the GTID.
-const GTID_HEADER: usize = HEADER + 13;
+const GTID_HEADER_BYTES: usize = HEADER_BYTES + 13;
 
-const STOP: u8 = 3;
-const ROTATE: u8 = 4;
-pub(crate) const FORMAT: u8 = 15;
-const CHECKPOINT: u8 = 161;
-pub(crate) const GTID: u8 = 162;
-pub(crate) const GTID_LIST: u8 = 163;
-pub(crate) const ENCRYPTION: u8 = 164;
+const STOP_EVENT: u8 = 3;
+const ROTATE_EVENT: u8 = 4;
+pub(crate) const FORMAT_EVENT: u8 = 15;
+const CHECKPOINT_EVENT: u8 = 161;
+pub(crate) const GTID_EVENT: u8 = 162;
+pub(crate) const GTID_LIST_EVENT: u8 = 163;
+pub(crate) const ENCRYPTION_EVENT: u8 = 164;
 
 /// The binary log position of a backup, as `mariabackup` records it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Position {
     /// The log's sequence number and the byte offset, valid only in the logs of the host that was backed up.
-    pub at: Option<(u32, u64)>,
+    pub file_position: Option<(u32, u64)>,
     /// The last transaction of each domain; empty if nothing had been logged.
     pub gtid: String,
 }
@@ -42,7 +42,7 @@ impl Position {
         let sequence = parts.next().and_then(|file| file.rsplit_once('.')?.1.parse().ok());
         let offset = parts.next().and_then(|p| p.parse().ok());
         let gtid = parts.next().unwrap_or_default().to_owned();
-        Self { at: sequence.zip(offset), gtid }
+        Self { file_position: sequence.zip(offset), gtid }
     }
 }
 
@@ -69,11 +69,11 @@ pub(crate) fn position_text(position: &GtidPosition) -> String {
 }
 
 /// Whether a backup's data already includes transactions after a GTID target.
-pub(crate) fn is_past(record: &BackupRecord, until: &Until) -> bool {
-    Window::new(&Position { at: None, gtid: record.gtid.clone() }, false, until).is_err()
+pub(crate) fn is_past_target(record: &BackupRecord, until: &RecoveryTarget) -> bool {
+    ReplayRange::new(&Position { file_position: None, gtid: record.gtid.clone() }, false, until).is_err()
 }
 
-fn gtids(text: &str) -> impl Iterator<Item = Gtid> {
+fn parse_gtids(text: &str) -> impl Iterator<Item = Gtid> {
     text.split(',').filter_map(|entry| {
         let mut parts = entry.trim().splitn(3, '-');
         let (domain, server, number) = (parts.next()?, parts.next()?, parts.next()?);
@@ -83,12 +83,12 @@ fn gtids(text: &str) -> impl Iterator<Item = Gtid> {
 
 /// The range of transactions to replay, and the progress within it.
 #[derive(Debug, Default)]
-pub struct Window {
+pub struct ReplayRange {
     /// The backup's last transaction in each domain. An entry is removed when a later transaction is seen.
-    has: BTreeMap<u32, u64>,
+    in_backup: BTreeMap<u32, u64>,
     before_s: Option<i64>,
     /// The target's last transaction in each domain. An entry is removed when it is reached.
-    last: Option<BTreeMap<u32, u64>>,
+    pending_targets: Option<BTreeMap<u32, u64>>,
     /// The whole GTID target. A domain keeps its limit while others have yet to reach theirs.
     limits: BTreeMap<u32, u64>,
     /// Whether the logs had a transaction beyond a limit.
@@ -102,33 +102,35 @@ pub struct Window {
     pub transactions: u64,
 }
 
-impl Window {
+impl ReplayRange {
     /// A range that includes every transaction.
-    pub fn everything() -> Self {
+    pub fn unbounded() -> Self {
         Self::default()
     }
 
     /// From a backup's position to the recovery target. `is_same_host` means that the logs are from the host that was
     /// backed up, and start at that position.
-    pub fn new(position: &Position, is_same_host: bool, until: &Until) -> Result<Self, Gap> {
-        let in_backup: BTreeMap<u32, u64> = gtids(&position.gtid).map(|g| (g.domain, g.number)).collect();
+    pub fn new(position: &Position, is_same_host: bool, until: &RecoveryTarget) -> Result<Self, UnreachableTarget> {
+        let in_backup: BTreeMap<u32, u64> = parse_gtids(&position.gtid).map(|g| (g.domain, g.number)).collect();
         let mut last = match until {
-            Until::Gtid(wanted) => Some(gtids(wanted).map(|g| (g.domain, g.number)).collect::<BTreeMap<_, _>>()),
+            RecoveryTarget::Gtid(wanted) => {
+                Some(parse_gtids(wanted).map(|g| (g.domain, g.number)).collect::<BTreeMap<_, _>>())
+            }
             _ => None,
         };
         let limits = last.clone().unwrap_or_default();
         if let Some(last) = &mut last {
             if last.iter().any(|(domain, number)| in_backup.get(domain).is_some_and(|in_backup| in_backup > number)) {
-                return Err(Gap::Before);
+                return Err(UnreachableTarget::BeforeBackup);
             }
             last.retain(|domain, number| in_backup.get(domain) != Some(number));
         }
         Ok(Self {
-            ended: *until == Until::Backup || last.as_ref().is_some_and(BTreeMap::is_empty),
-            reached: gtids(&position.gtid).map(|g| (g.domain, g)).collect(),
-            has: if is_same_host && position.at.is_some() { BTreeMap::new() } else { in_backup },
-            before_s: if let Until::Time(at_s) = until { Some(*at_s) } else { None },
-            last,
+            ended: *until == RecoveryTarget::Backup || last.as_ref().is_some_and(BTreeMap::is_empty),
+            reached: parse_gtids(&position.gtid).map(|g| (g.domain, g)).collect(),
+            in_backup: if is_same_host && position.file_position.is_some() { BTreeMap::new() } else { in_backup },
+            before_s: if let RecoveryTarget::Time(at_s) = until { Some(*at_s) } else { None },
+            pending_targets: last,
             limits,
             has_passed_limit: false,
             replayed: BTreeSet::new(),
@@ -146,9 +148,9 @@ impl Window {
     ///
     /// A position may name the local domain of a Galera member, which the other members' logs lack. Such a domain is
     /// ignored once the logs have passed the target in another domain.
-    pub fn missed(&self) -> bool {
+    pub fn missed_target(&self) -> bool {
         let is_required = |domain: &u32| !self.has_passed_limit || self.replayed.contains(domain);
-        !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(is_required)
+        !self.ended && self.pending_targets.iter().flat_map(BTreeMap::keys).any(is_required)
     }
 
     /// The last transaction of each domain, including those in the backup.
@@ -162,13 +164,13 @@ impl Window {
         if self.ended {
             return false;
         }
-        if self.has.get(&gtid.domain).is_some_and(|has| gtid.number <= *has) {
+        if self.in_backup.get(&gtid.domain).is_some_and(|has| gtid.number <= *has) {
             return false;
         }
         // From here on the log's order decides: group members may number a few transactions in a different order.
-        self.has.remove(&gtid.domain);
+        self.in_backup.remove(&gtid.domain);
         let limit = self.limits.get(&gtid.domain).copied();
-        if let Some(last) = &mut self.last
+        if let Some(last) = &mut self.pending_targets
             && limit.is_some_and(|limit| gtid.number >= limit)
         {
             last.remove(&gtid.domain);
@@ -189,38 +191,48 @@ impl Window {
 
 /// Forwards the events of a binary log that are within a [`ReplayRange`].
 pub struct BinlogFilter<'a, W> {
-    to: W,
-    window: &'a mut Window,
+    output: W,
+    range: &'a mut ReplayRange,
     /// Transactions that start before this offset are already in the backup.
-    from: u64,
-    at: u64,
+    start_offset: u64,
+    offset: u64,
     /// The start of the current event, buffered until it can be classified.
     head: Vec<u8>,
     needed: usize,
     /// The remaining bytes of the event, and whether they are forwarded.
-    rest: u64,
+    remaining: u64,
     is_forwarded: bool,
-    applies: bool,
+    forwards_transaction: bool,
 }
 
 impl<'a, W: Write> BinlogFilter<'a, W> {
-    pub fn new(to: W, window: &'a mut Window, from: u64) -> Self {
-        let head = Vec::with_capacity(GTID_HEADER);
-        Self { to, window, from, at: 0, head, needed: MAGIC.len(), rest: 0, is_forwarded: false, applies: false }
+    pub fn new(to: W, window: &'a mut ReplayRange, from: u64) -> Self {
+        let head = Vec::with_capacity(GTID_HEADER_BYTES);
+        Self {
+            output: to,
+            range: window,
+            start_offset: from,
+            offset: 0,
+            head,
+            needed: MAGIC.len(),
+            remaining: 0,
+            is_forwarded: false,
+            forwards_transaction: false,
+        }
     }
 
     /// Flushes the output. Fails if the log is truncated.
     pub fn finish(mut self) -> io::Result<W> {
-        if self.at == 0 || !self.head.is_empty() || self.rest > 0 {
+        if self.offset == 0 || !self.head.is_empty() || self.remaining > 0 {
             return Err(invalid_log("the file is truncated"));
         }
-        self.to.flush()?;
-        Ok(self.to)
+        self.output.flush()?;
+        Ok(self.output)
     }
 
     /// Classifies the buffered start of an event, or waits for more of it.
     fn classify(&mut self) -> io::Result<()> {
-        if self.at == 0 {
+        if self.offset == 0 {
             if self.head != MAGIC {
                 return Err(invalid_log("the file is not a binary log"));
             }
@@ -236,20 +248,21 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
             return Err(invalid_log("an event is shorter than its header"));
         }
         let is_forwarded = match kind {
-            Some(GTID) if self.head.len() < GTID_HEADER => {
-                self.needed = GTID_HEADER;
+            Some(GTID_EVENT) if self.head.len() < GTID_HEADER_BYTES => {
+                self.needed = GTID_HEADER_BYTES;
                 return Ok(());
             }
-            Some(GTID) => {
+            Some(GTID_EVENT) => {
                 let gtid = Gtid { number: number(19, 8), domain: read_u32(27), server: read_u32(5) };
-                self.applies = self.at >= self.from && self.window.should_apply(i64::from(read_u32(0)), gtid);
-                self.applies
+                self.forwards_transaction =
+                    self.offset >= self.start_offset && self.range.should_apply(i64::from(read_u32(0)), gtid);
+                self.forwards_transaction
             }
-            Some(FORMAT) => true,
+            Some(FORMAT_EVENT) => true,
             // These describe the log itself.
-            Some(STOP | ROTATE | CHECKPOINT | GTID_LIST) => false,
-            Some(ENCRYPTION) => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
-            _ => self.applies,
+            Some(STOP_EVENT | ROTATE_EVENT | CHECKPOINT_EVENT | GTID_LIST_EVENT) => false,
+            Some(ENCRYPTION_EVENT) => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
+            _ => self.forwards_transaction,
         };
         self.begin_event(length, is_forwarded)
     }
@@ -257,25 +270,25 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
     /// Starts to forward or skip an event of this length.
     fn begin_event(&mut self, length: u64, is_forwarded: bool) -> io::Result<()> {
         if is_forwarded {
-            self.to.write_all(&self.head)?;
+            self.output.write_all(&self.head)?;
         }
-        self.rest = length - self.head.len() as u64;
-        self.at += length;
+        self.remaining = length - self.head.len() as u64;
+        self.offset += length;
         self.is_forwarded = is_forwarded;
         self.head.clear();
-        self.needed = HEADER;
+        self.needed = HEADER_BYTES;
         Ok(())
     }
 }
 
 impl<W: Write> Write for BinlogFilter<'_, W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.rest > 0 {
-            let taken = bytes.len().min(usize::try_from(self.rest).unwrap_or(usize::MAX));
+        if self.remaining > 0 {
+            let taken = bytes.len().min(usize::try_from(self.remaining).unwrap_or(usize::MAX));
             if self.is_forwarded {
-                self.to.write_all(&bytes[..taken])?;
+                self.output.write_all(&bytes[..taken])?;
             }
-            self.rest -= taken as u64;
+            self.remaining -= taken as u64;
             return Ok(taken);
         }
         let taken = bytes.len().min(self.needed - self.head.len());
@@ -287,7 +300,7 @@ impl<W: Write> Write for BinlogFilter<'_, W> {
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.to.flush()
+        self.output.flush()
     }
 }
 
@@ -303,7 +316,7 @@ mod tests {
         let mut event = at_s.to_le_bytes().to_vec();
         event.push(kind);
         event.extend(server.to_le_bytes());
-        event.extend((HEADER as u32 + body.len() as u32).to_le_bytes());
+        event.extend((HEADER_BYTES as u32 + body.len() as u32).to_le_bytes());
         event.extend([0; 6]);
         event.extend(body);
         event
@@ -313,27 +326,36 @@ mod tests {
     fn transaction(at_s: u32, domain: u32, server: u32, number: u64) -> Vec<u8> {
         let name = format!("<{domain}-{server}-{number}>");
         let begin = [&number.to_le_bytes()[..], &domain.to_le_bytes(), &[0; 7]].concat();
-        [event(at_s, GTID, server, &begin), event(at_s, 23, server, name.as_bytes()), event(at_s, 16, server, b"x")]
-            .concat()
+        [
+            event(at_s, GTID_EVENT, server, &begin),
+            event(at_s, 23, server, name.as_bytes()),
+            event(at_s, 16, server, b"x"),
+        ]
+        .concat()
     }
 
     fn log() -> Vec<u8> {
         let events = [
             MAGIC.to_vec(),
-            event(100, FORMAT, 1, b"format"),
-            event(100, GTID_LIST, 1, b"list"),
+            event(100, FORMAT_EVENT, 1, b"format"),
+            event(100, GTID_LIST_EVENT, 1, b"list"),
             transaction(100, 0, 1, 7),
             transaction(101, 0, 1, 8),
             transaction(102, 1, 2, 3),
             transaction(103, 0, 2, 9),
-            event(104, ROTATE, 1, b"next"),
+            event(104, ROTATE_EVENT, 1, b"next"),
         ];
         events.concat()
     }
 
     /// The forwarded transactions, the position reached, and the window.
-    fn run_filter(position: &str, is_same_host: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
-        let mut window = Window::new(&Position::parse(position), is_same_host, until).unwrap();
+    fn run_filter(
+        position: &str,
+        is_same_host: bool,
+        until: &RecoveryTarget,
+        from: u64,
+    ) -> (Vec<String>, String, ReplayRange) {
+        let mut window = ReplayRange::new(&Position::parse(position), is_same_host, until).unwrap();
         let mut filter = BinlogFilter::new(Vec::new(), &mut window, from);
         // The chunks do not align with events.
         for chunk in log().chunks(7) {
@@ -348,7 +370,7 @@ mod tests {
 
     #[test]
     fn transactions_in_the_backup_are_not_replayed() {
-        let latest = Until::Latest;
+        let latest = RecoveryTarget::Latest;
         let (names, gtid, window) = run_filter("mariadb-bin.000004\t500\t0-1-7", false, &latest, 0);
         assert_eq!((names.join(" "), gtid.as_str()), ("0-1-8 1-2-3 0-2-9".to_owned(), "0-2-9,1-2-3"));
         assert_eq!((window.reached_s, window.transactions, window.ended()), (Some(103), 3, false));
@@ -360,16 +382,17 @@ mod tests {
 
     #[test]
     fn replay_stops_at_the_recovery_target() {
-        let until = |until: Until| run_filter("a.000004\t500\t0-1-7", false, &until, 0);
-        let (names, gtid, window) = until(Until::Time(102));
+        let until = |until: RecoveryTarget| run_filter("a.000004\t500\t0-1-7", false, &until, 0);
+        let (names, gtid, window) = until(RecoveryTarget::Time(102));
         assert_eq!((names, gtid.as_str(), window.ended()), (vec!["0-1-8".to_owned()], "0-1-8", true));
-        let (names, _, window) = until(Until::Gtid("0-1-8".into()));
-        assert_eq!((names, window.missed()), (vec!["0-1-8".to_owned()], false));
-        assert_eq!(until(Until::Gtid("0-1-8,1-2-3".into())).0, ["0-1-8", "1-2-3"]);
-        assert_eq!(until(Until::Gtid("0-1-7".into())).0.len(), 0, "the backup already has it");
-        assert!(until(Until::Gtid("0-1-70".into())).2.missed());
-        let before = Window::new(&Position::parse("a.000004\t500\t0-1-7"), true, &Until::Gtid("0-1-6".into()));
-        assert_eq!(before.err(), Some(Gap::Before));
+        let (names, _, window) = until(RecoveryTarget::Gtid("0-1-8".into()));
+        assert_eq!((names, window.missed_target()), (vec!["0-1-8".to_owned()], false));
+        assert_eq!(until(RecoveryTarget::Gtid("0-1-8,1-2-3".into())).0, ["0-1-8", "1-2-3"]);
+        assert_eq!(until(RecoveryTarget::Gtid("0-1-7".into())).0.len(), 0, "the backup already has it");
+        assert!(until(RecoveryTarget::Gtid("0-1-70".into())).2.missed_target());
+        let before =
+            ReplayRange::new(&Position::parse("a.000004\t500\t0-1-7"), true, &RecoveryTarget::Gtid("0-1-6".into()));
+        assert_eq!(before.err(), Some(UnreachableTarget::BeforeBackup));
     }
 
     #[test]
@@ -384,20 +407,20 @@ mod tests {
             ("0-2-9,5-1-2", "0-1-8 1-2-3 0-2-9", true),
             ("5-1-2", "0-1-8 1-2-3 0-2-9", true),
         ] {
-            let (names, _, window) = run_filter("a.000004\t500\t0-1-7", false, &Until::Gtid(target.into()), 0);
-            assert_eq!((names.join(" ").as_str(), window.missed()), (expected, missed), "{target}");
+            let (names, _, window) = run_filter("a.000004\t500\t0-1-7", false, &RecoveryTarget::Gtid(target.into()), 0);
+            assert_eq!((names.join(" ").as_str(), window.missed_target()), (expected, missed), "{target}");
         }
     }
 
     #[test]
     fn truncated_encrypted_and_invalid_logs_are_rejected() {
         let read = |bytes: &[u8]| {
-            let mut window = Window::new(&Position::default(), false, &Until::Latest).unwrap();
+            let mut window = ReplayRange::new(&Position::default(), false, &RecoveryTarget::Latest).unwrap();
             let mut filter = BinlogFilter::new(io::sink(), &mut window, 0);
             filter.write_all(bytes).and_then(|()| filter.finish().map(|_| ()))
         };
         read(&log()).unwrap();
-        let encrypted = [&log()[..], &event(1, ENCRYPTION, 1, b"key")].concat();
+        let encrypted = [&log()[..], &event(1, ENCRYPTION_EVENT, 1, b"key")].concat();
         for bytes in [&b""[..], b"text", &log()[..log().len() - 1], &encrypted, &[&MAGIC[..], &[0; 19]].concat()] {
             assert_eq!(read(bytes).unwrap_err().kind(), io::ErrorKind::InvalidData);
         }

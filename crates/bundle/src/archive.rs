@@ -7,7 +7,7 @@ use wire::registry::Digest;
 
 use crate::parts::Parts;
 
-pub const BLOCK: u64 = 512;
+pub const BLOCK_BYTES: u64 = 512;
 pub const LAYOUT: &str = "oci-layout";
 pub const INDEX: &str = "index.json";
 pub const SIGNATURE: &str = "signature.json";
@@ -18,22 +18,22 @@ pub struct Entry {
     pub name: String,
     pub kind: EntryType,
     /// The offset of its content.
-    pub at: u64,
+    pub offset: u64,
     pub size: u64,
 }
 
 impl Entry {
-    pub fn blob(&self) -> Option<Digest> {
+    pub fn blob_digest(&self) -> Option<Digest> {
         Digest::from_hex(self.name.strip_prefix(BLOBS)?).filter(|_| self.kind.is_file())
     }
 
     /// The offset of the next header.
     pub fn end(&self) -> u64 {
-        self.at.saturating_add(self.size.checked_next_multiple_of(BLOCK).unwrap_or(u64::MAX))
+        self.offset.saturating_add(self.size.checked_next_multiple_of(BLOCK_BYTES).unwrap_or(u64::MAX))
     }
 }
 
-pub fn name_of(blob: &Digest) -> String {
+pub fn blob_path(blob: &Digest) -> String {
     format!("{BLOBS}{}", blob.hex())
 }
 
@@ -53,7 +53,7 @@ pub fn header(name: &str, size: u64) -> io::Result<Header> {
 /// The entry whose header is at this offset. `None` at the end of the archive.
 pub(crate) fn entry(parts: &Parts, offset: u64) -> io::Result<Option<Entry>> {
     let mut header = Header::new_old();
-    parts.read(offset, BLOCK).read_exact(header.as_mut_bytes())?;
+    parts.read(offset, BLOCK_BYTES).read_exact(header.as_mut_bytes())?;
     if header.as_bytes().iter().all(|byte| *byte == 0) {
         return Ok(None);
     }
@@ -64,7 +64,7 @@ pub(crate) fn entry(parts: &Parts, offset: u64) -> io::Result<Option<Entry>> {
     }
     let name = String::from_utf8_lossy(&header.path_bytes()).into_owned();
     let name = name.strip_prefix("./").unwrap_or(&name).to_owned();
-    Ok(Some(Entry { name, kind: header.entry_type(), at: offset + BLOCK, size: header.entry_size()? }))
+    Ok(Some(Entry { name, kind: header.entry_type(), offset: offset + BLOCK_BYTES, size: header.entry_size()? }))
 }
 
 /// Iterates until the end, or until the first unreadable entry, whose offset is returned with the error.

@@ -8,7 +8,7 @@ pub mod archive;
 mod open;
 pub mod parts;
 
-pub use open::{Bundle, Difference, LEFT_OUT, MAX_ITEMS, Signature};
+pub use open::{Bundle, Difference, MAX_ITEMS, OMITTED_ANNOTATION, Signature};
 
 use std::path::Path;
 

@@ -39,13 +39,13 @@ pub struct Bundle {
     /// The platforms for which it was created, such as `linux/amd64`.
     pub platforms: Vec<String>,
     /// Blobs that it references but omits, because the previous bundle has them.
-    pub left_out: BTreeSet<Digest>,
+    pub omitted: BTreeSet<Digest>,
     parts: Parts,
     blobs: BTreeMap<Digest, Entry>,
 }
 
 /// The index annotation that lists the omitted blobs.
-pub const LEFT_OUT: &str = "dev.quorate.left-out";
+pub const OMITTED_ANNOTATION: &str = "dev.quorate.left-out";
 
 /// The difference between two catalogues.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -93,7 +93,8 @@ impl Bundle {
         let (blobs, files) = contents(&parts)?;
         let file = |name: &str| {
             let entry = files.get(name).ok_or_else(|| Note::new("bundle-none"))?;
-            read_limited(oci::MAX_INDEX_BYTES, parts.read(entry.at, entry.size)).map_err(read_error(Path::new(name)))
+            read_limited(oci::MAX_INDEX_BYTES, parts.read(entry.offset, entry.size))
+                .map_err(read_error(Path::new(name)))
         };
         let (index, signature) = (file(INDEX)?, serde_json::from_slice::<Signature>(&file(SIGNATURE)?).ok());
         let signed = signature.filter(|s| signer::has_signed(&s.signer, &index, &s.signature));
@@ -104,12 +105,12 @@ impl Bundle {
         let index = Manifest::read(&index)?;
         let annotation = |key: &str| index.annotations.as_ref().and_then(|all| all.get(key)).map_or("", String::as_str);
         let mut bundle = Self {
-            name: annotation(oci::TITLE).chars().filter(|c| !c.is_control()).take(100).collect(),
+            name: annotation(oci::TITLE_ANNOTATION).chars().filter(|c| !c.is_control()).take(100).collect(),
             created_s: annotation(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
             signer,
             catalogue: Catalogue::default(),
             platforms: annotation(oci::PLATFORMS).split(' ').map(str::to_owned).collect(),
-            left_out: annotation(LEFT_OUT).split(' ').filter_map(Digest::from_hex).collect(),
+            omitted: annotation(OMITTED_ANNOTATION).split(' ').filter_map(Digest::from_hex).collect(),
             parts,
             blobs,
         };
@@ -117,9 +118,9 @@ impl Bundle {
         bundle.catalogue.check()?;
         let is_present = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
             Some(entry) => entry.size == **size,
-            None => bundle.left_out.contains(*digest),
+            None => bundle.omitted.contains(*digest),
         };
-        bundle.report_damaged(
+        bundle.fail_if_damaged(
             &bundle.catalogue.sizes.iter().filter(|blob| !is_present(blob)).map(|(d, _)| d.clone()).collect(),
         )?;
         Ok(bundle)
@@ -128,7 +129,7 @@ impl Bundle {
     fn build_catalogue(&self, index: &Manifest, platforms: &[String]) -> Result<Catalogue, Note> {
         let (mut catalogue, mut layers, mut read) = (Catalogue::default(), 0, 0);
         for top in index.manifests.iter().flatten() {
-            let blobs = if let Some(name) = top.annotation(oci::NAME) {
+            let blobs = if let Some(name) = top.annotation(oci::NAME_ANNOTATION) {
                 let (image, blobs) = oci::walk(top, platforms, &mut |manifest| {
                     let bytes = self.manifest(manifest, oci::MAX_MANIFEST_BYTES)?;
                     read += manifest.size;
@@ -141,7 +142,7 @@ impl Bundle {
                 read += top.size;
                 let files = Manifest::read(&self.manifest(top, oci::MAX_INDEX_BYTES)?)?.layers.unwrap_or_default();
                 let named = |file: &Descriptor| {
-                    (file.annotation(oci::TITLE).unwrap_or_default().to_owned(), file.digest.clone())
+                    (file.annotation(oci::TITLE_ANNOTATION).unwrap_or_default().to_owned(), file.digest.clone())
                 };
                 catalogue.files.extend(files.iter().map(named));
                 files
@@ -167,13 +168,14 @@ impl Bundle {
             (hash::digest_bytes(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size)
         });
         verified.ok_or_else(|| {
-            Note::new("bundle-damaged").with("names", descriptor.annotation(oci::NAME).unwrap_or(INDEX).escape_debug())
+            Note::new("bundle-damaged")
+                .with("names", descriptor.annotation(oci::NAME_ANNOTATION).unwrap_or(INDEX).escape_debug())
         })
     }
 
     /// Fails with the images and files that need these damaged blobs, if there are any.
-    pub fn report_damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
-        let names = self.catalogue.needing(blobs);
+    pub fn fail_if_damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
+        let names = self.catalogue.items_using(blobs);
         if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", abbreviated_list(&names))) }
     }
 
@@ -183,13 +185,13 @@ impl Bundle {
     /// If a blob is damaged.
     pub fn verify(&self) -> Result<u64, Note> {
         let mut blobs: Vec<_> = self.blobs.iter().collect();
-        blobs.sort_by_key(|(_, entry)| entry.at);
+        blobs.sort_by_key(|(_, entry)| entry.offset);
         let is_intact = |digest: &Digest| {
             self.blob(digest)
                 .and_then(|mut blob| hash::digest_reader(&mut blob).ok())
                 .is_some_and(|(d, _)| d == *digest)
         };
-        self.report_damaged(
+        self.fail_if_damaged(
             &blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_intact(digest)).collect(),
         )?;
         Ok(self.bytes())
@@ -210,13 +212,13 @@ impl Bundle {
 
     /// Reads a blob without verifying it. The receiver must check its digest.
     pub fn blob(&self, digest: &Digest) -> Option<impl Read> {
-        self.blobs.get(digest).map(|entry| self.parts.read(entry.at, entry.size))
+        self.blobs.get(digest).map(|entry| self.parts.read(entry.offset, entry.size))
     }
 
     /// Reads at most `max_bytes` of a blob from offset `from`.
     pub fn read_range(&self, digest: &Digest, from: u64, max_bytes: u64) -> Result<Vec<u8>, Note> {
         let (offset, left) =
-            self.blobs.get(digest).map_or((0, 0), |e| (e.at + from.min(e.size), e.size.saturating_sub(from)));
+            self.blobs.get(digest).map_or((0, 0), |e| (e.offset + from.min(e.size), e.size.saturating_sub(from)));
         let mut bytes = vec![0; usize::try_from(left.min(max_bytes)).unwrap_or_default()];
         self.parts.read(offset, left).read_exact(&mut bytes).map_err(read_error(&self.parts.file_of(offset)))?;
         Ok(bytes)
@@ -226,7 +228,7 @@ impl Bundle {
     pub fn content(&self) -> (Content, Vec<u8>) {
         let bytes = serde_json::to_vec(&self.catalogue).unwrap_or_default();
         let (catalogue, catalogue_size) = (hash::digest_bytes(&bytes), bytes.len() as u64);
-        let samples = samples(&self.catalogue);
+        let samples = probe_paths(&self.catalogue);
         (Content { bundle: self.name.clone(), created_s: self.created_s, catalogue, catalogue_size, samples }, bytes)
     }
 }
@@ -251,7 +253,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
         let folder = entry.kind.is_dir() && ["", "blobs/", "blobs/sha256/"].contains(&entry.name.as_str());
         if count > MAX_BLOBS {
             return Err(too_large());
-        } else if let Some(digest) = entry.blob() {
+        } else if let Some(digest) = entry.blob_digest() {
             blobs.insert(digest, entry);
         } else if entry.kind.is_file() && [LAYOUT, INDEX, SIGNATURE].contains(&entry.name.as_str()) {
             files.insert(entry.name.clone(), entry);
@@ -263,7 +265,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
 }
 
 /// One manifest, layer, chart, file and package, if the catalogue has them.
-fn samples(catalogue: &Catalogue) -> Vec<String> {
+fn probe_paths(catalogue: &Catalogue) -> Vec<String> {
     let is_non_empty = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
     let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(
         |(name, image)| {

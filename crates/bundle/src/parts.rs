@@ -9,31 +9,31 @@ use std::path::{Path, PathBuf};
 pub struct Parts {
     path: PathBuf,
     /// The size of every part but the last. `None` for a single file.
-    size: Option<u64>,
+    part_size: Option<u64>,
 }
 
 pub struct RangeReader<'p> {
     parts: &'p Parts,
-    at: u64,
+    offset: u64,
     end: u64,
 }
 
 impl Read for RangeReader<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let wanted = usize::try_from(self.end - self.at).map_or(buffer.len(), |left| left.min(buffer.len()));
+        let wanted = usize::try_from(self.end - self.offset).map_or(buffer.len(), |left| left.min(buffer.len()));
         if wanted == 0 {
             return Ok(0);
         }
-        let (number, offset, _) = self.parts.locate(self.at);
+        let (number, offset, _) = self.parts.locate(self.offset);
         let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], offset)?;
-        self.at += count as u64;
+        self.offset += count as u64;
         if count == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(count) }
     }
 }
 
 impl Parts {
     pub fn new(path: &Path, size: Option<u64>) -> Self {
-        Self { path: path.to_owned(), size }
+        Self { path: path.to_owned(), part_size: size }
     }
 
     /// Finds the existing parts, from the name of the archive or of its first part.
@@ -49,30 +49,31 @@ impl Parts {
     }
 
     fn part(&self, number: u64) -> PathBuf {
-        self.size.map_or_else(|| self.path.clone(), |_| self.path.with_added_extension(format!("{:03}", number + 1)))
+        self.part_size
+            .map_or_else(|| self.path.clone(), |_| self.path.with_added_extension(format!("{:03}", number + 1)))
     }
 
     /// The part that contains an offset, the offset within it, and the bytes from there to its end.
     fn locate(&self, offset: u64) -> (u64, u64, u64) {
-        let size = self.size.unwrap_or(u64::MAX);
+        let size = self.part_size.unwrap_or(u64::MAX);
         (offset / size, offset % size, size - offset % size)
     }
 
     pub fn files(&self) -> Vec<PathBuf> {
-        let max_parts = if self.size.is_some() { u64::MAX } else { 1 };
+        let max_parts = if self.part_size.is_some() { u64::MAX } else { 1 };
         (0..max_parts).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
     }
 
     /// A part before the last one that is missing or short.
     pub fn find_incomplete_part(&self) -> Option<PathBuf> {
-        let size = self.size?;
+        let size = self.part_size?;
         let number =
             (0..).find(|number| fs::metadata(self.part(*number)).ok().is_none_or(|part| part.len() != size))?;
         (1..10).any(|later| self.part(number + later).exists()).then(|| self.part(number))
     }
 
     pub fn read(&self, offset: u64, size: u64) -> RangeReader<'_> {
-        RangeReader { parts: self, at: offset, end: offset.saturating_add(size) }
+        RangeReader { parts: self, offset, end: offset.saturating_add(size) }
     }
 
     /// The file that contains this offset, even if it is missing.
@@ -110,7 +111,7 @@ impl Parts {
 
     /// Syncs and renames the parts. The first part is renamed last, because a bundle is found by it.
     pub fn rename(&self, to: &Path) -> io::Result<()> {
-        let (new, files) = (Self::new(to, self.size), self.files());
+        let (new, files) = (Self::new(to, self.part_size), self.files());
         files.iter().try_for_each(|path| File::open(path)?.sync_all())?;
         (0..files.len() as u64).rev().try_for_each(|number| fs::rename(self.part(number), new.part(number)))?;
         File::open(to.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")))?.sync_all()

@@ -10,22 +10,22 @@ use wire::{Note, Resource};
 
 /// The progress of a CA rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
+pub enum RotationPhase {
     /// No rotation is in progress.
-    Settled,
+    Idle,
     /// The old CA issues certificates, and the new one is trusted too.
-    Announced,
+    NewCaTrusted,
     /// The new CA issues certificates, and the old one is still trusted.
-    Replaced,
+    NewCaIssuing,
 }
 
-impl Phase {
+impl RotationPhase {
     /// Derived from the cluster's secrets, so that any run can resume a rotation.
-    pub fn of(secrets: &ClusterSecrets) -> Self {
+    pub fn from_secrets(secrets: &ClusterSecrets) -> Self {
         match pki::first_certificate(&secrets.root_certificate) {
-            _ if secrets.next_authority.is_some() => Self::Announced,
-            first if first.trim_end() != secrets.root_certificate.trim_end() => Self::Replaced,
-            _ => Self::Settled,
+            _ if secrets.next_authority.is_some() => Self::NewCaTrusted,
+            first if first.trim_end() != secrets.root_certificate.trim_end() => Self::NewCaIssuing,
+            _ => Self::Idle,
         }
     }
 }
@@ -35,21 +35,21 @@ pub type SuppliedSecrets = BTreeMap<String, Secret>;
 
 /// The CAs of one component.
 #[derive(Clone, Copy)]
-pub struct OwnAuthorities {
+pub struct ComponentCas {
     /// The names that a certificate uses as its `authority`. They are unique across components.
     pub names: &'static [&'static str],
     /// Generates the CAs that the cluster file needs and the secrets lack.
-    pub complete: fn(&Cluster, &mut ClusterSecrets, &SuppliedSecrets, OffsetDateTime) -> Result<(), pki::Error>,
+    pub generate_missing: fn(&Cluster, &mut ClusterSecrets, &SuppliedSecrets, OffsetDateTime) -> Result<(), pki::Error>,
     /// The trusted certificates of the named CA.
     pub certificate: fn(&ClusterSecrets, &str) -> Option<String>,
     /// Issues the certificate that a resource requests from these CAs, if any.
     pub issue: fn(&mut Resource, &ClusterSecrets, OffsetDateTime) -> Result<(), Note>,
     /// The CAs whose key or certificate these hosts have.
-    pub known_to: fn(&Cluster, &[HostName]) -> &'static [&'static str],
+    pub exposed_to: fn(&Cluster, &[HostName]) -> &'static [&'static str],
     /// Advances these CAs from the given phase to the next, for the named cluster.
-    pub advance: fn(&str, &mut ClusterSecrets, Phase, OffsetDateTime) -> Result<(), pki::Error>,
+    pub advance: fn(&str, &mut ClusterSecrets, RotationPhase, OffsetDateTime) -> Result<(), pki::Error>,
     /// Why the secret of this name cannot be rotated like a password.
-    pub no_password: fn(&str) -> Option<Note>,
+    pub rotation_refusal: fn(&str) -> Option<Note>,
     /// Starts a rotation of the key that encrypts the component's data at rest.
     pub add_encryption_key: fn(&mut ClusterSecrets),
     /// Ends that rotation by dropping all keys except the named one.

@@ -2,7 +2,7 @@
 
 use model::Capability;
 
-use super::authorities::OwnAuthorities;
+use super::authorities::ComponentCas;
 use super::membership::Membership;
 use super::monitoring::{Gauge, Metric};
 use super::package::Package;
@@ -44,7 +44,7 @@ pub struct Descriptor {
     pub metrics: &'static [Metric],
     pub gauges: &'static [Gauge],
     /// Its own CAs, in addition to the cluster's.
-    pub authorities: Option<OwnAuthorities>,
+    pub cas: Option<ComponentCas>,
 }
 
 impl Descriptor {
@@ -68,7 +68,7 @@ impl Descriptor {
             processes: &[],
             metrics: &[],
             gauges: &[],
-            authorities: None,
+            cas: None,
         }
     }
 
@@ -115,7 +115,7 @@ pub struct Order {
     /// It is configured before the other components of its host, and runs before the host gets a certificate.
     pub prepares_host: bool,
     /// It configures a package source: after [`Self::after`] is configured, and before its host installs any package.
-    pub names_package_source: bool,
+    pub configures_package_source: bool,
     /// Its packages or binaries may come from the bundle, which `apply --from` pushes first in a cluster with Kubernetes.
     pub needs_bundle: bool,
 }
@@ -130,7 +130,7 @@ impl Order {
         before: &[],
         before_everywhere: &[],
         prepares_host: false,
-        names_package_source: false,
+        configures_package_source: false,
         needs_bundle: false,
     };
 }
@@ -142,10 +142,10 @@ pub struct Engine {
     pub package: &'static str,
     /// The oldest supported version.
     pub oldest: (u32, u32),
-    pub run: &'static [(u32, u32)],
-    pub steps: UpgradePath,
+    pub tested: &'static [(u32, u32)],
+    pub upgrade_path: UpgradePath,
     /// Files in which it records the version that last opened its data. Empty if it refuses newer data itself.
-    pub noted: &'static [&'static str],
+    pub version_files: &'static [&'static str],
 }
 
 /// How a running group reaches a newer minor or major version of its engine.
@@ -157,5 +157,5 @@ pub enum UpgradePath {
         as_of: &'static [(u32, u32, u32)],
     },
     /// Each member keeps its own data, because it cannot copy from a member of another version.
-    WithoutCopies,
+    NoStateTransfer,
 }

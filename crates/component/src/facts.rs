@@ -28,7 +28,7 @@ impl<'a> HostFacts<'a> {
 
     /// The interface that a virtual IP is assigned to.
     pub fn interface_for(&self, vip: IpAddr) -> Option<&str> {
-        self.interface_with(self.cluster.address_alongside(self.host, vip))
+        self.interface_with(self.cluster.address_on_vip_interface(self.host, vip))
     }
 
     /// The interface that has this address.
@@ -57,7 +57,7 @@ impl<'a> ClusterFacts<'a> {
         self.facts.get(host).is_some_and(|f| f.came_up.iter().any(|u| u == unit))
     }
 
-    pub fn absent<'h>(&self, hosts: &[&'h Host]) -> Vec<&'h Host> {
+    pub fn unreachable_hosts<'h>(&self, hosts: &[&'h Host]) -> Vec<&'h Host> {
         hosts.iter().copied().filter(|h| !self.facts.contains_key(&h.name)).collect()
     }
 }

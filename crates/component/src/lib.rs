@@ -79,7 +79,7 @@ use wire::engines::Image;
 use wire::{FactQuery, Facts, FirewallRule, Resource};
 
 pub use agreement::Agreement;
-pub use authorities::OwnAuthorities;
+pub use authorities::ComponentCas;
 pub use declaration::Declaration;
 pub use descriptor::{Descriptor, Engine, Messages, Order, Rollout, UpgradePath};
 pub use disruption::{Disruption, VipRoles};
@@ -91,7 +91,7 @@ pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports}
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};
 pub use relocation::Relocation;
-pub use rule::{Capability, Losses, Rule, quorum, succession};
+pub use rule::{Capability, Losses, Rule, min_replication_members, quorum};
 pub use survey::{Survey, SurveyReports, SurveyResult};
 
 /// The methods of this trait and of the optional ones are pure functions of the cluster file and the observed facts.
@@ -106,7 +106,7 @@ pub trait Component: Declaration + Sync {
 
     /// Who deploys the component on one of its hosts.
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
-        Deployable::Now
+        Deployable::Supported
     }
 
     /// The facts that every run collects from a host. A host is refused if an answer reports an obstacle.
@@ -182,17 +182,17 @@ impl dyn Component + '_ {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deployable {
     /// This version of Quorate.
-    Now,
+    Supported,
     /// A later version. The cluster file may select it and the rules include it, but `apply` refuses.
-    Later,
+    NotYetSupported,
     /// Another installer, on the same hosts. Quorate relies on it and never deploys it.
-    Elsewhere,
+    External,
 }
 
 /// Cluster-wide state inside an engine, with the host through which it is applied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClusterResources {
-    pub through: HostName,
+    pub via_host: HostName,
     pub resources: Vec<Resource>,
 }
 
@@ -201,7 +201,7 @@ pub struct ClusterResources {
 pub enum Port {
     Tcp(u16, Caller),
     /// A TCP port of a server that Quorate does not run. It is opened in the firewall, and need not be free.
-    Theirs(u16, Caller),
+    ExternalTcp(u16, Caller),
     /// A UDP port for the cluster's hosts.
     Udp(u16),
     /// VRRP advertisements from the other candidates for a virtual IP.

@@ -74,16 +74,16 @@ pub const COPY_TIMEOUT_S: u64 = 3600;
 pub struct MembershipPlan {
     pub starts: BTreeMap<HostName, Start>,
     /// The member that clients are connected to. It is disrupted last, which ends their connections.
-    pub last: Option<HostName>,
+    pub disrupted_last: Option<HostName>,
     /// The only members that can try a new version, each with the unit whose restart clients notice. They change first.
-    pub first: Vec<(HostName, String)>,
+    pub upgraded_first: Vec<(HostName, String)>,
     /// Members that the engine knows and the cluster file does not list.
     pub unknown_members: Vec<String>,
     /// Resources that a member applies once its unit runs.
-    pub then: BTreeMap<HostName, Vec<Resource>>,
+    pub after_start: BTreeMap<HostName, Vec<Resource>>,
     /// If its start causes an outage until the whole change is done: the components that must first run on every host.
     /// All hosts are also configured first, which minimizes the steps that can fail during the outage.
-    pub when_ready: Option<&'static [&'static str]>,
+    pub start_prerequisites: Option<&'static [&'static str]>,
     /// Shown to the operator before the run begins.
     pub remarks: Vec<Note>,
 }
@@ -94,12 +94,12 @@ pub enum Start {
     /// With the unit's own configuration.
     Plain,
     /// With one-shot flags, after the listed members have started.
-    With { flags: Vec<Resource>, after: Vec<HostName> },
+    WithFlags { flags: Vec<Resource>, after: Vec<HostName> },
     /// Only these resources are applied now; the start is decided again afterwards.
-    Clear(Vec<Resource>),
+    Prepare(Vec<Resource>),
     /// The member cannot start yet: it needs another pass of this run, an unreachable host or the operator's decision.
     /// Other steps continue.
-    Waits(Note),
+    Deferred(Note),
     /// The member cannot start with this cluster file. The run changes nothing on any host.
     Refused(Note),
 }

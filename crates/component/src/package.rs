@@ -18,15 +18,15 @@ pub struct Package {
     /// The required paths under the package's `/etc`.
     pub configuration: &'static [&'static str],
     /// Additional files in `/etc` that its scripts write, with their contents.
-    pub written: &'static [(&'static str, &'static str)],
+    pub generated_files: &'static [(&'static str, &'static str)],
     /// The path that exists once its data is initialized, and the command that initializes it.
-    pub first: Option<(&'static str, &'static [&'static str])>,
+    pub data_init: Option<(&'static str, &'static [&'static str])>,
     /// Additional settings for units that run in an image.
     pub settings: &'static [(&'static str, &'static str)],
     /// Generates all settings of units that cannot use the image as their root directory, from the image's digest.
-    pub in_hosts_root: Option<fn(&str) -> String>,
+    pub host_root_settings: Option<fn(&str) -> String>,
     /// A script that adapts its files to an image, run in the image's `/usr`; see `builder/src/engines/tree.sh`.
-    pub fit: &'static str,
+    pub adapt_script: &'static str,
     /// Selects the clusters that need an optional package. Images for other clusters omit it, and their hosts install
     /// it from their package source.
     pub only_for: Option<fn(&Cluster) -> bool>,
@@ -42,11 +42,11 @@ impl Package {
             accounts: "",
             directories: "",
             configuration: &[],
-            written: &[],
-            first: None,
+            generated_files: &[],
+            data_init: None,
             settings: &[],
-            in_hosts_root: None,
-            fit: "",
+            host_root_settings: None,
+            adapt_script: "",
             only_for: None,
         }
     }
@@ -63,7 +63,7 @@ impl Package {
             accounts: self.accounts.to_owned(),
             directories: self.directories.to_owned(),
             configuration: to_strings(self.configuration),
-            first: self.first.map(|(unless, run)| DataInitCommand { unless: unless.into(), run: to_strings(run) }),
+            first: self.data_init.map(|(unless, run)| DataInitCommand { unless: unless.into(), run: to_strings(run) }),
         }
     }
 }
@@ -71,10 +71,10 @@ impl Package {
 /// Whether a host gets a package from an image, based on the resources that Quorate owns there. A package that every
 /// image has is detected only if it declares directories.
 pub fn is_from_image(package: &str, owned: &[String]) -> bool {
-    owned.iter().any(|key| declared_by(key) == Some(package))
+    owned.iter().any(|key| package_of_tmpfiles_key(key) == Some(package))
 }
 
 /// The package whose tmpfiles.d file has this resource key.
-pub fn declared_by(key: &str) -> Option<&str> {
+pub fn package_of_tmpfiles_key(key: &str) -> Option<&str> {
     key.strip_prefix("file:")?.strip_prefix(TMPFILES_PREFIX)?.strip_suffix(".conf")
 }

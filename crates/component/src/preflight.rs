@@ -70,5 +70,5 @@ pub struct Finding {
     pub severity: Severity,
     pub note: Note,
     /// The finding is the same on every member, so it is reported once, without a host.
-    pub of_cluster: bool,
+    pub is_cluster_wide: bool,
 }

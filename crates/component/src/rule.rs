@@ -60,7 +60,7 @@ pub fn quorum(members: usize, recounts: bool, losses: Losses) -> usize {
 
 /// How many `members` of a succession must survive. The roles are not known in advance, so any two simultaneous
 /// failures may hit both the primary and its synchronous replica. [`Losses::AtOnceAtBest`] assumes that they do not.
-pub fn succession(members: usize, alone: bool, losses: Losses) -> usize {
+pub fn min_replication_members(members: usize, alone: bool, losses: Losses) -> usize {
     match (losses, alone) {
         (Losses::Settled | Losses::AtOnceAtBest, true) => 1,
         (Losses::Settled | Losses::AtOnceAtBest, false) => members.min(2),
@@ -80,14 +80,14 @@ impl Rule {
     }
 
     /// The number of inputs that must hold, and the inputs; `None` for a leaf.
-    pub fn needs(&self, losses: Losses) -> Option<(usize, &[Rule])> {
+    pub fn threshold(&self, losses: Losses) -> Option<(usize, &[Rule])> {
         match self {
             Self::Up { .. } | Self::Outside(_) => None,
             Self::All(of) => Some((of.len(), of)),
             Self::Any(of) => Some((1, of)),
             Self::AtLeast { k, of } => Some((*k, of)),
             Self::Quorum { recounts, of } => Some((quorum(of.len(), *recounts, losses), of)),
-            Self::Succession { alone, of } => Some((succession(of.len(), *alone, losses), of)),
+            Self::Succession { alone, of } => Some((min_replication_members(of.len(), *alone, losses), of)),
         }
     }
 
@@ -103,7 +103,7 @@ impl Rule {
         up: &dyn Fn(&str, &HostName) -> bool,
         external_is_up: &dyn Fn(&str) -> bool,
     ) -> bool {
-        match (self, self.needs(losses)) {
+        match (self, self.threshold(losses)) {
             (Self::Up { component, host }, _) => up(component, host),
             (Self::Outside(name), _) => external_is_up(name),
             (_, Some((needs, of))) => of.iter().filter(|r| r.holds_with(losses, up, external_is_up)).count() >= needs,
@@ -151,14 +151,14 @@ impl Rule {
 
     /// The candidates for a single active role, whose holder all clients must reach. Members that forward requests, as
     /// etcd's do, are not included.
-    pub fn contenders(&self) -> Vec<&HostName> {
+    pub fn leader_candidates(&self) -> Vec<&HostName> {
         match self {
             Self::Up { .. } | Self::Outside(_) => vec![],
             Self::Quorum { recounts: true, .. } | Self::Succession { .. } => {
                 self.leaves().into_iter().map(|(_, host)| host).collect()
             }
             Self::All(of) | Self::Any(of) | Self::AtLeast { of, .. } | Self::Quorum { recounts: false, of } => {
-                of.iter().flat_map(Self::contenders).collect()
+                of.iter().flat_map(Self::leader_candidates).collect()
             }
         }
     }
@@ -202,7 +202,7 @@ mod tests {
 
     #[test]
     fn replication_survives_sequential_but_not_simultaneous_failures() {
-        let needs = |alone, losses| [2, 3].map(|n| succession(n, alone, losses));
+        let needs = |alone, losses| [2, 3].map(|n| min_replication_members(n, alone, losses));
         assert_eq!(needs(true, Losses::AtOnce), [1, 2]);
         assert_eq!(needs(true, Losses::Settled), [1, 1]);
         assert_eq!(needs(false, Losses::AtOnce), [2, 2]);

@@ -14,7 +14,7 @@ pub struct Survey {
     /// Finds the faults. It must ignore traffic to hosts without a report, whose failure is reported elsewhere.
     pub evaluate: fn(&SurveyReports) -> SurveyResult,
     /// The traffic that the probe depends on. A suspect host's firewall that blocks any of it is reported as the cause.
-    pub openings: Vec<FirewallRule>,
+    pub required_traffic: Vec<FirewallRule>,
     /// The note code for such a firewall. Its arguments are `by`, `what` and `lines`.
     pub firewall_note: &'static str,
     /// The capability that a host with a fault cannot provide.

@@ -4,11 +4,11 @@ use wire::state::ClusterSecrets;
 
 use crate::builtin;
 
-pub use crate::component::authorities::{OwnAuthorities, Phase, SuppliedSecrets};
+pub use crate::component::authorities::{ComponentCas, RotationPhase, SuppliedSecrets};
 
 /// The CAs of all components.
-pub fn all() -> impl Iterator<Item = OwnAuthorities> {
-    builtin::all().iter().filter_map(|component| component.descriptor().authorities)
+pub fn all() -> impl Iterator<Item = ComponentCas> {
+    builtin::all().iter().filter_map(|component| component.descriptor().cas)
 }
 
 /// The trusted certificates of the named CA, from any component.
@@ -17,7 +17,7 @@ pub fn certificate(secrets: &ClusterSecrets, name: &str) -> Option<String> {
 }
 
 /// Marks the existing CAs that `which` selects as exposed, so that the next rotation replaces them.
-pub fn expose(secrets: &mut ClusterSecrets, which: impl Fn(OwnAuthorities) -> &'static [&'static str]) {
+pub fn mark_exposed(secrets: &mut ClusterSecrets, which: impl Fn(ComponentCas) -> &'static [&'static str]) {
     let existing: Vec<_> = all().flat_map(which).filter(|name| certificate(secrets, name).is_some()).collect();
     secrets.exposed.extend(existing.into_iter().map(|name| (*name).to_owned()));
 }

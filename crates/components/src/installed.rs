@@ -2,7 +2,7 @@
 //! directories and initial data.
 
 use model::Cluster;
-use wire::engines::{Image, SETTINGS};
+use wire::engines::{DROP_IN_NAME, Image};
 use wire::{Resource, UnitEffect, UnitTrigger};
 
 use crate::builtin;
@@ -10,7 +10,7 @@ use crate::component::{Component, HostFacts};
 use crate::service::image;
 use crate::shared::images::{is_standard, with_image};
 
-pub use crate::component::package::{Package, declared_by, is_from_image};
+pub use crate::component::package::{Package, is_from_image, package_of_tmpfiles_key};
 pub use crate::shared::images::uses_image;
 
 /// The image's packages in addition to those that components declare: their undeclared dependencies, a shell for their
@@ -52,7 +52,7 @@ pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
 pub fn missing_from_image(cluster: &Cluster, image: &Image) -> Vec<String> {
     let engines =
         packages().into_iter().filter(|p| p.only_for.is_some_and(|needs| needs(cluster)) && !image.has(p.name));
-    engines.map(|p| p.name.to_owned()).chain(&image::own_packages(cluster) - &image.of_services).collect()
+    engines.map(|p| p.name.to_owned()).chain(&image::service_packages(cluster) - &image.of_services).collect()
 }
 
 /// All packages that components declare, without duplicates.
@@ -91,7 +91,7 @@ pub fn with_packages(resources: Vec<Resource>) -> Vec<Resource> {
 }
 
 /// Converts resources so that the engines are upgraded to the newest versions in the package source.
-pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
+pub fn with_newest_versions(resources: Vec<Resource>) -> Vec<Resource> {
     let newest = |resource| match resource {
         // A package without a unit is upgraded with those that have one.
         Resource::Package { name, image: None, touches, .. } if !touches.is_empty() && in_every_image(&name) => {
@@ -103,10 +103,10 @@ pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
 }
 
 /// Whether a resource exists only for an image. It must not be removed before the package is installed.
-pub fn is_of_image(key: &str) -> bool {
+pub fn is_image_resource(key: &str) -> bool {
     let unit = |name: &str| packages().iter().any(|p| p.units.contains(&name) && !name.starts_with("quorate-"));
-    key.ends_with(SETTINGS)
-        || declared_by(key).is_some()
+    key.ends_with(DROP_IN_NAME)
+        || package_of_tmpfiles_key(key).is_some()
         || key.strip_prefix("file:/etc/systemd/system/").is_some_and(unit)
 }
 
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn an_image_package_adds_units_that_run_in_the_image() {
-        let packaged = wire::engines::Packaged {
+        let packaged = wire::engines::ImagePackage {
             version: "3.4".to_owned(),
             units: BTreeMap::from([("etcd.service".to_owned(), Some("[Service]\n".to_owned()))]),
             setup: packages().iter().find(|p| p.name == "etcd-server").unwrap().setup(),

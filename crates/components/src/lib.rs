@@ -55,72 +55,76 @@ pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{
     backup_hosts as backup_access_hosts, backup_hosts_down_error as backup_hosts_unreachable_error,
-    kubernetes_not_backed_up as kubernetes_backup_warning, local_backup_dir as local_backup_directory,
-    masters as backup_control_plane_nodes, no_backup_hosts_error as backups_unavailable_error,
+    control_plane_backup_hosts as backup_control_plane_nodes, kubernetes_not_backed_up as kubernetes_backup_warning,
+    local_backup_dir as local_backup_directory, no_backup_hosts_error as backups_unavailable_error,
 };
 pub use builtin::{add, all};
 pub use component::{
     Agreement, AlertRule, COPY_TIMEOUT_S, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
     Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, HostFacts, Losses, Membership,
     MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots,
-    Start, UpgradePath, VipRoles, declare_component, quorum, succession, unit_failures,
+    Start, UpgradePath, VipRoles, declare_component, min_replication_members, quorum, unit_failures,
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};
 pub use database::galera::group::{
-    FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP, node_name as galera_node_name,
+    BOOTSTRAP_ENV_FILE as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP_CODE, node_name as galera_node_name,
 };
 pub use database::galera::{
-    DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, PENDING as GALERA_PENDING, PRESERVED as GALERA_PRESERVED,
-    UNREPLICATED_TABLES as GALERA_UNREPLICATED, advice as galera_advice, may_serve_stale_reads,
+    DONORS_ENV_FILE as GALERA_DONORS, EVICTED_MARKER as GALERA_EVICTED, NON_INNODB_TABLES as GALERA_UNREPLICATED,
+    PENDING_DATA_DIR as GALERA_PENDING, PRESERVED_DATA_DIR as GALERA_PRESERVED, advice as galera_advice,
+    may_serve_stale_reads,
 };
-pub use database::mode::{fill_server, serves_without_election as database_serves_without_election, uses_maxscale};
+pub use database::mode::{
+    add_server_secrets, serves_without_election as database_serves_without_election, uses_maxscale,
+};
 pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
 pub use etcd::instance::{
-    LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, data_dir as etcd_data,
+    ENV_FILE as ETCD_SETTINGS, LOCAL_ONLY_FILE as ETCD_LOCAL_ONLY, UNITS as ETCD_UNITS, data_dir as etcd_data,
 };
 pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
-    access as etcd_access, access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access,
-    environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
-    own_local_only as etcd_own_local_only, probes_coordination_quorum,
+    access as etcd_access, agent_access as etcd_access_of_agent, etcdctl_environment,
+    kubernetes_access as kube_etcd_access, local_address as etcd_own_address, local_data_dir as etcd_own_data,
+    local_only_note as etcd_own_local_only, probes_coordination_quorum,
 };
-pub use gateway::certificates::file as gateway_certificate;
-pub use gateway::proxy::{HEALTH as GATEWAY_HEALTH_PATH, configuration as gateway_configuration};
+pub use gateway::certificates::certificate_path as gateway_certificate;
+pub use gateway::proxy::{HEALTH_PATH as GATEWAY_HEALTH_PATH, config_path as gateway_configuration};
 pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::reserved;
 pub use overview::{
-    after, after_everywhere, attach_inputs, by_id, by_leaf, capabilities, capability_of, console_clash, export,
-    external_balancer, external_facts, external_query, firewall_rules, foundation, handover, held_with_inbound_blocked,
-    hosts_of, hosts_with_data, is_part, logins, messages, monitored_external_dependencies, needing_bundle,
-    needs_services, number, on, published, secrets, service_clash, undeployable, used_by_hosts,
+    attach_inputs, by_id, by_leaf, capabilities, capability_of, component_number, components_on_host, console_clash,
+    export, external_balancer, external_facts, external_query, firewall_rules, global_predecessors, handover,
+    held_with_inbound_blocked, hosts_of, hosts_with_data, is_part, logins, messages, monitored_external_dependencies,
+    needing_bundle, needs_services, predecessors, published, secrets, service_clash, undeployable, used_by_hosts,
+    with_dependencies,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;
-pub use platform::listeners::listener;
+pub use platform::listeners::listener_probe_name;
 pub use platform::site::{Handover, Site};
-pub use platform::{inspection, installers_login, placement, release};
+pub use platform::{inspection, installer_account, placement, release};
 pub use reach::export::Balancer;
-pub use reach::{Published, gateways_of};
+pub use reach::{PublishedPort, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
-pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
+pub use service::{service_packages, unit as service_unit, unreachable_routes, uploads};
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
 pub use shared::ids::{FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf};
-pub use shared::links::link_to;
+pub use shared::links::link_leaf_for_vip;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;
-pub use shared::services::runs as service_runs;
+pub use shared::services::is_health_checked_unit as service_runs;
 pub use shared::units::{
     AGENT as AGENT_UNIT, BALANCER as BALANCER_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT,
 };
 pub use shared::{agent_config, directory, plain_file, render};
-pub use singleton::lease_controller::served_by;
-pub use singleton::site::Site as SingletonSite;
+pub use singleton::lease_controller::active_host;
+pub use singleton::site::SingletonConfig as SingletonSite;
 pub use storage::class::storage_class;
 pub use storage::mounts::VERDICT as STORAGE_VERDICT;
-pub use vip::{AffectedAddress, DROP_IN as VIP_DROP_IN, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT};
+pub use vip::{AffectedAddress, CONFIGURATION as VIP_SETTINGS, DROP_IN as VIP_DROP_IN, UNIT as VIP_UNIT};
 pub use watchdog::vip_needs;

@@ -50,7 +50,7 @@ pub fn sources(cluster: &Cluster) -> Vec<LogSource> {
 
 /// The files on a host that may contain secrets, which its programs could print.
 pub fn secret_files(cluster: &Cluster, host: &Host) -> BTreeSet<std::path::PathBuf> {
-    let resources = crate::on(cluster, host).flat_map(|component| resources(component, cluster, host));
+    let resources = crate::components_on_host(cluster, host).flat_map(|component| resources(component, cluster, host));
     resources.filter(|resource| matches!(resource, Resource::SecretFile { .. })).flat_map(|it| it.files()).collect()
 }
 
@@ -137,7 +137,7 @@ mod tests {
             let units = select(&sources(&cluster), None).unwrap();
             for component in all() {
                 let Some(unit) = component.data_unit() else { continue };
-                let deployed = |host: &&Host| component.deployable(&cluster, host) == crate::Deployable::Now;
+                let deployed = |host: &&Host| component.deployable(&cluster, host) == crate::Deployable::Supported;
                 for host in component.hosts(&cluster).into_iter().filter(deployed) {
                     assert!(units[&host.name].contains(unit), "{}: {unit} on {}", path.display(), host.name);
                 }

@@ -11,7 +11,7 @@ use crate::database::external;
 use crate::database::replication::replicas::Replicas;
 use crate::platform::site::{Handover, Site};
 use crate::reach::export::Balancer;
-use crate::reach::{self, Published};
+use crate::reach::{self, PublishedPort};
 use crate::shared::capacity;
 use crate::shared::ids::{self, MOUNT, VIP};
 use crate::vip::{self, AffectedAddress};
@@ -23,14 +23,15 @@ pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery>
 }
 
 /// A host's answer to [`external_query`].
-pub fn external_facts(at: HostFacts<'_>) -> Option<&external::Answer> {
+pub fn external_facts(at: HostFacts<'_>) -> Option<&external::ExternalQueryResult> {
     at.fact(&external::query(at.cluster, at.host)?)
 }
 
 /// The external dependencies that are monitored, each with the component that probes it.
 pub fn monitored_external_dependencies(cluster: &Cluster) -> Vec<(String, &'static str)> {
-    let storage =
-        outside::storage_dependency(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
+    let storage = outside::storage_dependency(cluster)
+        .filter(|_| cluster.external_export().is_some())
+        .map(|event| (event, MOUNT));
     outside::database_dependency(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
 }
 
@@ -40,8 +41,11 @@ pub fn messages() -> impl Iterator<Item = Messages> {
 }
 
 /// The components that run on a host.
-pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'static dyn Component> + 'a {
-    CATALOG.on(cluster, host)
+pub fn components_on_host<'a>(
+    cluster: &'a Cluster,
+    host: &'a Host,
+) -> impl Iterator<Item = &'static dyn Component> + 'a {
+    CATALOG.on_host(cluster, host)
 }
 
 /// The components that need packages or binaries from the bundle, which `apply --from` therefore pushes first.
@@ -50,14 +54,14 @@ pub fn needing_bundle(cluster: &Cluster) -> Vec<&'static str> {
 }
 
 /// The components that precede this one on the same host, whichever side declares the order.
-pub fn after(id: &str) -> Vec<&'static str> {
+pub fn predecessors(id: &str) -> Vec<&'static str> {
     let precedes = |d: &&Descriptor| d.order.before.contains(&id) || (id == VIP && !d.endpoints.is_empty());
     let others = all().iter().map(|c| c.descriptor()).filter(precedes).map(|d| d.id);
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after).copied().chain(others).collect()
 }
 
 /// Like [`predecessors`], for steps on every host.
-pub fn after_everywhere(id: &str) -> Vec<&'static str> {
+pub fn global_predecessors(id: &str) -> Vec<&'static str> {
     let others = all().iter().filter(|c| c.descriptor().order.before_everywhere.contains(&id)).map(|c| c.id());
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after_everywhere).copied().chain(others).collect()
 }
@@ -67,7 +71,7 @@ pub fn by_id(id: &str) -> Option<&'static dyn Component> {
 }
 
 /// The component's number for `-j`, starting at 1.
-pub fn number(id: &str) -> usize {
+pub fn component_number(id: &str) -> usize {
     all().iter().position(|c| c.id() == id).map_or(0, |p| p + 1)
 }
 
@@ -91,7 +95,7 @@ pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
 pub fn undeployable(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
     let undeployable_hosts = |component: &'static dyn Component| {
         let mut hosts = component.hosts(cluster);
-        hosts.retain(|h| component.deployable(cluster, h) == Deployable::Later);
+        hosts.retain(|h| component.deployable(cluster, h) == Deployable::NotYetSupported);
         (component, hosts)
     };
     all().iter().copied().map(undeployable_hosts).filter(|(_, hosts)| !hosts.is_empty()).collect()
@@ -113,7 +117,7 @@ pub fn attach_inputs(
     cluster: &Cluster,
     passwords: &std::collections::BTreeMap<String, secret::Secret>,
 ) -> wire::Resource {
-    platform::release::attach(crate::kubernetes::manifests::attach(resource, cluster), cluster, passwords)
+    platform::release::attach_job(crate::kubernetes::manifests::attach(resource, cluster), cluster, passwords)
 }
 
 /// The capability that an endpoint provides.
@@ -127,7 +131,7 @@ pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
 }
 
 /// The capability and its transitive dependencies.
-pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
+pub fn with_dependencies(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
     let pairs: Vec<_> = all().iter().flat_map(|c| c.failure_model().dependencies(cluster)).collect();
     let mut found = BTreeSet::from([capability]);
     let mut pending = vec![capability];
@@ -150,7 +154,7 @@ pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
         contributed.entry(capability).or_default().push(rule);
     }
     let full_rule = |capability: Capability| {
-        let mut foundation = foundation(cluster, capability);
+        let mut foundation = with_dependencies(cluster, capability);
         foundation.remove(&capability);
         let parts = std::iter::once(capability).chain(foundation);
         let is_service_rule = |rule: &Rule| rule.leaves().first().is_some_and(|(leaf, _)| is_part(leaf, ids::SERVICE));
@@ -204,13 +208,13 @@ macro_rules! with_catalog {
 }
 
 with_catalog! {
-    console_clash(cluster: &Cluster) -> Option<(&Host, Note)> = console::clash;
+    console_clash(cluster: &Cluster) -> Option<(&Host, Note)> = console::port_conflict;
     export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> = reach::export::export;
     handover(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> = platform::handover::prepare;
     held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, AffectedAddress)> = vip::held_with_inbound_blocked;
     firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> = firewall::firewall_rules;
-    published(cluster: &Cluster) -> Vec<Published<'_>> = reach::published;
-    service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::in_file;
+    published(cluster: &Cluster) -> Vec<PublishedPort<'_>> = reach::published;
+    service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::find_in_cluster_file;
     used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool = reach::used_by_hosts;
 }
 

@@ -85,7 +85,7 @@ pub struct Scope {
     /// The cluster without the services and ingress endpoints that the subject does not use.
     pub cluster: Cluster,
     /// The capabilities whose shared requirements it needs.
-    pub foundation: BTreeSet<Capability>,
+    pub dependencies: BTreeSet<Capability>,
     pub rule: Rule,
 }
 
@@ -98,7 +98,7 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
         let mut narrowed = shared.clone();
         let service = cluster.services.iter().find(|service| Some(&service.name) == subject.service.as_ref());
         let (foundation, candidates) = match service {
-            None => (overview::foundation(&shared, subject.capability), required.clone()),
+            None => (overview::with_dependencies(&shared, subject.capability), required.clone()),
             Some(service) => {
                 narrowed.services = vec![service.clone()];
                 narrowed.endpoints.retain(|endpoint| {
@@ -106,14 +106,17 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
                         || service.routes.iter().any(|route| route.endpoint == endpoint.name)
                 });
                 let used = service::Services(CATALOG).dependencies(&narrowed).into_iter();
-                (used.flat_map(|(_, lower)| overview::foundation(&shared, lower)).collect(), requirements(&narrowed))
+                (
+                    used.flat_map(|(_, lower)| overview::with_dependencies(&shared, lower)).collect(),
+                    requirements(&narrowed),
+                )
             }
         };
         let needed = |r: &Requirement| {
             r.subject == *subject || (r.subject.service.is_none() && foundation.contains(&r.subject.capability))
         };
         let rule = Rule::All(candidates.into_iter().filter(needed).map(|r| r.rule).collect());
-        Scope { subject: subject.clone(), cluster: narrowed, foundation, rule }
+        Scope { subject: subject.clone(), cluster: narrowed, dependencies: foundation, rule }
     };
     required.iter().map(|r| &r.subject).collect::<BTreeSet<_>>().into_iter().map(scope).collect()
 }

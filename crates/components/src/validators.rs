@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use wire::Resource;
-use wire::kubernetes::{ControlPlaneNode, Work};
+use wire::kubernetes::{ControlPlaneNode, NodeOperation};
 
 use crate::gateway::page;
 use crate::shared::units;
@@ -42,25 +42,25 @@ pub enum Acceptance {
 
 /// A placeholder for the unit that a changed file defines or extends.
 pub const UNIT_NAME: &str = "@UNIT@";
-const UNITS: &str = "/etc/systemd/system/";
+const UNIT_DIR: &str = "/etc/systemd/system/";
 const RHEL_NFTABLES: &str = "/etc/sysconfig/nftables.conf";
 
-type Words = &'static [&'static str];
+type StaticStrings = &'static [&'static str];
 
-const fn host_validator(inputs: Words, command: Words, acceptance: Acceptance) -> Validator {
+const fn host_validator(inputs: StaticStrings, command: StaticStrings, acceptance: Acceptance) -> Validator {
     Validator { inputs, package: None, command, linked_program: None, requires: None, acceptance, reloads: None }
 }
 
-const fn package_validator(package: &'static str, inputs: Words, command: Words) -> Validator {
+const fn package_validator(package: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
     Validator { package: Some(package), ..host_validator(inputs, command, Acceptance::ExitStatus) }
 }
 
-const fn haproxy(unit: &'static str, inputs: Words, command: Words) -> Validator {
+const fn haproxy(unit: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
     Validator { reloads: Some(unit), ..package_validator("haproxy", inputs, command) }
 }
 
 /// After loading configuration and certificates, `nginx -t` binds addresses that a later step may provide.
-const fn nginx(unit: &'static str, inputs: Words, command: Words) -> Validator {
+const fn nginx(unit: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
     let acceptance = Acceptance::Prints("syntax is ok");
     Validator { reloads: Some(unit), acceptance, ..package_validator(page::PACKAGE.name, inputs, command) }
 }
@@ -82,7 +82,11 @@ pub const ALL: &[Validator] = &[
     Validator {
         requires: Some(wire::PROGRAM),
         acceptance: Acceptance::NoNewErrors(&[]),
-        ..package_validator("keepalived", &[crate::vip::SETTINGS], &["keepalived", "-t", "-f", crate::vip::SETTINGS])
+        ..package_validator(
+            "keepalived",
+            &[crate::vip::CONFIGURATION],
+            &["keepalived", "-t", "-f", crate::vip::CONFIGURATION],
+        )
     },
     // The operator's own settings get a stricter check, which also refuses values that the server would adjust.
     Validator {
@@ -132,7 +136,7 @@ pub const ALL: &[Validator] = &[
     host_validator(&["/etc/apt/apt.conf.d/"], &["apt-config", "dump"], Acceptance::NoNewErrors(&["E: "])),
     // Unknown keys are ignored at run time, and programs may be in the engine image or come with a later step.
     host_validator(
-        &[UNITS],
+        &[UNIT_DIR],
         &["systemd-analyze", "verify", "--man=no", "--", UNIT_NAME],
         Acceptance::NoNewErrors(&["bad unit file setting", "Refusing", "fatal error", "Invalid section header"]),
     ),
@@ -145,7 +149,7 @@ impl Validator {
 
     /// The command that checks a change of this file.
     pub fn command_for(&self, path: &Path) -> Vec<String> {
-        let entry = path.to_str().and_then(|path| path.strip_prefix(UNITS)?.split('/').next()).unwrap_or_default();
+        let entry = path.to_str().and_then(|path| path.strip_prefix(UNIT_DIR)?.split('/').next()).unwrap_or_default();
         let unit = entry.strip_suffix(".d").unwrap_or(entry);
         self.command.iter().map(|arg| if *arg == UNIT_NAME { unit } else { *arg }.to_owned()).collect()
     }
@@ -170,7 +174,9 @@ pub fn for_unit(unit: &str) -> Option<&'static Validator> {
 /// The control plane that a resource configures, if its release has `kubeadm config validate`. Older releases check the
 /// configuration when they render the manifests, which also happens before those replace the working ones.
 pub fn kubeadm_input(resource: &Resource) -> Option<&ControlPlaneNode> {
-    let Resource::Kubernetes(Work::Master { master, .. } | Work::Join { master }) = resource else { return None };
+    let Resource::Kubernetes(NodeOperation::Master { master, .. } | NodeOperation::Join { master }) = resource else {
+        return None;
+    };
     if has_config_validate(&master.version) { Some(master) } else { None }
 }
 
@@ -198,7 +204,9 @@ mod tests {
         for cluster in examples.map(|text| model::parse(text).unwrap()) {
             for host in &cluster.hosts {
                 let at = crate::HostFacts { cluster: &cluster, host, facts: &facts };
-                written.extend(crate::on(&cluster, host).flat_map(|c| c.desired(at)).flat_map(|r| r.files()));
+                written.extend(
+                    crate::components_on_host(&cluster, host).flat_map(|c| c.desired(at)).flat_map(|r| r.files()),
+                );
             }
         }
         for (validator, package) in ALL.iter().filter_map(|validator| Some((validator, validator.package?))) {

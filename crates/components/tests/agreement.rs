@@ -82,8 +82,10 @@ fn a_service_has_one_uid_on_all_hosts() {
     ] {
         let service = format!("  services: [{{ name: web, role: control, run: {{ command: [/a], {key} }} }}]\n");
         let file = model::preset(model::Preset::ThreeNode).to_owned() + &service;
-        let facts = users
-            .map(|(name, id)| Facts { users: [(name.to_owned(), AccountId::both(id))].into(), ..Facts::default() });
+        let facts = users.map(|(name, id)| Facts {
+            users: [(name.to_owned(), AccountId::from_number(id))].into(),
+            ..Facts::default()
+        });
         assert_eq!(agreement_summary("service", &file, facts), expected, "{key} {users:?}");
     }
 }

@@ -6,7 +6,7 @@ use components::HostFacts;
 use model::{Cluster, Preset};
 use wire::Resource;
 
-const STORE: &str =
+const S3_TARGET: &str =
     "{ s3: { endpoint: 'https://s3', bucket: db-backups, accessKeyFrom: { env: A }, secretKeyFrom: { env: B } } }";
 
 fn cluster(to: &str) -> Cluster {
@@ -32,14 +32,14 @@ fn all_members_back_up_to_s3_but_only_one_to_a_directory() {
         let cluster = cluster(to);
         components::by_id("backup").unwrap().hosts(&cluster).iter().map(|h| h.name.to_string()).collect()
     };
-    assert_eq!(backup_hosts(STORE), ["node1", "node2", "node3"]);
+    assert_eq!(backup_hosts(S3_TARGET), ["node1", "node2", "node3"]);
     assert_eq!(backup_hosts("{ directory: { path: /mnt/backup } }"), ["node3"]);
     assert_eq!(backup_hosts("{ directory: { path: /mnt/backup, host: node2 } }"), ["node2"]);
 }
 
 #[test]
 fn hosts_get_the_backup_schedule_and_a_credentials_file() {
-    let cluster = cluster(STORE);
+    let cluster = cluster(S3_TARGET);
     let files = files(&cluster, "backup", 0);
     for expected in [
         "\nOnCalendar=*-*-* 00/6:00:00 UTC\n",
@@ -57,7 +57,7 @@ fn hosts_get_the_backup_schedule_and_a_credentials_file() {
 #[test]
 fn the_binary_log_timer_uses_the_configured_interval() {
     let timer = |minutes: u32| {
-        let mut cluster = cluster(STORE);
+        let mut cluster = cluster(S3_TARGET);
         cluster.database.as_mut().unwrap().backup.as_mut().unwrap().binlog_every = minutes;
         let files = files(&cluster, "backup", 0);
         let timer = files.split("quorate-binlogs.timer\n").nth(1).unwrap().to_owned();
@@ -86,7 +86,7 @@ fn systemd_sandboxing_does_not_hide_the_backup_directory() {
 
 #[test]
 fn backups_enable_binary_logs_with_stable_gtid_domains() {
-    let with_backups = cluster(STORE);
+    let with_backups = cluster(S3_TARGET);
     let galera_files = |host| files(&with_backups, "galera", host);
     assert!(
         galera_files(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539539\n"),
@@ -113,7 +113,7 @@ fn backups_enable_binary_logs_with_stable_gtid_domains() {
 #[test]
 fn servers_with_a_binary_log_flush_and_purge_it() {
     let with_backup = |kind: &str| {
-        let backup = format!("    {kind}\n    backup: {{ to: {STORE}, schedule: every 6h }}\n    #");
+        let backup = format!("    {kind}\n    backup: {{ to: {S3_TARGET}, schedule: every 6h }}\n    #");
         move |example: &str, before: &str| model::parse(&example.replacen(before, &backup, 1)).unwrap()
     };
     let replication = include_str!("../../../examples/replication.yaml");
@@ -158,7 +158,7 @@ fn removing_all_settings_empties_their_file() {
 
 #[test]
 fn backup_timers_are_probed_by_status_but_not_by_agents() {
-    let cluster = cluster(STORE);
+    let cluster = cluster(S3_TARGET);
     let (backup, host) = (components::by_id("backup").unwrap(), &cluster.hosts[0]);
     let unit = |probe: wire::Probe| match probe.kind {
         wire::ProbeKind::Unit { unit } => Some(unit),

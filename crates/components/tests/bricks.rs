@@ -69,14 +69,14 @@ fn starts(cluster: &Cluster, states: &str, recover_with: Option<&str>) -> String
         bricks().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: recover_with.as_ref() });
     let describe = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
-        Start::With { flags, after } => {
+        Start::WithFlags { flags, after } => {
             let [Resource::NewBrick(brick)] = flags.as_slice() else { panic!("{flags:?}") };
             assert_eq!(brick.sources.len(), after.len(), "the sources start first, to mark the new brick");
             format!("new({})", after.iter().map(HostName::as_str).collect::<String>())
         }
-        Start::Waits(note) => format!("waits:{}", note.code),
+        Start::Deferred(note) => format!("waits:{}", note.code),
         Start::Refused(note) => format!("refused:{}", note.code),
-        Start::Clear(actions) => panic!("{actions:?}"),
+        Start::Prepare(actions) => panic!("{actions:?}"),
     };
     membership.starts.values().map(describe).collect::<Vec<_>>().join(" ")
 }

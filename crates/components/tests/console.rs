@@ -10,7 +10,7 @@ fn example(name: &str) -> String {
     std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-fn with(name: &str, console: &str) -> Result<Cluster, model::Problems> {
+fn with_console(name: &str, console: &str) -> Result<Cluster, model::Problems> {
     model::parse(&format!("{}  console: {console}\n", example(name)))
 }
 
@@ -33,7 +33,7 @@ fn an_empty_console_section_defaults_to_the_most_available_vip() {
         ("rancher-1.6", None, none),
         ("dce-5", None, none),
     ] {
-        let cluster = with(name, "{}").unwrap();
+        let cluster = with_console(name, "{}").unwrap();
         assert_eq!(cluster.console.as_ref().unwrap().endpoint.as_deref(), endpoint, "{name}");
         let findings = components::by_id("console").unwrap().preflight().file_findings(&cluster);
         assert_eq!(findings.first().map(|(_, note)| note.code.as_str()), warning, "{name}");
@@ -43,7 +43,7 @@ fn an_empty_console_section_defaults_to_the_most_available_vip() {
 #[test]
 fn a_console_port_that_another_component_uses_is_a_conflict() {
     for (port, other) in [(9346, Some("agent")), (2379, Some("etcd")), (9443, None)] {
-        let cluster = with("three-node", &format!("{{ port: {port} }}")).unwrap();
+        let cluster = with_console("three-node", &format!("{{ port: {port} }}")).unwrap();
         let clash = components::console_clash(&cluster).map(|(_, note)| note.args["component"].clone());
         assert_eq!(clash.as_deref(), other);
     }
@@ -54,7 +54,7 @@ fn adding_the_console_to_any_example_changes_no_capability_or_vip() {
     let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
     for path in examples.map(|entry| entry.path()).filter(|path| path.is_file()) {
         let name = path.file_stem().unwrap().to_str().unwrap();
-        let (before, after) = (model::parse(&example(name)).unwrap(), with(name, "{}").unwrap());
+        let (before, after) = (model::parse(&example(name)).unwrap(), with_console(name, "{}").unwrap());
         assert!(!serde_json::to_string(&before).unwrap().contains("\"console\":"), "{name}");
         assert!(components::console_clash(&after).is_none(), "{name}");
         assert_eq!(components::capabilities(&before), components::capabilities(&after), "{name}");
@@ -69,7 +69,7 @@ fn adding_the_console_to_any_example_changes_no_capability_or_vip() {
 
 #[test]
 fn the_console_has_only_its_password_and_a_server_certificate() {
-    let (cluster, console) = (with("five-node", "{}").unwrap(), components::by_id("console").unwrap());
+    let (cluster, console) = (with_console("five-node", "{}").unwrap(), components::by_id("console").unwrap());
     assert_eq!(components::console::urls(&cluster), [100, 11, 12, 13].map(|n| format!("https://10.88.0.{n}:9350")));
     let host = &cluster.hosts[0];
     assert_eq!(console.ports(&cluster, host), [Port::Tcp(9350, Caller::Clients)]);
@@ -95,7 +95,7 @@ const TLS: &str = "{ tls: { certificateFile: site.pem, keyFile: site.key } }";
 
 #[test]
 fn the_key_of_a_site_certificate_is_readable_only_by_the_console() {
-    let (cluster, console) = (with("three-node", TLS).unwrap(), components::by_id("console").unwrap());
+    let (cluster, console) = (with_console("three-node", TLS).unwrap(), components::by_id("console").unwrap());
     let host = &cluster.hosts[0];
     let resources = console.desired(HostFacts { cluster: &cluster, host, facts: &common::facts(host) });
     let files = resources.iter().filter_map(|resource| match resource {
@@ -111,14 +111,14 @@ fn the_key_of_a_site_certificate_is_readable_only_by_the_console() {
     assert_eq!(files.collect::<Vec<_>>(), expected);
     // Agents still need the certificate of the cluster's CA, but no external client gets it.
     assert!(resources.iter().any(|resource| matches!(resource, Resource::Certificate(_))));
-    assert!(!cluster.has_external_ca_clients() && with("three-node", "{}").unwrap().has_external_ca_clients());
+    assert!(!cluster.has_external_ca_clients() && with_console("three-node", "{}").unwrap().has_external_ca_clients());
 }
 
 #[test]
 fn the_expiry_of_a_site_certificate_is_monitored_but_blocks_no_step() {
     let monitoring = components::by_id("console").unwrap().monitoring();
     for (console, expected) in [(TLS, true), ("{ tls: {} }", false), ("{}", false)] {
-        let cluster = with("three-node", console).unwrap();
+        let cluster = with_console("three-node", console).unwrap();
         let has_expiry = |probes: Vec<wire::Probe>| probes.iter().any(|probe| probe.name == "certificate");
         assert_eq!(has_expiry(monitoring.probes(&cluster, &cluster.hosts[0])), expected, "{console}");
         assert_eq!(monitoring.alert_rules(&cluster).iter().any(|rule| rule.name == "certificate"), expected);
@@ -131,5 +131,5 @@ fn the_serialized_console_configuration_is_backward_compatible() {
     let released = r#"{"port":9350,"endpoint":"platform"}"#;
     let console: model::Console = serde_json::from_str(released).unwrap();
     assert_eq!(serde_json::to_string(&console).unwrap(), released);
-    assert_eq!(Some(console), with("three-node", "{}").unwrap().console);
+    assert_eq!(Some(console), with_console("three-node", "{}").unwrap().console);
 }

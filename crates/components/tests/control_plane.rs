@@ -6,7 +6,7 @@ use components::ClusterFacts;
 use model::{Cluster, HostName};
 use serde_json::{Value, json};
 use wire::encryption::{EncryptionFacts, WriteKey};
-use wire::kubernetes::{ApiFacts, ControlPlaneNode, NodeFacts, Work};
+use wire::kubernetes::{ApiFacts, ControlPlaneNode, NodeFacts, NodeOperation};
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const EXAMPLE: &str = include_str!("../../../examples/kubernetes.yaml");
@@ -18,7 +18,7 @@ fn cluster(keys: &str) -> Cluster {
 }
 
 /// The planned Kubernetes actions of a component, by host. `None` is an unreachable node.
-fn work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<(HostName, Work)> {
+fn planned_work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<(HostName, NodeOperation)> {
     let facts = |node: &NodeFacts| Facts {
         answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::new(node.clone())))].into(),
         ..Facts::default()
@@ -26,16 +26,19 @@ fn work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<
     let hosts = cluster.hosts.iter().zip(nodes);
     let facts = hosts.filter_map(|(host, node)| Some((host.name.clone(), facts(node.as_ref()?)))).collect();
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-    let actions = components::by_id(component).unwrap().membership().plan(view).then.into_iter();
+    let actions = components::by_id(component).unwrap().membership().plan(view).after_start.into_iter();
     let actions = actions.flat_map(|(host, actions)| actions.into_iter().map(move |action| (host.clone(), action)));
     actions
         .filter_map(|(host, action)| if let Resource::Kubernetes(work) = action { Some((host, work)) } else { None })
         .collect()
 }
 
-fn master(cluster: &Cluster, index: usize) -> ControlPlaneNode {
+fn control_plane_node(cluster: &Cluster, index: usize) -> ControlPlaneNode {
     let nodes: Vec<_> = (0..3).map(|n| (n == index).then(NodeFacts::default)).collect();
-    let Some((_, Work::Master { master, write_key, .. })) = work("kubernetes", cluster, &nodes).pop() else { panic!() };
+    let Some((_, NodeOperation::Master { master, write_key, .. })) = planned_work("kubernetes", cluster, &nodes).pop()
+    else {
+        panic!()
+    };
     assert_eq!(write_key, WriteKey::Current, "a new cluster is encrypted from its first start");
     master
 }
@@ -52,7 +55,7 @@ fn flags(node: &ControlPlaneNode, component: &str) -> BTreeMap<String, String> {
 #[test]
 fn every_kubernetes_version_gets_secure_default_flags_and_their_files() {
     for minor in model::Kubernetes::MINORS {
-        let master = master(&cluster(&format!("1.{minor}.1")), 0);
+        let master = control_plane_node(&cluster(&format!("1.{minor}.1")), 0);
         for component in ["apiServer", "controllerManager", "scheduler"] {
             assert_eq!(flags(&master, component)["profiling"], "false", "1.{minor} {component}");
         }
@@ -73,7 +76,7 @@ fn custom_args_override_defaults_and_are_passed_verbatim() {
     let keys = r#"audit: { enabled: false }, scheduler: { files: { a.yaml: text }, mounts: [/srv/site/] },
         apiServer: { args: { profiling: true, a: '"}, #$(HOME)', enable-admission-plugins: AlwaysPullImages } }"#;
     for version in ["1.20.3", "1.34.3"] {
-        let master = master(&cluster(&format!("{version}, {keys}")), 0);
+        let master = control_plane_node(&cluster(&format!("{version}, {keys}")), 0);
         let server = flags(&master, "apiServer");
         assert_eq!([&server["profiling"], &server["a"]], ["true", "\"}, #$$(HOME)"]);
         assert_eq!(server["enable-admission-plugins"], "NodeRestriction,AlwaysPullImages");
@@ -88,9 +91,10 @@ fn custom_args_override_defaults_and_are_passed_verbatim() {
 #[test]
 fn oidc_uses_either_flags_or_the_structured_configuration() {
     let oidc = "oidc: { issuer: 'https://id.example.com', clientId: k, usernamePrefix: '' }";
-    let old = flags(&master(&cluster(&format!("1.31.4, {oidc}")), 0), "apiServer");
+    let old = flags(&control_plane_node(&cluster(&format!("1.31.4, {oidc}")), 0), "apiServer");
     assert_eq!([&old["oidc-username-prefix"], &old["oidc-groups-prefix"]], ["-", "oidc:"]);
-    let new = master(&cluster(&format!("1.32.3, {oidc}, apiServer: {{ args: {{ anonymous-auth: true }} }}")), 0);
+    let new =
+        control_plane_node(&cluster(&format!("1.32.3, {oidc}, apiServer: {{ args: {{ anonymous-auth: true }} }}")), 0);
     let file: Value = serde_json::from_str(&new.files[&flags(&new, "apiServer")["authentication-config"]]).unwrap();
     assert_eq!(file["jwt"][0]["claimMappings"]["username"], json!({ "claim": "sub", "prefix": "" }));
     assert!(file["anonymous"].is_null() && !new.kubeadm.contains("oidc-"));
@@ -104,7 +108,7 @@ fn node(cluster: &Cluster, index: usize, state: &str, record: &str) -> Option<No
     };
     let reads = reads.chars().map(String::from).collect();
     Some(NodeFacts {
-        master: Some(master(cluster, index)),
+        master: Some(control_plane_node(cluster, index)),
         whole: true,
         encryption: EncryptionFacts { current: key(current), writes: key(writes), reads },
         cluster: Some(ApiFacts { encrypted_with: key(record), ..ApiFacts::default() }),
@@ -131,11 +135,11 @@ fn a_key_encrypts_only_when_every_api_server_can_decrypt_with_it() {
         (["b:ab:b", "b:ab:b", "b:ab:b"], "a", "rewrite=b"),
     ] {
         let nodes: Vec<_> = states.iter().enumerate().map(|(n, state)| node(&cluster, n, state, record)).collect();
-        let planned = ["kubernetes", "kube-addons"].into_iter().flat_map(|id| work(id, &cluster, &nodes));
+        let planned = ["kubernetes", "kube-addons"].into_iter().flat_map(|id| planned_work(id, &cluster, &nodes));
         let describe = |(host, work)| match work {
-            Work::Master { write_key: WriteKey::Named(key), .. } => Some(format!("{host}={key}")),
-            Work::Master { write_key, .. } => Some(format!("{host}={write_key:?}").to_lowercase()),
-            Work::EncryptSecrets { key } => Some(format!("rewrite={key}")),
+            NodeOperation::Master { write_key: WriteKey::Named(key), .. } => Some(format!("{host}={key}")),
+            NodeOperation::Master { write_key, .. } => Some(format!("{host}={write_key:?}").to_lowercase()),
+            NodeOperation::EncryptSecrets { key } => Some(format!("rewrite={key}")),
             _ => None,
         };
         assert_eq!(planned.filter_map(describe).collect::<Vec<_>>().join(" "), expected, "{states:?} {record}");

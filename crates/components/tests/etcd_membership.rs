@@ -10,15 +10,15 @@ use wire::{EtcdChange, Fact, FactQuery, Resource};
 
 /// The observed state of a member.
 #[derive(Clone, Copy, PartialEq)]
-enum Host {
+enum MemberState {
     /// Unreachable.
     Absent,
     /// Reachable, without data.
     Empty,
     /// With data, and etcd does not answer.
-    Data,
+    HasData,
     /// Without data, although it has run before.
-    Gone,
+    DataLost,
     /// With data, it has run before, and etcd does not answer.
     Stopped,
     /// With data, and it runs as the only member of another cluster.
@@ -30,15 +30,15 @@ enum Host {
     /// With data, and its member list shows these members as started.
     Lists(&'static [&'static str]),
 }
-use Host::{Absent, Alone, Damaged, Data, Empty, Gone, Lists, LocalOnly, Stopped};
+use MemberState::{Absent, Alone, Damaged, DataLost, Empty, HasData, Lists, LocalOnly, Stopped};
 
 /// Summarizes the planned start of every reachable member.
-fn starts(preset: Preset, hosts: &[Host]) -> String {
-    recovered(preset, hosts, None)
+fn starts(preset: Preset, hosts: &[MemberState]) -> String {
+    starts_with_recovery(preset, hosts, None)
 }
 
 /// Like [`starts`], with the member that the operator has chosen for recovery.
-fn recovered(preset: Preset, hosts: &[Host], recover_with: Option<&str>) -> String {
+fn starts_with_recovery(preset: Preset, hosts: &[MemberState], recover_with: Option<&str>) -> String {
     start_summary(cluster(preset), hosts, recover_with)
 }
 
@@ -48,7 +48,7 @@ fn five_members() -> model::Cluster {
     model::parse(&model::preset(Preset::ThreeNode).replace("  endpoints:\n", &more)).unwrap()
 }
 
-fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> String {
+fn start_summary(cluster: model::Cluster, hosts: &[MemberState], with: Option<&str>) -> String {
     let with = with.map(model::HostName::from);
     let etcd = components::by_id("etcd").unwrap();
     let members = etcd.hosts(&cluster);
@@ -74,7 +74,7 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
                     Fact::Exists(*seen == LocalOnly)
                 }
                 FactQuery::File(_) => Fact::File((*seen == Damaged).then(|| "hash".to_owned())),
-                FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
+                FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | DataLost)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
                     Lists(started) => Ok(member_list(started)),
                     Alone => {
@@ -89,7 +89,7 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
             };
             facts.get_mut(&member.name).unwrap().answers.insert(query.key(), fact);
         }
-        if matches!(seen, Gone | Stopped | Lists(_)) {
+        if matches!(seen, DataLost | Stopped | Lists(_)) {
             facts.get_mut(&member.name).unwrap().came_up.push("etcd.service".to_owned());
         }
         if *seen == Absent {
@@ -100,7 +100,7 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
         etcd.membership().plan(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: with.as_ref() }).starts;
     let describe = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
-        Start::With { flags, after }
+        Start::WithFlags { flags, after }
             if matches!(
                 flags.as_slice(),
                 [
@@ -113,16 +113,16 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
             let first: String = flags[1..flags.len() - 1].iter().map(|flag| format!("{} and ", flag.key())).collect();
             after.iter().fold(format!("{first}joins"), |text, host| format!("{text} after {host}"))
         }
-        Start::With { flags, .. } if flags.iter().any(|f| etcd.membership().is_bootstrap_flag(f)) => {
+        Start::WithFlags { flags, .. } if flags.iter().any(|f| etcd.membership().is_bootstrap_flag(f)) => {
             "goes on alone".to_owned()
         }
-        Start::With { flags, after } => {
+        Start::WithFlags { flags, after } => {
             assert!(after.is_empty(), "founders wait for each other inside etcd");
             assert!(matches!(flags.as_slice(), [Resource::Flag { content, .. }] if content.ends_with("STATE=new\n")));
             "founds".to_owned()
         }
-        Start::Waits(note) | Start::Refused(note) => format!("({note})"),
-        Start::Clear(_) => "clears".to_owned(),
+        Start::Deferred(note) | Start::Refused(note) => format!("({note})"),
+        Start::Prepare(_) => "clears".to_owned(),
     };
     starts.iter().map(|(host, start)| format!("{host} {}", describe(start))).collect::<Vec<_>>().join(", ")
 }
@@ -130,7 +130,7 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
 #[test]
 fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
-    let cases: &[(&str, [Host; 3], &str)] = &[
+    let cases: &[(&str, [MemberState; 3], &str)] = &[
         ("new hosts", [Empty, Empty, Empty], "node1 founds, node2 founds, node3 founds"),
         (
             "new hosts, one not reached: it may have data",
@@ -139,13 +139,13 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
         ),
         ("new hosts, two not reached", [Absent, Empty, Absent], "node2 (etcd-bootstrap-needs-all absent=node1, node3)"),
         ("a cluster that runs", [Lists(ALL), Lists(ALL), Lists(ALL)], "node1 plain, node2 plain, node3 plain"),
-        ("after a power cut", [Data, Data, Data], "node1 plain, node2 plain, node3 plain"),
-        ("after a power cut, one still off", [Data, Absent, Data], "node1 plain, node3 plain"),
-        ("alone after a power cut", [Absent, Data, Absent], "node2 plain"),
-        ("a founding that got to one", [Data, Empty, Empty], "node1 plain, node2 founds, node3 founds"),
+        ("after a power cut", [HasData, HasData, HasData], "node1 plain, node2 plain, node3 plain"),
+        ("after a power cut, one still off", [HasData, Absent, HasData], "node1 plain, node3 plain"),
+        ("alone after a power cut", [Absent, HasData, Absent], "node2 plain"),
+        ("a founding that got to one", [HasData, Empty, Empty], "node1 plain, node2 founds, node3 founds"),
         (
             "a founding that got to two, which wait to be started",
-            [Data, Data, Empty],
+            [HasData, HasData, Empty],
             "node1 plain, node2 plain, node3 (etcd-quorum-first host=node3)",
         ),
         (
@@ -155,7 +155,7 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
         ),
         (
             "a founding that got to one, and one not reached: together they may have had a quorum",
-            [Data, Absent, Empty],
+            [HasData, Absent, Empty],
             "node1 plain, node3 (etcd-quorum-first host=node3)",
         ),
         (
@@ -166,7 +166,7 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
         ("a member that lost its disk", [Lists(ALL), Lists(ALL), Empty], "node1 plain, node2 plain, node3 joins"),
         (
             "a member that lost its disk while the others are stopped",
-            [Data, Data, Empty],
+            [HasData, HasData, Empty],
             "node1 plain, node2 plain, node3 (etcd-quorum-first host=node3)",
         ),
         (
@@ -181,13 +181,13 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
         ),
         (
             "two that lost their disks, while the third is stopped",
-            [Stopped, Gone, Gone],
+            [Stopped, DataLost, DataLost],
             "node1 plain, node2 (etcd-data-gone component=etcd host=node2 path=/var/lib/etcd/quorate), \
              node3 (etcd-data-gone component=etcd host=node3 path=/var/lib/etcd/quorate)",
         ),
         (
             "disks that are not mounted, alongside a replaced host",
-            [Gone, Gone, Empty],
+            [DataLost, DataLost, Empty],
             "node1 (etcd-data-gone component=etcd host=node1 path=/var/lib/etcd/quorate), \
              node2 (etcd-data-gone component=etcd host=node2 path=/var/lib/etcd/quorate), node3 (etcd-quorum-first host=node3)",
         ),
@@ -200,11 +200,15 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
 #[test]
 fn a_member_recovers_alone_only_if_no_quorum_is_possible() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
-    let with_node1 = |hosts: [Host; 3]| recovered(Preset::ThreeNode, &hosts, Some("node1"));
+    let with_node1 = |hosts: [MemberState; 3]| starts_with_recovery(Preset::ThreeNode, &hosts, Some("node1"));
     let plain = "node1 plain, node2 plain, node3 plain";
-    assert_eq!(with_node1([Data, Data, Data]), plain, "after a power cut they are starting, and no member answers yet");
+    assert_eq!(
+        with_node1([HasData, HasData, HasData]),
+        plain,
+        "after a power cut they are starting, and no member answers yet"
+    );
     assert_eq!(with_node1([Lists(ALL), Lists(ALL), Lists(ALL)]), plain, "it was meant for the database");
-    assert_eq!(with_node1([Data, Absent, Data]), "node1 plain, node3 plain");
+    assert_eq!(with_node1([HasData, Absent, HasData]), "node1 plain, node3 plain");
     assert!(with_node1([Stopped, Empty, Empty]).starts_with("node1 goes on alone, node2 (etcd-recovery-follows"));
     assert!(with_node1([Lists(ALL), Empty, Empty]).starts_with("node1 goes on alone"));
 }
@@ -214,10 +218,16 @@ fn an_interrupted_restore_resumes_only_on_request() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let refused = "node1 (etcd-restore-unfinished host=node1)";
     let waits = "(etcd-recovery-follows host=node1)";
-    assert_eq!(starts(Preset::ThreeNode, &[LocalOnly, Gone, Gone]), format!("{refused}, node2 {waits}, node3 {waits}"));
+    assert_eq!(
+        starts(Preset::ThreeNode, &[LocalOnly, DataLost, DataLost]),
+        format!("{refused}, node2 {waits}, node3 {waits}")
+    );
     assert_eq!(starts(Preset::Single, &[LocalOnly]), refused);
-    assert!(recovered(Preset::ThreeNode, &[LocalOnly, Gone, Gone], Some("node1")).starts_with("node1 goes on alone"));
-    assert_eq!(recovered(Preset::Single, &[LocalOnly], Some("node1")), "node1 goes on alone");
+    assert!(
+        starts_with_recovery(Preset::ThreeNode, &[LocalOnly, DataLost, DataLost], Some("node1"))
+            .starts_with("node1 goes on alone")
+    );
+    assert_eq!(starts_with_recovery(Preset::Single, &[LocalOnly], Some("node1")), "node1 goes on alone");
     let outlived = starts(Preset::ThreeNode, &[LocalOnly, Lists(ALL), Lists(ALL)]);
     assert_eq!(outlived, "node1 joins, node2 plain, node3 plain", "the others went on without it");
     let two_of_five = [LocalOnly, Lists(FIVE), Empty, Empty, Empty];
@@ -229,13 +239,13 @@ fn an_interrupted_restore_resumes_only_on_request() {
 fn split_brain_is_resolved_only_by_the_operators_choice() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let split = [Alone, Lists(ALL), Lists(ALL)];
-    let with = |host| recovered(Preset::ThreeNode, &split, host);
+    let with = |host| starts_with_recovery(Preset::ThreeNode, &split, host);
     assert_eq!(with(None).matches("(etcd-two-clusters one=node1 other=node2)").count(), 3);
     assert_eq!(with(Some("node3")), "node1 clears, node2 plain, node3 plain");
     assert_eq!(with(Some("node1")), "node1 plain, node2 clears, node3 clears");
-    let outvoted = starts(Preset::ThreeNode, &[Lists(ALL), Alone, Gone]);
+    let outvoted = starts(Preset::ThreeNode, &[Lists(ALL), Alone, DataLost]);
     assert_eq!(outvoted, "node1 clears, node2 plain, node3 joins", "one of three is no cluster");
-    assert!(starts(Preset::ThreeNode, &[Absent, Gone, Gone]).contains("etcd-data-elsewhere absent=node1"));
+    assert!(starts(Preset::ThreeNode, &[Absent, DataLost, DataLost]).contains("etcd-data-elsewhere absent=node1"));
 }
 
 const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];
@@ -243,7 +253,7 @@ const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];
 #[test]
 fn all_voters_without_data_are_removed_before_one_rejoins() {
     assert_eq!(
-        start_summary(five_members(), &[Lists(FIVE), Gone, Lists(FIVE), Gone, Lists(FIVE)], None),
+        start_summary(five_members(), &[Lists(FIVE), DataLost, Lists(FIVE), DataLost, Lists(FIVE)], None),
         "node1 plain, node2 etcdLeave:node4 and joins, node3 plain, node4 joins after node2, node5 plain"
     );
 }
@@ -254,11 +264,11 @@ fn a_damaged_member_rejoins_and_is_a_recovery_source_only_as_the_last_copy() {
     let waits = "node1 (etcd-damaged evidence=hash)";
     assert_eq!(starts(Preset::ThreeNode, &[Damaged, Lists(ALL), Lists(ALL)]), "node1 joins, node2 plain, node3 plain");
     assert_eq!(starts(Preset::ThreeNode, &[Damaged, Stopped, Stopped]), format!("{waits}, node2 plain, node3 plain"));
-    assert!(recovered(Preset::ThreeNode, &[Damaged, Stopped, Empty], Some("node1")).starts_with(waits));
+    assert!(starts_with_recovery(Preset::ThreeNode, &[Damaged, Stopped, Empty], Some("node1")).starts_with(waits));
     let last_copy = [Damaged, Empty, Absent];
     assert!(starts(Preset::ThreeNode, &last_copy).starts_with(waits));
     assert_eq!(
-        recovered(Preset::ThreeNode, &last_copy, Some("node1")),
+        starts_with_recovery(Preset::ThreeNode, &last_copy, Some("node1")),
         "node1 goes on alone, node2 (etcd-recovery-follows host=node1)"
     );
 }
@@ -267,10 +277,10 @@ fn a_damaged_member_rejoins_and_is_a_recovery_source_only_as_the_last_copy() {
 fn a_single_member_bootstraps_only_on_a_new_host() {
     let cases = [
         ("a new host", Empty, "node1 founds"),
-        ("with data", Data, "node1 plain"),
+        ("with data", HasData, "node1 plain"),
         (
             "a disk that is not mounted",
-            Gone,
+            DataLost,
             "node1 (etcd-data-gone component=etcd host=node1 path=/var/lib/etcd/quorate)",
         ),
         ("not reached", Absent, ""),
@@ -281,7 +291,7 @@ fn a_single_member_bootstraps_only_on_a_new_host() {
 }
 
 /// The refusals and unknown members when a changed cluster file is applied to the running three-node example.
-fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
+fn plan_file_change(change: impl Fn(String) -> String) -> (String, Vec<String>) {
     let before = cluster(Preset::ThreeNode);
     let after = model::parse(&change(model::preset(Preset::ThreeNode).to_owned())).unwrap();
     let etcd = components::by_id("etcd").unwrap();
@@ -318,20 +328,21 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
 #[test]
 fn renamed_moved_and_unknown_members_are_refused() {
     let none: [&str; 0] = [];
-    assert_eq!(changed(|text| text), (String::new(), vec![]));
-    let (refused, unknown_members) = changed(|text| text.replace("node3", "omega"));
+    assert_eq!(plan_file_change(|text| text), (String::new(), vec![]));
+    let (refused, unknown_members) = plan_file_change(|text| text.replace("node3", "omega"));
     assert_eq!(
         (refused.as_str(), unknown_members.as_slice()),
         ("omega etcd-member-renamed", none.map(String::from).as_slice())
     );
-    let (refused, unknown_members) = changed(|text| text.replace("10.88.0.13", "10.88.0.23"));
+    let (refused, unknown_members) = plan_file_change(|text| text.replace("10.88.0.13", "10.88.0.23"));
     assert_eq!((refused.as_str(), unknown_members.len()), ("node3 etcd-member-moved", 0));
-    let (refused, unknown_members) = changed(|text| text.replace("node3", "node4").replace("10.88.0.13", "10.88.0.14"));
+    let (refused, unknown_members) =
+        plan_file_change(|text| text.replace("node3", "node4").replace("10.88.0.13", "10.88.0.14"));
     assert_eq!((refused.as_str(), unknown_members), ("node4 etcd-join-needs-all", vec!["node3".to_owned()]));
 }
 
 /// Adds two hosts to a running cluster of three. `seen` returns their existing member entries.
-fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]) -> components::MembershipPlan {
+fn plan_two_joins(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]) -> components::MembershipPlan {
     let before = cluster(Preset::ThreeNode);
     let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [control] }\n    \
                 - { name: node5, address: 10.88.0.15, roles: [control] }\n";
@@ -365,8 +376,8 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
 
 fn start_actions(membership: &components::MembershipPlan, host: &str) -> (bool, Vec<String>) {
     let host = model::HostName::from(host);
-    let joins = matches!(membership.starts.get(&host), Some(Start::With { .. }));
-    (joins, membership.then.get(&host).into_iter().flatten().map(Resource::key).collect())
+    let joins = matches!(membership.starts.get(&host), Some(Start::WithFlags { .. }));
+    (joins, membership.after_start.get(&host).into_iter().flatten().map(Resource::key).collect())
 }
 
 #[test]
@@ -379,18 +390,18 @@ fn new_members_join_one_at_a_time_as_learners_and_are_promoted() {
         learner,
     };
     let votes = |name: &str| vec![format!("etcdVote:{name}")];
-    let new = joining(|_| None, &[]);
+    let new = plan_two_joins(|_| None, &[]);
     assert_eq!(
         (start_actions(&new, "node4"), start_actions(&new, "node5")),
         ((true, votes("node4")), (true, votes("node5")))
     );
-    let Some(Start::With { after, .. }) = new.starts.get(&"node5".into()) else { panic!() };
+    let Some(Start::WithFlags { after, .. }) = new.starts.get(&"node5".into()) else { panic!() };
     assert_eq!(after, &[model::HostName::from("node4")]);
     assert_eq!(new.remarks[0].to_string(), "plan-etcd-joins hosts=node4, node5");
     // Runs that were interrupted after the member was added, and before it was promoted.
-    let added = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
+    let added = plan_two_joins(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
     assert_eq!(start_actions(&added, "node4"), (true, votes("node4")));
-    let unpromoted = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
+    let unpromoted = plan_two_joins(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
     assert_eq!(
         (start_actions(&unpromoted, "node4"), start_actions(&unpromoted, "node5").0),
         ((false, votes("node4")), true)
@@ -403,9 +414,9 @@ fn new_members_join_one_at_a_time_as_learners_and_are_promoted() {
         client_urls: vec![],
         learner: true,
     };
-    let with_unknown_learner = joining(|h| (h.name.as_str() == "node1").then(|| unknown_learner.clone()), &[]);
+    let with_unknown_learner = plan_two_joins(|h| (h.name.as_str() == "node1").then(|| unknown_learner.clone()), &[]);
     assert!(with_unknown_learner.unknown_members.is_empty());
-    assert!(with_unknown_learner.then.values().flatten().any(|action| action.key() == "etcdLeave:"));
+    assert!(with_unknown_learner.after_start.values().flatten().any(|action| action.key() == "etcdLeave:"));
     // The data of a previously removed member is useless.
-    assert_eq!(start_actions(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));
+    assert_eq!(start_actions(&plan_two_joins(|_| None, &["node4"]), "node4"), (true, votes("node4")));
 }

@@ -2,7 +2,7 @@
 
 use components::{ClusterFacts, Component, HostFacts, Start};
 use model::Cluster;
-use wire::storage::nfs::{ExportCheckResult, ExportFacts, Locks};
+use wire::storage::nfs::{ExportCheckResult, ExportFacts, LockTestResult};
 use wire::{Disk, Fact, FactQuery, Facts, Note, Resource};
 
 const FILE: &str = "
@@ -24,7 +24,13 @@ fn mounts() -> &'static dyn Component {
 
 fn healthy_export() -> ExportFacts {
     let disk = Disk { size: 100 << 30, free: 50 << 30, ..Disk::default() };
-    ExportFacts { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
+    ExportFacts {
+        version: "4.1".to_owned(),
+        root_stays: true,
+        locks: LockTestResult::Exclusive,
+        disk,
+        round_trip_us: 400,
+    }
 }
 
 /// The findings other than `export-mounts`, and whether the host is refused.
@@ -48,10 +54,14 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     for (found, expected, refused) in [
         (healthy_export(), "Info export-locks", false),
         (ExportFacts { root_stays: false, ..healthy_export() }, "Warning export-squashes, Info export-locks", false),
-        (ExportFacts { locks: Locks::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
-        (ExportFacts { locks: Locks::Refused(String::new()), ..healthy_export() }, "Error export-no-locks", true),
-        (ExportFacts { locks: Locks::Granted, ..healthy_export() }, "Info export-locks-alone", false),
-        (ExportFacts { locks: Locks::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
+        (ExportFacts { locks: LockTestResult::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
+        (
+            ExportFacts { locks: LockTestResult::Refused(String::new()), ..healthy_export() },
+            "Error export-no-locks",
+            true,
+        ),
+        (ExportFacts { locks: LockTestResult::Granted, ..healthy_export() }, "Info export-locks-alone", false),
+        (ExportFacts { locks: LockTestResult::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
         (
             ExportFacts { disk: nearly_full, round_trip_us: 9000, ..healthy_export() },
             "Info export-locks, Warning export-filling, Warning export-far",

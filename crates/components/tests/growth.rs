@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::{ClusterFacts, HostFacts, Start};
 use model::HostName;
-use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
+use wire::storage::{CLIENT, MOUNT_DIR, MOUNT_HOLD_FILE, MOUNT_UNIT, STOPPED, VolumeExpansion};
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const FILE: &str = "
@@ -37,7 +37,8 @@ fn facts(state: &str) -> Option<Facts> {
     Some(Facts {
         came_up: file.iter().map(|_| MOUNT_UNIT.to_owned()).collect(),
         owned: (state != "new").then(|| format!("unit:{MOUNT_UNIT}")).into_iter().collect(),
-        answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(HELD, held.map(str::to_owned))].into(),
+        answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(MOUNT_HOLD_FILE, held.map(str::to_owned))]
+            .into(),
         ..Facts::default()
     })
 }
@@ -78,9 +79,11 @@ fn all_mounts_stop_before_any_restarts() {
                 .find_map(sets)?;
             let start = match starts.get(&host.name) {
                 None => "-",
-                Some(Start::Clear(actions)) if *actions == [Resource::Growth(Growth::Hold)] => "hold",
-                Some(Start::With { flags, .. }) if *flags == [Resource::Growth(Growth::Release)] => "release",
-                Some(Start::Waits(note) | Start::Refused(note)) => &note.code,
+                Some(Start::Prepare(actions)) if *actions == [Resource::Growth(VolumeExpansion::Hold)] => "hold",
+                Some(Start::WithFlags { flags, .. }) if *flags == [Resource::Growth(VolumeExpansion::Release)] => {
+                    "release"
+                }
+                Some(Start::Deferred(note) | Start::Refused(note)) => &note.code,
                 other => panic!("{other:?}"),
             };
             Some(format!("{start}{sets}"))

@@ -499,7 +499,7 @@ fn no_example_has_a_path_unit_or_vip_conflict_with_its_platform() {
             .collect();
         for host in &cluster.hosts {
             let at = components::HostFacts { cluster: &cluster, host, facts: &Facts::default() };
-            for resource in components::on(&cluster, host).flat_map(|component| component.desired(at)) {
+            for resource in components::components_on_host(&cluster, host).flat_map(|component| component.desired(at)) {
                 let key = resource.key();
                 let path = key.split_once(":/").map_or(key.clone(), |(_, path)| format!("/{path}"));
                 let platform_path = KUBERNETES

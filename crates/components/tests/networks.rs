@@ -13,8 +13,8 @@ fn cluster(replacements: &[(&str, &str)]) -> Cluster {
 /// The content of a file on the first host.
 fn file(cluster: &Cluster, wanted: &str) -> String {
     let (host, facts) = (&cluster.hosts[0], &facts(&cluster.hosts[0]));
-    let mut all =
-        components::on(cluster, host).flat_map(|component| component.desired(HostFacts { cluster, host, facts }));
+    let mut all = components::components_on_host(cluster, host)
+        .flat_map(|component| component.desired(HostFacts { cluster, host, facts }));
     let content = |resource| match resource {
         Resource::File { path, content, .. } if path.ends_with(wanted) => Some(content),
         _ => None,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::{ClusterFacts, Component, HostFacts, Start};
 use model::{Cluster, HostName};
-use wire::engines::{Image, Packaged};
+use wire::engines::{Image, ImagePackage};
 use wire::storage::MOUNT_UNIT;
 use wire::storage::nfs_server::UNIT;
 use wire::{DirectoryFacts, Fact, FactQuery, Facts, Resource, Traffic};
@@ -80,7 +80,7 @@ fn only_the_mount_on_the_server_host_is_ordered_after_the_nfs_unit() {
 fn the_nfs_server_runs_from_the_engine_image_only_if_it_is_included() {
     let cluster = cluster(&[]);
     let at = HostFacts { cluster: &cluster, host: &cluster.hosts[1], facts: &Facts::default() };
-    let with = Image { packages: [("nfs-ganesha-vfs".to_owned(), Packaged::default())].into(), ..Image::default() };
+    let with = Image { packages: [("nfs-ganesha-vfs".to_owned(), ImagePackage::default())].into(), ..Image::default() };
     for (image, is_from_image) in [(with, true), (Image::default(), false)] {
         let resources = components::installed::desired(server(), at, &image);
         assert_eq!(resources.contains(&Resource::package("nfs-ganesha-vfs")), !is_from_image);
@@ -100,10 +100,10 @@ fn an_empty_export_is_created_only_for_a_cluster_without_shared_files() {
         let plan = server().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None });
         match &plan.starts[&HostName::from("b")] {
             Start::Plain => "starts".to_owned(),
-            Start::With { .. } => "creates".to_owned(),
-            Start::Waits(note) => format!("waits: {}", note.code),
+            Start::WithFlags { .. } => "creates".to_owned(),
+            Start::Deferred(note) => format!("waits: {}", note.code),
             Start::Refused(note) => format!("refused: {}", note.code),
-            other @ Start::Clear(_) => panic!("{other:?}"),
+            other @ Start::Prepare(_) => panic!("{other:?}"),
         }
     };
     let new: [&[&str]; 2] = [&[], &[]];

@@ -57,7 +57,7 @@ fn components_of_other_installers_are_never_deployed() {
         for component in components::all() {
             let elsewhere = ["platform", "compute", "service", "outside", "listeners"].contains(&component.id());
             for host in component.hosts(&cluster) {
-                let expected = if elsewhere { Deployable::Elsewhere } else { Deployable::Now };
+                let expected = if elsewhere { Deployable::External } else { Deployable::Supported };
                 assert_eq!(component.deployable(&cluster, host), expected, "{}", component.id());
             }
         }
@@ -100,8 +100,9 @@ fn a_replicated_database_gets_balancers_on_request() {
 #[test]
 fn capabilities_include_their_transitive_dependencies() {
     use Capability::{Control, Coordination, Database, Ingress, Reads, Workloads};
-    let foundation =
-        |text: &str, capability| components::foundation(&parse(text), capability).into_iter().collect::<Vec<_>>();
+    let foundation = |text: &str, capability| {
+        components::with_dependencies(&parse(text), capability).into_iter().collect::<Vec<_>>()
+    };
     assert_eq!(foundation(CLOUDPODS_5, Control), [Control, Coordination, Database, Ingress]);
     assert_eq!(foundation(CLOUDPODS_5, Database), [Coordination, Database], "replication needs etcd's quorum");
     assert_eq!(foundation(BALANCED, Reads), [Coordination, Reads], "a replica without a source gets no reads");

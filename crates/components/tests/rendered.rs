@@ -51,8 +51,8 @@ fn the_agent_of_every_vip_candidate_probes_whether_it_holds_the_vip() {
             let resources = desired(&cluster, host);
             let mut files = resources.iter().filter_map(|(_, resource)| content(resource));
             let (_, agent) = files.find(|(path, _)| *path == Path::new(components::AGENT_CONFIGURATION)).unwrap();
-            let probes =
-                components::on(&cluster, host).flat_map(|component| component.monitoring().probes(&cluster, host));
+            let probes = components::components_on_host(&cluster, host)
+                .flat_map(|component| component.monitoring().probes(&cluster, host));
             for probe in probes.filter(|probe| probe.name.starts_with("holds-")) {
                 assert!(agent.contains(&format!("\"{}\"", probe.name)), "{}: {}", host.name, probe.name);
             }
@@ -69,7 +69,7 @@ fn content(resource: &Resource) -> Option<(&Path, &str)> {
     }
 }
 
-fn line(resource: &Resource) -> String {
+fn describe_resource(resource: &Resource) -> String {
     let attributes = match resource {
         Resource::File { owner, group, mode, .. }
         | Resource::SecretFile { owner, group, mode, .. }
@@ -89,17 +89,17 @@ fn line(resource: &Resource) -> String {
 }
 
 /// Compares everything with `tests/snapshots/<directory>`, and fails on stale snapshots.
-fn snapshots(cluster: &Cluster, directory: &str) {
-    snapshots_of(cluster, directory, |_| true);
+fn assert_snapshots(cluster: &Cluster, directory: &str) {
+    assert_snapshots_of(cluster, directory, |_| true);
 }
 
-/// Like [`snapshots`], for selected components.
-fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
+/// Like [`assert_snapshots`], for selected components.
+fn assert_snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
     let mut files: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
     for host in &cluster.hosts {
         let mut list = String::new();
         for (component, resource) in desired(cluster, host).into_iter().filter(|(id, _)| wanted(id)) {
-            writeln!(list, "{component}: {}", line(&resource)).unwrap();
+            writeln!(list, "{component}: {}", describe_resource(&resource)).unwrap();
             if let Some((path, content)) = content(&resource) {
                 let name = path
                     .strip_prefix("/etc")
@@ -137,17 +137,17 @@ fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
 
 #[test]
 fn single_host_files_match_the_snapshots() {
-    snapshots(&cluster(Preset::Single), "single");
+    assert_snapshots(&cluster(Preset::Single), "single");
 }
 
 #[test]
 fn three_node_files_match_the_snapshots() {
-    snapshots(&cluster(Preset::ThreeNode), "three-node");
+    assert_snapshots(&cluster(Preset::ThreeNode), "three-node");
 }
 
 #[test]
 fn five_node_files_match_the_snapshots() {
-    snapshots(&cluster(Preset::FiveNode), "five-node");
+    assert_snapshots(&cluster(Preset::FiveNode), "five-node");
 }
 
 #[test]
@@ -158,14 +158,16 @@ fn dns_bootstrap_pair_files_match_the_snapshots() {
             "dns: { name: bootstrap.example.com }, ports: [5443]",
         )
         .replace("    mirrors:", "    dns: {}\n    mirrors:");
-    snapshots_of(&model::parse(&text).unwrap(), "offline", |component| ["bootstrap", "sources"].contains(&component));
+    assert_snapshots_of(&model::parse(&text).unwrap(), "offline", |component| {
+        ["bootstrap", "sources"].contains(&component)
+    });
 }
 
 #[test]
 fn files_of_a_bootstrap_host_with_uploads_match_the_snapshots() {
     let text = include_str!("../../../examples/offline.yaml").replace("# uploads:", "uploads:");
     let alone = text.replacen("[control, bootstrap]", "[control]", 1);
-    snapshots_of(&model::parse(&alone).unwrap(), "uploads", |component| component == "bootstrap");
+    assert_snapshots_of(&model::parse(&alone).unwrap(), "uploads", |component| component == "bootstrap");
 }
 
 #[test]
@@ -193,7 +195,7 @@ fn kubernetes_files_match_the_snapshots() {
     let text = include_str!("../../../examples/kubernetes.yaml");
     let alone: Vec<_> =
         text.lines().filter(|line| !["node2", "node3", "node5"].iter().any(|host| line.contains(host))).collect();
-    snapshots_of(&model::parse(&alone.join("\n")).unwrap(), "kubernetes", |id| {
+    assert_snapshots_of(&model::parse(&alone.join("\n")).unwrap(), "kubernetes", |id| {
         components::kubernetes::COMPONENTS.contains(&id)
     });
 }
@@ -201,13 +203,13 @@ fn kubernetes_files_match_the_snapshots() {
 #[test]
 fn replication_files_match_the_snapshots() {
     let text = include_str!("../../../examples/replication.yaml");
-    snapshots(&model::parse(text).unwrap(), "replication");
+    assert_snapshots(&model::parse(text).unwrap(), "replication");
 }
 
 #[test]
 fn balanced_replication_files_match_the_snapshots() {
     let text = include_str!("../../../examples/replication-balanced.yaml");
-    snapshots(&model::parse(text).unwrap(), "replication-balanced");
+    assert_snapshots(&model::parse(text).unwrap(), "replication-balanced");
 }
 
 #[test]
@@ -232,19 +234,19 @@ fn the_primary_holds_its_vip_and_only_reads_use_the_balancer() {
 fn files_of_dce_with_time_servers_match_the_snapshots() {
     let text = include_str!("../../../examples/dce-5.yaml")
         .replace("time: {}", "time: { servers: [ntp.example.com, 192.0.2.1] }");
-    snapshots(&model::parse(&text).unwrap(), "dce");
+    assert_snapshots(&model::parse(&text).unwrap(), "dce");
 }
 
 #[test]
 fn console_files_match_the_snapshots() {
     let text = format!("{}  console: {{}}\n", model::preset(Preset::Single));
-    snapshots_of(&model::parse(&text).unwrap(), "console", |id| id == "console");
+    assert_snapshots_of(&model::parse(&text).unwrap(), "console", |id| id == "console");
 }
 
 #[test]
 fn galera_arbitrator_files_match_the_snapshots() {
     let text = include_str!("../../../examples/galera-arbitrator.yaml");
-    snapshots(&model::parse(text).unwrap(), "galera-arbitrator");
+    assert_snapshots(&model::parse(text).unwrap(), "galera-arbitrator");
 }
 
 /// Debian has no MaxScale package, so the suites cannot run it.
@@ -343,7 +345,8 @@ fn service_gateway_and_lvs_files_match_the_snapshots() {
         let cluster = model::parse(text).unwrap();
         let mut all = String::new();
         for (_, resource) in desired(&cluster, &cluster.hosts[host]).iter().filter(|(c, _)| components.contains(c)) {
-            writeln!(all, "==> {}\n{}", line(resource), content(resource).map_or("", |(_, text)| text)).unwrap();
+            writeln!(all, "==> {}\n{}", describe_resource(resource), content(resource).map_or("", |(_, text)| text))
+                .unwrap();
         }
         insta::with_settings!({ snapshot_path => "snapshots/services", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, all);
@@ -379,7 +382,8 @@ fn brick_and_mount_files_match_the_snapshots() {
         let cluster = model::parse(text).unwrap();
         let mut all = String::new();
         for (_, resource) in desired(&cluster, &cluster.hosts[host]).iter().filter(|(c, _)| *c == component) {
-            writeln!(all, "==> {}\n{}", line(resource), content(resource).map_or("", |(_, text)| text)).unwrap();
+            writeln!(all, "==> {}\n{}", describe_resource(resource), content(resource).map_or("", |(_, text)| text))
+                .unwrap();
         }
         insta::with_settings!({ snapshot_path => "snapshots/storage", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, all);

@@ -9,8 +9,8 @@ mod trial;
 mod verdict;
 
 pub use lab::{CancelUndo, Lab, LabFault};
-pub use prediction::{CapabilityPrediction, Expected, Holders, Holding, Prediction, Reads};
-pub use report::{Gaps, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
+pub use prediction::{AddressHolders, CapabilityPrediction, Expected, Holders, Prediction, Reads};
+pub use report::{Downtime, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
 pub use trial::{
     AllowedMethods, EXERCISED, HostFault, InjectionMethod, ParseFaultError, Partition, Trial, parse, trials,

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use components::{AffectedAddress, Capability, Losses, Rule};
 use model::{Cluster, Host, HostName, Service};
 use serde::{Deserialize, Serialize};
-use survival::{Loss, Lost};
+use survival::{Loss, LossSet};
 
 use crate::trial::{EXERCISED, Trial};
 
@@ -44,12 +44,12 @@ pub enum Expected {
     Open,
 }
 
-pub type Holding = BTreeMap<IpAddr, BTreeSet<HostName>>;
+pub type AddressHolders = BTreeMap<IpAddr, BTreeSet<HostName>>;
 
 impl Expected {
     /// Whether the capability should serve, given the address holders at the time of the fault. `None` if either
     /// outcome is valid.
-    pub fn serves(&self, holding: &Holding) -> Option<bool> {
+    pub fn serves(&self, holding: &AddressHolders) -> Option<bool> {
         match self {
             Self::Serves => Some(true),
             Self::Lost => Some(false),
@@ -109,20 +109,20 @@ impl Prediction {
             })
             .map(|(capability, rule)| CapabilityPrediction {
                 capability: *capability,
-                expected: with_services(
+                expected: adjust_for_services(
                     cluster,
                     *capability,
                     probed_service,
                     &trial,
-                    match expected(cluster, *capability, rule, &trial) {
+                    match expected_by_rule(cluster, *capability, rule, &trial) {
                         by_rules if has_storage_client(capability) => {
-                            as_reported_by_agents(cluster, &mounted, &trial, by_rules)
+                            adjust_for_storage(cluster, &mounted, &trial, by_rules)
                         }
                         by_rules if has_pod_client(capability) => {
-                            as_served_by_pods(cluster, &workers, rule, &trial, by_rules)
+                            adjust_for_pods(cluster, &workers, rule, &trial, by_rules)
                         }
                         by_rules if *capability == Capability::Platform => {
-                            as_served_by_platform(cluster, &trial, by_rules)
+                            adjust_for_platform(cluster, &trial, by_rules)
                         }
                         by_rules => by_rules,
                     },
@@ -139,13 +139,13 @@ impl Prediction {
             .any(|(host, unit)| components::may_serve_stale_reads(cluster, host, unit));
         let reads = if may_be_stale { Reads::MayBeLate } else { Reads::Current };
         let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
-        if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }
+        if prediction.trial.is_partial() { prediction.adjust_for_partial_fault(cluster, rules) } else { prediction }
     }
 
     /// The rules count a partial loss as a complete one. But a degraded member may still serve, and an active one is not
     /// replaced while it makes progress.
-    fn of_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
-        let lost = Lost::new(cluster, &self.trial.losses);
+    fn adjust_for_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
+        let lost = LossSet::new(cluster, &self.trial.losses);
         for CapabilityPrediction { capability, expected } in &mut self.capabilities {
             let mut leaves = rules
                 .iter()
@@ -153,7 +153,7 @@ impl Prediction {
                 .flat_map(|(_, rule)| rule.leaves());
             if *expected != Expected::Serves {
                 *expected = Expected::Open;
-            } else if self.trial.degrades_member() && leaves.any(|(component, host)| !lost.leaves(component, host)) {
+            } else if self.trial.degrades_member() && leaves.any(|(component, host)| !lost.is_up(component, host)) {
                 *expected = Expected::Open;
                 self.serve_if_standby.push(*capability);
             }
@@ -179,9 +179,9 @@ impl Prediction {
 
     /// The services that the trial takes down, including those for which the drill has no client.
     pub fn lost_services(&self, cluster: &Cluster) -> Vec<String> {
-        let lost = Lost::new(cluster, &self.trial.losses);
+        let lost = LossSet::new(cluster, &self.trial.losses);
         let scopes = components::scopes(cluster).into_iter();
-        let down = scopes.filter(|scope| !scope.rule.holds(Losses::AtOnce, &|c, h| lost.leaves(c, h)));
+        let down = scopes.filter(|scope| !scope.rule.holds(Losses::AtOnce, &|c, h| lost.is_up(c, h)));
         down.filter_map(|scope| scope.subject.service).collect()
     }
 
@@ -193,7 +193,7 @@ impl Prediction {
 
 /// A capability that services provide is measured through the health page of one of them. The page is lost with that
 /// service's servers. Whether it also depends on the database or another service is unknown.
-fn with_services(
+fn adjust_for_services(
     cluster: &Cluster,
     capability: Capability,
     probed_service: Option<&Service>,
@@ -203,10 +203,10 @@ fn with_services(
     if !cluster.services.iter().any(|service| service.capability == capability && service.health.is_some()) {
         return by_rules;
     }
-    let lost = Lost::new(cluster, &trial.losses);
+    let lost = LossSet::new(cluster, &trial.losses);
     let is_down = |service: &Service| {
         let leaf = components::service_leaf(&service.name);
-        service.capability == capability && !service.hosts().iter().any(|host| lost.leaves(&leaf, host))
+        service.capability == capability && !service.hosts().iter().any(|host| lost.is_up(&leaf, host))
     };
     match by_rules {
         _ if probed_service.is_some_and(is_down) => Expected::Lost,
@@ -217,10 +217,10 @@ fn with_services(
 }
 
 /// The storage's clients are the hosts, on both sides of a partition, and their agents report for them.
-fn as_reported_by_agents(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
-    let lost = Lost::new(cluster, &trial.losses);
+fn adjust_for_storage(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
+    let lost = LossSet::new(cluster, &trial.losses);
     let can_report =
-        |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.leaves(component, &host.name));
+        |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.is_up(component, &host.name));
     match by_rules {
         Expected::Lost if trial.partition.is_some() => Expected::Open,
         Expected::Serves if !mounted.iter().any(can_report) => Expected::Open,
@@ -230,25 +230,25 @@ fn as_reported_by_agents(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by
 
 /// The rule requires a kubelet, but pods keep running without one until Kubernetes notices. Only a host failure is
 /// certain to stop them. In a large cluster, only some workers have a pod.
-fn as_served_by_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &Trial, by_rules: Expected) -> Expected {
+fn adjust_for_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &Trial, by_rules: Expected) -> Expected {
     let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
-    let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
+    let (lost, lost_hosts) = (LossSet::new(cluster, &trial.losses), LossSet::new(cluster, &hosts));
     let has_pod = |host: &HostName| workers.iter().any(|worker| worker.name == *host);
     match by_rules {
-        Expected::Lost if rule.holds(Losses::AtOnce, &|c, h| lost_hosts.leaves(c, h)) => Expected::Open,
-        Expected::Serves if !rule.holds(Losses::AtOnce, &|c, h| has_pod(h) && lost.leaves(c, h)) => Expected::Open,
+        Expected::Lost if rule.holds(Losses::AtOnce, &|c, h| lost_hosts.is_up(c, h)) => Expected::Open,
+        Expected::Serves if !rule.holds(Losses::AtOnce, &|c, h| has_pod(h) && lost.is_up(c, h)) => Expected::Open,
         by_rules => by_rules,
     }
 }
 
 /// Running pods may serve logins without their dependencies, so the platform is certain to be lost only if all worker
 /// hosts fail. A single-replica service that logins need may run on any worker.
-fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -> Expected {
+fn adjust_for_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -> Expected {
     let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
-    let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
+    let (lost, lost_hosts) = (LossSet::new(cluster, &trial.losses), LossSet::new(cluster, &hosts));
     let workers = cluster.workers();
-    let survives = |lost: &Lost<'_>, host: &Host| lost.leaves(components::KUBELET, &host.name);
-    let has_single_parts = components::release::of(cluster)
+    let survives = |lost: &LossSet<'_>, host: &Host| lost.is_up(components::KUBELET, &host.name);
+    let has_single_parts = components::release::definition_of(cluster)
         .is_some_and(|(it, version)| it.single_parts(cluster).iter().any(|part| it.login_needs(part, Some(version))));
     let may_lose_part = has_single_parts && !workers.iter().all(|host| survives(&lost, host));
     // A host that receives nothing may keep the endpoint's address.
@@ -260,11 +260,11 @@ fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -
     }
 }
 
-fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Trial) -> Expected {
-    let lost = Lost::new(cluster, &trial.losses);
+fn expected_by_rule(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Trial) -> Expected {
+    let lost = LossSet::new(cluster, &trial.losses);
     // The faults are simultaneous.
-    let holds_with = |losses, lost: &Lost<'_>| rule.holds(losses, &|c, h| lost.leaves(c, h));
-    let holds = |lost: &Lost<'_>| holds_with(Losses::AtOnce, lost);
+    let holds_with = |losses, lost: &LossSet<'_>| rule.holds(losses, &|c, h| lost.is_up(c, h));
+    let holds = |lost: &LossSet<'_>| holds_with(Losses::AtOnce, lost);
     if !holds(&lost) {
         return if holds_with(Losses::AtOnceAtBest, &lost) { Expected::Open } else { Expected::Lost };
     }
@@ -272,8 +272,8 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
     // continues. If that is the near group, the clients lose the capability.
     if let Some(partition) = &trial.partition {
         let near = hosts_except(cluster, &partition.far);
-        let could_lead = rule.contenders().iter().any(|host| partition.near.contains(host));
-        if near.len() > partition.near.len() && could_lead && holds(&Lost::beyond(cluster, &near)) {
+        let could_lead = rule.leader_candidates().iter().any(|host| partition.near.contains(host));
+        if near.len() > partition.near.len() && could_lead && holds(&LossSet::from_partition_side(cluster, &near)) {
             return Expected::Open;
         }
     }

@@ -107,7 +107,7 @@ pub struct Span {
 /// The downtime of one capability in milliseconds, over all trials in which it was predicted to serve.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Gaps {
+pub struct Downtime {
     pub capability: Capability,
     pub trials: usize,
     pub p50_ms: f64,
@@ -115,19 +115,19 @@ pub struct Gaps {
 }
 
 /// The reasons for which a planned trial or client did not run.
-const CUT_SHORT: [&str; 5] =
+const INCOMPLETE_CODES: [&str; 5] =
     [code::DRILL_STOPPED, code::DRILL_ENDED_EARLY, code::DRILL_UNREACHABLE, code::DRILL_NO_PODS, code::DRILL_NO_LOGIN];
 
 impl Report {
     /// Whether every trial ran with all its clients, and every observation equals its prediction.
     pub fn passed(&self) -> bool {
-        let cut_short = self.not_tested.iter().any(|n| CUT_SHORT.contains(&n.why.code.as_str()));
+        let cut_short = self.not_tested.iter().any(|n| INCOMPLETE_CODES.contains(&n.why.code.as_str()));
         !self.trials.is_empty() && !cut_short && self.trials.iter().all(|t| t.outcome == Outcome::Passed)
     }
 
     /// The downtime of each capability in the trials in which it was predicted to serve. A trial without a gap counts
     /// as 0.
-    pub fn gaps(&self) -> Vec<Gaps> {
+    pub fn downtimes(&self) -> Vec<Downtime> {
         let mut found: BTreeMap<Capability, Vec<f64>> = BTreeMap::new();
         for trial in &self.trials {
             let Some(observation) = &trial.observation else { continue };
@@ -143,7 +143,7 @@ impl Report {
             .map(|(capability, mut gaps)| {
                 gaps.sort_by(f64::total_cmp);
                 let (trials, max_ms) = (gaps.len(), gaps.last().copied().unwrap_or(0.0));
-                Gaps { capability, trials, p50_ms: gaps[(trials - 1) / 2], max_ms }
+                Downtime { capability, trials, p50_ms: gaps[(trials - 1) / 2], max_ms }
             })
             .collect()
     }

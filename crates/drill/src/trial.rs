@@ -64,7 +64,7 @@ impl Trial {
         let (verb, how): (_, fn() -> InjectionMethod) = match allowed {
             AllowedMethods { lab: true, .. } => ("kill", || InjectionMethod::Kill),
             AllowedMethods { power: true, .. } => ("reset", || InjectionMethod::Fault(Fault::Reset)),
-            _ => ("cut", || cut(Direction::Both)),
+            _ => ("cut", || isolate_host(Direction::Both)),
         };
         let names: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|h| hosts.contains(h)).collect();
         Self {
@@ -77,7 +77,7 @@ impl Trial {
 
     /// The loss of one component on one host, or `None` if it supports no faults.
     pub fn of_component(cluster: &Cluster, component: &str, host: &Host) -> Option<Self> {
-        let failures = failures(cluster, component, host);
+        let failures = supported_faults(cluster, component, host);
         Some(Self::of_fault(component, host, failures.into_iter().next()?))
     }
 
@@ -93,7 +93,7 @@ impl Trial {
     }
 
     /// Combines two trials into simultaneous faults.
-    fn and(mut self, other: Self) -> Self {
+    fn combine(mut self, other: Self) -> Self {
         self.name = format!("{} + {}", self.name, other.name);
         self.faults.extend(other.faults);
         self.losses.extend(other.losses);
@@ -168,7 +168,7 @@ fn verb_of(fault: &Fault) -> &'static str {
     }
 }
 
-fn impairment(words: &[&str]) -> Option<Impairment> {
+fn parse_impairment(words: &[&str]) -> Option<Impairment> {
     Some(match words {
         ["loss", percent] => {
             Impairment::Loss { percent: percent.trim_end_matches('%').parse().ok().filter(|it| (1..100).contains(it))? }
@@ -180,7 +180,7 @@ fn impairment(words: &[&str]) -> Option<Impairment> {
 }
 
 /// Isolates a host from all other machines.
-fn cut(direction: Direction) -> InjectionMethod {
+fn isolate_host(direction: Direction) -> InjectionMethod {
     // The SSH exemption is set at injection time, when the operator's address is known.
     InjectionMethod::Fault(Fault::Cut(Cut { from: vec![], direction, except_ssh_of: None }))
 }
@@ -189,23 +189,23 @@ fn cut(direction: Direction) -> InjectionMethod {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseFaultError {
     #[error("`{0}` is not a valid fault; examples: {EXAMPLES}")]
-    Grammar(String),
+    Syntax(String),
     #[error("there is no host `{name}` in the file; there are {hosts}")]
-    Host { name: String, hosts: String },
+    UnknownHost { name: String, hosts: String },
     #[error("`{component}` does not run on {host}, or supports no faults there; available: {running}")]
-    Component { component: String, host: String, running: String },
+    UnknownComponent { component: String, host: String, running: String },
     #[error("{component} on {host} does not support this fault: {verb}")]
-    Verb { component: String, host: String, verb: String },
+    UnsupportedFault { component: String, host: String, verb: String },
     #[error("{0} needs test hosts (--lab): a real host cannot be stopped or switched off from outside")]
     LabOnly(String),
     #[error("`reset host` performs a hard reset; add --allow-power to allow it")]
-    Power,
+    ResetNotAllowed,
     #[error("{0} cannot be cut from itself; list it on one side only")]
-    Itself(String),
+    HostOnBothSides(String),
     #[error("only one cut between groups of hosts can be made at a time; `cut host` isolates a single host")]
-    TwoCuts,
+    MultiplePartitions,
     #[error("{0} is targeted twice, and the first fault already takes it down; remove one of them")]
-    Twice(String),
+    DuplicateHost(String),
 }
 
 const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|out], cut node1 from node2,node3, \
@@ -221,14 +221,14 @@ const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|ou
 /// If the syntax is invalid, a name is not in the cluster file, or `allowed` does not allow the fault.
 pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<Trial, ParseFaultError> {
     let mut parts = text.split('+').map(|part| parse_one(part.trim(), cluster, allowed));
-    let first = parts.next().ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))??;
+    let first = parts.next().ok_or_else(|| ParseFaultError::Syntax(text.to_owned()))??;
     let trial = parts.try_fold(first, |trial, part| {
         let part = part?;
         // Both partitions would count as losses, but only one would be injected.
         if trial.partition.is_some() && part.partition.is_some() {
-            return Err(ParseFaultError::TwoCuts);
+            return Err(ParseFaultError::MultiplePartitions);
         }
-        Ok(trial.and(part))
+        Ok(trial.combine(part))
     })?;
     let takes_host_down = |how: &InjectionMethod| {
         matches!(how, InjectionMethod::Kill | InjectionMethod::Pause | InjectionMethod::Fault(Fault::Reset))
@@ -236,7 +236,7 @@ pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
     for (index, fault) in trial.faults.iter().enumerate() {
         let mut others = trial.faults[..index].iter().filter(|s| s.host == fault.host);
         if others.any(|other| other == fault || takes_host_down(&fault.how) || takes_host_down(&other.how)) {
-            return Err(ParseFaultError::Twice(fault.host.to_string()));
+            return Err(ParseFaultError::DuplicateHost(fault.host.to_string()));
         }
     }
     Ok(trial)
@@ -244,7 +244,7 @@ pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
 
 fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<Trial, ParseFaultError> {
     let host = |name: &str| {
-        cluster.host(&name.into()).ok_or_else(|| ParseFaultError::Host {
+        cluster.host(&name.into()).ok_or_else(|| ParseFaultError::UnknownHost {
             name: name.to_owned(),
             hosts: cluster.hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(", "),
         })
@@ -256,26 +256,26 @@ fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
             if !allowed.lab {
                 return Err(ParseFaultError::LabOnly((*verb).to_owned() + " host"));
             }
-            Ok(whole_host(text, host(name)?, how))
+            Ok(host_trial(text, host(name)?, how))
         }
         ["reset", "host", name] if allowed.power => {
-            Ok(whole_host(text, host(name)?, InjectionMethod::Fault(Fault::Reset)))
+            Ok(host_trial(text, host(name)?, InjectionMethod::Fault(Fault::Reset)))
         }
-        ["reset", "host", _] => Err(ParseFaultError::Power),
+        ["reset", "host", _] => Err(ParseFaultError::ResetNotAllowed),
         ["cut", "host", name, rest @ ..] => {
             let direction = match rest {
                 [] => Direction::Both,
                 ["in"] => Direction::In,
                 ["out"] => Direction::Out,
-                _ => return Err(ParseFaultError::Grammar(text.to_owned())),
+                _ => return Err(ParseFaultError::Syntax(text.to_owned())),
             };
-            Ok(whole_host(text, host(name)?, cut(direction)))
+            Ok(host_trial(text, host(name)?, isolate_host(direction)))
         }
         ["impair", "host", name, rest @ ..] => {
-            let impairment = impairment(rest).ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))?;
+            let impairment = parse_impairment(rest).ok_or_else(|| ParseFaultError::Syntax(text.to_owned()))?;
             let others = cluster.hosts.iter().filter(|other| other.name.as_str() != *name);
             let peers = others.flat_map(Host::own_addresses).collect();
-            Ok(whole_host(
+            Ok(host_trial(
                 text,
                 host(name)?,
                 InjectionMethod::Fault(Fault::Impair { impairment, peers, except_ssh_of: None }),
@@ -285,21 +285,21 @@ fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
             let list = |names: &str| names.split(',').map(host).collect::<Result<Vec<&Host>, _>>();
             let (near, far) = (list(near)?, list(far)?);
             match near.iter().find(|n| far.iter().any(|f| f.name == n.name)) {
-                Some(both) => Err(ParseFaultError::Itself(both.name.to_string())),
+                Some(both) => Err(ParseFaultError::HostOnBothSides(both.name.to_string())),
                 None => Ok(partition_trial(text, &near, &far)),
             }
         }
         // The other verbs apply only to components.
-        [_, "host", _] => Err(ParseFaultError::Grammar(text.to_owned())),
+        [_, "host", _] => Err(ParseFaultError::Syntax(text.to_owned())),
         [verb, component, name] => {
             let host = host(name)?;
             component_fault(verb, component, cluster, host)
         }
-        _ => Err(ParseFaultError::Grammar(text.to_owned())),
+        _ => Err(ParseFaultError::Syntax(text.to_owned())),
     }
 }
 
-fn whole_host(name: &str, host: &Host, how: InjectionMethod) -> Trial {
+fn host_trial(name: &str, host: &Host, how: InjectionMethod) -> Trial {
     Trial {
         name: name.to_owned(),
         faults: vec![HostFault { host: host.name.clone(), how }],
@@ -324,7 +324,7 @@ fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
     components::all().iter().flat_map(|c| c.parts(cluster))
 }
 
-fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
+fn supported_faults(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
     let runs_on_host = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
     let Some(component) = components::by_leaf(part).filter(|_| runs_on_host) else { return vec![] };
     let modes = component.failure_model().failure_modes(cluster, host, part);
@@ -337,18 +337,18 @@ fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
 }
 
 fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, ParseFaultError> {
-    let supported = failures(cluster, component, host);
+    let supported = supported_faults(cluster, component, host);
     if supported.is_empty() {
         let running: Vec<_> =
-            parts(cluster).map(|(id, _)| id).filter(|id| !failures(cluster, id, host).is_empty()).collect();
-        return Err(ParseFaultError::Component {
+            parts(cluster).map(|(id, _)| id).filter(|id| !supported_faults(cluster, id, host).is_empty()).collect();
+        return Err(ParseFaultError::UnknownComponent {
             component: component.to_owned(),
             host: host.name.to_string(),
             running: running.join(", "),
         });
     }
     let fault = supported.into_iter().find(|fault| verb_of(fault) == verb);
-    let unsupported = || ParseFaultError::Verb {
+    let unsupported = || ParseFaultError::UnsupportedFault {
         component: component.to_owned(),
         host: host.name.to_string(),
         verb: verb.to_owned(),

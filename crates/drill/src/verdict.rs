@@ -4,7 +4,7 @@ use components::Capability;
 use serde::{Deserialize, Serialize};
 use wire::Note;
 
-use crate::prediction::{Holders, Holding, Prediction, Reads};
+use crate::prediction::{AddressHolders, Holders, Prediction, Reads};
 
 /// The state of a capability during the fault, after the time allowed for a failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,7 +65,7 @@ pub struct HolderObservation {
     /// The same during the fault, when the hosts may be unable to reach each other.
     pub two_apart_ms: u64,
     /// The holders when the fault was injected.
-    pub at_fault: Holding,
+    pub at_fault: AddressHolders,
 }
 
 /// All observations of one trial.

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use components::Capability;
 use drill::checker::{Gap, check, tally};
-use drill::history::{History, Kind};
-use drill::workload::{Error, Ingress, Pace, Targets, Workload, WorkloadData};
+use drill::history::{ClientKind, History};
+use drill::workload::{Error, HttpTarget, Pace, Targets, Workload, WorkloadData};
 use retry::Retry;
 
 const PAGE: &str = "HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\ndemo node7";
@@ -45,7 +45,7 @@ fn serve(socket: TcpListener, stop: Arc<AtomicBool>, mute: Arc<AtomicBool>) -> s
 }
 
 fn targets(address: SocketAddr) -> Targets {
-    let page = Ingress { address, host: "demo".into(), path: "/healthz".into(), expected: "demo".into() };
+    let page = HttpTarget { address, host: "demo".into(), path: "/healthz".into(), expected: "demo".into() };
     Targets { ingress: Some(page), ..Targets::default() }
 }
 
@@ -56,7 +56,7 @@ fn pace() -> Pace {
 /// The longest gap of the page probes. A busy machine may cause additional short ones.
 fn gap(history: &History) -> Gap {
     let findings = check(history, None);
-    let service = findings.service(Capability::Ingress).unwrap();
+    let service = findings.availability_of(Capability::Ingress).unwrap();
     *service.longest().unwrap()
 }
 
@@ -80,7 +80,7 @@ fn a_temporary_server_outage_is_measured_as_a_gap() {
     stop.store(false, Ordering::Relaxed);
     let server = serve(listen(&address.to_string()), Arc::clone(&stop), mute);
     let back = workload.mark("back");
-    wait_until("it serves again", || workload.last_good(Capability::Ingress).is_some_and(|at| at > back));
+    wait_until("it serves again", || workload.last_success(Capability::Ingress).is_some_and(|at| at > back));
     let history = workload.stop();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
@@ -90,7 +90,7 @@ fn a_temporary_server_outage_is_measured_as_a_gap() {
     assert!(outage >= 300_000 && gap.at_least <= outage, "{outage} {gap:?}");
     assert!(gap.observed.abs_diff(outage) < 150_000, "{outage} {gap:?}");
     assert_eq!(tally(&history, Capability::Ingress, gone + 50_000, back - 50_000).good, 0);
-    assert!(history.operations.iter().any(|o| o.by() == Some("node7")));
+    assert!(history.operations.iter().any(|o| o.acknowledged_by() == Some("node7")));
     // Both kinds of probes saw it.
     assert!(check(&history, None).services.iter().all(|s| !s.gaps.is_empty()));
     assert_eq!(history.marks.len(), 2);
@@ -106,16 +106,16 @@ fn a_server_that_hangs_delays_no_other_probe() {
     std::thread::sleep(Duration::from_millis(600));
     mute.store(false, Ordering::Relaxed);
     let back = workload.mark("answers");
-    wait_until("it serves", || workload.last_good(Capability::Ingress).is_some());
+    wait_until("it serves", || workload.last_success(Capability::Ingress).is_some());
     let history = workload.stop();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
 
     // All due probes were sent, although each one timed out.
-    let pages = check(&history, None).services.into_iter().find(|s| s.kind == Kind::Http).unwrap();
+    let pages = check(&history, None).services.into_iter().find(|s| s.kind == ClientKind::Http).unwrap();
     assert!(pages.failed >= 15, "{pages:?}");
     assert_eq!(history.operations.iter().filter(|o| o.outcome == drill::history::Outcome::Unsent).count(), 0);
-    let connections = check(&history, None).services.into_iter().find(|s| s.kind == Kind::Connect).unwrap();
+    let connections = check(&history, None).services.into_iter().find(|s| s.kind == ClientKind::Connect).unwrap();
     assert_eq!(connections.failed, 0, "its port was open all the time");
     assert!(gap(&history).observed.abs_diff(back) < 200_000);
 }
@@ -129,7 +129,7 @@ fn invalid_drill_names_are_rejected() {
     assert!(matches!(WorkloadData::new("d", &Targets::default()), Err(Error::NoTargets)));
     let workload_data = WorkloadData::new("d", &targets(address)).unwrap();
     assert!(
-        workload_data.residue().unwrap().is_empty()
+        workload_data.leftovers().unwrap().is_empty()
             && workload_data.read_back().copies.is_empty()
             && workload_data.clean_up().is_ok()
     );

@@ -1,8 +1,8 @@
 //! The predictions for the platform's login, and the check of its writes.
 
 use components::Capability;
-use drill::checker::{Contradiction, check};
-use drill::history::{Act, Client, FinalState, History, Kind, Operation};
+use drill::checker::{AnomalyKind, check};
+use drill::history::{Client, ClientKind, FinalState, History, Operation, OperationKind};
 use drill::{AllowedMethods, Expected, Prediction, parse};
 
 use crate::common::{ok, unknown, value, write};
@@ -26,7 +26,7 @@ spec:
     install: {}
 ";
 
-fn promise(cluster: &model::Cluster, fault: &str) -> Option<Expected> {
+fn platform_prediction(cluster: &model::Cluster, fault: &str) -> Option<Expected> {
     let trial = parse(fault, cluster, AllowedMethods { lab: true, power: true }).unwrap();
     let predictions = Prediction::new(cluster, &components::capabilities(cluster), trial).capabilities;
     predictions.into_iter().find(|it| it.capability == Capability::Platform).map(|it| it.expected)
@@ -43,13 +43,13 @@ fn logins_are_predicted_to_work_only_if_pod_placement_is_irrelevant() {
         ("stop kubelet node1 + stop kubelet node2 + stop kubelet node3", Expected::Open),
         ("kill host node1 + kill host node2 + kill host node3", Expected::Lost),
     ] {
-        assert_eq!(promise(&cluster, fault), Some(expected), "{fault}");
+        assert_eq!(platform_prediction(&cluster, fault), Some(expected), "{fault}");
     }
     // Before 2.15, Rancher's webhook has one replica.
     let older = model::parse(&RANCHER.replace("2.15.0", "2.14.0")).unwrap();
-    assert_eq!(promise(&older, "kill host node1"), Some(Expected::Open));
+    assert_eq!(platform_prediction(&older, "kill host node1"), Some(Expected::Open));
     let by_hand = model::parse(&RANCHER.replace("    install: {}\n", "")).unwrap();
-    assert_eq!(promise(&by_hand, "kill host node1"), None);
+    assert_eq!(platform_prediction(&by_hand, "kill host node1"), None);
 }
 
 /// `w1` is an acknowledged write, `u1` one without a response, and `r1` a read that returns it.
@@ -65,13 +65,15 @@ fn history(operations: &str) -> History {
     let operation = |(index, word): (u64, &str)| {
         let (sent, sequence) = (index * 10, word[1..].parse().unwrap());
         let written = write(0, sequence, sent, sent + 5, if word.starts_with('u') { unknown() } else { ok("") });
-        let read =
-            Act::Highest { about: vec![0], saw: (sequence > 0).then(|| value(0, sequence)).into_iter().collect() };
+        let read = OperationKind::Highest {
+            about: vec![0],
+            saw: (sequence > 0).then(|| value(0, sequence)).into_iter().collect(),
+        };
         if word.starts_with('r') { Operation { client: 1, act: read, ..written } } else { written }
     };
     let operations = (0..).zip(operations.split(' ')).map(operation).collect();
     History {
-        clients: vec![client(Kind::WriteAnew), client(Kind::Read)],
+        clients: vec![client(ClientKind::WriteAnew), client(ClientKind::Read)],
         operations,
         ended: 1000,
         ..History::default()
@@ -80,7 +82,7 @@ fn history(operations: &str) -> History {
 
 #[test]
 fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
-    use Contradiction::{Lost, Phantom, Stale};
+    use AnomalyKind::{Lost, Phantom, Stale};
     for (case, operations, anomalies, unread) in [
         ("each is read back", "r0 w1 r1 w2 r2", &[][..], 0),
         ("lost in the middle", "w1 r1 w2 r1 r1 w3 r3", &[Lost], 0),
@@ -93,6 +95,6 @@ fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
         ("the last read failed", "w1 r1 w2", &[], 1),
     ] {
         let findings = check(&history(operations), Some(&FinalState::default()));
-        assert_eq!((findings.faults().as_slice(), findings.unread.len()), (anomalies, unread), "{case}");
+        assert_eq!((findings.anomaly_kinds().as_slice(), findings.unread.len()), (anomalies, unread), "{case}");
     }
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::common::*;
-use drill::checker::{Contradiction, check};
-use drill::history::{Act, FinalState, History, Operation, Outcome, Value};
+use drill::checker::{AnomalyKind, check};
+use drill::history::{FinalState, History, Operation, OperationKind, Outcome, Value};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
@@ -13,15 +13,16 @@ use proptest::sample::Index;
 struct Step {
     client: u16,
     pause: u64,
-    took: u64,
+    duration: u64,
     /// When within the operation, in per mille, it took effect.
     effect: u64,
-    fate: u8,
+    outcome_roll: u8,
 }
 
 fn steps(client: u16) -> impl Strategy<Value = Vec<Step>> {
-    let step = (1..30_000_u64, 1..40_000_u64, 0..=1000_u64, 0..100_u8)
-        .prop_map(move |(pause, took, effect, fate)| Step { client, pause, took, effect, fate });
+    let step = (1..30_000_u64, 1..40_000_u64, 0..=1000_u64, 0..100_u8).prop_map(move |(pause, took, effect, fate)| {
+        Step { client, pause, duration: took, effect, outcome_roll: fate }
+    });
     prop::collection::vec(step, 2..60)
 }
 
@@ -37,23 +38,26 @@ fn primary(at: u64) -> Option<&'static str> {
 }
 
 /// Simulates a store that never loses a write, in chronological order.
-fn live(clients: Vec<Vec<Step>>) -> (History, FinalState) {
+fn simulate(clients: Vec<Vec<Step>>) -> (History, FinalState) {
     let mut events: Vec<(u64, Operation)> = Vec::new();
     let mut late_effects = Vec::new();
     for steps in clients {
         let mut now = 0;
         for (n, step) in steps.into_iter().enumerate() {
             let sent = now + step.pause;
-            let ended = sent + step.took;
+            let ended = sent + step.duration;
             now = ended;
-            let effect = sent + step.took * step.effect / 1000;
+            let effect = sent + step.duration * step.effect / 1000;
             let reader = step.client == READER;
             let value = value(step.client, n as u64 + 1);
-            let act =
-                if reader { Act::Highest { about: vec![SESSION, VISITOR], saw: vec![] } } else { Act::Write(value) };
-            let (outcome, effect) = match (step.fate, primary(effect)) {
+            let act = if reader {
+                OperationKind::Highest { about: vec![SESSION, RECONNECTING_WRITER], saw: vec![] }
+            } else {
+                OperationKind::Write(value)
+            };
+            let (outcome, effect) = match (step.outcome_roll, primary(effect)) {
                 (0..70, Some(host)) => (ok(host), Some(effect)),
-                (_, None) | (0..80, _) => (no(), None),
+                (_, None) | (0..80, _) => (refusal(), None),
                 (80..88, _) => (unknown(), None),
                 (88..94, _) => (unknown(), Some(effect)),
                 // It takes effect long after the client's timeout.
@@ -89,9 +93,9 @@ fn live(clients: Vec<Vec<Step>>) -> (History, FinalState) {
         }
         let effective = effects_of(&operation, at);
         match (&mut operation.act, effective) {
-            (Act::Write(value), true) => drop(store.insert(*value)),
-            (Act::Highest { saw, .. }, true) => {
-                for writer in [SESSION, VISITOR] {
+            (OperationKind::Write(value), true) => drop(store.insert(*value)),
+            (OperationKind::Highest { saw, .. }, true) => {
+                for writer in [SESSION, RECONNECTING_WRITER] {
                     let all = value(writer, 0)..=value(writer, u64::MAX);
                     saw.extend(store.range(all).next_back());
                 }
@@ -102,39 +106,40 @@ fn live(clients: Vec<Vec<Step>>) -> (History, FinalState) {
     }
     store.extend(late.map(|(_, value)| value));
     let values: Vec<_> = store.into_iter().filter(|v| v.writer != READER).map(|v| (v, 1)).collect();
-    let mut history = of(operations);
+    let mut history = history_of(operations);
     history.ended = history.ended.max(last);
-    (history, there(&values))
+    (history, final_state(&values))
 }
 
 prop_compose! {
-    fn lives()(session in steps(SESSION), visitor in steps(VISITOR), reader in steps(READER)) -> (History, FinalState) {
-        live(vec![session, visitor, reader])
+    fn correct_histories()(session in steps(SESSION), visitor in steps(RECONNECTING_WRITER), reader in steps(READER)) -> (History, FinalState) {
+        simulate(vec![session, visitor, reader])
     }
 }
 
 /// Plants an anomaly. Returns false if the history has no suitable operation.
-fn plant(anomaly: Contradiction, history: &mut History, last: &mut FinalState, at: Index) -> bool {
+fn plant(anomaly: AnomalyKind, history: &mut History, last: &mut FinalState, at: Index) -> bool {
     let values = last.copies[0].values.as_mut().unwrap();
     let pick = |candidates: Vec<usize>| (!candidates.is_empty()).then(|| candidates[at.index(candidates.len())]);
     let operations = &mut history.operations;
     let all = 0..operations.len();
     match anomaly {
-        Contradiction::Lost => {
-            let acknowledged = all.filter(|i| operations[*i].good() && operations[*i].written().is_some());
+        AnomalyKind::Lost => {
+            let acknowledged = all.filter(|i| operations[*i].succeeded() && operations[*i].written_value().is_some());
             let Some(chosen) = pick(acknowledged.collect()) else { return false };
-            let lost = operations[chosen].written().unwrap();
+            let lost = operations[chosen].written_value().unwrap();
             values.retain(|(v, _)| *v != lost);
             true
         }
-        Contradiction::Unexpected => {
+        AnomalyKind::Unexpected => {
             let refused = all.filter(|i| matches!(operations[*i].outcome, Outcome::Refused(_)));
-            let refused: Vec<_> = refused.filter(|i| operations[*i].written().is_some()).collect();
-            let unexpected = pick(refused).and_then(|i| operations[i].written()).unwrap_or(value(SESSION, 10_000));
+            let refused: Vec<_> = refused.filter(|i| operations[*i].written_value().is_some()).collect();
+            let unexpected =
+                pick(refused).and_then(|i| operations[i].written_value()).unwrap_or(value(SESSION, 10_000));
             values.push((unexpected, 1));
             true
         }
-        Contradiction::Repeated => {
+        AnomalyKind::Repeated => {
             if values.is_empty() {
                 return false;
             }
@@ -142,14 +147,14 @@ fn plant(anomaly: Contradiction, history: &mut History, last: &mut FinalState, a
             values[chosen].1 = 2;
             true
         }
-        Contradiction::WentBack | Contradiction::Stale | Contradiction::Phantom => plant_read(anomaly, operations, at),
-        Contradiction::TwoWriters => {
+        AnomalyKind::WentBack | AnomalyKind::Stale | AnomalyKind::Phantom => plant_read(anomaly, operations, at),
+        AnomalyKind::TwoWriters => {
             let mut writes: Vec<usize> =
-                all.filter(|i| operations[*i].good() && operations[*i].written().is_some()).collect();
+                all.filter(|i| operations[*i].succeeded() && operations[*i].written_value().is_some()).collect();
             writes.sort_by_key(|i| operations[*i].sent);
             let inside = writes.iter().copied().filter(|i| {
                 let (sent, ended) = (operations[*i].sent, operations[*i].ended);
-                let same = |o: &Operation| o.by() == operations[*i].by();
+                let same = |o: &Operation| o.acknowledged_by() == operations[*i].acknowledged_by();
                 let near = |o: &Operation| sent.abs_diff(o.sent) < 300_000;
                 let before = writes.iter().map(|j| &operations[*j]).any(|o| same(o) && near(o) && o.ended <= sent);
                 let after = writes.iter().map(|j| &operations[*j]).any(|o| same(o) && near(o) && o.sent >= ended);
@@ -163,25 +168,27 @@ fn plant(anomaly: Contradiction, history: &mut History, last: &mut FinalState, a
 }
 
 /// Makes one read wrong.
-fn plant_read(anomaly: Contradiction, operations: &mut [Operation], at: Index) -> bool {
+fn plant_read(anomaly: AnomalyKind, operations: &mut [Operation], at: Index) -> bool {
     let mut reads: Vec<usize> = (0..operations.len())
-        .filter(|i| operations[*i].good() && matches!(operations[*i].act, Act::Highest { .. }))
+        .filter(|i| operations[*i].succeeded() && matches!(operations[*i].act, OperationKind::Highest { .. }))
         .collect();
     reads.sort_by_key(|i| operations[*i].sent);
     let saw = |i: usize| match &operations[i].act {
-        Act::Highest { saw, .. } => saw.iter().filter(|v| v.writer == SESSION).map(|v| v.sequence).max().unwrap_or(0),
+        OperationKind::Highest { saw, .. } => {
+            saw.iter().filter(|v| v.writer == SESSION).map(|v| v.sequence).max().unwrap_or(0)
+        }
         _ => 0,
     };
     let known = |i: usize| {
-        let before = operations.iter().filter(|o| o.good() && o.client == SESSION && o.ended < operations[i].sent);
-        before.filter_map(Operation::written).map(|v| v.sequence).max().unwrap_or(0)
+        let before = operations.iter().filter(|o| o.succeeded() && o.client == SESSION && o.ended < operations[i].sent);
+        before.filter_map(Operation::written_value).map(|v| v.sequence).max().unwrap_or(0)
     };
     let mut candidates = Vec::new();
     for (n, read) in reads.iter().enumerate() {
         let previous = n.checked_sub(1).map_or(0, |p| saw(reads[p]));
         let wrong = match anomaly {
-            Contradiction::WentBack => (previous > 0).then_some(0),
-            Contradiction::Stale => (previous < known(*read)).then_some(previous),
+            AnomalyKind::WentBack => (previous > 0).then_some(0),
+            AnomalyKind::Stale => (previous < known(*read)).then_some(previous),
             _ => Some(10_000),
         };
         candidates.extend(wrong.map(|w| (*read, w)));
@@ -190,22 +197,22 @@ fn plant_read(anomaly: Contradiction, operations: &mut [Operation], at: Index) -
         return false;
     }
     let (chosen, wrong) = candidates[at.index(candidates.len())];
-    if let Act::Highest { saw, .. } = &mut operations[chosen].act {
+    if let OperationKind::Highest { saw, .. } = &mut operations[chosen].act {
         saw.retain(|v| v.writer != SESSION);
         saw.extend((wrong > 0).then_some(value(SESSION, wrong)));
     }
     true
 }
 
-fn faults() -> impl Strategy<Value = Contradiction> {
+fn anomalies() -> impl Strategy<Value = AnomalyKind> {
     prop::sample::select(vec![
-        Contradiction::Lost,
-        Contradiction::Unexpected,
-        Contradiction::Repeated,
-        Contradiction::WentBack,
-        Contradiction::Stale,
-        Contradiction::Phantom,
-        Contradiction::TwoWriters,
+        AnomalyKind::Lost,
+        AnomalyKind::Unexpected,
+        AnomalyKind::Repeated,
+        AnomalyKind::WentBack,
+        AnomalyKind::Stale,
+        AnomalyKind::Phantom,
+        AnomalyKind::TwoWriters,
     ])
 }
 
@@ -213,21 +220,21 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn correct_histories_have_no_anomalies((history, last) in lives()) {
+    fn correct_histories_have_no_anomalies((history, last) in correct_histories()) {
         let findings = check(&history, Some(&last));
-        prop_assert_eq!(findings.faults(), vec![], "{:?}", findings);
+        prop_assert_eq!(findings.anomaly_kinds(), vec![], "{:?}", findings);
         prop_assert!(findings.lags.is_empty() && findings.unread.is_empty());
     }
 
     #[test]
-    fn only_the_planted_anomaly_is_found((mut history, mut last) in lives(), fault in faults(), at: Index) {
+    fn only_the_planted_anomaly_is_found((mut history, mut last) in correct_histories(), fault in anomalies(), at: Index) {
         prop_assume!(plant(fault, &mut history, &mut last, at));
         let findings = check(&history, Some(&last));
-        prop_assert_eq!(findings.faults(), vec![fault], "{:?}", findings);
+        prop_assert_eq!(findings.anomaly_kinds(), vec![fault], "{:?}", findings);
     }
 
     #[test]
-    fn gaps_are_within_their_bounds_and_do_not_overlap((history, _) in lives()) {
+    fn gaps_are_within_their_bounds_and_do_not_overlap((history, _) in correct_histories()) {
         for service in check(&history, None).services {
             let mut last = 0;
             for gap in &service.gaps {
@@ -240,7 +247,7 @@ proptest! {
     }
 
     #[test]
-    fn a_history_round_trips((history, _) in lives()) {
+    fn a_history_round_trips((history, _) in correct_histories()) {
         let mut text = Vec::new();
         history.save(&mut text).unwrap();
         prop_assert_eq!(History::load(&text[..]).unwrap(), history);

@@ -2,8 +2,8 @@
 
 use components::Capability::{self, Database, Ingress};
 use drill::{
-    CapabilityObservation, CapabilityPrediction, Expected, Gaps, Holders, NotTested, Observation, Observed, Outcome,
-    Prediction, Reads, Report, Settings, Timeline, Trial, TrialReport,
+    CapabilityObservation, CapabilityPrediction, Downtime, Expected, Holders, NotTested, Observation, Observed,
+    Outcome, Prediction, Reads, Report, Settings, Timeline, Trial, TrialReport,
 };
 use wire::Note;
 
@@ -54,11 +54,11 @@ fn report(trials: Vec<TrialReport>) -> Report {
     }
 }
 
-fn passed(outcome: Outcome) -> TrialReport {
+fn trial_with_outcome(outcome: Outcome) -> TrialReport {
     trial(outcome, &[])
 }
 
-fn gap(gap_ms: Option<f64>) -> TrialReport {
+fn trial_with_gap(gap_ms: Option<f64>) -> TrialReport {
     trial(Outcome::Passed, &[(Database, true, Observed::Served, gap_ms)])
 }
 
@@ -74,7 +74,7 @@ fn a_drill_passes_only_when_every_trial_did() {
     ];
     for (outcomes, expected) in cases {
         let shown = format!("{outcomes:?}");
-        assert_eq!(report(outcomes.into_iter().map(passed).collect()).passed(), expected, "{shown}");
+        assert_eq!(report(outcomes.into_iter().map(trial_with_outcome).collect()).passed(), expected, "{shown}");
     }
 }
 
@@ -87,7 +87,7 @@ fn a_drill_that_was_cut_short_has_not_passed() {
         ("drill-no-pods", false),
         ("drill-no-lab", true),
     ] {
-        let mut report = report(vec![passed(Outcome::Passed)]);
+        let mut report = report(vec![trial_with_outcome(Outcome::Passed)]);
         report.not_tested.push(NotTested { what: "kill host node2".into(), why: Note::new(why) });
         assert_eq!(report.passed(), expected, "{why}");
     }
@@ -104,14 +104,14 @@ fn downtime_is_summarized_as_the_median_and_maximum_gap() {
         (&[Some(800.0), None, None], 0.0, 800.0),
     ];
     for (seen, p50_ms, max_ms) in cases {
-        let found = report(seen.iter().map(|ms| gap(*ms)).collect()).gaps();
-        assert_eq!(found, [Gaps { capability: Database, trials: seen.len(), p50_ms, max_ms }], "{seen:?}");
+        let found = report(seen.iter().map(|ms| trial_with_gap(*ms)).collect()).downtimes();
+        assert_eq!(found, [Downtime { capability: Database, trials: seen.len(), p50_ms, max_ms }], "{seen:?}");
     }
 }
 
 #[test]
 fn gaps_exclude_predicted_losses_and_unused_capabilities() {
-    let mut not_run = gap(Some(7000.0));
+    let mut not_run = trial_with_gap(Some(7000.0));
     not_run.observation = None;
     let trials = vec![
         trial(
@@ -122,19 +122,22 @@ fn gaps_exclude_predicted_losses_and_unused_capabilities() {
         not_run,
         trial(Outcome::Failed, &[(Database, true, Observed::Unsteady, Some(60.0))]),
     ];
-    let expected = [(Database, 1, 60.0), (Ingress, 1, 5.0)].map(|(capability, trials, ms)| Gaps {
+    let expected = [(Database, 1, 60.0), (Ingress, 1, 5.0)].map(|(capability, trials, ms)| Downtime {
         capability,
         trials,
         p50_ms: ms,
         max_ms: ms,
     });
-    assert_eq!(report(trials).gaps(), expected);
-    assert_eq!(report(vec![]).gaps(), []);
+    assert_eq!(report(trials).downtimes(), expected);
+    assert_eq!(report(vec![]).downtimes(), []);
 }
 
 #[test]
 fn a_report_round_trips_through_json() {
-    let mut report = report(vec![gap(Some(12.5)), passed(Outcome::NotRun(Note::new("drill-stopped").with("what", 1)))]);
+    let mut report = report(vec![
+        trial_with_gap(Some(12.5)),
+        trial_with_outcome(Outcome::NotRun(Note::new("drill-stopped").with("what", 1))),
+    ]);
     report.trials[0].timeline.marks.push((1.5, "inject".into()));
     let saved = serde_json::to_string(&report).unwrap();
     assert_eq!(serde_json::from_str::<Report>(&saved).unwrap(), report);

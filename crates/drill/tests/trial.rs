@@ -15,12 +15,12 @@ fn cluster(kind: Preset) -> Cluster {
     model::parse(preset(kind)).unwrap()
 }
 
-fn three() -> Cluster {
+fn three_nodes() -> Cluster {
     cluster(Preset::ThreeNode)
 }
 
 /// A trial in one line: its faults, its losses, and the sides of its partition.
-fn words(trial: &Trial) -> String {
+fn describe(trial: &Trial) -> String {
     let how = |how: &InjectionMethod| match how {
         InjectionMethod::Kill => "kill".to_owned(),
         InjectionMethod::Pause => "pause".to_owned(),
@@ -83,38 +83,41 @@ const FORMS: [(&str, &str); 16] = [
 #[test]
 fn every_fault_syntax_form_parses() {
     for (text, expected) in FORMS {
-        let trial = parse(text, &three(), ALL).unwrap();
-        assert_eq!(words(&trial), expected, "{text}");
+        let trial = parse(text, &three_nodes(), ALL).unwrap();
+        assert_eq!(describe(&trial), expected, "{text}");
         assert_eq!(trial.name, text);
     }
 }
 
 #[test]
 fn extra_whitespace_is_ignored() {
-    let cluster = three();
+    let cluster = three_nodes();
     let spaced = parse("  stop   etcd node1+cut  host node2 ", &cluster, NOTHING).unwrap();
-    assert_eq!(words(&spaced), words(&parse("stop etcd node1 + cut host node2", &cluster, NOTHING).unwrap()));
+    assert_eq!(describe(&spaced), describe(&parse("stop etcd node1 + cut host node2", &cluster, NOTHING).unwrap()));
 }
 
 #[test]
 fn faults_for_real_hosts_parse_without_a_lab() {
     for (text, expected) in FORMS.iter().filter(|(t, _)| !["kill host", "pause", "reset"].iter().any(|f| t.contains(f)))
     {
-        assert_eq!(words(&parse(text, &three(), NOTHING).unwrap()), *expected, "{text}");
+        assert_eq!(describe(&parse(text, &three_nodes(), NOTHING).unwrap()), *expected, "{text}");
     }
 }
 
 #[test]
 fn invalid_faults_return_specific_errors() {
-    use ParseFaultError::{Component, Grammar, Host, Itself, LabOnly, Power, Twice, TwoCuts, Verb};
-    let grammar = |text: &str| Grammar(text.to_owned());
-    let host = |name: &str| Host { name: name.to_owned(), hosts: "node1, node2, node3".to_owned() };
-    let component = |component: &str| Component {
+    use ParseFaultError::{
+        DuplicateHost, HostOnBothSides, LabOnly, MultiplePartitions, ResetNotAllowed, Syntax, UnknownComponent,
+        UnknownHost, UnsupportedFault,
+    };
+    let grammar = |text: &str| Syntax(text.to_owned());
+    let host = |name: &str| UnknownHost { name: name.to_owned(), hosts: "node1, node2, node3".to_owned() };
+    let component = |component: &str| UnknownComponent {
         component: component.to_owned(),
         host: "node1".to_owned(),
         running: "etcd, galera, agent, balancer, gateway, vip".to_owned(),
     };
-    let verb = |verb: &str, component: &str| Verb {
+    let verb = |verb: &str, component: &str| UnsupportedFault {
         component: component.to_owned(),
         host: "node1".to_owned(),
         verb: verb.to_owned(),
@@ -144,28 +147,28 @@ fn invalid_faults_return_specific_errors() {
         ("dance etcd node1", ALL, verb("dance", "etcd")),
         ("kill host node1", NOTHING, LabOnly("kill host".to_owned())),
         ("pause host node1", NOTHING, LabOnly("pause host".to_owned())),
-        ("reset host node1", NOTHING, Power),
-        ("reset host node1", LAB, Power),
-        ("cut node1 from node1", ALL, Itself("node1".to_owned())),
-        ("cut node1,node2 from node3,node2", ALL, Itself("node2".to_owned())),
-        ("cut node1 from node3 + cut node2 from node3", ALL, TwoCuts),
-        ("kill host node1 + kill host node1", ALL, Twice("node1".to_owned())),
-        ("stop etcd node1 + reset host node1", ALL, Twice("node1".to_owned())),
-        ("stop etcd node1 + stop etcd node1", ALL, Twice("node1".to_owned())),
+        ("reset host node1", NOTHING, ResetNotAllowed),
+        ("reset host node1", LAB, ResetNotAllowed),
+        ("cut node1 from node1", ALL, HostOnBothSides("node1".to_owned())),
+        ("cut node1,node2 from node3,node2", ALL, HostOnBothSides("node2".to_owned())),
+        ("cut node1 from node3 + cut node2 from node3", ALL, MultiplePartitions),
+        ("kill host node1 + kill host node1", ALL, DuplicateHost("node1".to_owned())),
+        ("stop etcd node1 + reset host node1", ALL, DuplicateHost("node1".to_owned())),
+        ("stop etcd node1 + stop etcd node1", ALL, DuplicateHost("node1".to_owned())),
     ];
     for (text, allowed, expected) in cases {
-        assert_eq!(parse(text, &three(), allowed), Err(expected), "{text:?}");
+        assert_eq!(parse(text, &three_nodes(), allowed), Err(expected), "{text:?}");
     }
 }
 
 #[test]
 fn the_examples_in_the_syntax_error_parse() {
-    let message = ParseFaultError::Grammar(String::new()).to_string();
+    let message = ParseFaultError::Syntax(String::new()).to_string();
     let examples = message.split("examples: ").nth(1).unwrap().split(';').next().unwrap();
     for part in examples.trim().split(", ") {
         // An option in brackets is left out.
         let text = part.split(" [").next().unwrap();
-        let cluster = if text.contains("link/") { cluster(Preset::Networks) } else { three() };
+        let cluster = if text.contains("link/") { cluster(Preset::Networks) } else { three_nodes() };
         assert!(parse(text, &cluster, ALL).is_ok(), "{text}");
     }
 }
@@ -176,12 +179,12 @@ fn a_component_fault_is_valid_only_on_hosts_that_run_the_component() {
     assert!(parse("stop galera node4", &five, ALL).is_ok());
     let refused = parse("stop galera node1", &five, ALL);
     assert!(
-        matches!(&refused, Err(ParseFaultError::Component { running, .. }) if !running.contains("galera")),
+        matches!(&refused, Err(ParseFaultError::UnknownComponent { running, .. }) if !running.contains("galera")),
         "{refused:?}"
     );
     let single = cluster(Preset::Single);
     assert!(parse("stop mariadb node1", &single, ALL).is_ok());
-    assert!(matches!(parse("stop galera node1", &single, ALL), Err(ParseFaultError::Component { .. })));
+    assert!(matches!(parse("stop galera node1", &single, ALL), Err(ParseFaultError::UnknownComponent { .. })));
 }
 
 /// Each case has the number of hosts, of components on hosts, and of pairs of hosts.
@@ -205,7 +208,7 @@ fn trials_cover_every_single_failure_and_optionally_every_host_pair() {
 #[test]
 fn host_trials_use_the_most_severe_available_method() {
     let verbs = |allowed| {
-        let all = trials(&three(), 2, false, allowed);
+        let all = trials(&three_nodes(), 2, false, allowed);
         all.iter().map(|t| t.name.split(' ').next().unwrap().to_owned()).collect::<std::collections::BTreeSet<_>>()
     };
     for (allowed, verb) in
@@ -226,8 +229,8 @@ fn names_of_trials_parse_back_to_the_same_trial() {
         }
     }
     for (text, _) in FORMS {
-        let trial = parse(text, &three(), ALL).unwrap();
-        assert_eq!(parse(&trial.name, &three(), ALL), Ok(trial));
+        let trial = parse(text, &three_nodes(), ALL).unwrap();
+        assert_eq!(parse(&trial.name, &three_nodes(), ALL), Ok(trial));
     }
 }
 
@@ -235,7 +238,7 @@ fn names_of_trials_parse_back_to_the_same_trial() {
 fn only_pauses_freezes_and_partitions_may_duplicate_a_vip() {
     for (text, _) in FORMS {
         let expected = ["pause", "cut", "freeze"].iter().any(|verb| text.contains(verb));
-        assert_eq!(parse(text, &three(), ALL).unwrap().may_duplicate_vip(), expected, "{text}");
+        assert_eq!(parse(text, &three_nodes(), ALL).unwrap().may_duplicate_vip(), expected, "{text}");
     }
 }
 
@@ -272,7 +275,7 @@ fn texts() -> impl Strategy<Value = String> {
 proptest! {
     #[test]
     fn parsing_never_panics(text in prop_oneof![any::<String>(), texts()], lab: bool, power: bool) {
-        let (cluster, allowed) = (three(), AllowedMethods { lab, power });
+        let (cluster, allowed) = (three_nodes(), AllowedMethods { lab, power });
         match parse(&text, &cluster, allowed) {
             // Every valid trial injects a fault, and its name parses to the same trial.
             Ok(trial) => {
@@ -289,7 +292,7 @@ fn cutting_a_service_network_link_is_a_separate_trial() {
     let cluster = cluster(Preset::Networks);
     let trial = parse("cut link/service node2", &cluster, NOTHING).unwrap();
     assert_eq!(trial.losses, [Loss::Component { component: "link/service".into(), host: "node2".into() }]);
-    assert!(words(&trial).starts_with("node2: cut 10.88.1.12"), "{}", words(&trial));
+    assert!(describe(&trial).starts_with("node2: cut 10.88.1.12"), "{}", describe(&trial));
     assert!(trials(&cluster, 1, true, NOTHING).contains(&trial));
     assert!(parse("cut link/management node2", &cluster, NOTHING).is_err());
 }

@@ -2,8 +2,8 @@
 
 use components::Capability::{Coordination, Database, Ingress, Storage};
 use drill::{
-    CapabilityObservation, CapabilityPrediction, DataObservation, Difference, Expected, HolderObservation, Holders,
-    Holding, Observation, Observed, Prediction, Reads, Trial, differences, matches_prediction,
+    AddressHolders, CapabilityObservation, CapabilityPrediction, DataObservation, Difference, Expected,
+    HolderObservation, Holders, Observation, Observed, Prediction, Reads, Trial, differences, matches_prediction,
 };
 use wire::Note;
 
@@ -20,7 +20,7 @@ fn prediction(holders: Holders) -> Prediction {
     }
 }
 
-fn seen(capability: components::Capability, observed: Observed) -> CapabilityObservation {
+fn capability_observation(capability: components::Capability, observed: Observed) -> CapabilityObservation {
     CapabilityObservation { capability, observed, gap_ms: Some(900.0), gap_at_most_ms: Some(1000.0) }
 }
 
@@ -30,11 +30,11 @@ fn a_conditional_loss_depends_on_the_address_holder() {
     let node = |name: &str| model::HostName::from(name);
     let held = components::AffectedAddress { address, by: vec![node("node2"), node("node3")] };
     let expected = Expected::LostIfHeld(vec![held]);
-    let by = |address, name| Holding::from([(address, [node(name)].into())]);
+    let by = |address, name| AddressHolders::from([(address, [node(name)].into())]);
     assert_eq!(expected.serves(&by(address, "node2")), Some(false));
     assert_eq!(expected.serves(&by(address, "node1")), Some(true));
     assert_eq!(expected.serves(&by(other, "node2")), Some(true));
-    assert_eq!(expected.serves(&Holding::new()), Some(true));
+    assert_eq!(expected.serves(&AddressHolders::new()), Some(true));
     assert_eq!(Expected::Open.serves(&by(address, "node1")), None);
 }
 
@@ -46,12 +46,12 @@ fn an_undetermined_prediction_accepts_only_stable_states() {
     assert!(!fits(Some(false), Observed::Served) && fits(Some(false), Observed::Lost));
 }
 
-fn perfect() -> Observation {
+fn matching_observation() -> Observation {
     Observation {
         capabilities: vec![
-            seen(Coordination, Observed::Served),
-            seen(Database, Observed::Lost),
-            seen(Ingress, Observed::Served),
+            capability_observation(Coordination, Observed::Served),
+            capability_observation(Database, Observed::Lost),
+            capability_observation(Ingress, Observed::Served),
         ],
         data: DataObservation { acknowledged: 500, unknown_written: 2, unknown_not_written: 3, ..Default::default() },
         holders: HolderObservation { samples: 40, ..Default::default() },
@@ -61,8 +61,8 @@ fn perfect() -> Observation {
     }
 }
 
-fn found(holders: Holders, change: impl FnOnce(&mut Observation)) -> Vec<Difference> {
-    let mut observation = perfect();
+fn differences_after(holders: Holders, change: impl FnOnce(&mut Observation)) -> Vec<Difference> {
+    let mut observation = matching_observation();
     change(&mut observation);
     differences(&prediction(holders), &observation)
 }
@@ -70,13 +70,13 @@ fn found(holders: Holders, change: impl FnOnce(&mut Observation)) -> Vec<Differe
 #[test]
 fn a_matching_observation_has_no_differences() {
     for holders in [Holders::One, Holders::TwoUntilHeard { within_ms: 3000 }] {
-        assert_eq!(found(holders, |_| {}), []);
+        assert_eq!(differences_after(holders, |_| {}), []);
     }
 }
 
 #[test]
 fn predicted_stale_reads_are_not_a_difference() {
-    let mut observation = perfect();
+    let mut observation = matching_observation();
     observation.data.back_in_time = vec!["a".into()];
     let prediction = Prediction { reads: Reads::MayBeLate, ..prediction(Holders::One) };
     assert_eq!(differences(&prediction, &observation), []);
@@ -104,10 +104,13 @@ fn each_kind_of_difference_is_detected_independently() {
             |o| o.capabilities[0].observed = Observed::Lost,
             Difference::Capability { capability: Coordination, predicted_to_serve: true, observed: Observed::Lost },
         ),
-        (|o| o.capabilities.push(seen(Storage, Observed::Served)), Difference::NotPredicted { capability: Storage }),
+        (
+            |o| o.capabilities.push(capability_observation(Storage, Observed::Served)),
+            Difference::NotPredicted { capability: Storage },
+        ),
     ];
     for (change, expected) in cases {
-        assert_eq!(found(Holders::One, change), [expected]);
+        assert_eq!(differences_after(Holders::One, change), [expected]);
     }
 }
 
@@ -125,7 +128,7 @@ fn a_capability_that_is_unsteady_or_not_as_predicted_is_a_difference() {
         (Database, Observed::NotAsked, false),
     ];
     for (capability, observed, differs) in cases {
-        let differences = found(Holders::One, |o| {
+        let differences = differences_after(Holders::One, |o| {
             let index = o.capabilities.iter().position(|c| c.capability == capability).unwrap();
             o.capabilities[index].observed = observed;
         });
@@ -150,7 +153,8 @@ fn duplicate_vip_time_is_checked_against_the_predicted_limit() {
         (within(0), 1, 0, Some((1, 0))),
     ];
     for (holders, two_ms, two_apart_ms, expected) in cases {
-        let differences = found(holders, |o| (o.holders.two_ms, o.holders.two_apart_ms) = (two_ms, two_apart_ms));
+        let differences =
+            differences_after(holders, |o| (o.holders.two_ms, o.holders.two_apart_ms) = (two_ms, two_apart_ms));
         let expected: Vec<_> =
             expected.into_iter().map(|(ms, allowed_ms)| Difference::TwoHolders { ms, allowed_ms }).collect();
         assert_eq!(differences, expected, "{holders:?} {two_ms} {two_apart_ms}");
@@ -159,7 +163,7 @@ fn duplicate_vip_time_is_checked_against_the_predicted_limit() {
 
 #[test]
 fn all_differences_are_reported() {
-    let found = found(Holders::One, |o| {
+    let found = differences_after(Holders::One, |o| {
         o.data.lost = vec!["a".into()];
         o.whole_after_ms = None;
         o.capabilities[2].observed = Observed::Unsteady;

@@ -12,7 +12,7 @@ pub enum Error {
     Noted(Note),
     /// The packages could not be fetched or unpacked.
     #[error("{0}")]
-    Tree(String),
+    Packages(String),
 }
 
 impl Error {

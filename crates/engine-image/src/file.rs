@@ -63,7 +63,7 @@ pub struct ImageFile {
 
 impl ImageFile {
     /// The image's packages and their versions, one per line.
-    pub fn contents(&self) -> Result<String, Error> {
+    pub fn package_list(&self) -> Result<String, Error> {
         let read = || {
             for entry in tar::Archive::new(zstd::Decoder::new(File::open(&self.path)?)?).entries()? {
                 let entry = entry?;
@@ -101,7 +101,7 @@ pub fn open(path: &Path) -> Result<ImageFile, Error> {
     file.read_to_end(&mut tail).map_err(unreadable())?;
     let signature_frame = tail.drain(..tail.len().saturating_sub(TRAILER_BYTES)).collect::<Vec<_>>();
     // Images were not always signed.
-    if signature::is_frame(&signature_frame) {
+    if signature::is_signature_frame(&signature_frame) {
         let signer = signature::signer(&signature_frame, &hash.current_digest());
         image.signer = Some(signer.ok_or_else(|| refused("engines-file-damaged"))?);
     }
@@ -129,7 +129,7 @@ pub fn open_all(paths: &[PathBuf]) -> Result<Vec<ImageFile>, Error> {
 }
 
 /// Writes the frame with the description; the archive follows it.
-pub fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
+pub fn write_header(output: &mut impl Write, image: &Image) -> io::Result<()> {
     let description = serde_json::to_vec(image)?;
     let length = u32::try_from(description.len()).unwrap_or(u32::MAX);
     output.write_all(&SKIPPABLE_MAGIC)?;
@@ -138,7 +138,7 @@ pub fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
 }
 
 /// Appends the signature and the trailer to an otherwise complete file.
-pub fn end(path: &Path, key: &Key) -> io::Result<()> {
+pub fn append_signature_and_trailer(path: &Path, key: &Key) -> io::Result<()> {
     let mut hash = Sha256::of(&[]);
     io::copy(&mut File::open(path)?, &mut hash)?;
     let mut file = File::options().append(true).open(path)?;
@@ -166,7 +166,9 @@ mod tests {
         let key_path = directory.path().join("keys/engines.key");
         let key = Key::load_or_create(&key_path).unwrap();
         let write = |image: &Image| {
-            begin(&mut File::create(&path).unwrap(), image).and_then(|()| end(&path, &key)).unwrap();
+            write_header(&mut File::create(&path).unwrap(), image)
+                .and_then(|()| append_signature_and_trailer(&path, &key))
+                .unwrap();
         };
         write(&image);
         let opened = open(&path).unwrap();
@@ -176,7 +178,9 @@ mod tests {
         let signer = opened.image.signer;
         assert_eq!(signer.as_ref().map(String::len), Some(44));
         let again = Key::load_or_create(&key_path).unwrap();
-        begin(&mut File::create(&path).unwrap(), &image).and_then(|()| end(&path, &again)).unwrap();
+        write_header(&mut File::create(&path).unwrap(), &image)
+            .and_then(|()| append_signature_and_trailer(&path, &again))
+            .unwrap();
         assert_eq!(open(&path).unwrap().image.signer, signer, "the key is kept");
         let mut unsigned = std::fs::read(&path).unwrap();
         unsigned.truncate(unsigned.len() - TRAILER_BYTES - signature::FRAME_BYTES);

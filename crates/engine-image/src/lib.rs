@@ -11,5 +11,5 @@ mod signature;
 
 pub use content::{content_digest, content_digest_of_copy};
 pub use error::Error;
-pub use file::{ImageFile, begin, end, open, open_all};
+pub use file::{ImageFile, append_signature_and_trailer, open, open_all, write_header};
 pub use signature::Key;

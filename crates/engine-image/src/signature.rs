@@ -47,7 +47,7 @@ impl Key {
     }
 }
 
-pub(crate) fn is_frame(bytes: &[u8]) -> bool {
+pub(crate) fn is_signature_frame(bytes: &[u8]) -> bool {
     bytes.len() == FRAME_BYTES && bytes.starts_with(&FRAME_HEADER)
 }
 

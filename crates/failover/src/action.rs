@@ -26,18 +26,18 @@ pub enum Task {
     /// Restart the I/O thread while the applier runs. The relay log must not be discarded.
     StartIo,
     /// Start or stop acknowledging, and reconnect so that the source notices. The relay log must not be discarded.
-    SemiReplica(bool),
+    SetSemiSyncReplica(bool),
     /// Set whether commits wait for an acknowledgement.
-    SemiPrimary(bool),
+    SetSemiSyncPrimary(bool),
     /// Release waiting commits if the log ends at or before this position, which the only replica that may acknowledge
     /// has received. A replica never acknowledges transactions that it received asynchronously.
-    Confirm(Position),
+    ReleaseWaitingCommits(Position),
     /// Close all client sessions, because their locks can block the applier.
     CloseSessions,
     /// Reset the replication source, and stop acknowledging.
     Detach,
     /// Accept writes, unless `until` has passed.
-    Writable { until: Duration },
+    AcceptWrites { until: Duration },
     /// Close all client sessions and stop accepting writes.
     Quiesce,
     /// Replace the data with a clone of this host, and keep the old data. The server is stopped if it is running.
@@ -164,7 +164,7 @@ pub enum Event {
         sent: Duration,
     },
     /// A renewal failed. `gone`: etcd reported that the lease no longer exists.
-    NotRenewed {
+    RenewalFailed {
         gone: bool,
     },
     /// The result of [`Action::UpdateRecord`].
@@ -180,7 +180,7 @@ pub enum Event {
         ended: TaskOutcome,
     },
     /// Only these hosts can replicate now.
-    Admitted(BTreeSet<String>),
+    ReplicasAdmitted(BTreeSet<String>),
     /// These hosts are in maintenance, so other replicas are preferred as synchronous.
     InMaintenance(BTreeSet<String>),
     /// These hosts have packet loss, an MTU problem or a flapping link.
@@ -190,5 +190,5 @@ pub enum Event {
         sent: Duration,
         confirmed: BTreeMap<String, Duration>,
     },
-    Ordered(OperatorCommand),
+    Command(OperatorCommand),
 }

@@ -97,7 +97,7 @@ impl Brick {
     }
 
     /// Advances this brick's lockstep counter with a peer.
-    pub fn exchange(&mut self, peer: &Self) {
+    pub fn advance_counter(&mut self, peer: &Self) {
         if self.serving && self.is_included() && peer.is_included() && !self.is_behind(peer) && !peer.is_behind(self) {
             let count = self.count_with(peer).max(peer.count_with(self).saturating_add(1));
             let link = Link { peer: peer.ledger.incarnation, count, contact: Contact::Confirmed };
@@ -169,12 +169,12 @@ impl SetView {
         wire::storage::quorum(self.size())
     }
 
-    fn tracked(&self) -> impl Iterator<Item = &Brick> {
+    fn tracked_peers(&self) -> impl Iterator<Item = &Brick> {
         self.peers.values().filter_map(|peer| if let Peer::Tracked(brick) = peer { Some(brick) } else { None })
     }
 
-    fn all(&self) -> impl Iterator<Item = &Brick> {
-        self.tracked().chain([&self.own])
+    fn all_bricks(&self) -> impl Iterator<Item = &Brick> {
+        self.tracked_peers().chain([&self.own])
     }
 
     pub fn unreachable(&self) -> Vec<usize> {
@@ -193,32 +193,33 @@ impl SetView {
 
     /// Whether all bricks serve and no heal is pending.
     pub fn is_in_sync(&self) -> bool {
-        self.all().filter(|brick| brick.serving && brick.is_included() && brick.blames.is_empty()).count()
+        self.all_bricks().filter(|brick| brick.serving && brick.is_included() && brick.blames.is_empty()).count()
             == self.size()
     }
 
     /// Whether a rolled-back quorum is in service without `outsider`. Stopping it would discard its new writes.
     fn has_forked_from(&self, outsider: &Brick) -> bool {
         let forked = |b: &&Brick| b.serving && b.is_included() && b.served_without(outsider) && b.is_behind(outsider);
-        self.all().filter(forked).count() >= self.quorum()
+        self.all_bricks().filter(forked).count() >= self.quorum()
     }
 
     pub fn exclusion(&self) -> Option<Exclusion> {
         let is_witness = |peer: &&Brick| {
             matches!(peer.ledger.excluded, None | Some(Exclusion::RolledBack)) && !self.has_forked_from(peer)
         };
-        let rolled_back = self.tracked().filter(is_witness).any(|peer| self.own.is_behind(peer));
+        let rolled_back = self.tracked_peers().filter(is_witness).any(|peer| self.own.is_behind(peer));
         (self.own.ledger.excluded)
             .or(rolled_back.then_some(Exclusion::RolledBack))
             .or(self.has_forked_from(&self.own).then_some(Exclusion::Diverged))
     }
 
     pub fn admission(&self) -> Admission {
-        let agreeing: Vec<_> = self.tracked().filter(|peer| peer.is_included() && !peer.is_behind(&self.own)).collect();
+        let agreeing: Vec<_> =
+            self.tracked_peers().filter(|peer| peer.is_included() && !peer.is_behind(&self.own)).collect();
         let has_quorum = agreeing.len() + 1 >= self.quorum();
         // An arbiter without an agreeing peer has nothing to serve. By waiting, it lets the peers see that the whole
         // set has restarted.
-        let outlived_data = self.own.arbiter && agreeing.is_empty() && self.tracked().count() == self.peers.len();
+        let outlived_data = self.own.arbiter && agreeing.is_empty() && self.tracked_peers().count() == self.peers.len();
         if self.exclusion().is_some() || outlived_data {
             Admission::Wait
         } else if self.own.ledger.links.is_empty()
@@ -239,23 +240,23 @@ impl SetView {
     /// `witness` is the arbiter's incarnation from before the blame, because a replaced arbiter has lost its records.
     pub fn wrongly_blamed(&self, witness: Incarnation) -> Option<usize> {
         let is_current = |peer: &&Brick| peer.serving && peer.is_included() && !peer.is_behind(&self.own);
-        let arbiter = self.tracked().filter(is_current).find(|peer| peer.arbiter)?;
-        let other = self.tracked().filter(is_current).find(|peer| !peer.arbiter)?;
+        let arbiter = self.tracked_peers().filter(is_current).find(|peer| peer.arbiter)?;
+        let other = self.tracked_peers().filter(is_current).find(|peer| !peer.arbiter)?;
         (arbiter.ledger.incarnation == witness && !arbiter.blames.contains(&other.place)).then_some(other.place)
     }
 
     /// The ledger that makes this brick authoritative. Using the current time keeps the epoch above those of
     /// unreachable peers.
-    pub fn adopted(&self, now_ms: u64) -> Ledger {
-        let epoch = self.all().map(|brick| brick.ledger.epoch.saturating_add(1)).fold(now_ms, u64::max);
+    pub fn authoritative_ledger(&self, now_ms: u64) -> Ledger {
+        let epoch = self.all_bricks().map(|brick| brick.ledger.epoch.saturating_add(1)).fold(now_ms, u64::max);
         Ledger { epoch, incarnation: self.own.ledger.incarnation, ..Ledger::default() }
     }
 
     /// `None` if the brick is not excluded.
     pub fn recovery(&self) -> Option<Recovery> {
         let (own, exclusion) = (&self.own, self.own.ledger.excluded?);
-        let sources: Vec<_> = self.tracked().filter(|peer| peer.is_included()).collect();
-        let known = self.tracked().map(|peer| peer.link(own.place).peer).fold(own.ledger.incarnation, Ord::max);
+        let sources: Vec<_> = self.tracked_peers().filter(|peer| peer.is_included()).collect();
+        let known = self.tracked_peers().map(|peer| peer.link(own.place).peer).fold(own.ledger.incarnation, Ord::max);
         if sources.iter().any(|peer| peer.link(own.place).peer.generation > own.ledger.incarnation.generation) {
             return Some(Recovery::Replaced);
         }
@@ -263,7 +264,7 @@ impl SetView {
             return Some(Recovery::WaitFor(self.unreachable()));
         }
         if sources.iter().all(|peer| peer.arbiter) {
-            let restarted = self.all().filter(|brick| !brick.serving).count() == self.size();
+            let restarted = self.all_bricks().filter(|brick| !brick.serving).count() == self.size();
             let adopts = restarted && self.newest_copy() == Some(own.place);
             return Some(if adopts { Recovery::Adopt } else { Recovery::NoSource });
         }
@@ -274,7 +275,8 @@ impl SetView {
         let epoch = sources.iter().map(|peer| peer.ledger.epoch).fold(own.ledger.epoch, u64::max);
         let requested = exclusion == Exclusion::Discarded || epoch > own.ledger.epoch;
         let forked = |brick: &&Brick| !brick.is_included() && sources.iter().all(|peer| brick.served_without(peer));
-        if !requested && (exclusion == Exclusion::Diverged || self.all().filter(forked).count() >= self.quorum()) {
+        if !requested && (exclusion == Exclusion::Diverged || self.all_bricks().filter(forked).count() >= self.quorum())
+        {
             return Some(Recovery::Conflict);
         }
         let is_complete = |brick: &Brick| sources.iter().all(|peer| !peer.blames.contains(&brick.place));
@@ -294,7 +296,7 @@ impl SetView {
     }
 
     fn newest_copy(&self) -> Option<usize> {
-        let copies = || self.all().filter(|brick| !brick.arbiter);
+        let copies = || self.all_bricks().filter(|brick| !brick.arbiter);
         let is_newest = |brick: &&Brick| {
             brick.ledger.excluded == Some(Exclusion::RolledBack)
                 && copies().all(|other| !brick.is_behind(other) && !other.blames.contains(&brick.place))

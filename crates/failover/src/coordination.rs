@@ -20,9 +20,9 @@ pub struct EtcdMemberStatus {
     /// Its Raft log index.
     pub index: u64,
     /// Whether its host runs a database server.
-    pub database: bool,
+    pub has_database: bool,
     /// Whether its host is drained, is in maintenance, or has an impaired network.
-    pub avoided: bool,
+    pub is_avoided: bool,
 }
 
 /// The member to which this host should transfer etcd leadership. `primary_for`: how long this host has been the
@@ -39,9 +39,9 @@ pub fn successor<'o>(
     if others.iter().any(|other| other.leader != own.id) {
         return None;
     }
-    let ready = others.into_iter().filter(|other| !other.avoided && other.index + LAG_LIMIT >= own.index);
+    let ready = others.into_iter().filter(|other| !other.is_avoided && other.index + LAG_LIMIT >= own.index);
     // A database host may become the primary and need another transfer. Ties follow the order of the cluster file.
-    ready.min_by_key(|other| other.database).map(|other| other.id.as_str())
+    ready.min_by_key(|other| other.has_database).map(|other| other.id.as_str())
 }
 
 #[cfg(test)]
@@ -49,15 +49,15 @@ mod tests {
     use super::*;
 
     fn member(id: &str, index: u64, database: bool) -> EtcdMemberStatus {
-        EtcdMemberStatus { id: id.into(), leader: "1".into(), index, database, avoided: false }
+        EtcdMemberStatus { id: id.into(), leader: "1".into(), index, has_database: database, is_avoided: false }
     }
 
-    const LONG: Option<Duration> = Some(SETTLE_DELAY);
+    const SETTLED: Option<Duration> = Some(SETTLE_DELAY);
 
     #[test]
     fn etcd_leadership_moves_to_a_host_without_a_database() {
         let own = member("1", 500, true);
-        let chosen = |others: &[Option<EtcdMemberStatus>]| successor(LONG, &own, others).map(str::to_owned);
+        let chosen = |others: &[Option<EtcdMemberStatus>]| successor(SETTLED, &own, others).map(str::to_owned);
         let (database, other) = (|| Some(member("2", 500, true)), || Some(member("3", 500, false)));
         assert_eq!(chosen(&[database(), other()]).as_deref(), Some("3"));
         assert_eq!(chosen(&[database(), Some(member("4", 500, true))]).as_deref(), Some("2"));
@@ -70,9 +70,9 @@ mod tests {
     #[test]
     fn etcd_leadership_never_moves_to_a_drained_host() {
         let own = member("1", 500, true);
-        let drained = || Some(EtcdMemberStatus { avoided: true, ..member("2", 500, false) });
-        assert_eq!(successor(LONG, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
-        assert_eq!(successor(LONG, &own, &[drained()]), None);
+        let drained = || Some(EtcdMemberStatus { is_avoided: true, ..member("2", 500, false) });
+        assert_eq!(successor(SETTLED, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
+        assert_eq!(successor(SETTLED, &own, &[drained()]), None);
     }
 
     #[test]
@@ -81,16 +81,16 @@ mod tests {
         let others = [Some(member("2", 500, true)), Some(member("3", 500, false))];
         assert_eq!(successor(None, &own, &others), None);
         assert_eq!(successor(Some(SETTLE_DELAY / 2), &own, &others), None);
-        assert_eq!(successor(LONG, &own, &[others[0].clone(), None]), None);
+        assert_eq!(successor(SETTLED, &own, &[others[0].clone(), None]), None);
         // During an election, the members disagree about the leader.
         let elsewhere = EtcdMemberStatus { leader: "3".into(), ..member("3", 500, false) };
-        assert_eq!(successor(LONG, &own, &[others[0].clone(), Some(elsewhere)]), None);
+        assert_eq!(successor(SETTLED, &own, &[others[0].clone(), Some(elsewhere)]), None);
     }
 
     #[test]
     fn an_etcd_follower_transfers_nothing() {
         let others = [Some(member("1", 500, false)), Some(member("3", 500, false))];
-        assert_eq!(successor(LONG, &member("2", 500, true), &others), None);
-        assert_eq!(successor(LONG, &EtcdMemberStatus::default(), &[]), None);
+        assert_eq!(successor(SETTLED, &member("2", 500, true), &others), None);
+        assert_eq!(successor(SETTLED, &EtcdMemberStatus::default(), &[]), None);
     }
 }

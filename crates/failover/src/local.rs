@@ -6,7 +6,7 @@ use crate::Position;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LocalState {
     /// The identity of the data directory; `None` before it has one.
-    pub data: Option<String>,
+    pub data_id: Option<String>,
     pub server: Server,
     /// The server is slow for a known reason: commits wait for a client's lock, or it is writing a lot of data.
     pub busy: bool,
@@ -45,14 +45,14 @@ pub struct ServerStatus {
     /// The position of its binary log, which includes all its commits.
     pub written: Position,
     /// Whether commits here wait for an acknowledgement.
-    pub semi_primary: bool,
+    pub semi_sync_primary: bool,
     /// Whether it acknowledges the transactions that it receives.
-    pub semi_replica: bool,
+    pub semi_sync_replica: bool,
     /// The number of connected semi-synchronous replicas.
-    pub acknowledging: u32,
-    pub waiting: u32,
+    pub acking_replicas: u32,
+    pub waiting_commits: u32,
     /// Acknowledged commits since the server started.
-    pub acknowledged: u64,
+    pub acked_commits: u64,
     /// How often semi-synchronous mode was turned off. `FLUSH STATUS` resets the count.
     pub fallbacks: u64,
     /// Whether the agent's own test write has completed recently; `None` if none was attempted.
@@ -71,9 +71,9 @@ pub struct ServerStatus {
 pub struct Source {
     pub host: String,
     /// The I/O thread is connected or connecting.
-    pub io: bool,
+    pub io_running: bool,
     /// The applier (SQL thread) is running.
-    pub sql: bool,
+    pub sql_running: bool,
     pub received: Position,
     /// The source lacks the requested position (error 1236), because the logs differ or the source's was purged. Also
     /// set if this server has skipped writes.

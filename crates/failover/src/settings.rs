@@ -82,7 +82,7 @@ impl Timing {
     }
 
     /// Whether a lease that ends on this host at `until` has missed a renewal.
-    pub fn overdue(&self, until: Duration, now: Duration) -> bool {
+    pub fn is_overdue(&self, until: Duration, now: Duration) -> bool {
         until.saturating_sub(now) + 2 * self.renew < self.fence
     }
 }
@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn a_lease_is_overdue_only_after_a_missed_renewal() {
         for timing in [Timing::SAFE, Timing::FAST] {
-            let after = |sent: Duration| timing.overdue(timing.fence, sent);
+            let after = |sent: Duration| timing.is_overdue(timing.fence, sent);
             assert!(!after(Duration::ZERO) && !after(timing.renew * 3 / 2));
             assert!(after(timing.fence - timing.renew) && after(timing.fence * 2));
         }

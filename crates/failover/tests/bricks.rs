@@ -33,7 +33,7 @@ impl Set {
         view.own.serving = view.exclusion().is_none() && (view.own.serving || view.admission() != Admission::Wait);
         for (place, peer) in &view.peers {
             match peer {
-                Peer::Tracked(peer) => view.own.exchange(peer),
+                Peer::Tracked(peer) => view.own.advance_counter(peer),
                 _ if view.own.serving => view.own.record_absence(*place, Contact::Lost),
                 _ => {}
             }
@@ -43,7 +43,7 @@ impl Set {
                 view.own.ledger = ledger;
                 self.refilled.push((place, redundant));
             }
-            Some(Recovery::Adopt) => view.own.ledger = view.adopted(0),
+            Some(Recovery::Adopt) => view.own.ledger = view.authoritative_ledger(0),
             _ => {}
         }
         self.bricks[place] = view.own;
@@ -140,7 +140,7 @@ fn recovery_is_manual_if_no_complete_copy_remains() {
         set.bricks[2].blames.extend(blamed);
         assert!(!set.run().contains(&0));
         assert_eq!(set.view(0).recovery(), Some(Recovery::NoSource));
-        set.bricks[0].ledger = set.view(0).adopted(0);
+        set.bricks[0].ledger = set.view(0).authoritative_ledger(0);
         assert_eq!((set.run(), set.refilled), (vec![0, 1, 2], vec![(1, false), (2, false)]));
     }
 }

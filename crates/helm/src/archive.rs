@@ -11,7 +11,7 @@ use flate2::write::GzEncoder;
 
 /// The size limit for a chart's unpacked files.
 pub const MAX_BYTES: u64 = 64 << 20;
-pub const MARKER: &str = "Chart.yaml";
+pub const METADATA_FILE: &str = "Chart.yaml";
 
 /// File contents, keyed by their paths relative to the chart's directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub fn sha256(bytes: &[u8]) -> String {
 }
 
 /// Replaces the decoder's own text. The message catalogues translate this phrase and that of `no_chart`.
-fn damaged(_: io::Error) -> io::Error {
+fn damaged_archive_error(_: io::Error) -> io::Error {
     io::Error::other("damaged archive")
 }
 
@@ -40,19 +40,19 @@ impl ChartFiles {
     /// Extracts the chart whose path ends with `directory`, or else the outermost one.
     pub fn unpack(archive: &[u8], directory: Option<&str>) -> io::Result<Self> {
         let (mut files, mut bytes) = (BTreeMap::new(), 0_u64);
-        for entry in tar::Archive::new(GzDecoder::new(archive)).entries().map_err(damaged)? {
-            let mut entry = entry.map_err(damaged)?;
+        for entry in tar::Archive::new(GzDecoder::new(archive)).entries().map_err(damaged_archive_error)? {
+            let mut entry = entry.map_err(damaged_archive_error)?;
             bytes = bytes.saturating_add(entry.size()).saturating_add(512);
             if bytes > MAX_BYTES {
                 return Err(io::ErrorKind::FileTooLarge.into());
             }
-            if let Some(path) =
-                safe_relative_path(&entry.path().map_err(damaged)?).filter(|_| entry.header().entry_type().is_file())
+            if let Some(path) = safe_relative_path(&entry.path().map_err(damaged_archive_error)?)
+                .filter(|_| entry.header().entry_type().is_file())
             {
-                entry.read_to_end(files.entry(path).or_default()).map_err(damaged)?;
+                entry.read_to_end(files.entry(path).or_default()).map_err(damaged_archive_error)?;
             }
         }
-        let roots = files.keys().filter(|path| path.ends_with(MARKER)).filter_map(|path| path.parent());
+        let roots = files.keys().filter(|path| path.ends_with(METADATA_FILE)).filter_map(|path| path.parent());
         let rank = |root: &&Path| (!directory.is_some_and(|it| root.ends_with(it)), root.components().count());
         let root = roots.min_by_key(rank).ok_or_else(no_chart)?.to_owned();
         let inside = |(path, bytes): (PathBuf, _)| Some((path.strip_prefix(&root).ok()?.to_owned(), bytes));
@@ -61,7 +61,8 @@ impl ChartFiles {
 
     /// A field of the chart's metadata.
     pub fn metadata(&self, key: &str) -> Option<String> {
-        let metadata = model::parse_foreign_yaml(&String::from_utf8_lossy(self.0.get(Path::new(MARKER))?)).ok()?;
+        let metadata =
+            model::parse_kubernetes_yaml(&String::from_utf8_lossy(self.0.get(Path::new(METADATA_FILE))?)).ok()?;
         metadata.get(key).map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned))
     }
 

@@ -63,7 +63,7 @@ impl Secrets {
     }
 
     /// The error in a program's output as one line, without secrets, preceding warnings and Helm's advice.
-    pub fn quote(&self, stderr: &str) -> String {
+    pub fn redacted_excerpt(&self, stderr: &str) -> String {
         let start = stderr.lines().position(|line| line.starts_with("Error: ")).unwrap_or(0);
         let lines: Vec<_> = stderr.lines().skip(start).filter(|line| !line.starts_with(HELM_ADVICE)).collect();
         // Redact first: a secret would no longer match after the text is reflowed or truncated.
@@ -88,7 +88,7 @@ mod tests {
     fn quote(values: &Value, stderr: &str) -> String {
         let mut secrets = Secrets::default();
         secrets.add("values", values);
-        secrets.quote(stderr).replace(REDACTED, "#")
+        secrets.redacted_excerpt(stderr).replace(REDACTED, "#")
     }
 
     #[test]

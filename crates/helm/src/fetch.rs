@@ -11,14 +11,14 @@ use crate::archive::ChartFiles;
 const MAX_BYTES: u64 = 32 << 20;
 
 /// Opens a URL.
-pub type Open<'a> = &'a dyn Fn(&str) -> io::Result<Box<dyn Read>>;
+pub type UrlOpener<'a> = &'a dyn Fn(&str) -> io::Result<Box<dyn Read>>;
 
 pub struct VerifiedChart {
     pub archive: Vec<u8>,
     pub files: ChartFiles,
 }
 
-fn download(url: &str, open: Open<'_>) -> Result<Vec<u8>, Note> {
+fn download(url: &str, open: UrlOpener<'_>) -> Result<Vec<u8>, Note> {
     let mut bytes = Vec::new();
     let failed = |error| Note::new("chart-download").with("url", url).with("error", error);
     open(url).and_then(|body| body.take(MAX_BYTES + 1).read_to_end(&mut bytes)).map_err(failed)?;
@@ -50,9 +50,10 @@ pub fn unpack(chart: &Chart, url: &str, archive: &[u8]) -> Result<ChartFiles, No
 }
 
 /// The URL of a version's archive, and its checksum if the index has one.
-fn locate(url: &str, name: &str, version: &str, open: Open<'_>) -> Result<(String, Option<String>), Note> {
+fn locate(url: &str, name: &str, version: &str, open: UrlOpener<'_>) -> Result<(String, Option<String>), Note> {
     let index_url = format!("{url}/index.yaml");
-    let index = model::parse_foreign_yaml(&String::from_utf8_lossy(&download(&index_url, open)?)).unwrap_or_default();
+    let index =
+        model::parse_kubernetes_yaml(&String::from_utf8_lossy(&download(&index_url, open)?)).unwrap_or_default();
     let has_version = |entry: &&serde_json::Value| {
         entry["version"].as_str().is_some_and(|it| it.trim_start_matches('v') == version.trim_start_matches('v'))
     };
@@ -66,7 +67,7 @@ fn locate(url: &str, name: &str, version: &str, open: Open<'_>) -> Result<(Strin
 }
 
 /// `local` is the archive of a [`Source::Local`].
-pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<VerifiedChart, Note> {
+pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: UrlOpener<'_>) -> Result<VerifiedChart, Note> {
     let (url, archive, published) = match &chart.source {
         Source::Local { sha256 } => {
             ("install.chart".to_owned(), local.unwrap_or_default().to_vec(), Some(sha256.clone()))

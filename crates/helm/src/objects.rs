@@ -32,7 +32,7 @@ impl Object {
 
     /// Whether it is a hook with one of these Kubernetes kinds. Helm deletes and recreates hooks and the objects they
     /// own.
-    pub fn is_hook_of(&self, kinds: &[&str]) -> bool {
+    pub fn is_hook_of_kind(&self, kinds: &[&str]) -> bool {
         self.hooks().is_some() && kinds.contains(&self.kind()) && self.is_installed()
     }
 
@@ -67,7 +67,7 @@ pub fn parse_and_patch(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Not
     let sources: Vec<_> = text.lines().map(|line| line.strip_prefix("# Source: ")).collect();
     let mut scanned = 0;
     for document in ManifestObject::split("", text).map_err(invalid)? {
-        let value = model::parse_foreign_yaml(&document.text).map_err(|line| invalid(document.line + line - 1))?;
+        let value = model::parse_kubernetes_yaml(&document.text).map_err(|line| invalid(document.line + line - 1))?;
         // A file in `crds` has only one `# Source:` line, however many documents it contains.
         source = sources[scanned..document.line].iter().rev().find_map(|it| *it).unwrap_or(source);
         scanned = document.line;
@@ -107,7 +107,7 @@ pub fn require_matches(objects: &[Object], patches: &[Patch]) -> Result<(), Note
 }
 
 /// The objects as one YAML stream.
-pub fn stream<'o>(objects: impl IntoIterator<Item = &'o Object>) -> String {
+pub fn to_yaml_stream<'o>(objects: impl IntoIterator<Item = &'o Object>) -> String {
     let document = |object: &Object| {
         let text = object.text.clone().unwrap_or_else(|| object.value.to_string());
         ["---\n", &text, if text.ends_with('\n') { "" } else { "\n" }].concat()
@@ -168,7 +168,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     fn a_patch_changes_only_its_target_and_preserves_yaml_1_1_scalars() {
         let objects = parse_and_patch(RENDERED, &patch("main")).unwrap();
         assert_eq!(objects[1].value["spec"], json!({ "mode": 420, "enabled": true, "pin": "0644", "replicas": 2 }));
-        let text = stream(&objects);
+        let text = to_yaml_stream(&objects);
         assert!(text.starts_with(RENDERED.split("---\napiVersion: a").next().unwrap()));
         assert_eq!(parse_and_patch(&text, &[]).unwrap()[1].value, objects[1].value);
         assert_eq!(require_matches(&objects, &patch("main")), Ok(()));
@@ -187,7 +187,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     #[test]
     fn test_hooks_are_not_installed_and_hook_annotations_are_stripped() {
         let objects = parse_and_patch(RENDERED, &[]).unwrap();
-        assert_eq!(objects.iter().map(|it| it.is_hook_of(&["Pod", "Site"])).collect::<Vec<_>>(), [false, true]);
+        assert_eq!(objects.iter().map(|it| it.is_hook_of_kind(&["Pod", "Site"])).collect::<Vec<_>>(), [false, true]);
         assert_eq!(objects[1].without_helm_annotations()["metadata"]["annotations"], json!({ "a": "b" }));
         assert_eq!(Vec::from_iter(container_images(objects.iter().map(|it| &it.value))), ["a/b:1", "busybox"]);
     }

@@ -87,7 +87,7 @@ pub struct Revision {
 /// A digest of the hosts' names, addresses and roles, independent of their order. It must be the same in every release.
 pub fn hosts_digest(cluster: &Cluster) -> u64 {
     let line = |host: &Host| {
-        let roles: BTreeSet<_> = host.roles.iter().map(|role| role.word()).collect();
+        let roles: BTreeSet<_> = host.roles.iter().map(|role| role.as_str()).collect();
         format!("{} {} {}\n", host.name, host.address, Vec::from_iter(roles).join(","))
     };
     let lines: BTreeSet<_> = cluster.hosts.iter().map(line).collect();

@@ -7,7 +7,7 @@ use wire::backup::SchemaUsers;
 use super::live;
 
 /// The users of each live schema that has tables.
-pub(super) fn by_schema() -> Result<SchemaUsers, Error> {
+pub(super) fn users_by_schema() -> Result<SchemaUsers, Error> {
     let mut session = live::session()?;
     let schemas: Vec<String> = session.rows(&format!(
         "SELECT DISTINCT table_schema FROM information_schema.tables \
@@ -36,7 +36,7 @@ pub(super) fn restore(restored: &mut Session, users: &[String]) -> Result<(), Er
             let grants: Vec<String> = restored.rows(&format!("SHOW GRANTS FOR {account}"))?;
             let definition = definition.iter().map(|text| text.replacen("CREATE USER", "CREATE OR REPLACE USER", 1));
             for statement in definition.chain(grants) {
-                live.change(&statement)?;
+                live.execute(&statement)?;
             }
         }
     }

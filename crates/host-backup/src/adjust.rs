@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote, sequences};
 use host_system::Error;
 use import::lexer::rename_schemas;
 use wire::Note;
 
-use super::code::Code;
+use super::code::SchemaObjects;
 use super::schema::SchemaScope;
 
 fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
@@ -17,13 +17,17 @@ fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
 
 /// Drops the triggers that cannot be created any more. They would fail the restore after the swap.
 pub(super) fn drop_broken_triggers(server: &mut Session, scope: &SchemaScope<'_>) -> Result<Option<Note>, Error> {
-    Ok(note_with_names(Note::new("restore-triggers-left-out"), scope.schema, &Code::rehearse_triggers(server, scope)?))
+    Ok(note_with_names(
+        Note::new("restore-triggers-left-out"),
+        scope.schema,
+        &SchemaObjects::test_recreate_triggers(server, scope)?,
+    ))
 }
 
 /// Drops a renamed copy's foreign keys to other schemas, which would block deletes there. Also reports triggers and
 /// routines that refer to the original schema.
-pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Note>, Error> {
-    let mut keys = Key::of_tables(server, schema, tables)?;
+pub(super) fn detach_renamed_copy(server: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Note>, Error> {
+    let mut keys = ForeignKey::of_tables(server, schema, tables)?;
     keys.retain(|key| key.to_schema != key.schema);
     keys.iter().try_for_each(|key| key.drop_from(server))?;
     let keys: Vec<_> = keys.iter().map(|key| format!("{}.{}", key.table, key.name)).collect();
@@ -54,7 +58,7 @@ pub(super) fn advance_sequences(server: &mut Session, schema: &str) -> Result<Op
     for table in tables {
         let lagging = sequences::lagging(server, schema, &table)?;
         for lagging in lagging.into_iter().filter(|lagging| lagging.sequence.starts_with(&schema_prefix)) {
-            server.change(&lagging.repair())?;
+            server.execute(&lagging.repair_statement())?;
             advanced.insert(lagging.sequence);
         }
     }

@@ -14,7 +14,7 @@ use super::context::Context;
 pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secret) -> Result<Secret, Error> {
     // Report an invalid key as invalid, not as the wrong key.
     seal::recipient(keys).map_err(|_| Error::Noted(Note::new("backup-identity")))?;
-    find_object_key(context, &name.object("age"), keys)?.ok_or_else(|| {
+    find_object_key(context, &name.object_name("age"), keys)?.ok_or_else(|| {
         let note = Note::new("backup-other-key").with("backup", name);
         Error::Noted(note.with("target", context.target.to_string()))
     })
@@ -22,28 +22,28 @@ pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secre
 
 /// Like [`find_backup_key`], for any object, such as a binary log from before a key rotation. `None` if no key fits.
 pub(super) fn find_object_key(context: &Context, object: &str, keys: &Secret) -> Result<Option<Secret>, Error> {
-    Ok(seal::find_decryption_key(&head(context, object)?, keys))
+    Ok(seal::find_decryption_key(&read_header(context, object)?, keys))
 }
 
-fn head(context: &Context, object: &str) -> Result<Vec<u8>, Error> {
+fn read_header(context: &Context, object: &str) -> Result<Vec<u8>, Error> {
     let mut head = Vec::new();
     let object = context.target.read(object)?;
-    object.take(seal::HEADER_BYTES).read_to_end(&mut head).map_err(|e| context.target.failed(&e))?;
+    object.take(seal::HEADER_BYTES).read_to_end(&mut head).map_err(|e| context.target.wrap_error(&e))?;
     Ok(head)
 }
 
 /// Adds this cluster's identity to backups that predate identities. Each cluster had its own key then, so the key
 /// proves ownership, unless this cluster has inherited it from an earlier one.
-pub(super) fn adopt(context: &Context, identity: &Secret) -> Result<(), Error> {
+pub(super) fn adopt_legacy_backups(context: &Context, identity: &Secret) -> Result<(), Error> {
     let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| !context.credentials.inherited) else {
         return Ok(());
     };
     for listed in context.backups()?.into_iter().filter(|b| b.record.cluster.is_none()) {
         let Some(name) = BackupName::parse(&listed.record.name) else { continue };
-        if find_object_key(context, &name.object("age"), identity)?.is_some() {
+        if find_object_key(context, &name.object_name("age"), identity)?.is_some() {
             let record = BackupRecord { cluster: Some(cluster.clone()), ..listed.record };
             let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Damaged(e.to_string()))?;
-            context.target.put(&name.object("json"), &bytes)?;
+            context.target.put(&name.object_name("json"), &bytes)?;
         }
     }
     Ok(())

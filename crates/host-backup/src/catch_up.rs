@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use failover::Position;
 use host_database::agent;
 use host_database::galera::{Divergence, failed_log, writer};
-use host_database::mariadb::{DATA, Session};
+use host_database::mariadb::{DATA_DIR, Session};
 use host_database::replication::{divergence, source_login};
 use host_system::Error;
 use wire::Note;
@@ -24,7 +24,7 @@ const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 const FAILOVER_GRACE: Duration = Duration::from_secs(8);
 
 /// A row of `SHOW SLAVE STATUS`.
-type Source = BTreeMap<String, String>;
+type ReplicaStatus = BTreeMap<String, String>;
 
 /// How complete the local server's data is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub(super) fn catch_up() -> Result<Completeness, Error> {
             return Err(Error::Noted(failed_log::note()));
         }
         // The canary row would wait for Galera's queue too, but a read-only member writes none.
-        session.change("SET SESSION wsrep_sync_wait = 1")?;
+        session.execute("SET SESSION wsrep_sync_wait = 1")?;
         session.first::<u8>("SELECT 1")?;
         // The writer is backed up even if it has diverged: it has the rows that clients see, and may be the last copy.
         if Divergence::read().is_outvoted() && !is_galera_writer(&mut session)? {
@@ -65,22 +65,22 @@ fn catch_up_with_primary() -> Result<Completeness, Error> {
     let (mut target, mut last_applied, mut stalled_for) = (None, None, Duration::ZERO);
     loop {
         let polled_at = Instant::now();
-        let (writable, source, applied) = live::across_role_change(|session| {
-            let source = session.named("SHOW SLAVE STATUS")?.pop().unwrap_or_default();
+        let (writable, source, applied) = live::read_across_role_change(|session| {
+            let source = session.named_rows("SHOW SLAVE STATUS")?.pop().unwrap_or_default();
             let applied = position(session, "gtid_slave_pos");
-            Ok((session.writable()?, source, applied))
+            Ok((session.is_writable()?, source, applied))
         })?;
         if writable {
             return Ok(Completeness::All);
         }
         let is_running = |thread: &str| source.get(thread).is_some_and(|state| state == "Yes");
         let has_applied = |wanted: &Position| applied.as_ref().is_some_and(|applied| applied.covers(wanted));
-        let primary = position_of(&source);
+        let primary = source_position(&source);
         let is_primary_reachable = primary.is_some();
         target = target.or(primary);
         let has_no_primary = !is_primary_reachable && !is_other_host_leader();
         // Without a primary this may be the last copy, and an imperfect backup is better than none.
-        if !has_no_primary && divergence::is_known(DATA.as_ref()) {
+        if !has_no_primary && divergence::is_diverged(DATA_DIR.as_ref()) {
             return Err(Error::Noted(Note::new("backup-replica-diverged")));
         }
         let received = source.get("gtid_io_pos").and_then(|received| received.parse().ok());
@@ -92,7 +92,7 @@ fn catch_up_with_primary() -> Result<Completeness, Error> {
         if has_no_primary && !is_applying && stalled_for > FAILOVER_GRACE {
             return Ok(Completeness::ReceivedOnly);
         }
-        progress::stage("catch-up");
+        progress::start_stage("catch-up");
         sleep(POLL_INTERVAL);
         if applied != last_applied && (target.is_some() || has_no_primary) {
             stalled_for = Duration::ZERO;
@@ -114,14 +114,14 @@ fn position(session: &mut Session, variable: &str) -> Option<Position> {
 }
 
 /// Queries the source's log position with the replica's own login. The agents' reports are up to a second old.
-fn position_of(source: &Source) -> Option<Position> {
+fn source_position(source: &ReplicaStatus) -> Option<Position> {
     let login = source_login(source)?;
     position(&mut Session::open_reserved(&login, SOURCE_TIMEOUT).ok()?, "gtid_binlog_pos")
 }
 
 /// Whether this replica refuses backups because its data differs from the primary's.
 pub(crate) fn is_diverged() -> bool {
-    divergence::is_known(DATA.as_ref()) && is_other_host_leader()
+    divergence::is_diverged(DATA_DIR.as_ref()) && is_other_host_leader()
 }
 
 fn is_other_host_leader() -> bool {

@@ -5,21 +5,21 @@
 
 use std::time::Duration;
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{SOCKET, Session, SessionError, literal, quote};
-use host_database::swap::{self, Name, Swap};
+use host_database::swap::{self, Swap, TableName};
 use host_system::Error;
 use retry::Retry;
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::backup::{Load, Restored, Until};
+use wire::backup::{Load, RecoveryTarget, Restored};
 use wire::sql::quoted_string;
 
-use super::code::{Code, Kind};
+use super::code::{ObjectKind, SchemaObjects};
 use super::live::{self, LOCK_WAIT_S};
 use super::schema::{SchemaScope, charset_clause};
 use super::script::OnRejection;
-use super::staged::{LoadRecord, Phase, Staged};
+use super::staged::{LoadRecord, Phase, StagingSchemas};
 
 /// How long one swap attempt waits for clients that use the tables. New queries queue behind it.
 const SWAP_LOCK_WAIT_S: u32 = 5;
@@ -29,7 +29,7 @@ const SWAP_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// A table's live name, and its name in a staging schema.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Move {
+pub(super) struct TableMove {
     pub schema: String,
     pub table: String,
     pub aside: String,
@@ -38,10 +38,10 @@ pub(super) struct Move {
     pub place: usize,
 }
 
-impl Move {
+impl TableMove {
     /// `schema` is the staging schema with the index `place`.
-    fn with_aside(&self, schema: &str) -> swap::Move {
-        swap::Move { live: Name::new(&self.schema, &self.table), aside: Name::new(schema, &self.aside) }
+    fn to_swap_move(&self, schema: &str) -> swap::Move {
+        swap::Move { live: TableName::new(&self.schema, &self.table), aside: TableName::new(schema, &self.aside) }
     }
 }
 
@@ -58,8 +58,8 @@ pub(super) struct SchemaChange {
     pub comment: Option<String>,
     /// If set, only these tables and their triggers change.
     pub tables: Option<Vec<String>>,
-    pub before: Code,
-    pub after: Code,
+    pub before: SchemaObjects,
+    pub after: SchemaObjects,
 }
 
 impl SchemaChange {
@@ -70,9 +70,9 @@ impl SchemaChange {
         charset + &comment
     }
 
-    fn code(&self, session: &mut Session) -> Result<Code, Error> {
+    fn read_objects(&self, session: &mut Session) -> Result<SchemaObjects, Error> {
         let scope = SchemaScope { socket: SOCKET, schema: &self.schema, tables: self.tables.as_deref() };
-        Ok(Code::read(session, &scope)?.0)
+        Ok(SchemaObjects::read(session, &scope)?.0)
     }
 }
 
@@ -80,7 +80,7 @@ impl SchemaChange {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct LoadRequest {
     pub backup: String,
-    pub until: Until,
+    pub until: RecoveryTarget,
     pub load: Load,
 }
 
@@ -98,7 +98,7 @@ impl SequenceDefault {
     fn ensure(&self, session: &mut Session) -> Result<(), Error> {
         let table = format!("{}.{}", quote(&self.schema), quote(&self.table));
         let column = quote(&self.column);
-        session.change(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({})", self.default))?;
+        session.execute(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({})", self.default))?;
         Ok(())
     }
 }
@@ -110,19 +110,19 @@ pub(super) struct Change {
     /// The reply to send when the change is complete.
     pub restored: Restored,
     #[serde(rename = "come")]
-    pub incoming: Vec<Move>,
+    pub incoming: Vec<TableMove>,
     #[serde(rename = "go")]
-    pub outgoing: Vec<Move>,
+    pub outgoing: Vec<TableMove>,
     #[serde(rename = "homes")]
     pub schema_changes: Vec<SchemaChange>,
     /// Foreign keys from unchanged tables to replaced ones.
-    pub keys: Vec<Key>,
+    pub keys: Vec<ForeignKey>,
     /// Foreign keys of the loaded tables that must be created after the swap.
-    pub own_keys: Vec<Key>,
+    pub own_keys: Vec<ForeignKey>,
     /// Foreign keys from replaced tables to unchanged ones. If left in place, they would stop clients from deleting
     /// rows.
     #[serde(default, rename = "gone_keys")]
-    pub outgoing_keys: Vec<Key>,
+    pub outgoing_keys: Vec<ForeignKey>,
     #[serde(default, rename = "numbered")]
     pub sequence_defaults: Vec<SequenceDefault>,
     /// `GRANT` statements for a new schema.
@@ -157,65 +157,70 @@ impl Change {
     }
 
     /// Plans the swap, and records the change in the database.
-    pub fn record(&mut self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        let mut incomplete = self.with_triggers(&self.incoming, |destination| &destination.after);
-        incomplete.extend(self.sequence_defaults.iter().map(|column| Name::new(&column.schema, &column.table)));
+    pub fn record(&mut self, session: &mut Session, staged: &StagingSchemas) -> Result<(), Error> {
+        let mut incomplete = self.tables_with_triggers(&self.incoming, |destination| &destination.after);
+        incomplete.extend(self.sequence_defaults.iter().map(|column| TableName::new(&column.schema, &column.table)));
         incomplete.extend(self.own_keys.iter().flat_map(key_tables));
-        self.swap = Swap::plan(session, self.loaded(staged), self.replaced(staged), incomplete)?;
+        self.swap = Swap::plan(session, self.incoming_moves(staged), self.outgoing_moves(staged), incomplete)?;
         staged.write_change(session, false, self)
     }
 
     /// If this fails, [`Self::recover`] completes the change or rolls it back.
-    pub fn apply(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
+    pub fn apply(&self, session: &mut Session, staged: &StagingSchemas) -> Result<(), Error> {
         for index in 0..self.schema_changes.len().max(1) {
-            session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(index))))?;
+            session.execute(&format!("CREATE DATABASE {}", quote(&staged.replaced_schema(index))))?;
         }
         for destination in self.schema_changes.iter().filter(|it| it.is_new) {
-            session.change(&format!(
+            session.execute(&format!(
                 "CREATE DATABASE IF NOT EXISTS {}{}",
                 quote(&destination.schema),
                 destination.options()
             ))?;
         }
-        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
+        session.execute(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
         self.swap.prepare(session)?;
         if self.is_disruptive() {
-            staged.enter(session, false, Phase::Changing)?;
+            staged.set_phase(session, false, Phase::Changing)?;
         }
-        self.commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
-        let current: Vec<Code> = self.schema_changes.iter().map(|it| it.before.clone().without_triggers()).collect();
-        self.swap.clear(session)?;
+        self.commit(session, &self.swap, (staged.marker_table(false), staged.marker_table(true)))?;
+        let current: Vec<SchemaObjects> =
+            self.schema_changes.iter().map(|it| it.before.clone().without_triggers()).collect();
+        self.swap.remove_old_tables(session)?;
         self.complete(session, staged, &current)
     }
 
-    fn loaded(&self, staged: &Staged) -> Vec<swap::Move> {
-        self.incoming.iter().map(|table| table.with_aside(&staged.loading(table.place))).collect()
+    fn incoming_moves(&self, staged: &StagingSchemas) -> Vec<swap::Move> {
+        self.incoming.iter().map(|table| table.to_swap_move(&staged.loading_schema(table.place))).collect()
     }
 
-    fn replaced(&self, staged: &Staged) -> Vec<swap::Move> {
-        self.outgoing.iter().map(|table| table.with_aside(&staged.replaced(table.place))).collect()
+    fn outgoing_moves(&self, staged: &StagingSchemas) -> Vec<swap::Move> {
+        self.outgoing.iter().map(|table| table.to_swap_move(&staged.replaced_schema(table.place))).collect()
     }
 
     /// The `tables` that have triggers among the objects that `objects` selects for their schema.
-    fn with_triggers(&self, tables: &[Move], objects: impl Fn(&SchemaChange) -> &Code) -> Vec<Name> {
-        let has_triggers = |table: &&Move| {
+    fn tables_with_triggers(
+        &self,
+        tables: &[TableMove],
+        objects: impl Fn(&SchemaChange) -> &SchemaObjects,
+    ) -> Vec<TableName> {
+        let has_triggers = |table: &&TableMove| {
             self.schema_changes.iter().any(|destination| {
                 destination.schema == table.schema && objects(destination).has_triggers_on(&table.table)
             })
         };
-        tables.iter().filter(has_triggers).map(|table| Name::new(&table.schema, &table.table)).collect()
+        tables.iter().filter(has_triggers).map(|table| TableName::new(&table.schema, &table.table)).collect()
     }
 
     /// Creates the objects that could not move with the tables. `current` has each schema's existing objects.
-    fn complete(&self, session: &mut Session, staged: &Staged, current: &[Code]) -> Result<(), Error> {
+    fn complete(&self, session: &mut Session, staged: &StagingSchemas, current: &[SchemaObjects]) -> Result<(), Error> {
         // A view may call a function as an account that needs its privileges by then.
-        self.grants.iter().try_for_each(|grant| session.change(grant).map(drop))?;
+        self.grants.iter().try_for_each(|grant| session.execute(grant).map(drop))?;
         self.sequence_defaults.iter().try_for_each(|column| column.ensure(session))?;
         self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
-        let no_objects = Code::default();
+        let no_objects = SchemaObjects::default();
         // Views may refer to other schemas, whose functions must exist by then.
-        for kinds in Code::ROUNDS {
-            if kinds.contains(&Kind::Views) {
+        for kinds in SchemaObjects::CREATION_ROUNDS {
+            if kinds.contains(&ObjectKind::Views) {
                 self.swap.release(session)?;
             }
             for (destination, current) in self.schema_changes.iter().zip(current) {
@@ -233,17 +238,17 @@ impl Change {
         for destination in &self.schema_changes {
             let options = destination.options();
             if !destination.is_new && !options.is_empty() {
-                session.change(&format!("ALTER DATABASE {}{options}", quote(&destination.schema)))?;
+                session.execute(&format!("ALTER DATABASE {}{options}", quote(&destination.schema)))?;
             }
         }
-        staged.enter(session, true, Phase::Done)
+        staged.set_phase(session, true, Phase::Done)
     }
 
     /// Completes or rolls back a change that failed because of `cause`. It uses a new session, as the old one may be
     /// gone.
-    pub fn recover(&self, staged: &Staged, cause: Note) -> Outcome {
+    pub fn recover(&self, staged: &StagingSchemas, cause: Note) -> Outcome {
         let settled = live::long_session().and_then(|mut session| match staged.find(&mut session)? {
-            Some(load_record) => self.settle(&mut session, &load_record),
+            Some(load_record) => self.complete_or_roll_back(&mut session, &load_record),
             None => Ok(false),
         });
         match settled {
@@ -255,16 +260,16 @@ impl Change {
 
     /// Resolves a failed or interrupted change: completes it if the tables were swapped and the remaining steps
     /// succeed, and otherwise rolls it back. Returns whether the restored tables are live.
-    pub fn settle(&self, session: &mut Session, load_record: &LoadRecord) -> Result<bool, Error> {
+    pub fn complete_or_roll_back(&self, session: &mut Session, load_record: &LoadRecord) -> Result<bool, Error> {
         let staged = &load_record.staged;
-        if load_record.changed && matches!(load_record.phase, Phase::Done | Phase::Kept) {
+        if load_record.is_swapped && matches!(load_record.phase, Phase::Done | Phase::Kept) {
             return Ok(true);
         }
-        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
-        match (load_record.changed, &self.rollback) {
+        session.execute(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
+        match (load_record.is_swapped, &self.rollback) {
             (true, None) => {
-                self.swap.clear(session)?;
-                match self.codes(session).and_then(|current| self.complete(session, staged, &current)) {
+                self.swap.remove_old_tables(session)?;
+                match self.read_objects(session).and_then(|current| self.complete(session, staged, &current)) {
                     Ok(()) => return Ok(true),
                     Err(error) => tracing::warn!(%error, "cannot finalize the loaded data; rolling back"),
                 }
@@ -281,54 +286,58 @@ impl Change {
                 }
             }
         }
-        staged.enter(session, false, Phase::Loading)?;
+        staged.set_phase(session, false, Phase::Loading)?;
         for destination in self.schema_changes.iter().filter(|it| it.is_new) {
             let tables = format!(
                 "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}",
                 literal(&destination.schema)
             );
             if session.first::<u64>(&tables)? == Some(0) {
-                session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&destination.schema)))?;
+                session.execute(&format!("DROP DATABASE IF EXISTS {}", quote(&destination.schema)))?;
             }
         }
         Ok(false)
     }
 
-    fn codes(&self, session: &mut Session) -> Result<Vec<Code>, Error> {
-        self.schema_changes.iter().map(|destination| destination.code(session)).collect()
+    fn read_objects(&self, session: &mut Session) -> Result<Vec<SchemaObjects>, Error> {
+        self.schema_changes.iter().map(|destination| destination.read_objects(session)).collect()
     }
 
     /// Recreates the triggers and views that an earlier release dropped before its swap.
     fn recreate_dropped(&self, session: &mut Session) -> Result<(), Error> {
         for destination in self.schema_changes.iter().filter(|it| it.before.differs(&it.after)) {
-            destination.code(session)?.complete_in(session, &destination.schema, &destination.before)?;
+            destination.read_objects(session)?.create_missing_in(session, &destination.schema, &destination.before)?;
         }
         Ok(())
     }
 
-    fn begin_rollback(&self, session: &mut Session, staged: &Staged) -> Result<Swap, Error> {
-        let mut incomplete = self.with_triggers(&self.outgoing, |destination| &destination.before);
+    fn begin_rollback(&self, session: &mut Session, staged: &StagingSchemas) -> Result<Swap, Error> {
+        let mut incomplete = self.tables_with_triggers(&self.outgoing, |destination| &destination.before);
         incomplete.extend(self.outgoing_keys.iter().flat_map(key_tables));
-        let rollback = Swap::plan(session, self.replaced(staged), self.loaded(staged), incomplete)?;
+        let rollback = Swap::plan(session, self.outgoing_moves(staged), self.incoming_moves(staged), incomplete)?;
         staged.write_change(session, true, &Self { rollback: Some(rollback.clone()), ..self.clone() })?;
         Ok(rollback)
     }
 
     /// Swaps the tables back, and recreates their foreign keys and objects.
     fn roll_back(&self, session: &mut Session, load_record: &LoadRecord, rollback: &Swap) -> Result<(), Error> {
-        if load_record.changed {
+        if load_record.is_swapped {
             rollback.prepare(session)?;
-            self.commit(session, rollback, (load_record.staged.mark(true), load_record.staged.mark(false)))?;
+            self.commit(
+                session,
+                rollback,
+                (load_record.staged.marker_table(true), load_record.staged.marker_table(false)),
+            )?;
         }
-        rollback.clear(session)?;
+        rollback.remove_old_tables(session)?;
         self.keys.iter().chain(&self.outgoing_keys).try_for_each(|key| key.ensure(session))?;
-        for kinds in Code::ROUNDS {
-            if kinds.contains(&Kind::Views) {
+        for kinds in SchemaObjects::CREATION_ROUNDS {
+            if kinds.contains(&ObjectKind::Views) {
                 rollback.release(session)?;
             }
             for destination in &self.schema_changes {
                 // An old object that was already broken must not keep the tables guarded. The safety backup has it.
-                let current = destination.code(session)?;
+                let current = destination.read_objects(session)?;
                 current.reconcile_in(
                     session,
                     (&destination.schema, kinds),
@@ -353,6 +362,6 @@ impl Change {
     }
 }
 
-fn key_tables(key: &Key) -> [Name; 2] {
-    [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
+fn key_tables(key: &ForeignKey) -> [TableName; 2] {
+    [TableName::new(&key.schema, &key.table), TableName::new(&key.to_schema, &key.to_table)]
 }

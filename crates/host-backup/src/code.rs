@@ -13,20 +13,20 @@ use super::script::{self, OnRejection};
 /// In order of creation: writes need triggers immediately, views may call functions, and events start to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) enum Kind {
+pub(super) enum ObjectKind {
     Triggers,
     Routines,
     Views,
     Events,
 }
 
-impl Kind {
+impl ObjectKind {
     const ALL: [Self; 4] = [Self::Triggers, Self::Routines, Self::Views, Self::Events];
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Part {
+struct ObjectGroup {
     /// Each object's SQL type, such as `VIEW`, and its name.
     names: BTreeSet<(String, String)>,
     /// The tables of the triggers. Releases up to 5afc82c0 did not record them.
@@ -38,25 +38,26 @@ struct Part {
 
 /// The objects of one schema, or the triggers of some of its tables.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Code(Vec<(Kind, Part)>);
+pub(super) struct SchemaObjects(Vec<(ObjectKind, ObjectGroup)>);
 
-impl Code {
+impl SchemaObjects {
     /// Each round is created in all schemas before the next begins. Writes need only the first.
-    pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
+    pub const CREATION_ROUNDS: [&[ObjectKind]; 2] =
+        [&[ObjectKind::Triggers, ObjectKind::Routines], &[ObjectKind::Views, ObjectKind::Events]];
 
     /// Also returns the names of the views that refer to missing objects, and so cannot be recreated.
     pub fn read(session: &mut Session, scope: &SchemaScope<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
         let mut broken_views = Vec::new();
-        for kind in Kind::ALL {
-            if scope.tables.is_some() && kind != Kind::Triggers {
+        for kind in ObjectKind::ALL {
+            if scope.tables.is_some() && kind != ObjectKind::Triggers {
                 continue;
             }
             let mut names = names(session, kind, scope)?;
-            if kind == Kind::Views {
+            if kind == ObjectKind::Views {
                 for view in names.clone() {
                     let query = format!("SHOW FIELDS FROM {}.{}", quote(scope.schema), quote(&view.1));
-                    match session.change(&query) {
+                    match session.execute(&query) {
                         Err(error @ SessionError::Unresponsive(_)) => return Err(error.into()),
                         Err(_) => {
                             names.retain(|name| *name != view);
@@ -68,32 +69,32 @@ impl Code {
             }
             let script = match kind {
                 _ if names.is_empty() => String::new(),
-                Kind::Views => script::dump_views(scope, &names)?,
+                ObjectKind::Views => script::dump_views(scope, &names)?,
                 _ => script::dump_programs(session, scope.schema, &names)?,
             };
-            let tables = if kind == Kind::Triggers { trigger_tables(session, scope)? } else { BTreeSet::new() };
-            parts.push((kind, Part { names: names.into_iter().collect(), tables, script }));
+            let tables = if kind == ObjectKind::Triggers { trigger_tables(session, scope)? } else { BTreeSet::new() };
+            parts.push((kind, ObjectGroup { names: names.into_iter().collect(), tables, script }));
         }
         Ok((Self(parts), broken_views))
     }
 
     /// Recreates the triggers on a scratch server, and returns the names of the rejected ones, which are now dropped. A
     /// trigger can refer to a column that no longer exists.
-    pub fn rehearse_triggers(session: &mut Session, scope: &SchemaScope<'_>) -> Result<Vec<String>, Error> {
-        let before = names(session, Kind::Triggers, scope)?;
+    pub fn test_recreate_triggers(session: &mut Session, scope: &SchemaScope<'_>) -> Result<Vec<String>, Error> {
+        let before = names(session, ObjectKind::Triggers, scope)?;
         let script = script::dump_programs(session, scope.schema, &before)?;
         script::run(session, scope.socket, scope.schema, &script, OnRejection::Continue)?;
-        let after = names(session, Kind::Triggers, scope)?;
+        let after = names(session, ObjectKind::Triggers, scope)?;
         Ok(before.into_iter().filter(|name| !after.contains(name)).map(|(_, name)| name).collect())
     }
 
-    fn part(&self, kind: Kind) -> Part {
+    fn group(&self, kind: ObjectKind) -> ObjectGroup {
         self.0.iter().find(|(k, _)| *k == kind).map(|(_, part)| part.clone()).unwrap_or_default()
     }
 
     /// A table with triggers cannot be moved to another schema.
     pub fn drop_triggers(&self, session: &mut Session, schema: &str) -> Result<(), Error> {
-        self.part(Kind::Triggers).names.iter().try_for_each(|trigger| drop_in(session, schema, trigger))
+        self.group(ObjectKind::Triggers).names.iter().try_for_each(|trigger| drop_object(session, schema, trigger))
     }
 
     /// The name and table of a live trigger that has the same name as one in `self`, but is on none of `tables`.
@@ -106,7 +107,7 @@ impl Code {
         let query =
             "SELECT trigger_name, event_object_table FROM information_schema.triggers WHERE event_object_schema";
         let live: Vec<(String, String)> = session.rows(&format!("{query} = {}", literal(schema)))?;
-        let names = self.part(Kind::Triggers).names;
+        let names = self.group(ObjectKind::Triggers).names;
         Ok(live.into_iter().find(|(name, table)| !tables.contains(table) && names.iter().any(|(_, own)| own == name)))
     }
 
@@ -117,8 +118,8 @@ impl Code {
     /// Whether objects must be created to get from `self` to `wanted`. Always true if there are triggers, because they
     /// are dropped in the swap.
     pub fn differs(&self, wanted: &Self) -> bool {
-        Kind::ALL.into_iter().any(|kind| self.part(kind) != wanted.part(kind))
-            || !self.part(Kind::Triggers).names.is_empty()
+        ObjectKind::ALL.into_iter().any(|kind| self.group(kind) != wanted.group(kind))
+            || !self.group(ObjectKind::Triggers).names.is_empty()
     }
 
     /// Changes a schema's objects of these kinds from `self` to `wanted`. An unwanted object is dropped only if it is
@@ -126,20 +127,20 @@ impl Code {
     pub fn reconcile_in(
         &self,
         session: &mut Session,
-        (schema, kinds): (&str, &[Kind]),
+        (schema, kinds): (&str, &[ObjectKind]),
         wanted: &Self,
         known: &Self,
         on_rejection: OnRejection,
     ) -> Result<(), Error> {
         for kind in kinds.iter().copied() {
-            let (current, target) = (self.part(kind), wanted.part(kind));
+            let (current, target) = (self.group(kind), wanted.group(kind));
             // Create triggers only once: recreating them would let concurrent writes bypass them.
-            if current == target || (kind == Kind::Triggers && target.names.is_subset(&current.names)) {
+            if current == target || (kind == ObjectKind::Triggers && target.names.is_subset(&current.names)) {
                 continue;
             }
-            let known = known.part(kind).names;
+            let known = known.group(kind).names;
             for obsolete in current.names.difference(&target.names).filter(|name| known.contains(name)) {
-                drop_in(session, schema, obsolete)?;
+                drop_object(session, schema, obsolete)?;
             }
             script::run(session, SOCKET, schema, &target.script, on_rejection)?;
         }
@@ -147,26 +148,27 @@ impl Code {
     }
 
     /// Creates the objects of `wanted` that a schema with `self` lacks.
-    pub fn complete_in(&self, session: &mut Session, schema: &str, wanted: &Self) -> Result<(), Error> {
-        let is_incomplete = |kind: &Kind| !wanted.part(*kind).names.is_subset(&self.part(*kind).names);
-        let scripts: Vec<String> = Kind::ALL.into_iter().filter(is_incomplete).map(|k| wanted.part(k).script).collect();
+    pub fn create_missing_in(&self, session: &mut Session, schema: &str, wanted: &Self) -> Result<(), Error> {
+        let is_incomplete = |kind: &ObjectKind| !wanted.group(*kind).names.is_subset(&self.group(*kind).names);
+        let scripts: Vec<String> =
+            ObjectKind::ALL.into_iter().filter(is_incomplete).map(|k| wanted.group(k).script).collect();
         script::run(session, SOCKET, schema, &scripts.concat(), OnRejection::Continue)
     }
 
     /// The objects that remain after the tables with triggers were swapped out.
     pub fn without_triggers(mut self) -> Self {
-        self.0.retain(|(kind, _)| *kind != Kind::Triggers);
+        self.0.retain(|(kind, _)| *kind != ObjectKind::Triggers);
         self
     }
 }
 
 /// Packages exist only in a session with `sql_mode = 'ORACLE'`.
-fn drop_in(session: &mut Session, schema: &str, object: &(String, String)) -> Result<(), Error> {
+fn drop_object(session: &mut Session, schema: &str, object: &(String, String)) -> Result<(), Error> {
     if !object.0.starts_with("PACKAGE") {
-        session.change(&drop_statement(schema, object))?;
+        session.execute(&drop_statement(schema, object))?;
         return Ok(());
     }
-    session.with_settings(&[("sql_mode", "'ORACLE'")], |session| session.change(&drop_statement(schema, object)))?;
+    session.with_settings(&[("sql_mode", "'ORACLE'")], |session| session.execute(&drop_statement(schema, object)))?;
     Ok(())
 }
 
@@ -175,16 +177,18 @@ fn drop_statement(schema: &str, (kind, name): &(String, String)) -> String {
 }
 
 /// In the order of creation: triggers as they fire, and a package before its body.
-fn names(session: &mut Session, kind: Kind, scope: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
+fn names(session: &mut Session, kind: ObjectKind, scope: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
     let schema = literal(scope.schema);
     let query = match kind {
-        Kind::Routines => {
+        ObjectKind::Routines => {
             format!(
                 "SELECT routine_type, routine_name FROM information_schema.routines WHERE routine_schema = {schema}"
             )
         }
-        Kind::Views => format!("SELECT 'VIEW', table_name FROM information_schema.views WHERE table_schema = {schema}"),
-        Kind::Triggers => {
+        ObjectKind::Views => {
+            format!("SELECT 'VIEW', table_name FROM information_schema.views WHERE table_schema = {schema}")
+        }
+        ObjectKind::Triggers => {
             let table_filter =
                 scope.tables.map(|tables| tables.iter().map(|t| literal(t)).collect::<Vec<_>>().join(","));
             let table_filter = table_filter
@@ -195,12 +199,12 @@ fn names(session: &mut Session, kind: Kind, scope: &SchemaScope<'_>) -> Result<V
                  ORDER BY action_order, BINARY trigger_name"
             )
         }
-        Kind::Events => {
+        ObjectKind::Events => {
             format!("SELECT 'EVENT', event_name FROM information_schema.events WHERE event_schema = {schema}")
         }
     };
     let mut names: Vec<(String, String)> = session.rows(&query)?;
-    if kind != Kind::Triggers {
+    if kind != ObjectKind::Triggers {
         names.sort();
     }
     Ok(names)

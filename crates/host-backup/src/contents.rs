@@ -7,14 +7,14 @@ use backup::{BackupName, seal};
 use host_database::mariadb::{SYSTEM_SCHEMAS, Session};
 use host_system::Error;
 use secret::Secret;
-use wire::backup::{Load, LoadScope, Until};
+use wire::backup::{Load, LoadScope, RecoveryTarget};
 use wire::{Note, code};
 
 use super::context::Context;
 use super::{backup_keys, live, sealing};
 
 /// The suffix of the list's object name at the target.
-pub(super) const KIND: &str = "tables";
+pub(super) const OBJECT_KIND: &str = "tables";
 /// The maximum number of backups to search, newest first.
 const SEARCH_LIMIT: usize = 60;
 
@@ -22,7 +22,7 @@ const SEARCH_LIMIT: usize = 60;
 pub(super) fn write(context: &Context, name: &BackupName) -> Result<(), Error> {
     let tables = read_live(&mut live::session()?)?;
     let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Damaged(e.to_string()))?;
-    sealing::seal_into(context, &name.object(KIND), &mut bytes.as_slice())
+    sealing::write_encrypted(context, &name.object_name(OBJECT_KIND), &mut bytes.as_slice())
 }
 
 fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error> {
@@ -35,10 +35,10 @@ fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error>
 
 /// The backup's tables. `None` if there is no list, or the keys do not decrypt it.
 fn read_table_list(context: &Context, name: &BackupName, keys: &Secret) -> Option<BTreeSet<(String, String)>> {
-    let object = name.object(KIND);
+    let object = name.object_name(OBJECT_KIND);
     let identity = backup_keys::find_object_key(context, &object, keys).ok()??;
     let mut bytes = Vec::new();
-    seal::open(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
+    seal::decrypt(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
     serde_json::from_slice(&bytes).ok()
 }
 
@@ -59,15 +59,16 @@ fn first_missing(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<Str
 
 /// Fails early if the backup lacks a requested table or schema that another backup has. Applies only without log
 /// replay.
-pub(super) fn admit(
+pub(super) fn require_requested_tables(
     context: &Context,
     name: &BackupName,
-    until: &Until,
+    until: &RecoveryTarget,
     load: &Load,
     keys: &Secret,
 ) -> Result<(), Error> {
-    let Some(missing) =
-        read_table_list(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| first_missing(load, &t))
+    let Some(missing) = read_table_list(context, name, keys)
+        .filter(|_| *until == RecoveryTarget::Backup)
+        .and_then(|t| first_missing(load, &t))
     else {
         return Ok(());
     };
@@ -76,7 +77,7 @@ pub(super) fn admit(
 }
 
 /// For a table or schema that is missing at the recovery target, adds a backup that has it to the error, if any.
-pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
+pub(super) fn explain_missing(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
     let missing = match &error {
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_TABLE => note.args.get("table").cloned(),
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_SCHEMA => note.args.get("schema").cloned(),

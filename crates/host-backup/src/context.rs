@@ -38,7 +38,7 @@ impl Context {
     }
 
     /// Decides which backups are this cluster's. `proven` means that a key has identified its older backups.
-    pub fn own(&self, proven: bool) -> Ownership<'_> {
+    pub fn ownership(&self, proven: bool) -> Ownership<'_> {
         Ownership { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
 
@@ -55,13 +55,15 @@ impl Context {
         let mut backups = Vec::new();
         for name in backups_with(&objects, "json") {
             // A damaged record is not treated as a backup.
-            let Ok(record) = self.json::<BackupRecord>(&name.object("json")) else { continue };
+            let Ok(record) = self.read_json::<BackupRecord>(&name.object_name("json")) else { continue };
             if record.name != name.to_string() {
                 continue;
             }
-            let verified = verified.contains(&name).then(|| self.json::<Verification>(&name.object("verified")));
-            let failed = failed.contains(&name).then(|| self.json::<FailedVerification>(&name.object("failed")));
-            let of_another = !self.own(false).may_own(&record);
+            let verified =
+                verified.contains(&name).then(|| self.read_json::<Verification>(&name.object_name("verified")));
+            let failed =
+                failed.contains(&name).then(|| self.read_json::<FailedVerification>(&name.object_name("failed")));
+            let of_another = !self.ownership(false).may_own(&record);
             let (verified, failed) = (verified.and_then(Result::ok), failed.and_then(Result::ok));
             backups.push(ListedBackup { record, verified, failed, reaches_s: None, of_another });
         }
@@ -70,25 +72,25 @@ impl Context {
     }
 
     /// The start times of this cluster's complete and running backups.
-    pub fn begun(&self) -> Result<Vec<i64>, Error> {
+    pub fn start_times(&self) -> Result<Vec<i64>, Error> {
         let complete = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
         let mut begun: Vec<i64> = complete.map(|b| b.record.begun_s).collect();
         for name in backups_with(&self.target.list("base/")?, "begun") {
             // The marker is gone if the backup has just ended.
-            let owner = self.target.get(&name.object("begun"), MAX_RECORD_BYTES).unwrap_or_default();
-            if owner == self.mark() || owner.is_empty() {
-                begun.push(name.begun_s);
+            let owner = self.target.get(&name.object_name("begun"), MAX_RECORD_BYTES).unwrap_or_default();
+            if owner == self.marker_content() || owner.is_empty() {
+                begun.push(name.started_s);
             }
         }
         Ok(begun)
     }
 
     /// The content of a `begun` marker: the cluster that is taking or removing the backup.
-    pub fn mark(&self) -> &[u8] {
+    pub fn marker_content(&self) -> &[u8] {
         self.credentials.cluster.as_deref().unwrap_or_default().as_bytes()
     }
 
-    pub fn backup(&self, name: &str) -> Result<(BackupName, ListedBackup), Error> {
+    pub fn find_backup(&self, name: &str) -> Result<(BackupName, ListedBackup), Error> {
         let parsed = BackupName::parse(name);
         let found = self.backups()?.into_iter().find(|b| b.record.name == name);
         parsed.zip(found).ok_or_else(|| {
@@ -101,7 +103,7 @@ impl Context {
         Ok(self.target.list("binlog/")?.iter().filter_map(|o| Binlog::from_object_name(o)).collect())
     }
 
-    fn json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
+    fn read_json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
         let bytes = self.target.get(object, MAX_RECORD_BYTES)?;
         serde_json::from_slice(&bytes).map_err(|e| Error::Damaged(format!("{object} is damaged: {e}")))
     }

@@ -14,7 +14,7 @@ use wire::Note;
 use wire::backup::AWAITS_WRITER;
 
 use super::change::{Change, Outcome};
-use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, Staged};
+use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, StagingSchemas};
 use super::{live, progress};
 
 // These owners must not be host names, because that host would treat the load as its own abandoned one.
@@ -29,8 +29,8 @@ const ERROR_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Offers the change to the writer, and waits for the outcome. `host` owns the load, and must stop its heartbeat first.
-pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
-    progress::stage(AWAITS_WRITER);
+pub(super) fn delegate(staged: &StagingSchemas, host: &str) -> Outcome {
+    progress::start_stage(AWAITS_WRITER);
     let mut handover = Handover { staged, host, seen: None, seen_since: Instant::now(), was_offered: false };
     let mut last_success = Instant::now();
     loop {
@@ -46,7 +46,7 @@ pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
 }
 
 struct Handover<'a> {
-    staged: &'a Staged,
+    staged: &'a StagingSchemas,
     host: &'a str,
     /// The owner and its last heartbeat.
     seen: Option<(String, i64)>,
@@ -57,7 +57,7 @@ struct Handover<'a> {
 impl Handover<'_> {
     fn advance(&mut self, session: &mut Session) -> Result<Option<Outcome>, Error> {
         let record = find(session, self.staged)?;
-        let current = Some((record.host.clone(), record.beat));
+        let current = Some((record.host.clone(), record.heartbeat_s));
         if self.seen != current {
             (self.seen, self.seen_since) = (current, Instant::now());
         }
@@ -76,13 +76,13 @@ impl Handover<'_> {
     }
 }
 
-fn find(session: &mut Session, staged: &Staged) -> Result<LoadRecord, Error> {
+fn find(session: &mut Session, staged: &StagingSchemas) -> Result<LoadRecord, Error> {
     staged.find(session)?.ok_or_else(|| Error::Damaged("the record of the restore is missing".to_owned()))
 }
 
 /// Applies the offered change, if this member is the writer.
 pub(super) fn publish() -> Result<(), Error> {
-    let Some(host) = writer::local(&mut live::brief_session()?)? else { return Ok(()) };
+    let Some(host) = writer::local_name_if_writer(&mut live::brief_session()?)? else { return Ok(()) };
     let mut session = live::long_session()?;
     // The offer may not have reached this member yet.
     writer::wait_until_applied(&mut session)?;
@@ -110,7 +110,7 @@ pub(super) fn publish() -> Result<(), Error> {
     let record = find(&mut session, staged)?;
     if record.host == owner {
         let finished = Change { outcome: Some(outcome), ..record.read_change(&mut session)? };
-        staged.write_change(&mut session, record.changed, &finished)?;
+        staged.write_change(&mut session, record.is_swapped, &finished)?;
         record.transfer(&mut session, RETURNED)?;
     }
     Ok(())

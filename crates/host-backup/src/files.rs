@@ -9,25 +9,25 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use backup::files::{ARCHIVE, BEGUN, FileBackups, PREFIX, VERIFIED, object};
-use backup::seal::{self, SealError, Sealer};
+use backup::files::{ARCHIVE_SUFFIX, BEGUN_SUFFIX, FileBackups, PREFIX, VERIFIED_SUFFIX, object_name};
+use backup::seal::{self, EncryptionError, ObjectEncryptor};
 use backup::snapshot::Snapshot;
-use host_system::command::Running;
+use host_system::command::ChildProcess;
 use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, shared_mount};
 use retry::Retry;
 use secret::Secret;
-use wire::backup::{FilesVerified, ListedFiles, MISSED};
+use wire::backup::{FilesVerified, ListedFiles, MISSED_PATHS_FILE};
 use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::context::Context;
-use super::progress::{self, Counted};
-use super::sealing::seal_error;
+use super::progress::{self, ProgressWriter};
+use super::sealing::encryption_error;
 use super::{backup_keys, now_s, sets, tar};
 
 /// The prefix of a restore's temporary directory in the storage root. The host's name follows.
-const UNPACKING: &str = ".quorate.restoring-";
+const EXTRACT_DIR_PREFIX: &str = ".quorate.restoring-";
 /// The approximate overhead per file, and the space that a restore leaves free for applications.
 const ENTRY_OVERHEAD_BYTES: u64 = 4096;
 const RESERVED_BYTES: u64 = 32 << 20;
@@ -39,12 +39,12 @@ const MOUNT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Fails if the mount at this path may return stale files. The storage driver provides it.
 pub type StalenessCheck = fn(&Path) -> Result<(), Note>;
 
-pub(super) fn present(context: &Context) -> Result<FileBackups, Error> {
+pub(super) fn list_stored(context: &Context) -> Result<FileBackups, Error> {
     Ok(FileBackups::from_objects(&context.target.list(PREFIX)?))
 }
 
 pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
-    let stored = present(context)?;
+    let stored = list_stored(context)?;
     Ok(stored
         .complete
         .iter()
@@ -53,7 +53,10 @@ pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
 }
 
 fn verification(context: &Context, stored: &FileBackups, backup: &Snapshot) -> Option<FilesVerified> {
-    serde_json::from_slice(&context.target.get(&object(stored.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
+    serde_json::from_slice(
+        &context.target.get(&object_name(stored.verified.get(backup)?, VERIFIED_SUFFIX), 1 << 10).ok()?,
+    )
+    .ok()
 }
 
 fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
@@ -66,7 +69,7 @@ fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerifie
 }
 
 /// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
-pub(super) fn mount() -> Result<PathBuf, Error> {
+pub(super) fn readable_mount() -> Result<PathBuf, Error> {
     let hangs = |note: &Note| note.code.ends_with(code::HANGS_SUFFIX);
     let result = Retry::new(MOUNT_TIMEOUT, PROBE_INTERVAL)
         .until(shared_mount::probe, |result| !result.note.as_ref().is_some_and(hangs));
@@ -86,8 +89,8 @@ fn unreadable_error(why: &Note) -> Error {
 }
 
 /// A backup of stale files would count as the newest, and retention would delete good ones for it.
-fn current_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
-    let mount = mount()?;
+fn up_to_date_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
+    let mount = readable_mount()?;
     ensure_current(&mount).map_err(|why| unreadable_error(&why))?;
     Ok(mount)
 }
@@ -98,38 +101,39 @@ pub(super) fn take(
     identity: Option<&Secret>,
     ensure_current: StalenessCheck,
 ) -> Result<ListedFiles, Error> {
-    let (mount, target) = (current_mount(ensure_current)?, &context.target);
+    let (mount, target) = (up_to_date_mount(ensure_current)?, &context.target);
     // This host takes one backup at a time, so its other unfinished ones were interrupted.
-    let present = present(context)?;
+    let present = list_stored(context)?;
     for interrupted in
         present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == context.cluster_id())
     {
-        target.abandon(&object(interrupted, ARCHIVE));
-        target.remove(&object(interrupted, BEGUN))?;
+        target.remove_partial(&object_name(interrupted, ARCHIVE_SUFFIX));
+        target.remove(&object_name(interrupted, BEGUN_SUFFIX))?;
     }
     target.abort_stale_uploads(&context.config.host, now_s());
     // Two backups in the same second would have the same name.
     let taken_s =
         present.complete.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
     let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: context.cluster_id().to_owned() };
-    target.put(&object(&new, BEGUN), b"")?;
+    target.put(&object_name(&new, BEGUN_SUFFIX), b"")?;
     // Counting the files first would take as long as archiving them, so the previous backup is the estimate.
     let previous = present.complete.last().and_then(|last| verification(context, &present, last));
-    let archived = archive(context, &mount, &object(&new, ARCHIVE), previous.map(|it| it.bytes), ensure_current);
-    let marker_removed = target.remove(&object(&new, BEGUN));
+    let archived =
+        archive(context, &mount, &object_name(&new, ARCHIVE_SUFFIX), previous.map(|it| it.bytes), ensure_current);
+    let marker_removed = target.remove(&object_name(&new, BEGUN_SUFFIX));
     let missed = archived.and_then(|missed| marker_removed.map(|()| missed))?;
 
     let read = identity.map(|identity| read_back(context, &new, identity, &[])).transpose()?;
     let verified = read.map(|ArchiveSummary { entries, bytes, .. }| FilesVerified { entries, bytes, missed });
     if let Some(verified) = &verified {
-        target.put(&object(&new, VERIFIED), &serde_json::to_vec(verified).unwrap_or_default())?;
+        target.put(&object_name(&new, VERIFIED_SUFFIX), &serde_json::to_vec(verified).unwrap_or_default())?;
     }
-    super::record(Note::new("history-files-backup").with("name", new.name()));
-    progress::stage("remove");
-    let in_sets = sets::parts(context, |set| set.files)?;
-    let outdated = self::present(context)?.outdated(context.config.keep, context.cluster_id(), now_s());
+    super::record_history(Note::new("history-files-backup").with("name", new.name()));
+    progress::start_stage("remove");
+    let in_sets = sets::referenced_backups(context, |set| set.files)?;
+    let outdated = self::list_stored(context)?.expired(context.config.keep, context.cluster_id(), now_s());
     for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
-        [VERIFIED, ARCHIVE].iter().try_for_each(|kind| target.remove(&object(&old, kind)))?;
+        [VERIFIED_SUFFIX, ARCHIVE_SUFFIX].iter().try_for_each(|kind| target.remove(&object_name(&old, kind)))?;
     }
     Ok(to_listed(context, &new, verified))
 }
@@ -143,10 +147,10 @@ fn archive(
     estimate: Option<u64>,
     ensure_current: StalenessCheck,
 ) -> Result<u64, Error> {
-    let mut meter = progress::upload(Kind::FilesBackup, estimate);
+    let mut meter = progress::start_upload(Kind::FilesBackup, estimate);
     let (credentials, target) = (&context.credentials, &context.target);
-    let mut sealer = Sealer::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
-        .map_err(|error| seal_error(context, name, error))?;
+    let mut sealer = ObjectEncryptor::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
+        .map_err(|error| encryption_error(context, name, error))?;
     let mut add = |root: &Path, paths: BTreeSet<Vec<u8>>, excluded: &[&str]| {
         let root = format!("--directory={}", root.display());
         let arguments =
@@ -155,42 +159,44 @@ fn archive(
         let (mut input, mut stream) =
             tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
         std::thread::spawn(move || input.write_all(&Vec::from_iter(paths).join(&0)));
-        io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer))).map_err(|error| target.failed(&error))?;
+        io::copy(&mut stream, &mut meter.wrap(ProgressWriter(&mut sealer)))
+            .map_err(|error| target.wrap_error(&error))?;
         tar::finish_create(tar)
     };
     let mut missed = add(root, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;
     for attempt in 0..RETRIES {
-        let retry_paths: BTreeSet<_> = missed.iter().filter_map(|message| tar::path(message)).collect();
+        let retry_paths: BTreeSet<_> = missed.iter().filter_map(|message| tar::message_path(message)).collect();
         if retry_paths.is_empty() {
             break;
         }
         std::thread::sleep(attempt * PROBE_INTERVAL / 4);
-        missed.retain(|message| tar::path(message).is_none());
+        missed.retain(|message| tar::message_path(message).is_none());
         missed.extend(add(root, retry_paths, &[])?);
     }
     tar::require_only_moved(&missed)?;
     // If the whole storage has disappeared, tar reports only removed files.
-    current_mount(ensure_current)?;
+    up_to_date_mount(ensure_current)?;
     let runtime = Path::new(wire::RUNTIME_DIR);
     let list: String = missed.iter().flat_map(|line| [line, "\n"]).collect();
-    host_system::store::replace(&runtime.join(MISSED), list.as_bytes(), 0o600)?;
-    add(runtime, [format!("./{MISSED}").into_bytes()].into(), &[])?;
-    let (object, _, _) = sealer.finish().map_err(|error| seal_error(context, name, error))?;
-    object.finish().map_err(|error| target.failed(&error))?;
+    host_system::store::replace(&runtime.join(MISSED_PATHS_FILE), list.as_bytes(), 0o600)?;
+    add(runtime, [format!("./{MISSED_PATHS_FILE}").into_bytes()].into(), &[])?;
+    let (object, _, _) = sealer.finish().map_err(|error| encryption_error(context, name, error))?;
+    object.finish().map_err(|error| target.wrap_error(&error))?;
     Ok(missed.len() as u64)
 }
 
 /// Streams a backup into tar and waits for it. Returns the size of the archive.
-fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Running) -> Result<u64, Error> {
-    let name = object(backup, ARCHIVE);
-    let mut input = Counted(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
-    let opened = seal::open(context.target.read(&name)?, &name, identity, &mut input);
-    let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(SealError::Io));
+fn pipe_into_tar(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: ChildProcess) -> Result<u64, Error> {
+    let name = object_name(backup, ARCHIVE_SUFFIX);
+    let mut input =
+        ProgressWriter(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
+    let opened = seal::decrypt(context.target.read(&name)?, &name, identity, &mut input);
+    let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(EncryptionError::Io));
     drop(input);
     match (opened, tar::finish_read(tar)) {
         // If tar has stopped reading, its error is the cause.
-        (Ok(_) | Err(SealError::Io(_)), Err(error)) => Err(error),
-        (opened, _) => opened.map_err(|error| seal_error(context, &name, error)),
+        (Ok(_) | Err(EncryptionError::Io(_)), Err(error)) => Err(error),
+        (opened, _) => opened.map_err(|error| encryption_error(context, &name, error)),
     }
 }
 
@@ -200,12 +206,12 @@ struct ArchiveSummary {
     /// The size of the whole archive.
     bytes: u64,
     /// The approximate space needed to extract it.
-    room: u64,
+    required_bytes: u64,
 }
 
 /// Starts tar on these paths of the archive on its stdin, and on the list of missed paths.
-fn start_reader(operation: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Error> {
-    let list = (!paths.is_empty()).then_some(MISSED);
+fn start_reader(operation: &[&str], paths: &[String], stdout: Stdio) -> Result<ChildProcess, Error> {
+    let list = (!paths.is_empty()).then_some(MISSED_PATHS_FILE);
     let members: Vec<_> = paths.iter().map(String::as_str).chain(list).map(|path| format!("./{path}")).collect();
     let mut arguments = [operation, &["--ignore-zeros", "--no-unquote", "--no-wildcards", "--"]].concat();
     arguments.extend(members.iter().map(String::as_str));
@@ -219,7 +225,7 @@ fn read_back(
     identity: &Secret,
     paths: &[String],
 ) -> Result<ArchiveSummary, Error> {
-    progress::stage("unpack");
+    progress::start_stage("unpack");
     let mut tar = start_reader(&["--list", "--verbose"], paths, Stdio::piped())?;
     let listed = tar.stdout();
     let counted = std::thread::spawn(|| {
@@ -227,13 +233,13 @@ fn read_back(
         let size = |line: String| line.split_whitespace().nth(2).and_then(|size| size.parse().ok()).unwrap_or(0);
         lines.map(size).fold((0u64, 0u64), |(entries, sum), size| (entries + 1, sum.saturating_add(size)))
     });
-    let bytes = feed(context, backup, identity, tar)?;
+    let bytes = pipe_into_tar(context, backup, identity, tar)?;
     let (entries, sizes) = counted.join().unwrap_or_default();
     // The root directory and the list are not user files. A sparse file is listed with its apparent size.
     Ok(ArchiveSummary {
         entries: entries.saturating_sub(2),
         bytes,
-        room: sizes.min(bytes) + entries * ENTRY_OVERHEAD_BYTES,
+        required_bytes: sizes.min(bytes) + entries * ENTRY_OVERHEAD_BYTES,
     })
 }
 
@@ -246,19 +252,19 @@ pub(super) fn restore(
     paths: &[String],
     destination: &str,
 ) -> Result<(PathBuf, u64), Error> {
-    let (mount, target) = (mount()?, context.target.to_string());
+    let (mount, target) = (readable_mount()?, context.target.to_string());
     let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &target));
     let backup =
-        present(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
-    let identity = backup_keys::find_object_key(context, &object(&backup, ARCHIVE), keys)?
+        list_stored(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
+    let identity = backup_keys::find_object_key(context, &object_name(&backup, ARCHIVE_SUFFIX), keys)?
         .ok_or_else(|| note("backup-other-key"))?;
     let path = mount.join(destination);
     if fs::symlink_metadata(&path).is_ok() {
         return Err(Error::Noted(Note::new("files-there").with("path", path.display())));
     }
     // Authenticate first: the MAC is at the end, and root must not extract anything that may be forged.
-    let ArchiveSummary { bytes, room, .. } = read_back(context, &backup, &identity, paths)?;
-    let temp_dir = mount.join(format!("{UNPACKING}{}", context.config.host));
+    let ArchiveSummary { bytes, required_bytes: room, .. } = read_back(context, &backup, &identity, paths)?;
+    let temp_dir = mount.join(format!("{EXTRACT_DIR_PREFIX}{}", context.config.host));
     // Left by an interrupted restore.
     let _ = fs::remove_dir_all(&temp_dir);
     let free = host_system::disk::usage_of_mount(&mount).filter(|disk| disk.size > 0).map(|disk| disk.free);
@@ -268,13 +274,13 @@ pub(super) fn restore(
         ));
     }
 
-    progress::stage_of("load", bytes);
+    progress::start_stage_with_total("load", bytes);
     // A rename replaces nothing but an empty directory.
     let unpacked = unpack(context, &backup, &identity, paths, &temp_dir)
         .and_then(|files| fs::rename(files, &path).map_err(Error::file("cannot create", &path)));
     let _ = fs::remove_dir_all(&temp_dir);
     unpacked?;
-    let list = path.join(MISSED);
+    let list = path.join(MISSED_PATHS_FILE);
     let missed = fs::read_to_string(&list).map_err(Error::file("cannot read", &list))?.lines().count() as u64;
     if missed == 0 {
         let _ = fs::remove_file(list);
@@ -293,6 +299,6 @@ fn unpack(
     fs::DirBuilder::new().mode(0o700).create(temp_dir).map_err(Error::file("cannot create", temp_dir))?;
     fs::DirBuilder::new().mode(0o755).create(&files).map_err(Error::file("cannot create", &files))?;
     let directory_option = format!("--directory={}", files.display());
-    feed(context, backup, identity, start_reader(&["--extract", &directory_option], paths, Stdio::null())?)?;
+    pipe_into_tar(context, backup, identity, start_reader(&["--extract", &directory_option], paths, Stdio::null())?)?;
     Ok(files)
 }

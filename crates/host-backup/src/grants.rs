@@ -11,7 +11,7 @@ pub(super) fn copy_statements(session: &mut Session, schema: &str, new_name: &st
         return Ok(vec![]);
     }
     let accounts = schema_privileges(session, schema)?;
-    Ok(accounts.into_iter().map(|(account, privileges)| statement(&account, &privileges, new_name)).collect())
+    Ok(accounts.into_iter().map(|(account, privileges)| grant_statement(&account, &privileges, new_name)).collect())
 }
 
 /// The accounts with privileges on a whole schema, in SQL notation.
@@ -19,7 +19,7 @@ pub(super) fn schema_privileges(session: &mut Session, schema: &str) -> Result<B
     let rows: Vec<(String, String)> = session.rows(&format!(
         "SELECT grantee, privilege_type FROM information_schema.schema_privileges WHERE table_schema IN ({}, {})",
         literal(schema),
-        literal(&pattern(schema))
+        literal(&escape_pattern(schema))
     ))?;
     let mut accounts: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for (account, privilege) in rows {
@@ -31,12 +31,12 @@ pub(super) fn schema_privileges(session: &mut Session, schema: &str) -> Result<B
 }
 
 /// Escapes a schema name for use as a pattern.
-fn pattern(schema: &str) -> String {
+fn escape_pattern(schema: &str) -> String {
     schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%")
 }
 
-fn statement(account: &str, privileges: &[String], schema: &str) -> String {
-    format!("GRANT {} ON {}.* TO {account}", privileges.join(", "), quote(&pattern(schema)))
+fn grant_statement(account: &str, privileges: &[String], schema: &str) -> String {
+    format!("GRANT {} ON {}.* TO {account}", privileges.join(", "), quote(&escape_pattern(schema)))
 }
 
 #[cfg(test)]
@@ -45,7 +45,7 @@ mod tests {
 
     #[test]
     fn the_new_name_is_escaped_in_the_grant() {
-        let granted = statement("'shop'@'%'", &["SELECT".into(), "DELETE HISTORY".into()], "shop_old");
+        let granted = grant_statement("'shop'@'%'", &["SELECT".into(), "DELETE HISTORY".into()], "shop_old");
         assert_eq!(granted, "GRANT SELECT, DELETE HISTORY ON `shop\\_old`.* TO 'shop'@'%'");
     }
 }

@@ -40,12 +40,12 @@ impl<'a> Marker<'a> {
 
     /// Updates `known` from the marker in etcd. Call this before listing the target, or a first backup that finishes in
     /// between would look lost.
-    pub fn recall(&self, known: BackupHistory) -> BackupHistory {
+    pub fn merge_from_etcd(&self, known: BackupHistory) -> BackupHistory {
         if known == BackupHistory::NoneYet && self.exists() { BackupHistory::Recorded } else { known }
     }
 
     /// The history after a successful listing of the target.
-    pub fn advance(&self, known: BackupHistory, present: bool) -> BackupHistory {
+    pub fn update_after_listing(&self, known: BackupHistory, present: bool) -> BackupHistory {
         let record =
             || self.connect().is_some_and(|(client, key)| client.put(&key, b"taken", Instant::now() + TIMEOUT).is_ok());
         match (known, present) {

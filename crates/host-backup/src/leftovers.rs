@@ -9,40 +9,40 @@ use wire::backup::Restored;
 
 use super::change::{Change, LoadRequest};
 use super::context::Context;
-use super::staged::{LoadRecord, Phase, Staged, list_loads, sweep};
+use super::staged::{LoadRecord, Phase, StagingSchemas, drop_orphans, list_loads};
 use super::{grants, live, progress, ship};
 
 /// Whether an earlier run of the same request has swapped the tables, and only needs to be completed.
 pub(super) fn can_be_completed(session: &mut Session, request: &LoadRequest) -> Result<bool, Error> {
     let all = list_loads(session)?;
-    Ok(all.iter().any(|record| is_same(session, record, request)))
+    Ok(all.iter().any(|record| is_unreported_run_of(session, record, request)))
 }
 
-fn is_same(session: &mut Session, record: &LoadRecord, request: &LoadRequest) -> bool {
-    let unreported = record.changed && record.phase != Phase::Kept;
+fn is_unreported_run_of(session: &mut Session, record: &LoadRecord, request: &LoadRequest) -> bool {
+    let unreported = record.is_swapped && record.phase != Phase::Kept;
     unreported && record.read_change::<Change>(session).is_ok_and(|change| change.request == *request)
 }
 
 /// Completes every interrupted load whose tables are live, and rolls back the others. Returns the result of the one
 /// that matches `request`, if it was completed.
-pub(super) fn settle(context: &Context, request: &LoadRequest) -> Result<Option<Restored>, Error> {
+pub(super) fn resolve_interrupted_loads(context: &Context, request: &LoadRequest) -> Result<Option<Restored>, Error> {
     let mut session = live::long_session()?;
     let mut result = None;
     for record in list_loads(&mut session)? {
-        progress::stage("settle");
+        progress::start_stage("settle");
         if !record.is_abandoned(&mut session, &context.config.host)? {
-            let note = Note::new("backup-load-under-way").with("what", &record.what);
+            let note = Note::new("backup-load-under-way").with("what", &record.display_name);
             return Err(Error::Noted(note.with("host", &record.host)));
         }
-        let is_retry = is_same(&mut session, &record, request);
+        let is_retry = is_unreported_run_of(&mut session, &record, request);
         let change = match record.read_change::<Change>(&mut session) {
             Ok(change) => Some(change),
             // It was still copying, and had not recorded a change to live data.
-            Err(_) if !record.changed && record.phase == Phase::Loading => None,
+            Err(_) if !record.is_swapped && record.phase == Phase::Loading => None,
             Err(error) => return Err(error),
         };
         let is_live = match &change {
-            Some(change) => change.settle(&mut session, &record)?,
+            Some(change) => change.complete_or_roll_back(&mut session, &record)?,
             None => false,
         };
         match change {
@@ -53,15 +53,15 @@ pub(super) fn settle(context: &Context, request: &LoadRequest) -> Result<Option<
             _ => record.staged.remove(&mut session)?,
         }
     }
-    sweep(&mut session)?;
+    drop_orphans(&mut session)?;
     Ok(result)
 }
 
 /// Completes or rolls back interrupted swaps without access to the backups. The replaced tables are kept until a later
 /// restore can verify their backup.
-pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
+pub(super) fn resolve_interrupted_swaps() -> Result<Vec<Note>, Error> {
     let mut session = live::brief_session()?;
-    if !session.writable()? || writer::is_elsewhere(&mut session)? {
+    if !session.is_writable()? || writer::is_another_member_writer(&mut session)? {
         return Ok(vec![]);
     }
     let (mut session, mut notes) = (live::long_session()?, Vec::new());
@@ -70,19 +70,19 @@ pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
         if !record.is_abandoned(&mut session, "")? {
             continue;
         }
-        let note = if record.read_change::<Change>(&mut session)?.settle(&mut session, &record)? {
+        let note = if record.read_change::<Change>(&mut session)?.complete_or_roll_back(&mut session, &record)? {
             Note::new("restore-swap-completed")
         } else {
             record.staged.remove(&mut session)?;
             Note::new("restore-swap-reverted")
         };
-        notes.push(note.with("what", &record.what));
+        notes.push(note.with("what", &record.display_name));
     }
     Ok(notes)
 }
 
 /// Once the loaded tables are live, builds the result and drops the replaced data if it is recoverable.
-pub(super) fn finish(context: &Context, staged: &Staged, change: &Change) -> Result<Restored, Error> {
+pub(super) fn finish(context: &Context, staged: &StagingSchemas, change: &Change) -> Result<Restored, Error> {
     let mut session = live::long_session()?;
     let mut restored = change.restored.clone();
     for key in change.keys.iter().chain(&change.own_keys) {
@@ -98,13 +98,13 @@ pub(super) fn finish(context: &Context, staged: &Staged, change: &Change) -> Res
     }
     restored.open_to.sort();
     restored.open_to.dedup();
-    progress::stage("remove");
+    progress::start_stage("remove");
     match ensure_recoverable(context, change) {
         Ok(()) => staged.remove(&mut session)?,
         Err(error) => {
             tracing::warn!(%error, "verification failed; keeping the replaced data in the database");
-            staged.enter(&mut session, true, Phase::Kept)?;
-            let schemas = (0..change.schema_changes.len()).map(|index| staged.replaced(index));
+            staged.set_phase(&mut session, true, Phase::Kept)?;
+            let schemas = (0..change.schema_changes.len()).map(|index| staged.replaced_schema(index));
             restored.kept = Some(schemas.collect::<Vec<_>>().join(", "));
         }
     }
@@ -116,7 +116,7 @@ fn ensure_recoverable(context: &Context, change: &Change) -> Result<(), Error> {
     if change.outgoing.is_empty() {
         return Ok(());
     }
-    context.backup(change.restored.saved_as.as_deref().unwrap_or_default())?;
+    context.find_backup(change.restored.saved_as.as_deref().unwrap_or_default())?;
     ship::ship(context)?;
     Ok(())
 }

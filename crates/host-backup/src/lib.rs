@@ -53,7 +53,7 @@ use host_system::Error;
 pub use snapshots::{open as open_snapshot, open_pki};
 pub use staged::{load_in_progress as load_under_way, probe_interrupted as loads_cut_off};
 pub(crate) use status::inherit as inherit_status;
-pub(crate) use target::absent;
+pub(crate) use target::unavailable_reason;
 pub use timers::{run_archive_timer, run_backup_timer, run_files_timer, run_snapshot_timer};
 use wire::backup::{BackupReply, BackupRequest};
 use wire::etcd::snapshot::EtcdInstance;
@@ -67,13 +67,13 @@ pub fn handle_request(
     // These need no backup configuration, which only the hosts that reach the backups have.
     match request {
         BackupRequest::Progress => Ok(progress::read()),
-        BackupRequest::Settle => Ok(BackupReply::Settled { notes: leftovers::settle_swaps()? }),
+        BackupRequest::Settle => Ok(BackupReply::Settled { notes: leftovers::resolve_interrupted_swaps()? }),
         BackupRequest::Publish => delegation::publish().map(|()| BackupReply::Settled { notes: vec![] }),
-        request => answer_with_backups(request, is_abandoned, ensure_current),
+        request => handle_with_context(request, is_abandoned, ensure_current),
     }
 }
 
-fn answer_with_backups(
+fn handle_with_context(
     request: BackupRequest,
     is_abandoned: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
@@ -82,7 +82,7 @@ fn answer_with_backups(
     Ok(match request {
         BackupRequest::Maker => {
             let state = live::server_state(&context.config.host);
-            BackupReply::Maker { serves: state.serves, writes: state.writes, behind: state.behind }
+            BackupReply::Maker { serves: state.is_serving, writes: state.is_writer, behind: state.is_behind }
         }
         BackupRequest::Take { identity, etcd } => {
             let completeness = catch_up::catch_up().or_else(|error| status::run_recorded(&context, || Err(error)))?;
@@ -92,7 +92,7 @@ fn answer_with_backups(
             }
             let (backup, removed) =
                 status::run_recorded(&context, || take::take(&context, completeness, identity.as_ref()))?;
-            BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
+            BackupReply::Taken { backup, removed, own_disk: context.target.is_on_local_disk() }
         }
         BackupRequest::TakeSnapshots => {
             EtcdInstance::ALL.into_iter().try_for_each(|instance| snapshots::take(&context, instance, true))?;
@@ -103,13 +103,19 @@ fn answer_with_backups(
             for backup in &mut backups {
                 backup.reaches_s = backup::latest_recoverable_time(
                     &backup.record,
-                    &context.own(false).logs_for(&backup.record, logs.clone()),
+                    &context.ownership(false).logs_for(&backup.record, logs.clone()),
                 );
             }
-            let binlogs = context.own(false).spans(&logs);
+            let binlogs = context.ownership(false).spans(&logs);
             let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|instance| snapshots::list(&context, instance));
             let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
-            BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
+            BackupReply::Listed {
+                backups,
+                binlogs,
+                snapshots,
+                of_kubernetes,
+                own_disk: context.target.is_on_local_disk(),
+            }
         }
         BackupRequest::Restore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
@@ -133,10 +139,10 @@ fn answer_with_backups(
             let _lock = context::try_lock_files()?;
             let backups = vec![files::take(&context, Some(&identity), ensure_current)?];
             status::update(&context, |_| ())?;
-            BackupReply::Files { backups, own_disk: context.target.own_disk() }
+            BackupReply::Files { backups, own_disk: context.target.is_on_local_disk() }
         }
         BackupRequest::ListFiles => {
-            BackupReply::Files { backups: files::list(&context)?, own_disk: context.target.own_disk() }
+            BackupReply::Files { backups: files::list(&context)?, own_disk: context.target.is_on_local_disk() }
         }
         BackupRequest::RestoreFiles { backup, identity, paths, under } => {
             let _lock = context::try_lock_files()?;
@@ -152,7 +158,7 @@ fn answer_with_backups(
             let _lock = context::try_lock_files()?;
             BackupReply::VolumesReplaced { previous: volumes::replace()? }
         }
-        BackupRequest::ListSchemas => BackupReply::Schemas(accounts::by_schema()?),
+        BackupRequest::ListSchemas => BackupReply::Schemas(accounts::users_by_schema()?),
         BackupRequest::ListSets => BackupReply::Sets(sets::list(&context)?),
         BackupRequest::StoreSet(set) => {
             sets::store(&context, &set)?;
@@ -165,7 +171,7 @@ fn answer_with_backups(
 }
 
 /// Records a completed backup in the history. Failures are recorded through the probe.
-fn record(note: wire::Note) {
+fn record_history(note: wire::Note) {
     host_system::history::record_event(wire::history::Topic::Backup, Some("backup"), note);
 }
 

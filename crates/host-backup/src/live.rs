@@ -38,7 +38,7 @@ pub(super) fn long_session() -> Result<Session, Error> {
 }
 
 /// Reads in a new session, with retries: a server that changes its role ends all sessions, including root's.
-pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, SessionError>) -> Result<T, Error> {
+pub(super) fn read_across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, SessionError>) -> Result<T, Error> {
     let attempt = || Ok(read(&mut session()?)?);
     let retry = |_: Error| {
         std::thread::sleep(RETRY_INTERVAL);
@@ -50,23 +50,23 @@ pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, Ses
 /// If `will_promote`, waits until this host is the primary: the CLI sees the `lead` stage and switches over.
 pub(super) fn await_promotion(will_promote: bool) -> Result<(), Error> {
     let started = Instant::now();
-    while !across_role_change(Session::writable)? {
+    while !read_across_role_change(Session::is_writable)? {
         if !will_promote || started.elapsed() > PROMOTION_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-load-not-writable")));
         }
-        progress::stage("lead");
+        progress::start_stage("lead");
         std::thread::sleep(RETRY_INTERVAL);
     }
     // Wait for a synchronous replica. None could catch up during the load, so failover would be impossible until it
     // ends.
     if will_promote {
         Retry::new(SYNC_HANDOVER_TIMEOUT, RETRY_INTERVAL)
-            .until_true(|| agent::status().is_ok_and(|s| has_successor(&s)));
+            .until_true(|| agent::status().is_ok_and(|s| has_sync_replica(&s)));
     }
     Ok(())
 }
 
-fn has_successor(status: &replication::Status) -> bool {
+fn has_sync_replica(status: &replication::Status) -> bool {
     status.record.as_ref().is_some_and(|record| record.primary == status.host && !record.sync.is_empty())
 }
 
@@ -79,12 +79,16 @@ fn read_server_state(host: &str) -> Result<BackupCandidate, SessionError> {
     let mut session = Session::open(Duration::from_secs(2))?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
         let behind = !is_current(&mut session)? || super::is_diverged();
-        return Ok(BackupCandidate { serves: true, writes: session.writable()?, behind });
+        return Ok(BackupCandidate { is_serving: true, is_writer: session.is_writable()?, is_behind: behind });
     }
     let status = Status::read(&mut session)?;
     let serves = status.primary && status.ready && status.membership == Membership::Synced;
     let row = writer::read(&mut session).ok().flatten();
-    Ok(BackupCandidate { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::may_differ() })
+    Ok(BackupCandidate {
+        is_serving: serves,
+        is_writer: row.is_some_and(|r| r.host == host),
+        is_behind: galera::may_differ(),
+    })
 }
 
 /// The server's version, such as `10.11.19-MariaDB`.
@@ -94,15 +98,15 @@ pub(super) fn version(session: &mut Session) -> Result<String, Error> {
 
 /// Writes the canary row that a restore must find. Returns `false` if the server is read-only.
 pub(super) fn write_canary(session: &mut Session, name: &str) -> Result<bool, Error> {
-    if !session.writable()? {
+    if !session.is_writable()? {
         return Ok(false);
     }
-    session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
-    session.change(
+    session.execute("CREATE DATABASE IF NOT EXISTS quorate")?;
+    session.execute(
         "CREATE TABLE IF NOT EXISTS quorate.backup_canary (name VARCHAR(96) PRIMARY KEY, at TIMESTAMP NOT NULL \
          DEFAULT CURRENT_TIMESTAMP) ENGINE=InnoDB",
     )?;
-    session.change("DELETE FROM quorate.backup_canary WHERE at < NOW() - INTERVAL 90 DAY")?;
-    session.change(&format!("INSERT INTO quorate.backup_canary (name) VALUES ({})", literal(name)))?;
+    session.execute("DELETE FROM quorate.backup_canary WHERE at < NOW() - INTERVAL 90 DAY")?;
+    session.execute(&format!("INSERT INTO quorate.backup_canary (name) VALUES ({})", literal(name)))?;
     Ok(true)
 }

@@ -4,7 +4,7 @@
 //! ([`super::staged`]), verified there, and swapped with the live tables at the very end ([`super::publication`]).
 
 use host_database::galera::writer;
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{SOCKET, Session, literal};
 use host_database::replication::restore_events;
 use host_database::swap::{self, Swap};
@@ -12,28 +12,32 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, LoadScope, Restored};
 
-use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange};
-use super::code::Code;
+use super::change::{Change, LoadRequest, Outcome, SchemaChange, TableMove};
+use super::code::SchemaObjects;
 use super::context::Context;
 use super::prepared::{PreparedLoad, take_sequence_defaults};
 use super::schema::{SchemaScope, charset_of, comment_of, require_charset};
-use super::scratch::Scratch;
-use super::staged::{HeartbeatGuard, Staged};
+use super::scratch::ScratchServer;
+use super::staged::{HeartbeatGuard, StagingSchemas};
 use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
 
 /// Rejects an impossible load before anything is restored. `will_promote` means that this host becomes the primary once
 /// the data is ready to load.
 ///
 /// If an earlier run of the same request was interrupted after the swap, this completes it and returns its result.
-pub(super) fn admit(context: &Context, request: &LoadRequest, will_promote: bool) -> Result<Option<Restored>, Error> {
+pub(super) fn check_or_resume(
+    context: &Context,
+    request: &LoadRequest,
+    will_promote: bool,
+) -> Result<Option<Restored>, Error> {
     if leftovers::can_be_completed(&mut live::session()?, request)? {
         live::await_promotion(will_promote)?;
     }
     // A promotion ends the existing sessions.
     let mut session = live::session()?;
     require_writable(&mut session, will_promote)?;
-    if session.writable()?
-        && let Some(resumed) = leftovers::settle(context, request)?
+    if session.is_writable()?
+        && let Some(resumed) = leftovers::resolve_interrupted_loads(context, request)?
     {
         return Ok(Some(resumed));
     }
@@ -50,13 +54,17 @@ pub(super) fn precheck(load: &Load, will_promote: bool) -> Result<(), Error> {
 }
 
 fn require_writable(session: &mut Session, will_promote: bool) -> Result<(), Error> {
-    if session.writable()? || will_promote { Ok(()) } else { Err(Error::Noted(Note::new("backup-load-not-writable"))) }
+    if session.is_writable()? || will_promote {
+        Ok(())
+    } else {
+        Err(Error::Noted(Note::new("backup-load-not-writable")))
+    }
 }
 
 /// Loads the requested data, and adds the result to `restored`.
 pub(super) fn load(
     context: &Context,
-    (scratch, server): (&Scratch, &mut Session),
+    (scratch, server): (&ScratchServer, &mut Session),
     (request, will_promote): (&LoadRequest, bool),
     mut restored: Restored,
 ) -> Result<Restored, Error> {
@@ -67,31 +75,35 @@ pub(super) fn load(
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
     live::await_promotion(will_promote)?;
-    if let Some(resumed) = leftovers::settle(context, request)? {
+    if let Some(resumed) = leftovers::resolve_interrupted_loads(context, request)? {
         return Ok(resumed);
     }
     let mut session = live::long_session()?;
     require_vacant(&mut session, &request.load)?;
     restored.loaded = Some(name.clone());
-    restored.left_out.clone_from(&prepared.left_out);
-    restored.events_off.clone_from(&prepared.events_off);
+    restored.left_out.clone_from(&prepared.skipped_views);
+    restored.events_off.clone_from(&prepared.disabled_events);
     restored.warnings.clone_from(&prepared.warnings);
     let mut change = plan_change(&mut session, request, &prepared)?;
     change.restored = restored;
 
-    let staged = Staged::begin(&mut session, &context.config.host, &name)?;
+    let staged = StagingSchemas::begin(&mut session, &context.config.host, &name)?;
     let mut heartbeat = HeartbeatGuard::new(&staged);
-    let schemas: Vec<_> =
-        prepared.schemas.iter().enumerate().map(|(index, schema)| (schema.as_str(), staged.loading(index))).collect();
+    let schemas: Vec<_> = prepared
+        .schemas
+        .iter()
+        .enumerate()
+        .map(|(index, schema)| (schema.as_str(), staged.loading_schema(index)))
+        .collect();
     let needs_writer = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
-        let is_recomputed = |table: &&Move| {
+        let is_recomputed = |table: &&TableMove| {
             recomputed.iter().any(|id| id.schema == prepared.schemas[table.place] && id.table == table.aside)
         };
         let tables = prepared.incoming.iter().filter(is_recomputed);
         change.restored.recomputed = tables.map(|table| format!("{}.{}", table.schema, table.table)).collect();
-        progress::stage("change");
+        progress::start_stage("change");
         change.record(&mut session, &staged)?;
-        Ok(change.swap.changes_triggers() && writer::is_elsewhere(&mut session)?)
+        Ok(change.swap.changes_triggers() && writer::is_another_member_writer(&mut session)?)
     });
     let outcome = if matches!(needs_writer, Ok(true)) {
         drop(heartbeat);
@@ -115,8 +127,9 @@ pub(super) fn load(
     // The loaded tables are live. A cleanup error does not fail the load, and the replaced data still exists.
     leftovers::finish(context, &staged, &change).or_else(|error| {
         tracing::warn!(%error, "cannot remove the replaced data");
-        let replaced_schemas =
-            || (0..change.schema_changes.len()).map(|index| staged.replaced(index)).collect::<Vec<_>>().join(", ");
+        let replaced_schemas = || {
+            (0..change.schema_changes.len()).map(|index| staged.replaced_schema(index)).collect::<Vec<_>>().join(", ")
+        };
         Ok(Restored { kept: (!change.outgoing.is_empty()).then(replaced_schemas), ..change.restored })
     })
 }
@@ -131,34 +144,42 @@ pub(super) fn display_name(load: &Load) -> String {
 }
 
 /// Prepares whole schemas, each given with its new name: their tables and all other objects.
-fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> Result<PreparedLoad, Error> {
+fn prepare_schemas(
+    scratch: &ScratchServer,
+    server: &mut Session,
+    schemas: &[(&str, &str)],
+) -> Result<PreparedLoad, Error> {
     let mut prepared = PreparedLoad::default();
     // Check all schemas before changing any.
     let charsets: Vec<_> =
         schemas.iter().map(|(schema, _)| require_charset(server, schema)).collect::<Result<_, _>>()?;
     for (index, ((schema, new_name), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
-        swap::discard_remains(server, schema)?;
+        swap::discard_leftovers(server, schema)?;
         // Disable events in a renamed copy: they would change the data that the operator wants to inspect.
-        prepared.events_off.extend(restore_events(server, schema, schema != new_name)?);
+        prepared.disabled_events.extend(restore_events(server, schema, schema != new_name)?);
         let socket = scratch.socket();
         let scope = SchemaScope { socket: &socket, schema, tables: None };
         prepared.warnings.extend(adjust::drop_broken_triggers(server, &scope)?);
         prepared.warnings.extend(adjust::advance_sequences(server, schema)?);
         prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
-        let (after, left_out) = Code::read(server, &scope)?;
-        prepared.left_out.extend(left_out);
+        let (after, left_out) = SchemaObjects::read(server, &scope)?;
+        prepared.skipped_views.extend(left_out);
         let tables = tables::names(server, schema)?;
         if schema != new_name {
-            prepared.warnings.extend(adjust::detach(server, schema, &tables)?);
+            prepared.warnings.extend(adjust::detach_renamed_copy(server, schema, &tables)?);
         }
         // Foreign keys between loaded schemas are copied unchanged, and would follow the replaced tables in the swap.
         let is_between_loaded =
-            |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
-        let keys =
-            if schemas.len() > 1 && !tables.is_empty() { Key::of_tables(server, schema, &tables)? } else { vec![] };
-        prepared.own_keys.extend(keys.into_iter().filter(is_between_loaded));
-        let moved = |table: String| Move { schema: new_name.to_owned(), aside: table.clone(), table, place: index };
-        let incoming: Vec<Move> = tables.into_iter().map(moved).collect();
+            |k: &ForeignKey| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
+        let keys = if schemas.len() > 1 && !tables.is_empty() {
+            ForeignKey::of_tables(server, schema, &tables)?
+        } else {
+            vec![]
+        };
+        prepared.deferred_keys.extend(keys.into_iter().filter(is_between_loaded));
+        let moved =
+            |table: String| TableMove { schema: new_name.to_owned(), aside: table.clone(), table, place: index };
+        let incoming: Vec<TableMove> = tables.into_iter().map(moved).collect();
         prepared.sequence_defaults.extend(take_sequence_defaults(server, schema, &incoming, (schema, new_name))?);
         prepared.incoming.extend(incoming);
         prepared.schemas.push(schema.to_owned());
@@ -168,7 +189,7 @@ fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &s
             charset: Some(charset),
             comment: Some(comment_of(server, schema)?),
             tables: None,
-            before: Code::default(),
+            before: SchemaObjects::default(),
             after,
         });
     }
@@ -184,7 +205,7 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
         outgoing: vec![],
         schema_changes: prepared.schema_changes.clone(),
         keys: vec![],
-        own_keys: prepared.own_keys.clone(),
+        own_keys: prepared.deferred_keys.clone(),
         outgoing_keys: vec![],
         sequence_defaults: prepared.sequence_defaults.clone(),
         grants: vec![],
@@ -199,7 +220,7 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
         if !destination.is_new {
             let scope =
                 SchemaScope { socket: SOCKET, schema: &destination.schema, tables: destination.tables.as_deref() };
-            destination.before = Code::read(session, &scope)?.0;
+            destination.before = SchemaObjects::read(session, &scope)?.0;
         }
         for (schema, new_name) in request.load.piece.schemas() {
             if destination.is_new && destination.schema == new_name {
@@ -224,10 +245,10 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
             let note = Note::new("restore-trigger-name-taken").with("trigger", trigger);
             return Err(Error::Noted(note.with("table", format!("{}.{table}", destination.schema))));
         }
-        change.keys.extend(Key::referencing(session, &destination.schema, &replaced)?);
-        change.outgoing_keys.extend(Key::of_tables(session, &destination.schema, &replaced)?);
+        change.keys.extend(ForeignKey::referencing(session, &destination.schema, &replaced)?);
+        change.outgoing_keys.extend(ForeignKey::of_tables(session, &destination.schema, &replaced)?);
         for table in replaced {
-            change.outgoing.push(Move {
+            change.outgoing.push(TableMove {
                 schema: destination.schema.clone(),
                 aside: table.clone(),
                 table,
@@ -236,11 +257,13 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
         }
     }
     // A referencing table that is also replaced takes its foreign keys with it.
-    let is_replaced = |k: &Key| change.outgoing.iter().any(|m| m.schema == k.schema && m.table == k.table);
+    let is_replaced = |k: &ForeignKey| change.outgoing.iter().any(|m| m.schema == k.schema && m.table == k.table);
     change.keys.retain(|k| !is_replaced(k));
-    let refers_to_kept = |k: &Key| !change.outgoing.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    let refers_to_kept =
+        |k: &ForeignKey| !change.outgoing.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
     change.outgoing_keys.retain(refers_to_kept);
-    let refers_to_loaded = |k: &Key| change.incoming.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    let refers_to_loaded =
+        |k: &ForeignKey| change.incoming.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
     if let Some(key) = change.keys.iter().find(|k| !refers_to_loaded(k)) {
         let note = Note::new("backup-load-referred").with("table", format!("{}.{}", key.schema, key.table));
         return Err(Error::Noted(note.with("refers", format!("{}.{}", key.to_schema, key.to_table))));

@@ -8,7 +8,7 @@ use host_system::{Error, json_file, store};
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::backup::{RESTORE_FAILED, RESTORE_UNDER_WAY};
+use wire::backup::{RESTORE_FAILED, RESTORE_IN_PROGRESS};
 
 const FILE: &str = "restore.json";
 
@@ -53,10 +53,10 @@ pub(super) fn add_readings(result: ProbeResult) -> ProbeResult {
     match json_file::read(file()) {
         Some(RestoreRecord { what, failed: Some(error), .. }) => {
             let note = Note::new("restore-failed").with("what", what).with_note("error", &error);
-            result.reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())
+            result.with_reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())
         }
         Some(RestoreRecord { what, pid, failed: None }) if Path::new("/proc").join(pid.to_string()).exists() => {
-            result.reading(RESTORE_UNDER_WAY, what)
+            result.with_reading(RESTORE_IN_PROGRESS, what)
         }
         _ => result,
     }

@@ -1,26 +1,26 @@
 //! The result of preparing the restored server for a load, whether of whole schemas or of single tables.
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 use wire::Note;
 
-use super::change::{Move, SchemaChange, SequenceDefault};
+use super::change::{SchemaChange, SequenceDefault, TableMove};
 
 /// The tables to copy from the restored server, and the metadata that the swap needs.
 #[derive(Default)]
 pub(super) struct PreparedLoad {
     /// The schemas of the restored server whose tables are copied.
     pub schemas: Vec<String>,
-    pub incoming: Vec<Move>,
+    pub incoming: Vec<TableMove>,
     pub schema_changes: Vec<SchemaChange>,
-    pub own_keys: Vec<Key>,
+    pub deferred_keys: Vec<ForeignKey>,
     /// Column defaults that are set after the swap.
     pub sequence_defaults: Vec<SequenceDefault>,
     /// Views that cannot be created, because they refer to missing objects.
-    pub left_out: Vec<String>,
+    pub skipped_views: Vec<String>,
     /// Events that stay disabled, because it is unknown whether they were enabled.
-    pub events_off: Vec<String>,
+    pub disabled_events: Vec<String>,
     pub warnings: Vec<Note>,
 }
 
@@ -30,7 +30,7 @@ pub(super) struct PreparedLoad {
 pub(super) fn take_sequence_defaults(
     server: &mut Session,
     from: &str,
-    incoming: &[Move],
+    incoming: &[TableMove],
     (old, new): (&str, &str),
 ) -> Result<Vec<SequenceDefault>, Error> {
     let columns: Vec<(String, String, String)> = server.rows(&format!(
@@ -42,7 +42,7 @@ pub(super) fn take_sequence_defaults(
     for (staging_name, column, default) in columns {
         let Some(table_move) = incoming.iter().find(|m| m.aside == staging_name) else { continue };
         let table = format!("{}.{}", quote(from), quote(&staging_name));
-        server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
+        server.execute(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
         let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));
         taken.push(SequenceDefault {
             schema: table_move.schema.clone(),

@@ -4,18 +4,23 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use backup::{Freshness, binlogs_late, format_timestamp, freshness};
+use backup::{Freshness, binlogs_stale_since, format_timestamp, freshness};
 use net::probes::ProbeResult;
 use wire::Note;
 use wire::backup::{BackupHistory, BackupStatus, STATUS};
 use wire::transfer::Kind;
 
 /// The agent's systemd unit hides these directories, so the probe relies on the timers' status for them.
-const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
+const HIDDEN_DIRECTORIES: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
 /// If binary logs are archived at least this often, a single failure is not reported.
 const SHORT_INTERVAL_S: u64 = 600;
 
-pub fn fresh(path: &Path, interval_s: u64, directory: Option<&Path>, binlogs_every_s: Option<u64>) -> ProbeResult {
+pub fn database_backups(
+    path: &Path,
+    interval_s: u64,
+    directory: Option<&Path>,
+    binlogs_every_s: Option<u64>,
+) -> ProbeResult {
     let result = probe_status_file(path, directory, |status, now_s| {
         evaluate_database(status, interval_s, binlogs_every_s, now_s)
     });
@@ -49,25 +54,26 @@ fn probe_status_file(
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
         // Just deployed: the timers have not run yet. `apply` checks that their units are running.
         Err(e) if e.kind() == ErrorKind::NotFound => {
-            let missing = directory.filter(|d| is_visible(d)).and_then(|d| crate::absent(d, false));
-            return missing.map_or_else(ProbeResult::good, ProbeResult::bad);
+            let missing = directory.filter(|d| is_visible(d)).and_then(|d| crate::unavailable_reason(d, false));
+            return missing.map_or_else(ProbeResult::passed, ProbeResult::failed);
         }
-        Err(e) => return ProbeResult::bad(Note::new("backup-status-unreadable").with("error", e)),
+        Err(e) => return ProbeResult::failed(Note::new("backup-status-unreadable").with("error", e)),
     };
     let gone = match directory.filter(|d| is_visible(d)) {
-        Some(directory) => crate::absent(directory, status.place.as_deref() == Some(directory)),
+        Some(directory) => crate::unavailable_reason(directory, status.place.as_deref() == Some(directory)),
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
     let result = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
-    let result = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(result, host_system::transfer::report);
+    let result =
+        [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(result, host_system::transfer::add_progress);
     let full = directory.filter(|d| is_visible(d) && host_system::disk::is_full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(result.note.clone()), ..result }
 }
 
 fn is_visible(directory: &Path) -> bool {
-    !HIDDEN.iter().any(|hidden| directory.starts_with(hidden))
+    !HIDDEN_DIRECTORIES.iter().any(|hidden| directory.starts_with(hidden))
 }
 
 fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Option<Note> {
@@ -98,26 +104,26 @@ fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeRe
     // A target that was never reached has no time from which a backup could be late.
     let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
     let result = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
-        Some(note) => ProbeResult::bad(note),
-        None => ProbeResult { note: failed_files(status), ..ProbeResult::good() },
+        Some(note) => ProbeResult::failed(note),
+        None => ProbeResult { note: failed_files(status), ..ProbeResult::passed() },
     };
     status
         .files_s
         .filter(|_| !status.files_awaited)
         .into_iter()
-        .fold(result, |result, at_s| result.reading("files", format_timestamp(at_s)))
+        .fold(result, |result, at_s| result.with_reading("files", format_timestamp(at_s)))
 }
 
 fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
     let result = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
-        Some(note) => ProbeResult::bad(note),
-        None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::good() },
+        Some(note) => ProbeResult::failed(note),
+        None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::passed() },
     };
     let readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s)];
     readings
         .into_iter()
         .filter_map(|(name, at_s)| Some((name, format_timestamp(at_s?))))
-        .fold(result, |result, (name, at)| result.reading(name, at))
+        .fold(result, |result, (name, at)| result.with_reading(name, at))
 }
 
 fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
@@ -128,21 +134,21 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
     let describe = |error: Option<&Note>| error.map_or_else(|| "-".to_owned(), ToString::to_string);
     let (error, backup_error) =
         (describe(status.trouble.as_ref()), describe(failed.map(|f| &f.why).or(status.trouble.as_ref())));
-    let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
+    let late = binlogs_every_s.and_then(|every_s| binlogs_stale_since(status, every_s, now_s));
     let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
     let files = late_files(status, interval_s, now_s);
     let mut result = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
-        _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
+        _ if status.database_history == BackupHistory::Lost => ProbeResult::failed(Note::new("backups-lost")),
         Freshness::Fresh if late.is_some() && status.gap_s.is_some() => {
-            ProbeResult::bad(Note::new("backup-binlogs-gap").with("at", format_timestamp(late.unwrap_or_default())))
+            ProbeResult::failed(Note::new("backup-binlogs-gap").with("at", format_timestamp(late.unwrap_or_default())))
         }
         Freshness::Fresh if late.is_some() => {
             let at_s = late.unwrap_or_default();
             let note = Note::new("backup-binlogs-late")
                 .with("at", format_timestamp(at_s))
                 .with("minutes", (now_s - at_s) / 60);
-            ProbeResult::bad(note.with("error", error))
+            ProbeResult::failed(note.with("error", error))
         }
         Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
         Freshness::Fresh if files.is_some() => ProbeResult { note: files, ..ProbeResult::default() },
@@ -154,14 +160,14 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
             // If a server restart interrupted the archiving, the next run catches up.
             let is_transient =
                 status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SHORT_INTERVAL_S);
-            ProbeResult { note: status.trouble.clone().filter(|_| !is_transient).or(failed), ..ProbeResult::good() }
+            ProbeResult { note: status.trouble.clone().filter(|_| !is_transient).or(failed), ..ProbeResult::passed() }
         }
         Freshness::NeverVerified(since_s) => {
             let latest = status.latest_s.map_or_else(|| "-".to_owned(), format_timestamp);
             let note = Note::new("backup-never-verified").with("since", format_timestamp(since_s)).with("made", latest);
-            ProbeResult::bad(note.with("error", backup_error))
+            ProbeResult::failed(note.with("error", backup_error))
         }
-        Freshness::Stale(at_s) => ProbeResult::bad(
+        Freshness::Stale(at_s) => ProbeResult::failed(
             Note::new("backup-stale")
                 .with("at", format_timestamp(at_s))
                 .with("hours", (now_s - at_s) / 3600)
@@ -172,7 +178,7 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
     let other_readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
     for (name, at_s) in readings.into_iter().chain(other_readings) {
         if let Some(at_s) = at_s {
-            result = result.reading(name, format_timestamp(at_s));
+            result = result.with_reading(name, format_timestamp(at_s));
         }
     }
     result
@@ -250,9 +256,10 @@ mod tests {
 
     #[test]
     fn a_diverged_replica_fails_the_probe_despite_a_recent_backup() {
-        let recent = ProbeResult::good().reading("latest", format_timestamp(990));
+        let recent = ProbeResult::passed().with_reading("latest", format_timestamp(990));
         assert_eq!(fail_if_diverged(recent.clone(), false), recent);
-        let expected = ProbeResult::bad(Note::new("backup-replica-diverged")).reading("latest", format_timestamp(990));
+        let expected =
+            ProbeResult::failed(Note::new("backup-replica-diverged")).with_reading("latest", format_timestamp(990));
         assert_eq!(fail_if_diverged(recent, true), expected);
     }
 }

@@ -14,20 +14,20 @@ static BYTES: AtomicU64 = AtomicU64::new(0);
 static TOTAL: AtomicU64 = AtomicU64::new(0);
 
 /// Starts a stage. `name` is its code.
-pub(super) fn stage(name: &'static str) {
-    stage_of(name, 0);
+pub(super) fn start_stage(name: &'static str) {
+    start_stage_with_total(name, 0);
 }
 
 /// Starts a stage with an estimated total in bytes.
-pub(super) fn stage_of(name: &'static str, total: u64) {
+pub(super) fn start_stage_with_total(name: &'static str, total: u64) {
     *STAGE.lock().unwrap_or_else(PoisonError::into_inner) = name;
     BYTES.store(0, Ordering::Relaxed);
     TOTAL.store(total, Ordering::Relaxed);
 }
 
 /// Starts the upload stage. The meter also reports it in `status`, because no CLI waits for a scheduled backup.
-pub(super) fn upload(kind: Kind, estimate: Option<u64>) -> Meter {
-    stage_of("copy", estimate.unwrap_or(0));
+pub(super) fn start_upload(kind: Kind, estimate: Option<u64>) -> Meter {
+    start_stage_with_total("copy", estimate.unwrap_or(0));
     Meter::start(kind, estimate)
 }
 
@@ -51,9 +51,9 @@ pub(super) fn read() -> BackupReply {
 }
 
 /// Adds the written bytes to the progress.
-pub(super) struct Counted<W>(pub W);
+pub(super) struct ProgressWriter<W>(pub W);
 
-impl<W: Write> Write for Counted<W> {
+impl<W: Write> Write for ProgressWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.0.write(bytes)?;
         advance(written as u64);

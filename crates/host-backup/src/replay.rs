@@ -8,36 +8,37 @@ use std::io::{self, BufWriter, Write};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use backup::{Binlog, BinlogFilter, Position, Window, seal};
+use backup::{Binlog, BinlogFilter, Position, ReplayRange, seal};
 use host_database::mariadb::{Session, literal};
 use host_system::{Error, resources};
 use net::sanitize_line;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, Until};
+use wire::backup::{BackupRecord, RecoveryTarget};
 
 use super::context::Context;
-use super::progress::{self, Counted};
-use super::scratch::{RELAY, Scratch, require_reserve};
+use super::progress::{self, ProgressWriter};
+use super::scratch::{RELAY_LOG_PREFIX, ScratchServer, require_reserve};
 use super::{backup_keys, sealing};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Detects the end of a log whose last event does not advance the reported position.
-const READ_ALL: &str = "has read all relay log";
+const END_OF_LOG_STATE: &str = "has read all relay log";
 
 /// Applies the transactions of one host's logs that the backup lacks. Also returns the number of logs read.
 pub(super) fn replay(
     context: &Context,
-    (scratch, session): (&Scratch, &mut Session),
+    (scratch, session): (&ScratchServer, &mut Session),
     (record, logs): (&BackupRecord, &[Binlog]),
-    until: &Until,
+    until: &RecoveryTarget,
     keys: &Secret,
-) -> Result<(Window, usize), Error> {
+) -> Result<(ReplayRange, usize), Error> {
     let position = position(scratch, record);
     let is_same_host = logs.first().is_some_and(|l| l.host == record.host);
-    let begin = position.at.filter(|(sequence, _)| is_same_host && logs.iter().any(|l| l.sequence == *sequence));
+    let begin =
+        position.file_position.filter(|(sequence, _)| is_same_host && logs.iter().any(|l| l.sequence == *sequence));
     let before = || Error::Noted(Note::new("backup-before").with("backup", &record.name).with("ended", &position.gtid));
-    let mut window = Window::new(&position, begin.is_some(), until).map_err(|_| before())?;
+    let mut window = ReplayRange::new(&position, begin.is_some(), until).map_err(|_| before())?;
     let (mut applying, mut logs_read): (Option<RelayLog>, _) = (None, 0);
     for log in logs.iter().filter(|l| begin.is_none_or(|(first, _)| l.sequence >= first)) {
         if window.ended() {
@@ -49,15 +50,17 @@ pub(super) fn replay(
         let path = RelayLog::file(scratch, log);
         let file = fs::File::create(&path).map_err(Error::file("cannot write", &path))?;
         resources::set_owner(&file, "mysql", "mysql")?;
-        let object = log.object();
-        let mut filter = BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
+        let object = log.object_name();
+        let mut filter =
+            BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, unchecked_bytes: 0 }), &mut window, from);
         let identity = backup_keys::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
-        let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut filter);
+        let opened = seal::decrypt(context.target.read(&object)?, &object, &identity, &mut filter);
         // The MAC at the end of the object is verified before anything is applied.
-        opened.map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::seal_error(context, &object, e)))?;
+        opened
+            .map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::encryption_error(context, &object, e)))?;
         filter.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
-            earlier.end(session)?;
+            earlier.wait_and_remove(session)?;
         }
         if window.transactions > before {
             applying = Some(RelayLog::start(session, log, path)?);
@@ -66,25 +69,25 @@ pub(super) fn replay(
         }
     }
     if let Some(last) = applying {
-        last.end(session)?;
+        last.wait_and_remove(session)?;
     }
-    if window.missed() {
+    if window.missed_target() {
         return Err(Error::Noted(Note::new("backup-no-such-transaction").with("reached", window.gtid())));
     }
     Ok((window, logs_read))
 }
 
 /// Verifies logs by reading them, without applying anything. Skips logs that are encrypted with an earlier key.
-pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<(), Error> {
+pub(super) fn verify_readable(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<(), Error> {
     for log in logs {
-        let object = log.object();
+        let object = log.object_name();
         let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { continue };
-        let mut window = Window::everything();
-        let mut filter = BinlogFilter::new(Counted(io::sink()), &mut window, 0);
-        let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut filter));
+        let mut window = ReplayRange::unbounded();
+        let mut filter = BinlogFilter::new(ProgressWriter(io::sink()), &mut window, 0);
+        let opened = context.target.read(&object).map(|from| seal::decrypt(from, &object, &identity, &mut filter));
         let read = match opened? {
             Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
-            Err(error) => Err(sealing::seal_error(context, &object, error)),
+            Err(error) => Err(sealing::encryption_error(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
     }
@@ -92,7 +95,7 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
 }
 
 /// The backup's binary log position, from its data directory or else from its record.
-fn position(scratch: &Scratch, record: &BackupRecord) -> Position {
+fn position(scratch: &ScratchServer, record: &BackupRecord) -> Position {
     // Renamed in MariaDB 11.1.
     let names = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
     let text = names.iter().find_map(|n| fs::read_to_string(scratch.data().join(n)).ok()).unwrap_or_default();
@@ -112,8 +115,8 @@ struct RelayLog {
 
 impl RelayLog {
     /// The path at which the server expects that source's first relay log.
-    fn file(scratch: &Scratch, log: &Binlog) -> PathBuf {
-        scratch.data().join(format!("{}-log{}.000001", RELAY, log.sequence))
+    fn file(scratch: &ScratchServer, log: &Binlog) -> PathBuf {
+        scratch.data().join(format!("{}-log{}.000001", RELAY_LOG_PREFIX, log.sequence))
     }
 
     fn start(session: &mut Session, log: &Binlog, path: PathBuf) -> Result<Self, Error> {
@@ -124,21 +127,21 @@ impl RelayLog {
         resources::set_owner(&file, "mysql", "mysql")?;
         let source = format!("log{}", log.sequence);
         let bytes = fs::metadata(&path).map_err(Error::file("cannot inspect", &path))?.len();
-        session.change(&format!(
+        session.execute(&format!(
             "CHANGE MASTER {} TO MASTER_HOST='none', MASTER_USER='none', RELAY_LOG_FILE={}, RELAY_LOG_POS=4",
             literal(&source),
             literal(&name)
         ))?;
-        session.change(&format!("START SLAVE {} SQL_THREAD", literal(&source)))?;
+        session.execute(&format!("START SLAVE {} SQL_THREAD", literal(&source)))?;
         Ok(Self { source, path, bytes })
     }
 
     /// Waits until the log is applied, and then removes the source and its files.
-    fn end(self, session: &mut Session) -> Result<(), Error> {
+    fn wait_and_remove(self, session: &mut Session) -> Result<(), Error> {
         let source = literal(&self.source);
         let bytes_before = progress::bytes();
         loop {
-            let status = session.named(&format!("SHOW SLAVE {source} STATUS"))?.pop().unwrap_or_default();
+            let status = session.named_rows(&format!("SHOW SLAVE {source} STATUS"))?.pop().unwrap_or_default();
             let field = |name: &str| status.get(name).map(String::as_str).unwrap_or_default();
             if field("slave_sql_running") != "Yes" {
                 let note = Note::new("backup-replay-failed").with("log", &self.source);
@@ -148,13 +151,13 @@ impl RelayLog {
             let is_current_file = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));
             progress::set(bytes_before + if is_current_file { offset.min(self.bytes) } else { self.bytes });
             require_reserve()?;
-            if !is_current_file || offset >= self.bytes || field("slave_sql_running_state").contains(READ_ALL) {
+            if !is_current_file || offset >= self.bytes || field("slave_sql_running_state").contains(END_OF_LOG_STATE) {
                 break;
             }
             std::thread::sleep(POLL_INTERVAL);
         }
-        session.change(&format!("STOP SLAVE {source}"))?;
-        session.change(&format!("RESET SLAVE {source} ALL"))?;
+        session.execute(&format!("STOP SLAVE {source}"))?;
+        session.execute(&format!("RESET SLAVE {source} ALL"))?;
         Ok(())
     }
 }
@@ -163,16 +166,16 @@ impl RelayLog {
 struct SpaceCheckedFile {
     file: fs::File,
     /// Bytes written since the last check of the free space.
-    since: usize,
+    unchecked_bytes: usize,
 }
 
 impl Write for SpaceCheckedFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.since > 32 << 20 {
+        if self.unchecked_bytes > 32 << 20 {
             require_reserve().map_err(|_| io::ErrorKind::StorageFull)?;
-            self.since = 0;
+            self.unchecked_bytes = 0;
         }
-        self.since += bytes.len();
+        self.unchecked_bytes += bytes.len();
         self.file.write(bytes)
     }
 

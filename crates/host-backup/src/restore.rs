@@ -2,17 +2,17 @@
 
 use std::time::Instant;
 
-use backup::{BackupName, Binlog, Gap, seal};
+use backup::{BackupName, Binlog, UnreachableTarget, seal};
 use host_database::mariadb::time_zone;
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, Load, Restored, Until};
+use wire::backup::{BackupRecord, Load, RecoveryTarget, Restored};
 
 use super::change::LoadRequest;
 use super::context::Context;
-use super::progress::{self, Counted};
-use super::scratch::Scratch;
+use super::progress::{self, ProgressWriter};
+use super::scratch::ScratchServer;
 use super::{accounts, backup_keys, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship};
 
 /// A test restore applies at most this many logs of 128 MiB. It only checks that they fit the backup, and a late test
@@ -22,27 +22,30 @@ const MAX_TEST_RESTORE_LOGS: usize = 16;
 /// The parameters of one restore.
 struct RestoreJob<'a> {
     backup: &'a str,
-    until: &'a Until,
+    until: &'a RecoveryTarget,
     keys: &'a Secret,
     /// The data to load, and whether this host becomes the primary for that.
     load: Option<(&'a Load, bool)>,
-    trial: bool,
+    is_test: bool,
 }
 
 /// Runs a test restore, including the binary logs that follow the backup. Nothing is loaded.
 pub(super) fn test_restore(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
-    run(context, &RestoreJob { backup: name, until: &Until::Latest, keys: identity, load: None, trial: true })
+    run(
+        context,
+        &RestoreJob { backup: name, until: &RecoveryTarget::Latest, keys: identity, load: None, is_test: true },
+    )
 }
 
 /// Restores a backup; whatever happens, the scratch instance is gone afterwards.
 pub(super) fn restore(
     context: &Context,
     name: &str,
-    until: &Until,
+    until: &RecoveryTarget,
     identity: &Secret,
     load: Option<(&Load, bool)>,
 ) -> Result<Restored, Error> {
-    run(context, &RestoreJob { backup: name, until, keys: identity, load, trial: false })
+    run(context, &RestoreJob { backup: name, until, keys: identity, load, is_test: false })
 }
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
@@ -53,16 +56,16 @@ pub(super) fn precheck(
     keys: &Secret,
     will_promote: bool,
 ) -> Result<(), Error> {
-    let (parsed, listed) = context.backup(&request.backup)?;
+    let (parsed, listed) = context.find_backup(&request.backup)?;
     backup_keys::find_backup_key(context, &parsed, keys)?;
     load::precheck(&request.load, will_promote)?;
     if leftovers::can_be_completed(&mut live::session()?, request)? {
         return Ok(());
     }
-    contents::admit(context, &parsed, &request.until, &request.load, keys)?;
-    let find_gap = || -> Result<Option<Gap>, Error> {
-        let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
-        Ok(backup::replay(&listed.record, &request.until, &binlogs).err())
+    contents::require_requested_tables(context, &parsed, &request.until, &request.load, keys)?;
+    let find_gap = || -> Result<Option<UnreachableTarget>, Error> {
+        let binlogs = context.ownership(false).logs_for(&listed.record, context.binlogs()?);
+        Ok(backup::select_binlogs(&listed.record, &request.until, &binlogs).err())
     };
     if find_gap()?.is_some() {
         ship_current_log(context);
@@ -70,7 +73,7 @@ pub(super) fn precheck(
             return Err(gap_error(&listed.record, &request.until, gap));
         }
     }
-    Scratch::check_space(listed.record.raw_bytes).map(drop)
+    ScratchServer::check_space(listed.record.raw_bytes).map(drop)
 }
 
 /// The recovery target may be in the live server's current log. If that server is gone, the shipped logs must suffice.
@@ -82,8 +85,8 @@ fn ship_current_log(context: &Context) {
 
 fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let started = Instant::now();
-    let RestoreJob { backup: name, until, keys, load: wanted, trial } = *job;
-    let (parsed, listed) = context.backup(name)?;
+    let RestoreJob { backup: name, until, keys, load: wanted, is_test: trial } = *job;
+    let (parsed, listed) = context.find_backup(name)?;
     let identity = &backup_keys::find_backup_key(context, &parsed, keys)?;
     let request = wanted.map(|(load, will_promote)| {
         (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, will_promote)
@@ -93,53 +96,55 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         ..restored
     };
     if let Some((request, will_promote)) = &request
-        && let Some(ended) = load::admit(context, request, *will_promote)?
+        && let Some(ended) = load::check_or_resume(context, request, *will_promote)?
     {
         // The interrupted restore has left its scratch server's data.
-        Scratch::discard()?;
+        ScratchServer::discard()?;
         return Ok(with_duration(ended));
     }
     if let Some((request, _)) = &request {
-        contents::admit(context, &parsed, until, &request.load, keys)?;
+        contents::require_requested_tables(context, &parsed, until, &request.load, keys)?;
     }
     // Take and verify the safety backup before any live data is replaced.
     let mut safety_backup = match &request {
         Some((request, _)) if request.load.replace => Some(safety::SafetyBackup::take(context, keys)?),
         _ => None,
     };
-    if *until != Until::Backup {
-        progress::stage("ship");
+    if *until != RecoveryTarget::Backup {
+        progress::start_stage("ship");
         ship_current_log(context);
     }
-    let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
-    let logs = match backup::replay(&listed.record, until, &binlogs) {
+    let binlogs = context.ownership(false).logs_for(&listed.record, context.binlogs()?);
+    let logs = match backup::select_binlogs(&listed.record, until, &binlogs) {
         // Without usable logs, only the backup is tested.
         Err(_) if trial => vec![],
         Ok(logs) if trial => logs.into_iter().take(MAX_TEST_RESTORE_LOGS).collect(),
         logs => logs.map_err(|gap| gap_error(&listed.record, until, gap))?,
     };
 
-    let scratch = Scratch::new(listed.record.raw_bytes)?;
-    progress::stage_of("unpack", listed.record.raw_bytes);
+    let scratch = ScratchServer::new(listed.record.raw_bytes)?;
+    progress::start_stage_with_total("unpack", listed.record.raw_bytes);
     let mut unpacking = scratch.unpack()?;
     let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of mbstream".to_owned()))?;
-    let object = parsed.object("age");
-    let opened = seal::open(context.target.read(&object)?, &object, identity, &mut Counted(&mut input));
+    let object = parsed.object_name("age");
+    let opened = seal::decrypt(context.target.read(&object)?, &object, identity, &mut ProgressWriter(&mut input));
     drop(input);
-    match (opened, unpacking.end()) {
+    match (opened, unpacking.wait_checked()) {
         // If mbstream fails, the pipe breaks, and its own error is the cause.
-        (Err(seal::SealError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
-        (Err(error), _) => return Err(sealing::seal_error(context, &object, error)),
+        (Err(seal::EncryptionError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => {
+            return Err(error);
+        }
+        (Err(error), _) => return Err(sealing::encryption_error(context, &object, error)),
         (Ok(_), ended) => ended?,
     }
-    progress::stage("prepare");
+    progress::start_stage("prepare");
     let mut session = scratch.start()?;
     if listed.record.canary {
         check::require_canary(&mut session, name)?;
     }
-    progress::stage("replay");
+    progress::start_stage("replay");
     let (reached, logs_read) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
-    progress::stage("check");
+    progress::start_stage("check");
     let checked = check::check(&mut session)?;
     let mut restored = Restored {
         backup: name.to_owned(),
@@ -162,30 +167,30 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     if let Some((request, will_promote)) = &request {
         let loaded = load::load(context, (&scratch, &mut session), (request, *will_promote), restored);
         safety::retain_if_needed(safety_backup.as_mut(), &loaded);
-        restored = loaded.map_err(|error| contents::explain(context, &parsed, &request.load, keys, error))?;
+        restored = loaded.map_err(|error| contents::explain_missing(context, &parsed, &request.load, keys, error))?;
         accounts::restore(&mut session, &request.load.accounts)?;
     }
-    progress::stage("remove");
+    progress::start_stage("remove");
     drop((session, scratch));
     Ok(with_duration(restored))
 }
 
 /// Explains why the recovery target cannot be reached.
-fn gap_error(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
+fn gap_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarget) -> Error {
     let note = Note::new(match gap {
-        Gap::Before => "backup-before",
-        Gap::None => "backup-no-binlogs",
-        Gap::Ends(_) => "backup-gap",
+        UnreachableTarget::BeforeBackup => "backup-before",
+        UnreachableTarget::NoLogs => "backup-no-binlogs",
+        UnreachableTarget::LogsEnd(_) => "backup-gap",
     });
-    let end = if let Gap::Ends(at_s) = gap { backup::format_time(at_s) } else { String::new() };
+    let end = if let UnreachableTarget::LogsEnd(at_s) = gap { backup::format_time(at_s) } else { String::new() };
     let note = note.with("backup", &record.name).with("ended", backup::format_time(record.ended_s)).with("end", end);
     Error::Noted(mark_future_target(note, until, now_s()))
 }
 
 /// A future target is probably a local time. Suggesting the end of the logs instead would replay the accident too.
-fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
+fn mark_future_target(note: Note, until: &RecoveryTarget, now_s: i64) -> Note {
     match until {
-        Until::Time(at_s) if *at_s > now_s => {
+        RecoveryTarget::Time(at_s) if *at_s > now_s => {
             let target = backup::format_time(*at_s);
             let example = format!("{}+08:00", target.replace(' ', "T"));
             note.with("when", "future").with("target", target).with("example", example)
@@ -196,18 +201,19 @@ fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
 
 /// Verifies the logs between the previous backup and this one, without a server. An unreadable log is thus reported
 /// while the original may still exist, and not when a restore needs it.
-pub(super) fn read_logs_before(context: &Context, name: &BackupName, keys: &Secret) -> Result<(), Error> {
+pub(super) fn verify_logs_before(context: &Context, name: &BackupName, keys: &Secret) -> Result<(), Error> {
     let backups = context.backups()?;
     let Some(index) = backups.iter().position(|b| b.record.name == name.to_string()) else { return Ok(()) };
     let Some(earlier) = index.checked_sub(1).and_then(|i| backups.get(i)) else { return Ok(()) };
     let begun_s = backups.get(index).map_or(0, |b| b.record.begun_s);
     // A gap has ordinary causes, such as a rebuilt server. `db backup --list` shows where the logs resume.
-    let binlogs = context.own(false).logs_for(&earlier.record, context.binlogs()?);
-    let mut logs: Vec<Binlog> = backup::replay(&earlier.record, &Until::Time(begun_s), &binlogs).unwrap_or_default();
+    let binlogs = context.ownership(false).logs_for(&earlier.record, context.binlogs()?);
+    let mut logs: Vec<Binlog> =
+        backup::select_binlogs(&earlier.record, &RecoveryTarget::Time(begun_s), &binlogs).unwrap_or_default();
     // Later logs are read with the next backup.
     logs.retain(|log| log.from_s <= begun_s);
-    progress::stage("logs");
-    replay::read(context, &logs, keys)
+    progress::start_stage("logs");
+    replay::verify_readable(context, &logs, keys)
 }
 
 #[cfg(test)]
@@ -217,11 +223,11 @@ mod tests {
     #[test]
     fn only_a_future_recovery_target_gets_a_time_zone_hint() {
         let gap = || Note::new("backup-gap");
-        let note = mark_future_target(gap(), &Until::Time(86_400), 60_000);
+        let note = mark_future_target(gap(), &RecoveryTarget::Time(86_400), 60_000);
         assert_eq!([&note.code, &note.args["when"]], ["backup-gap", "future"]);
         assert_eq!(note.args["target"], "1970-01-02 00:00:00");
-        assert_eq!(backup::parse_until(&note.args["example"]), Some(Until::Time(86_400 - 8 * 3600)));
-        for until in [Until::Time(59_999), Until::Time(60_000), Until::Latest] {
+        assert_eq!(backup::parse_until(&note.args["example"]), Some(RecoveryTarget::Time(86_400 - 8 * 3600)));
+        for until in [RecoveryTarget::Time(59_999), RecoveryTarget::Time(60_000), RecoveryTarget::Latest] {
             assert_eq!(mark_future_target(gap(), &until, 60_000), gap());
         }
     }

@@ -17,7 +17,7 @@ const RETENTION_S: i64 = 30 * 86_400;
 pub(super) struct SafetyBackup<'c> {
     context: &'c Context,
     pub name: BackupName,
-    held: bool,
+    should_keep: bool,
 }
 
 impl<'c> SafetyBackup<'c> {
@@ -26,8 +26,8 @@ impl<'c> SafetyBackup<'c> {
         if catch_up()? != Completeness::All {
             return Err(Error::Noted(wire::Note::new("backup-replica-behind")));
         }
-        let (name, _) = take::take_one(context, Completeness::All, Some(now_s() + RETENTION_S))?;
-        let safety = Self { context, name, held: false };
+        let (name, _) = take::take_unverified(context, Completeness::All, Some(now_s() + RETENTION_S))?;
+        let safety = Self { context, name, should_keep: false };
         take::verify(context, &safety.name.to_string(), keys)?;
         Ok(safety)
     }
@@ -36,7 +36,7 @@ impl<'c> SafetyBackup<'c> {
 /// Keeps the backup if data was or may have been replaced, but not if the load failed and was fully rolled back.
 pub(super) fn retain_if_needed(safety: Option<&mut SafetyBackup<'_>>, loaded: &Result<Restored, Error>) {
     if let Some(safety) = safety {
-        safety.held = match loaded {
+        safety.should_keep = match loaded {
             Ok(restored) => !restored.ended,
             Err(_) => {
                 !matches!(live::session().map(|mut s| staged::list_loads(&mut s)), Ok(Ok(loads)) if loads.is_empty())
@@ -47,7 +47,7 @@ pub(super) fn retain_if_needed(safety: Option<&mut SafetyBackup<'_>>, loaded: &R
 
 impl Drop for SafetyBackup<'_> {
     fn drop(&mut self) {
-        if !self.held
+        if !self.should_keep
             && let Err(error) = take::remove(self.context, &self.name)
         {
             tracing::warn!(%error, "cannot remove an unneeded safety backup");

@@ -6,27 +6,27 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use host_database::mariadb::scratch::{Instance, Launch};
+use host_database::mariadb::scratch::{Instance, LaunchOptions};
 use host_database::mariadb::{Options, STORAGE_FORMAT_SETTINGS, Session};
-use host_system::command::{self, Running};
+use host_system::command::{self, ChildProcess};
 use host_system::{Error, resources};
 use wire::{Note, code};
 
 /// The instance's name. Its directory is in the state directory, and is as large as the data.
 const NAME: &str = "scratch";
 /// The prefix of the relay log files.
-pub(super) const RELAY: &str = "relay";
+pub(super) const RELAY_LOG_PREFIX: &str = "relay";
 /// Nothing more is written below this much free space: the live server may use the same disk.
 const RESERVED_BYTES: u64 = 256 << 20;
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// The timeout of one statement, such as the check of a large table.
 pub(super) const STATEMENT_TIMEOUT: Duration = Duration::from_secs(3600);
 
-pub(super) struct Scratch {
+pub(super) struct ScratchServer {
     instance: Instance,
 }
 
-impl Scratch {
+impl ScratchServer {
     /// Creates an empty instance with room for this many bytes, after removing any that a crashed host left.
     pub fn new(bytes: u64) -> Result<Self, Error> {
         let scratch = Self::check_space(bytes)?;
@@ -55,15 +55,15 @@ impl Scratch {
     }
 
     /// Starts `mbstream`, which extracts its stdin into the data directory.
-    pub fn unpack(&self) -> Result<Running, Error> {
+    pub fn unpack(&self) -> Result<ChildProcess, Error> {
         let data = self.data().display().to_string();
-        Running::start("mbstream", &["-x", "-C", &data], &[], Stdio::piped(), Stdio::null())
+        ChildProcess::start("mbstream", &["-x", "-C", &data], &[], Stdio::piped(), Stdio::null())
     }
 
     /// Makes the copy consistent and starts a server on it.
     pub fn start(&self) -> Result<Session, Error> {
         let data = self.data().display().to_string();
-        command::succeed("mariabackup", &["--prepare", &format!("--target-dir={data}")], PREPARE_TIMEOUT)?;
+        command::run_checked("mariabackup", &["--prepare", &format!("--target-dir={data}")], PREPARE_TIMEOUT)?;
         chown_to_mysql(&self.data())?;
         let mut options = vec![
             format!("--innodb-buffer-pool-size={}M", buffer_pool_mib()),
@@ -71,13 +71,13 @@ impl Scratch {
             "--max-allowed-packet=1G".to_owned(),
             // It applies other servers' logs, so it needs an ID that none of them has.
             "--server-id=4294967295".to_owned(),
-            format!("--relay-log={RELAY}"),
+            format!("--relay-log={RELAY_LOG_PREFIX}"),
         ];
         options.extend(data_options());
-        self.instance.start(Launch {
+        self.instance.start(LaunchOptions {
             properties: &["Description=Restored backup, for a trial", "RuntimeMaxSec=12h"].map(str::to_owned),
             options: &options,
-            limit: STATEMENT_TIMEOUT,
+            timeout: STATEMENT_TIMEOUT,
             failure: Note::new(code::BACKUP_NOT_STARTED),
         })
     }

@@ -9,7 +9,7 @@ use std::process::Stdio;
 use host_database::mariadb::{Session, SessionError, applier_zone, qualified, quote};
 use host_database::swap::stale_triggers;
 use host_system::Error;
-use host_system::command::Running;
+use host_system::command::ChildProcess;
 use import::lexer::{self, Token};
 use wire::sql::quoted_string;
 
@@ -17,7 +17,7 @@ use super::live::LOCK_WAIT_S;
 use super::schema::{SchemaScope, charset_clause, charset_of};
 
 /// The prefix of the lines that set the schema collation with which the following programs were created.
-const CHANGES_SCHEMA: &str = "ALTER DATABASE ";
+const ALTER_SCHEMA_PREFIX: &str = "ALTER DATABASE ";
 /// The client's errors for a definition that no retry can create: an unknown column, a syntax error, a missing table,
 /// an unknown function or an invalid view.
 const REJECTIONS: [&str; 6] =
@@ -66,14 +66,15 @@ impl Program {
         let Self { sql_mode, client_charset, connection_collation, schema_collation, .. } = self;
         let charset = schema_collation.split('_').next().unwrap_or_default();
         // `run` supplies the schema's name.
-        let mut script =
-            format!("{CHANGES_SCHEMA}x CHARACTER SET {charset} COLLATE {schema_collation} ;\nSET NAMES utf8mb4;\n");
+        let mut script = format!(
+            "{ALTER_SCHEMA_PREFIX}x CHARACTER SET {charset} COLLATE {schema_collation} ;\nSET NAMES utf8mb4;\n"
+        );
         let statement = match kind.as_str() {
-            "TRIGGER" => without_schema(&self.statement, sql_mode),
-            _ => as_script(&self.statement),
+            "TRIGGER" => strip_trigger_schema(&self.statement, sql_mode),
+            _ => bytes_to_script(&self.statement),
         };
         let statement = if matches!(kind.as_str(), "TRIGGER" | "EVENT") {
-            script += &format!("DROP {kind} IF EXISTS {};\n", as_script(quote(name).as_bytes()));
+            script += &format!("DROP {kind} IF EXISTS {};\n", bytes_to_script(quote(name).as_bytes()));
             statement
         } else {
             // Dropping a routine would revoke its grants, and clients would miss it for a moment.
@@ -113,26 +114,26 @@ pub(super) fn dump_views(scope: &SchemaScope<'_>, names: &[(String, String)]) ->
         scope.schema,
     ];
     arguments.extend(names.iter().map(|(_, name)| name.as_str()));
-    let mut dump = Running::start("mariadb-dump", &arguments, &[], Stdio::null(), Stdio::piped())?;
+    let mut dump = ChildProcess::start("mariadb-dump", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut bytes = Vec::new();
     if let Some(mut output) = dump.stdout() {
         output.read_to_end(&mut bytes).map_err(Error::file("cannot read from", scope.socket))?;
     }
-    dump.end()?;
-    Ok(unqualified(&as_script(&bytes), scope.schema))
+    dump.wait_checked()?;
+    Ok(strip_view_schema(&bytes_to_script(&bytes), scope.schema))
 }
 
-fn as_script(bytes: &[u8]) -> String {
+fn bytes_to_script(bytes: &[u8]) -> String {
     bytes.iter().copied().map(char::from).collect()
 }
 
-fn in_script(schema: &str) -> String {
-    as_script(quote(schema).as_bytes())
+fn script_identifier(schema: &str) -> String {
+    bytes_to_script(quote(schema).as_bytes())
 }
 
 /// Removes the schema from a trigger's name and table. The server keeps the original text, and a copy must not refer to
 /// the original schema.
-fn without_schema(statement: &[u8], sql_mode: &str) -> String {
+fn strip_trigger_schema(statement: &[u8], sql_mode: &str) -> String {
     let strip = |sql: &str| {
         let code: Vec<_> = lexer::tokens(sql).in_mode(sql_mode).filter(Token::is_code).collect();
         let find = |word: &str, from: usize| {
@@ -151,16 +152,16 @@ fn without_schema(statement: &[u8], sql_mode: &str) -> String {
         Some(sql)
     };
     let stripped = match str::from_utf8(statement) {
-        Ok(sql) => strip(sql).map(|sql| as_script(sql.as_bytes())),
-        Err(_) => strip(&as_script(statement)),
+        Ok(sql) => strip(sql).map(|sql| bytes_to_script(sql.as_bytes())),
+        Err(_) => strip(&bytes_to_script(statement)),
     };
-    stripped.unwrap_or_else(|| as_script(statement))
+    stripped.unwrap_or_else(|| bytes_to_script(statement))
 }
 
 /// Removes the view's own schema from table and column names, except in string literals. The server omits it itself,
 /// unless the view's definer no longer exists. With it, the view could not be created in another schema.
-fn unqualified(script: &str, schema: &str) -> String {
-    let schema_prefix = format!("{}.`", in_script(schema));
+fn strip_view_schema(script: &str, schema: &str) -> String {
+    let schema_prefix = format!("{}.`", script_identifier(schema));
     let mut output = String::with_capacity(script.len());
     let (mut rest, mut in_literal, mut escaped) = (script, false, false);
     while let Some(c) = rest.chars().next() {
@@ -179,7 +180,7 @@ fn unqualified(script: &str, schema: &str) -> String {
 
 /// Points the script's `ALTER DATABASE` lines at `schema`, and omits those that would change nothing. `options` are the
 /// schema's current ones. Lines within a definition are left unchanged.
-fn for_schema(script: &str, schema: &str, options: &str) -> String {
+fn retarget_script(script: &str, schema: &str, options: &str) -> String {
     let (mut in_definition, mut current) = (false, options.to_owned());
     let line = |line: &str| {
         match line.trim_end() {
@@ -187,13 +188,16 @@ fn for_schema(script: &str, schema: &str, options: &str) -> String {
             "DELIMITER ;" => in_definition = false,
             _ => {}
         }
-        match line.strip_prefix(CHANGES_SCHEMA).and_then(|rest| rest.rfind(" CHARACTER SET ").map(|at| &rest[at..])) {
+        match line
+            .strip_prefix(ALTER_SCHEMA_PREFIX)
+            .and_then(|rest| rest.rfind(" CHARACTER SET ").map(|at| &rest[at..]))
+        {
             Some(rest) if !in_definition => {
                 let wanted = rest.trim_end_matches([' ', ';', '\n']);
                 if std::mem::replace(&mut current, wanted.to_owned()) == wanted {
                     return String::new();
                 }
-                format!("SET NAMES utf8mb4;\n{CHANGES_SCHEMA}{}{rest}", in_script(schema))
+                format!("SET NAMES utf8mb4;\n{ALTER_SCHEMA_PREFIX}{}{rest}", script_identifier(schema))
             }
             _ => line.to_owned(),
         }
@@ -214,7 +218,7 @@ pub(super) fn run(
     }
     let original_charset = charset_of(session, schema)?;
     let options = original_charset.as_ref().map(charset_clause).unwrap_or_default();
-    let script = for_schema(script, schema, &options);
+    let script = retarget_script(script, schema, &options);
     let mut result = run_resuming(socket, schema, &script);
     if let Err(error) = &result
         && on_rejection == OnRejection::Continue
@@ -225,7 +229,7 @@ pub(super) fn run(
         result = Ok(());
     }
     if original_charset.is_some() && charset_of(session, schema)? != original_charset {
-        session.change(&format!("ALTER DATABASE {}{options}", quote(schema)))?;
+        session.execute(&format!("ALTER DATABASE {}{options}", quote(schema)))?;
     }
     if script.contains("time_zone") {
         applier_zone::reset(session)?;
@@ -258,7 +262,7 @@ fn after_stale_triggers<'s>(script: &'s str, error: &str) -> Option<&'s str> {
             start = offset;
         }
     }
-    stale_triggers::blames_other_trigger(message).then(|| &script[start..])
+    stale_triggers::is_other_trigger_error(message).then(|| &script[start..])
 }
 
 fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Result<(), Error> {
@@ -268,9 +272,9 @@ fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Res
         ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
     let init_command = format!("--init-command=SET SESSION lock_wait_timeout = {LOCK_WAIT_S}");
     let arguments = [&common_options, options, &[&address, &init_command, "--", schema]].concat();
-    let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
+    let mut client = ChildProcess::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
-    client.end()?;
+    client.wait_checked()?;
     written.map(drop).map_err(Error::file("cannot load data with", socket))
 }
 
@@ -284,7 +288,7 @@ mod tests {
             "select `商店`.`t`.`id` AS `id`,'`商店`.`t` isn\\'t `商店`.`x`' AS `s` from (`t` join `other`.`u`)";
         let script: String = script.bytes().map(char::from).collect();
         let shown: Vec<u8> =
-            unqualified(&script, "商店").chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
+            strip_view_schema(&script, "商店").chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
         let expected = "select `t`.`id` AS `id`,'`商店`.`t` isn\\'t `商店`.`x`' AS `s` from (`t` join `other`.`u`)";
         assert_eq!(String::from_utf8(shown).unwrap(), expected);
     }
@@ -300,7 +304,7 @@ mod tests {
             ),
         ] {
             let whole = |header| format!("CREATE DEFINER=`trigger`@`%` {header} FOR EACH ROW DELETE FROM shop.log");
-            assert_eq!(without_schema(whole(header).as_bytes(), ""), as_script(whole(expected).as_bytes()));
+            assert_eq!(strip_trigger_schema(whole(header).as_bytes(), ""), bytes_to_script(whole(expected).as_bytes()));
         }
     }
 
@@ -323,7 +327,7 @@ mod tests {
         let body = format!("DELIMITER ;;\nCREATE PROCEDURE `p`()\nALTER DATABASE `other`{latin1} ;;\nDELIMITER ;\n");
         let change = |schema: &str, options| format!("ALTER DATABASE {schema}{options} ;\n");
         let script = [change("`shop`", utf8), change("`shop`", latin1), body.clone(), change("x", latin1)].concat();
-        let expected = format!("SET NAMES utf8mb4;\n{}{body}", change(&in_script("商店"), latin1));
-        assert_eq!(for_schema(&script, "商店", utf8), expected);
+        let expected = format!("SET NAMES utf8mb4;\n{}{body}", change(&script_identifier("商店"), latin1));
+        assert_eq!(retarget_script(&script, "商店", utf8), expected);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use backup::seal::{self, SealError};
+use backup::seal::{self, EncryptionError};
 use backup::search::Search;
 use host_system::Error;
 use secret::Secret;
@@ -10,7 +10,7 @@ use wire::Note;
 use wire::backup::{SearchFilter, SearchResult};
 
 use super::context::Context;
-use super::progress::{self, Counted};
+use super::progress::{self, ProgressWriter};
 use super::{backup_keys, sealing, ship};
 
 /// `is_abandoned` reports whether the operator has disconnected.
@@ -21,32 +21,32 @@ pub(super) fn search(
     is_abandoned: &dyn Fn() -> bool,
 ) -> Result<SearchResult, Error> {
     // The statement may be in the server's current log, which a restore would have to archive too.
-    progress::stage("ship");
+    progress::start_stage("ship");
     let archive_error = ship::ship(context).err().map(|error| error.note());
     let (backups, logs) = (context.backups()?, context.binlogs()?);
-    progress::stage("search");
-    let mut search = Search::new(filter, context.own(false));
+    progress::start_stage("search");
+    let mut search = Search::new(filter, context.ownership(false));
     let mut unreadable = Vec::new();
     for log in Search::order(&logs) {
         if !search.needs(log) || is_abandoned() {
             break;
         }
-        let object = log.object();
+        let object = log.object_name();
         let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else {
             unreadable.push(Note::new("search-log-other-key").with("object", &object));
             continue;
         };
         let encrypted = context.target.read(&object)?;
-        match search.scan(log, |to| seal::open(encrypted, &object, &identity, &mut Counted(to)).map(drop)) {
+        match search.scan(log, |to| seal::decrypt(encrypted, &object, &identity, &mut ProgressWriter(to)).map(drop)) {
             Ok(()) => {}
-            Err(SealError::Io(error)) if error.kind() == ErrorKind::InvalidData => {
+            Err(EncryptionError::Io(error)) if error.kind() == ErrorKind::InvalidData => {
                 unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));
             }
-            Err(SealError::Tampered) => {
-                unreadable.push(sealing::seal_error(context, &object, SealError::Tampered).note())
+            Err(EncryptionError::Tampered) => {
+                unreadable.push(sealing::encryption_error(context, &object, EncryptionError::Tampered).note())
             }
             // The target has failed, and would fail for every other log too.
-            Err(error) => return Err(sealing::seal_error(context, &object, error)),
+            Err(error) => return Err(sealing::encryption_error(context, &object, error)),
         }
     }
     Ok(SearchResult {

@@ -1,6 +1,6 @@
 //! The records of a platform's backup sets at the target.
 
-use backup::sets::{PREFIX, object, outdated, parse_object_name};
+use backup::sets::{PREFIX, expired, object_name, parse_object_name};
 use host_system::Error;
 use wire::backup::BackupSet;
 
@@ -28,14 +28,17 @@ pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
 /// Stores a set's record and removes those of outdated sets. Their backups expire by their own retention.
 pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
     let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Damaged(error.to_string()))?;
-    context.target.put(&object(&set.name, context.cluster_id()), &bytes)?;
+    context.target.put(&object_name(&set.name, context.cluster_id()), &bytes)?;
     let all = list(context)?;
-    outdated(&all, set.reason)
+    expired(&all, set.reason)
         .iter()
-        .try_for_each(|old| context.target.remove(&object(&old.name, context.cluster_id())))
+        .try_for_each(|old| context.target.remove(&object_name(&old.name, context.cluster_id())))
 }
 
 /// The names of the backups of one kind that belong to a set, which retention must keep.
-pub(super) fn parts(context: &Context, name: fn(BackupSet) -> Option<String>) -> Result<Vec<String>, Error> {
+pub(super) fn referenced_backups(
+    context: &Context,
+    name: fn(BackupSet) -> Option<String>,
+) -> Result<Vec<String>, Error> {
     Ok(list(context)?.into_iter().filter_map(name).collect())
 }

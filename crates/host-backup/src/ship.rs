@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use backup::Binlog;
 use host_database::binlogs;
-use host_database::binlogs::closed;
+use host_database::binlogs::rotate_and_list;
 use host_system::Error;
 use retry::Retry;
 use wire::Note;
@@ -40,18 +40,18 @@ fn ship_local_logs(context: &Context) -> Result<Option<i64>, Error> {
             return Err(Error::Noted(Note::new("backup-server-behind")));
         }
     }
-    let Some(logs) = closed(&mut session)? else { return Ok(None) };
+    let Some(logs) = rotate_and_list(&mut session)? else { return Ok(None) };
     drop(session);
     let archived: BTreeSet<Binlog> = context.binlogs()?.into_iter().collect();
-    let oldest = context.begun()?.into_iter().min();
+    let oldest = context.start_times()?.into_iter().min();
     let mut until = None;
     for (from_s, sequence, to_s, log) in logs {
         let legacy_binlog = Binlog { host: context.config.host.clone(), from_s, sequence, to_s, cluster: None };
         let binlog = Binlog { cluster: context.credentials.cluster.clone(), ..legacy_binlog.clone() };
         // Skip a log that retention has deleted, or would delete.
-        if !archived.contains(&binlog) && !archived.contains(&legacy_binlog) && !binlog.is_useless(oldest) {
+        if !archived.contains(&binlog) && !archived.contains(&legacy_binlog) && !binlog.is_obsolete(oldest) {
             let mut file = fs::File::open(&log).map_err(Error::file("cannot open", &log))?;
-            sealing::seal_into(context, &binlog.object(), &mut file)?;
+            sealing::write_encrypted(context, &binlog.object_name(), &mut file)?;
         }
         until = Some(to_s);
     }

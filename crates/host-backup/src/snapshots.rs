@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use backup::snapshot::{Snapshot, folder, is_due, outdated};
+use backup::snapshot::{Snapshot, expired, folder, is_due};
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
 use wire::encryption::KEYRING;
 use wire::etcd::snapshot::{EtcdInstance, SnapshotReply};
-use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
+use wire::kubernetes::{PKI, SNAPSHOT_PKI_FILES, pki_file};
 
 use super::context::{self, Context};
 use super::{backup_keys, now_s, sealing, sets, status};
@@ -36,7 +36,7 @@ pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
     cluster_result.and(kubernetes_result)
 }
 
-fn latest(status: &mut BackupStatus, instance: EtcdInstance) -> &mut Option<i64> {
+fn latest_time_mut(status: &mut BackupStatus, instance: EtcdInstance) -> &mut Option<i64> {
     match instance {
         EtcdInstance::Cluster => &mut status.etcd_s,
         EtcdInstance::Kubernetes => &mut status.kubernetes_s,
@@ -60,8 +60,8 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
     let mut expected_since_s = now_s;
     status::update(context, |status| {
-        expected_since_s = latest(status, instance).unwrap_or(now_s);
-        *latest(status, instance) = Some(latest_s.unwrap_or(expected_since_s));
+        expected_since_s = latest_time_mut(status, instance).unwrap_or(now_s);
+        *latest_time_mut(status, instance) = Some(latest_s.unwrap_or(expected_since_s));
     })?;
     host_etcd::snapshot::remove_orphans();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
@@ -79,29 +79,28 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     let client = host_etcd::Client::new(&access).map_err(|t| failed(&t))?;
     // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
     if host_etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
-        return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm())));
+        return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm_note())));
     }
     let has_pki = has_kubernetes
         && config.masters.contains(&config.host)
         && (instance == EtcdInstance::Kubernetes || is_bootstrapped());
     // Read first: a rotation may retire an encryption key while the snapshot is being uploaded.
-    let pki = has_pki.then(authorities);
+    let pki = has_pki.then(read_pki_bundle);
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
-    sealing::seal_into(context, &new.object(instance), &mut stream)?;
+    sealing::write_encrypted(context, &new.object_name(instance), &mut stream)?;
     if let Some(pki) = pki {
-        sealing::seal_into(context, &new.ca_object(), &mut pki?.expose().as_bytes())?;
+        sealing::write_encrypted(context, &new.ca_object_name(), &mut pki?.expose().as_bytes())?;
     }
-    super::record(Note::new("history-snapshot").with("name", new.name()));
-    let in_sets = if has_kubernetes { sets::parts(context, |set| Some(set.snapshot))? } else { vec![] };
-    for old in outdated(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name()))
-    {
-        if has_kubernetes && has_authorities(context, old)? {
-            context.target.remove(&old.ca_object())?;
+    super::record_history(Note::new("history-snapshot").with("name", new.name()));
+    let in_sets = if has_kubernetes { sets::referenced_backups(context, |set| Some(set.snapshot))? } else { vec![] };
+    for old in expired(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name())) {
+        if has_kubernetes && has_pki_bundle(context, old)? {
+            context.target.remove(&old.ca_object_name())?;
         }
-        context.target.remove(&old.object(instance))?;
+        context.target.remove(&old.object_name(instance))?;
     }
-    status::update(context, |status| *latest(status, instance) = Some(now_s))
+    status::update(context, |status| *latest_time_mut(status, instance) = Some(now_s))
 }
 
 fn read_pki(name: &str) -> Option<String> {
@@ -110,22 +109,22 @@ fn read_pki(name: &str) -> Option<String> {
 
 /// etcd runs before Kubernetes is bootstrapped on it.
 fn is_bootstrapped() -> bool {
-    WITH_SNAPSHOTS.into_iter().all(|name| read_pki(name).is_some())
+    SNAPSHOT_PKI_FILES.into_iter().all(|name| read_pki(name).is_some())
 }
 
 /// The Kubernetes CAs and the encryption keyring of this control plane node.
-fn authorities() -> Result<Secret, Error> {
+fn read_pki_bundle() -> Result<Secret, Error> {
     let read = |name| {
         let text = read_pki(name).map(|text| (name, text));
         text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
     };
-    let mut files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
+    let mut files = SNAPSHOT_PKI_FILES.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
     files.extend(read_pki(KEYRING).map(|text| (KEYRING, text)));
     Ok(Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default()))
 }
 
-fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
-    Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.ca_object()))
+fn has_pki_bundle(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
+    Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.ca_object_name()))
 }
 
 fn find(context: &Context, instance: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
@@ -134,7 +133,7 @@ fn find(context: &Context, instance: EtcdInstance, name: &str) -> Result<Snapsho
     })
 }
 
-fn unseal(
+fn decrypt_into(
     context: &Context,
     (name, object): (&str, &str),
     identity: &Secret,
@@ -143,15 +142,15 @@ fn unseal(
     let identity = backup_keys::find_object_key(context, object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
-    let opened = backup::seal::open(context.target.read(object)?, object, &identity, output);
-    opened.map(drop).map_err(|error| sealing::seal_error(context, object, error))
+    let opened = backup::seal::decrypt(context.target.read(object)?, object, &identity, output);
+    opened.map(drop).map_err(|error| sealing::encryption_error(context, object, error))
 }
 
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.
 pub fn open(instance: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let object = find(&context, instance, name)?.object(instance);
-    host_etcd::snapshot::stage(|file| unseal(&context, (name, &object), identity, file))
+    let object = find(&context, instance, name)?.object_name(instance);
+    host_etcd::snapshot::stage(|file| decrypt_into(&context, (name, &object), identity, file))
 }
 
 /// Decrypts the CAs that are stored next to a Kubernetes snapshot.
@@ -162,9 +161,9 @@ pub fn open_pki(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
         if context.config.shared_etcd { EtcdInstance::Cluster } else { EtcdInstance::Kubernetes },
         name,
     )?;
-    if !has_authorities(&context, &snapshot)? {
+    if !has_pki_bundle(&context, &snapshot)? {
         return Ok(SnapshotReply::Authorities(None));
     }
-    unseal(&context, (name, &snapshot.ca_object()), identity, &mut text)?;
+    decrypt_into(&context, (name, &snapshot.ca_object_name()), identity, &mut text)?;
     Ok(SnapshotReply::Authorities(String::from_utf8(text).ok().map(Secret::new)))
 }

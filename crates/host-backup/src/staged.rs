@@ -19,9 +19,9 @@ use wire::Note;
 
 use super::{live, now_s, outcome};
 
-const LOADING: &str = "quorate_loading_";
-const REPLACED: &str = "quorate_replaced_";
-const MARK: &str = "quorate_restore";
+const LOADING_PREFIX: &str = "quorate_loading_";
+const REPLACED_PREFIX: &str = "quorate_replaced_";
+const MARKER_TABLE: &str = "quorate_restore";
 /// An SQL condition that matches the names of staging schemas.
 const IS_STAGING_NAME: &str =
     "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_name, 17) = 'quorate_replaced_')";
@@ -49,7 +49,7 @@ pub(super) enum Phase {
 impl Phase {
     const ALL: [Self; 4] = [Self::Loading, Self::Changing, Self::Done, Self::Kept];
 
-    fn word(self) -> &'static str {
+    fn as_str(self) -> &'static str {
         match self {
             Self::Loading => "loading",
             Self::Changing => "changing",
@@ -61,88 +61,91 @@ impl Phase {
 
 /// The two schemas of one load.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Staged {
+pub(super) struct StagingSchemas {
     id: String,
 }
 
-impl Staged {
+impl StagingSchemas {
     /// IDs are UTC timestamps, so they sort by age.
-    fn at(time_s: i64) -> Self {
+    fn from_time(time_s: i64) -> Self {
         Self { id: backup::format_timestamp(time_s).chars().filter(char::is_ascii_digit).collect() }
     }
 
     /// The load that a schema belongs to, according to its name.
     fn from_schema(schema: &str) -> Option<Self> {
-        let id = schema.strip_prefix(LOADING).or_else(|| schema.strip_prefix(REPLACED))?.split('_').next()?;
+        let id =
+            schema.strip_prefix(LOADING_PREFIX).or_else(|| schema.strip_prefix(REPLACED_PREFIX))?.split('_').next()?;
         (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
     }
 
     /// Creates the first staging schema and its marker. `name` is the display name of the load.
     pub fn begin(session: &mut Session, host: &str, name: &str) -> Result<Self, Error> {
-        let staged = Self::at(now_s());
-        session.change(&format!("CREATE DATABASE {}", quote(&staged.loading(0))))?;
-        let mark = staged.mark(false);
-        session.change(&format!(
+        let staged = Self::from_time(now_s());
+        session.execute(&format!("CREATE DATABASE {}", quote(&staged.loading_schema(0))))?;
+        let mark = staged.marker_table(false);
+        session.execute(&format!(
             "CREATE TABLE {mark} (part INT UNSIGNED NOT NULL PRIMARY KEY, text LONGTEXT NOT NULL, \
              host VARCHAR(255) NOT NULL DEFAULT '', phase VARCHAR(16) NOT NULL DEFAULT '', \
              beat BIGINT NOT NULL DEFAULT 0) ENGINE=InnoDB CHARACTER SET utf8mb4"
         ))?;
-        session.change(&format!(
+        session.execute(&format!(
             "INSERT INTO {mark} VALUES (0, {}, {}, {}, UNIX_TIMESTAMP())",
             literal(name),
             literal(host),
-            literal(Phase::Loading.word())
+            literal(Phase::Loading.as_str())
         ))?;
         Ok(staged)
     }
 
     /// The schema for the loaded tables. The one with index 0 has the marker.
-    pub fn loading(&self, index: usize) -> String {
-        self.named(LOADING, index)
+    pub fn loading_schema(&self, index: usize) -> String {
+        self.schema_name(LOADING_PREFIX, index)
     }
 
     /// The schema for the replaced tables.
-    pub fn replaced(&self, index: usize) -> String {
-        self.named(REPLACED, index)
+    pub fn replaced_schema(&self, index: usize) -> String {
+        self.schema_name(REPLACED_PREFIX, index)
     }
 
-    fn named(&self, prefix: &str, index: usize) -> String {
+    fn schema_name(&self, prefix: &str, index: usize) -> String {
         let suffix = if index == 0 { String::new() } else { format!("_{index}") };
         format!("{prefix}{}{suffix}", self.id)
     }
 
     /// Whether a schema is one of this load's staging schemas.
-    fn has(&self, schema: &str) -> bool {
-        let rest = [LOADING, REPLACED].iter().find_map(|kind| schema.strip_prefix(kind)?.strip_prefix(&self.id));
+    fn contains(&self, schema: &str) -> bool {
+        let rest =
+            [LOADING_PREFIX, REPLACED_PREFIX].iter().find_map(|kind| schema.strip_prefix(kind)?.strip_prefix(&self.id));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
     }
 
     /// The marker's qualified name, before or after the swap.
-    pub fn mark(&self, is_swapped: bool) -> String {
-        let schema = if is_swapped { self.replaced(0) } else { self.loading(0) };
-        format!("{}.{}", quote(&schema), quote(MARK))
+    pub fn marker_table(&self, is_swapped: bool) -> String {
+        let schema = if is_swapped { self.replaced_schema(0) } else { self.loading_schema(0) };
+        format!("{}.{}", quote(&schema), quote(MARKER_TABLE))
     }
 
     /// Atomically records the change, so that another host can resume it.
     pub fn write_change(&self, session: &mut Session, is_swapped: bool, change: &impl Serialize) -> Result<(), Error> {
         let text = serde_json::to_string(change).map_err(|e| Error::Damaged(e.to_string()))?;
         let characters: Vec<char> = text.chars().collect();
-        let mark = self.mark(is_swapped);
+        let mark = self.marker_table(is_swapped);
         let insert = |(index, chunk): (usize, &[char])| {
             let chunk = literal(&chunk.iter().collect::<String>());
             format!("INSERT INTO {mark} (part, text) VALUES ({}, {chunk})", index + 1)
         };
         let begin = ["BEGIN".to_owned(), format!("DELETE FROM {mark} WHERE part > 0")];
         let mut statements = begin.into_iter().chain(characters.chunks(CHUNK_CHARS).enumerate().map(insert));
-        let written = statements.try_for_each(|statement| session.change(&statement).map(drop));
+        let written = statements.try_for_each(|statement| session.execute(&statement).map(drop));
         // An open transaction would block the cleanup, which uses another session.
-        let ended = session.change(if written.is_ok() { "COMMIT" } else { "ROLLBACK" });
+        let ended = session.execute(if written.is_ok() { "COMMIT" } else { "ROLLBACK" });
         Ok(written.and(ended.map(drop))?)
     }
 
-    pub fn enter(&self, session: &mut Session, is_swapped: bool, phase: Phase) -> Result<(), Error> {
-        let phase_literal = literal(phase.word());
-        session.change(&format!("UPDATE {} SET phase = {phase_literal} WHERE part = 0", self.mark(is_swapped)))?;
+    pub fn set_phase(&self, session: &mut Session, is_swapped: bool, phase: Phase) -> Result<(), Error> {
+        let phase_literal = literal(phase.as_str());
+        session
+            .execute(&format!("UPDATE {} SET phase = {phase_literal} WHERE part = 0", self.marker_table(is_swapped)))?;
         Ok(())
     }
 
@@ -152,21 +155,23 @@ impl Staged {
 
     /// Drops all its staging schemas with their content.
     pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
-        session.change("SET SESSION foreign_key_checks = 0")?;
+        session.execute("SET SESSION foreign_key_checks = 0")?;
         let schemas: Vec<String> =
             session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
-        let (first, additional): (Vec<_>, Vec<_>) =
-            schemas.into_iter().filter(|s| self.has(s)).partition(|s| [self.loading(0), self.replaced(0)].contains(s));
+        let (first, additional): (Vec<_>, Vec<_>) = schemas
+            .into_iter()
+            .filter(|s| self.contains(s))
+            .partition(|s| [self.loading_schema(0), self.replaced_schema(0)].contains(s));
         for schema in additional.into_iter().chain(first) {
             // The marker is dropped last, so that the remains of an interrupted removal are still recognized.
             let tables: Vec<String> = session.column(&format!(
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_name <> '{MARK}'",
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_name <> '{MARKER_TABLE}'",
                 literal(&schema)
             ))?;
             for table in tables {
-                session.change(&format!("DROP TABLE IF EXISTS {}.{}", quote(&schema), quote(&table)))?;
+                session.execute(&format!("DROP TABLE IF EXISTS {}.{}", quote(&schema), quote(&table)))?;
             }
-            session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
+            session.execute(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
         }
         Ok(())
     }
@@ -174,33 +179,33 @@ impl Staged {
 
 /// Writes the load's heartbeat until it is dropped.
 pub(super) struct HeartbeatGuard {
-    end: Option<Sender<()>>,
+    stop: Option<Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl HeartbeatGuard {
-    pub fn new(staged: &Staged) -> Self {
+    pub fn new(staged: &StagingSchemas) -> Self {
         let (stop, stopped) = channel();
-        let marks = [staged.mark(false), staged.mark(true)];
+        let marks = [staged.marker_table(false), staged.marker_table(true)];
         // Opened at once, because clients that wait for the swap may use up the connections.
         let mut cached_session = live::session().ok();
         let beats = move || {
             while stopped.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let Some(mut session) = cached_session.take().or_else(|| live::session().ok()) else { continue };
                 // The marker is in one of the two schemas, or is being moved.
-                let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
+                let beat = |mark| session.execute(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
                 let is_lost =
                     marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(SessionError::Unresponsive(_))));
                 cached_session = (!is_lost).then_some(session);
             }
         };
-        Self { end: Some(stop), thread: Some(std::thread::spawn(beats)) }
+        Self { stop: Some(stop), thread: Some(std::thread::spawn(beats)) }
     }
 }
 
 impl Drop for HeartbeatGuard {
     fn drop(&mut self) {
-        drop(self.end.take());
+        drop(self.stop.take());
         let _ = self.thread.take().map(JoinHandle::join);
     }
 }
@@ -208,16 +213,16 @@ impl Drop for HeartbeatGuard {
 /// A load that is running, or that has left its staging schemas behind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LoadRecord {
-    pub staged: Staged,
+    pub staged: StagingSchemas,
     /// The display name of the load.
-    pub what: String,
+    pub display_name: String,
     pub host: String,
     pub phase: Phase,
     /// Whether the tables have been swapped.
-    pub changed: bool,
-    pub beat: i64,
+    pub is_swapped: bool,
+    pub heartbeat_s: i64,
     /// Seconds since the last heartbeat, by this host's clock.
-    silent_s: i64,
+    heartbeat_age_s: i64,
 }
 
 impl LoadRecord {
@@ -230,7 +235,7 @@ impl LoadRecord {
         let started = std::time::Instant::now();
         while started.elapsed() < HEARTBEAT_TIMEOUT {
             std::thread::sleep(Duration::from_secs(1));
-            if self.staged.find(session)?.is_none_or(|current| current.beat != self.beat) {
+            if self.staged.find(session)?.is_none_or(|current| current.heartbeat_s != self.heartbeat_s) {
                 return Ok(false);
             }
         }
@@ -239,9 +244,9 @@ impl LoadRecord {
 
     /// Changes the owner, unless the owner or its heartbeat has changed since this was read. Returns whether it did.
     pub fn transfer(&self, session: &mut Session, to: &str) -> Result<bool, Error> {
-        let (mark, from, to) = (self.staged.mark(self.changed), literal(&self.host), literal(to));
-        let condition = format!("part = 0 AND host = {from} AND beat = {}", self.beat);
-        match session.change(&format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE {condition}")) {
+        let (mark, from, to) = (self.staged.marker_table(self.is_swapped), literal(&self.host), literal(to));
+        let condition = format!("part = 0 AND host = {from} AND beat = {}", self.heartbeat_s);
+        match session.execute(&format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE {condition}")) {
             Err(error) if error.is_lock_conflict() => Ok(false),
             changed => Ok(changed? == 1),
         }
@@ -249,7 +254,7 @@ impl LoadRecord {
 
     /// Reads the change that [`StagingSchemas::write_change`] recorded.
     pub fn read_change<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
-        let mark = self.staged.mark(self.changed);
+        let mark = self.staged.marker_table(self.is_swapped);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
         serde_json::from_str(&parts.concat())
             .map_err(|e| Error::Damaged(format!("the record of an interrupted load in {mark} is damaged: {e}")))
@@ -260,7 +265,8 @@ impl LoadRecord {
 pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
-    let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::from_schema(schema)).collect();
+    let mut all: Vec<StagingSchemas> =
+        schemas.iter().filter_map(|schema| StagingSchemas::from_schema(schema)).collect();
     all.sort();
     all.dedup();
     let mut found = Vec::new();
@@ -268,19 +274,19 @@ pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, Sessi
         for is_swapped in [false, true] {
             let query = format!(
                 "SELECT text, host, phase, beat, UNIX_TIMESTAMP() - beat FROM {} WHERE part = 0",
-                staged.mark(is_swapped)
+                staged.marker_table(is_swapped)
             );
             match session.first::<(String, String, String, i64, i64)>(&query) {
                 Ok(Some((what, host, phase, beat, silent_s))) => {
-                    let phase = Phase::ALL.into_iter().find(|p| p.word() == phase).unwrap_or(Phase::Loading);
+                    let phase = Phase::ALL.into_iter().find(|p| p.as_str() == phase).unwrap_or(Phase::Loading);
                     found.push(LoadRecord {
                         staged: staged.clone(),
-                        what,
+                        display_name: what,
                         host,
                         phase,
-                        changed: is_swapped,
-                        beat,
-                        silent_s,
+                        is_swapped,
+                        heartbeat_s: beat,
+                        heartbeat_age_s: silent_s,
                     });
                 }
                 Ok(None) | Err(SessionError::Missing(_)) => {}
@@ -298,7 +304,7 @@ fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let marked = list_loads(session)?;
     let mut found = Vec::new();
-    for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
+    for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.contains(s))) {
         let tables: Vec<String> = session.column(&format!(
             "SELECT table_name FROM information_schema.tables WHERE table_schema = {}",
             literal(&schema)
@@ -311,17 +317,18 @@ fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
 }
 
 fn is_empty_staging(schema: &str, tables: &[String]) -> bool {
-    Staged::from_schema(schema).is_some() && tables.iter().all(|table| table == MARK)
+    StagingSchemas::from_schema(schema).is_some() && tables.iter().all(|table| table == MARKER_TABLE)
 }
 
 /// Whether the schema is too old to belong to a load that is just starting.
 fn is_stale(schema: &str, time_s: i64) -> bool {
-    Staged::from_schema(schema).is_some_and(|staged| staged < Staged::at(time_s - HEARTBEAT_MAX_AGE_S))
+    StagingSchemas::from_schema(schema)
+        .is_some_and(|staged| staged < StagingSchemas::from_time(time_s - HEARTBEAT_MAX_AGE_S))
 }
 
-pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
+pub(super) fn drop_orphans(session: &mut Session) -> Result<(), Error> {
     for schema in orphans(session)? {
-        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
+        session.execute(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
     }
     Ok(())
 }
@@ -330,8 +337,9 @@ pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
 pub fn load_in_progress() -> Option<String> {
     let loads =
         Session::open(net::probes::PROBE_TIMEOUT).and_then(|mut session| list_loads(&mut session)).unwrap_or_default();
-    let active = |l: &LoadRecord| l.phase != Phase::Kept && l.silent_s < HEARTBEAT_TIMEOUT.as_secs().cast_signed();
-    loads.into_iter().find(active).map(|l| l.what)
+    let active =
+        |l: &LoadRecord| l.phase != Phase::Kept && l.heartbeat_age_s < HEARTBEAT_TIMEOUT.as_secs().cast_signed();
+    loads.into_iter().find(active).map(|l| l.display_name)
 }
 
 /// Reports interrupted loads in the live database. The probe never fails, because the server works.
@@ -343,24 +351,27 @@ pub fn probe_interrupted() -> ProbeResult {
     orphaned.retain(|schema| is_stale(schema, now_s()));
     orphaned.sort();
     let result = outcome::add_readings(evaluate(&loads));
-    if orphaned.is_empty() { result } else { result.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
+    if orphaned.is_empty() { result } else { result.with_reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 
 fn evaluate(found: &[LoadRecord]) -> ProbeResult {
-    let interrupted: Vec<&LoadRecord> = found.iter().filter(|l| l.silent_s > HEARTBEAT_MAX_AGE_S).collect();
-    let mut result = ProbeResult::good();
+    let interrupted: Vec<&LoadRecord> = found.iter().filter(|l| l.heartbeat_age_s > HEARTBEAT_MAX_AGE_S).collect();
+    let mut result = ProbeResult::passed();
     if let Some(record) = interrupted.iter().find(|l| l.phase == Phase::Changing) {
-        result.note = Some(Note::new("restore-half-changed").with("what", &record.what));
+        result.note = Some(Note::new("restore-half-changed").with("what", &record.display_name));
     }
     let names_where = |done: bool| {
-        let matching = interrupted.iter().filter(|l| l.phase != Phase::Changing && l.changed == done);
-        matching.map(|l| if done { l.staged.replaced(0) } else { l.what.clone() }).collect::<Vec<_>>().join(", ")
+        let matching = interrupted.iter().filter(|l| l.phase != Phase::Changing && l.is_swapped == done);
+        matching
+            .map(|l| if done { l.staged.replaced_schema(0) } else { l.display_name.clone() })
+            .collect::<Vec<_>>()
+            .join(", ")
     };
     for (name, names) in
         [(wire::backup::RESTORE_INTERRUPTED, names_where(false)), (wire::backup::RESTORE_REPLACED, names_where(true))]
     {
         if !names.is_empty() {
-            result = result.reading(name, names);
+            result = result.with_reading(name, names);
         }
     }
     result
@@ -373,13 +384,13 @@ mod tests {
     #[test]
     fn only_interrupted_loads_are_reported_and_only_a_partial_swap_has_a_note() {
         let record = |phase, silent_s| LoadRecord {
-            staged: Staged { id: "7".into() },
-            what: "shop".into(),
+            staged: StagingSchemas { id: "7".into() },
+            display_name: "shop".into(),
             host: "a".into(),
             phase,
-            changed: matches!(phase, Phase::Done | Phase::Kept),
-            beat: 0,
-            silent_s,
+            is_swapped: matches!(phase, Phase::Done | Phase::Kept),
+            heartbeat_s: 0,
+            heartbeat_age_s: silent_s,
         };
         let report = |phase, silent_s| {
             let seen = evaluate(&[record(phase, silent_s)]);
@@ -397,10 +408,10 @@ mod tests {
 
     #[test]
     fn an_empty_staging_schema_is_an_orphan_and_is_stale_after_a_minute() {
-        let staged = Staged::at(1_800_000_000);
-        for schema in [staged.loading(0), staged.replaced(2)] {
-            assert!(is_empty_staging(&schema, &[]) && is_empty_staging(&schema, &[MARK.into()]));
-            assert!(!is_empty_staging(&schema, &[MARK.into(), "orders".into()]));
+        let staged = StagingSchemas::from_time(1_800_000_000);
+        for schema in [staged.loading_schema(0), staged.replaced_schema(2)] {
+            assert!(is_empty_staging(&schema, &[]) && is_empty_staging(&schema, &[MARKER_TABLE.into()]));
+            assert!(!is_empty_staging(&schema, &[MARKER_TABLE.into(), "orders".into()]));
             assert!(!is_stale(&schema, 1_800_000_060) && is_stale(&schema, 1_800_000_061));
         }
         assert!(!is_empty_staging("quorate_loading_dock", &[]));

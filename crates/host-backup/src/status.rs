@@ -59,11 +59,11 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     }
     change(&mut status);
     let (database, shared_files) = (Marker::database(context), Marker::files(context));
-    status.database_history = database.recall(status.database_history);
+    status.database_history = database.merge_from_etcd(status.database_history);
     status.files_history = if context.config.files.is_empty() {
         BackupHistory::NoneYet
     } else {
-        shared_files.recall(status.files_history)
+        shared_files.merge_from_etcd(status.files_history)
     };
     let mut latest = None;
     match context.backups() {
@@ -72,7 +72,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
             let is_own = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
             backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && is_own(&b.record));
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();
-            status.database_history = database.advance(status.database_history, status.latest_s.is_some());
+            status.database_history = database.update_after_listing(status.database_history, status.latest_s.is_some());
             let verified_s = backups.iter().filter_map(|b| Some(b.verified.as_ref()?.at_s)).max();
             let begun_s = backups.iter().map(|b| b.record.begun_s).max();
             status.failed.take_if(|failed| begun_s.max(verified_s) > Some(failed.at_s));
@@ -82,22 +82,22 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         Err(error) => status.trouble = status.trouble.or_else(|| Some(error.note())),
     }
     if let Ok(logs) = context.binlogs() {
-        let spans = context.own(false).spans(&logs);
+        let spans = context.ownership(false).spans(&logs);
         status.binlogs_s = spans.iter().filter(|s| !s.of_another).map(|s| s.to_s).max().or(status.binlogs_s);
-        status.gap_s = latest.and_then(|it| backup::gap_after(&it, &context.own(false).logs_for(&it, logs)));
+        status.gap_s = latest.and_then(|it| backup::gap_after(&it, &context.ownership(false).logs_for(&it, logs)));
     }
     status.kubernetes_s.take_if(|_| context.config.masters.is_empty() || context.config.shared_etcd);
     if context.config.files.is_empty() {
         (status.files_s, status.files_failed) = (None, None);
-    } else if let Ok(present) = files::present(context) {
+    } else if let Ok(present) = files::list_stored(context) {
         let latest_s = present.latest_verified(context.cluster_id()).map(|backup| backup.taken_s);
-        status.files_history = shared_files.advance(status.files_history, latest_s.is_some());
+        status.files_history = shared_files.update_after_listing(status.files_history, latest_s.is_some());
         status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
         status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
         status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));
     }
-    status.gone = context.target.absent();
-    status.place = context.target.place().or(status.place);
+    status.gone = context.target.unavailable_reason();
+    status.place = context.target.existing_directory().or(status.place);
     let path = Path::new(STATUS);
     let directory = path.parent().unwrap_or(Path::new(wire::STATE_DIR));
     fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;

@@ -5,10 +5,10 @@ use std::process::Stdio;
 use std::{fs, io};
 
 use backup::BackupName;
-use backup::seal::Sealer;
-use host_database::mariadb::{DATA, data_size};
+use backup::seal::ObjectEncryptor;
+use host_database::mariadb::{DATA_DIR, data_size};
 use host_system::Error;
-use host_system::command::Running;
+use host_system::command::ChildProcess;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupRecord, FailedVerification, ListedBackup, Verification};
@@ -16,8 +16,8 @@ use wire::transfer::Kind;
 
 use super::catch_up::Completeness;
 use super::context::Context;
-use super::progress::{self, Counted};
-use super::sealing::seal_error;
+use super::progress::{self, ProgressWriter};
+use super::sealing::encryption_error;
 use super::{backup_keys, contents, live, now_s, restore, sets};
 
 /// A temporary directory for mariabackup's metadata. No data is written here.
@@ -30,31 +30,31 @@ pub(super) fn take(
     completeness: Completeness,
     identity: Option<&Secret>,
 ) -> Result<(ListedBackup, Vec<String>), Error> {
-    let (name, record) = take_one(context, completeness, None)?;
+    let (name, record) = take_unverified(context, completeness, None)?;
     let mut listed = ListedBackup { record, verified: None, failed: None, reaches_s: None, of_another: false };
     if let Some(identity) = identity {
         listed.verified = Some(verify(context, &name.to_string(), identity)?);
-        backup_keys::adopt(context, identity)?;
+        backup_keys::adopt_legacy_backups(context, identity)?;
     }
-    super::record(Note::new("history-database-backup").with("name", &name));
-    progress::stage("remove");
+    super::record_history(Note::new("history-database-backup").with("name", &name));
+    progress::start_stage("remove");
     Ok((listed, prune(context, identity.is_some())?))
 }
 
-pub(super) fn take_one(
+pub(super) fn take_unverified(
     context: &Context,
     completeness: Completeness,
     held_until_s: Option<i64>,
 ) -> Result<(BackupName, BackupRecord), Error> {
-    let name = BackupName { begun_s: now_s(), host: context.config.host.clone() };
-    progress::stage("copy");
+    let name = BackupName { started_s: now_s(), host: context.config.host.clone() };
+    progress::start_stage("copy");
     // Written first: it checks that the target is available, and stops other hosts from starting a backup too.
-    context.target.put(&name.object("begun"), context.mark())?;
+    context.target.put(&name.object_name("begun"), context.marker_content())?;
     let written = write_backup(context, &name, completeness, held_until_s);
     if written.is_err() {
-        let _ = context.target.remove(&name.object(contents::KIND));
+        let _ = context.target.remove(&name.object_name(contents::OBJECT_KIND));
     }
-    let marker_removed = context.target.remove(&name.object("begun"));
+    let marker_removed = context.target.remove(&name.object_name("begun"));
     let record = written?;
     marker_removed?;
     Ok((name, record))
@@ -62,12 +62,12 @@ pub(super) fn take_one(
 
 /// Runs a test restore, and stores the result next to the backup.
 pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result<Verification, Error> {
-    let (parsed, _) = context.backup(name)?;
+    let (parsed, _) = context.find_backup(name)?;
     let restored = match restore::test_restore(context, name, identity) {
-        Err(error) if is_damage(&error, &parsed.object("age")) => {
+        Err(error) if is_damage(&error, &parsed.object_name("age")) => {
             let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
             let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Damaged(e.to_string()))?;
-            context.target.put(&parsed.object("failed"), &bytes)?;
+            context.target.put(&parsed.object_name("failed"), &bytes)?;
             return Err(error);
         }
         restored => restored?,
@@ -80,8 +80,8 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
         rows: restored.schemas.iter().map(|s| s.rows).sum(),
     };
     let bytes = serde_json::to_vec_pretty(&verification).map_err(|e| Error::Damaged(e.to_string()))?;
-    context.target.put(&parsed.object("verified"), &bytes)?;
-    restore::read_logs_before(context, &parsed, identity)?;
+    context.target.put(&parsed.object_name("verified"), &bytes)?;
+    restore::verify_logs_before(context, &parsed, identity)?;
     Ok(verification)
 }
 
@@ -114,40 +114,41 @@ fn write_backup(
     }
     let _ = fs::remove_dir_all(METADATA_DIR);
     fs::create_dir_all(METADATA_DIR).map_err(Error::file("cannot create the directory", METADATA_DIR))?;
-    let object_name = name.object("age");
+    let object_name = name.object_name("age");
     let object = context.target.write(&object_name)?;
-    let mut sealer = Sealer::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
-        .map_err(|e| seal_error(context, &object_name, e))?;
+    let mut sealer =
+        ObjectEncryptor::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
+            .map_err(|e| encryption_error(context, &object_name, e))?;
     let metadata_option = format!("--extra-lsndir={METADATA_DIR}");
     let socket = format!("--socket={}", host_database::mariadb::SOCKET);
     let target = format!("--target-dir={METADATA_DIR}");
     let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &metadata_option, &target];
-    let mut copy = Running::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
+    let mut copy = ChildProcess::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
-    let mut meter = progress::upload(Kind::DatabaseBackup, data_size(Path::new(DATA)));
-    let copied = io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer)));
+    let mut meter = progress::start_upload(Kind::DatabaseBackup, data_size(Path::new(DATA_DIR)));
+    let copied = io::copy(&mut stream, &mut meter.wrap(ProgressWriter(&mut sealer)));
     // If mariabackup failed, its error is the cause. If the target failed, mariabackup only reports a broken pipe.
     drop(stream);
-    match (copied, copy.end()) {
+    match (copied, copy.wait_checked()) {
         (Ok(_), ended) => ended?,
-        (Err(error), _) => return Err(context.target.failed(&error)),
+        (Err(error), _) => return Err(context.target.wrap_error(&error)),
     }
     // MariaDB 11.1 and later use the first name.
     let read = |name| fs::read_to_string(Path::new(METADATA_DIR).join(name)).ok();
     let metadata = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
     let _ = fs::remove_dir_all(METADATA_DIR);
-    let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| seal_error(context, &object_name, e))?;
-    object.finish().map_err(|e| context.target.failed(&e))?;
+    let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| encryption_error(context, &object_name, e))?;
+    object.finish().map_err(|e| context.target.wrap_error(&e))?;
     let record = BackupRecord {
         name: name.to_string(),
         cluster: context.credentials.cluster.clone(),
         host: name.host.clone(),
-        begun_s: name.begun_s,
+        begun_s: name.started_s,
         ended_s: now_s(),
         stored_bytes,
         raw_bytes,
         server,
-        gtid: gtid(&metadata),
+        gtid: parse_gtid(&metadata),
         canary,
         held_until_s,
         without_primary: completeness == Completeness::ReceivedOnly,
@@ -155,7 +156,7 @@ fn write_backup(
         time_zone: host_database::mariadb::time_zone::pinned(),
     };
     let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Damaged(e.to_string()))?;
-    if let Err(error) = context.target.put(&name.object("json"), &bytes) {
+    if let Err(error) = context.target.put(&name.object_name("json"), &bytes) {
         let _ = context.target.remove(&object_name);
         return Err(error);
     }
@@ -164,7 +165,7 @@ fn write_backup(
 
 /// Parses the GTID from mariabackup's metadata: `binlog_pos = filename 'mariadb-bin.000003', position '790', GTID of
 /// the last change '0-1-6'`.
-fn gtid(description: &str) -> String {
+fn parse_gtid(description: &str) -> String {
     let line = description.lines().find(|l| l.starts_with("binlog_pos"));
     line.and_then(|l| l.split_once("GTID of the last change '")?.1.split_once('\''))
         .map(|(g, _)| g.to_owned())
@@ -173,11 +174,11 @@ fn gtid(description: &str) -> String {
 
 /// Removes one of this cluster's backups. The marker identifies the remains of an interrupted removal.
 pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> {
-    context.target.put(&name.object("begun"), context.mark())?;
+    context.target.put(&name.object_name("begun"), context.marker_content())?;
     // The record is removed first: without it, the rest no longer counts as a backup.
-    ["json", "verified", "failed", contents::KIND, "age", "begun"]
+    ["json", "verified", "failed", contents::OBJECT_KIND, "age", "begun"]
         .iter()
-        .try_for_each(|kind| context.target.remove(&name.object(kind)))
+        .try_for_each(|kind| context.target.remove(&name.object_name(kind)))
 }
 
 /// Applies retention, and removes the remains of this host's interrupted backups. `proven` means that a key has shown
@@ -185,27 +186,28 @@ pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> 
 pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
     context.target.abort_stale_uploads(&context.config.host, now_s());
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
-    let mut expired = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
+    let mut expired =
+        backup::select_expired(context.config.keep, &backups, &binlogs, context.ownership(proven), now_s());
     // A set is restored without binary logs, so it keeps none.
-    let in_sets = sets::parts(context, |set| Some(set.database?.backup))?;
+    let in_sets = sets::referenced_backups(context, |set| Some(set.database?.backup))?;
     expired.backups.retain(|name| !in_sets.contains(name));
     for name in expired.backups.iter().filter_map(|n| BackupName::parse(n)) {
         remove(context, &name)?;
     }
     for binlog in &expired.binlogs {
-        context.target.remove(&binlog.object())?;
+        context.target.remove(&binlog.object_name())?;
     }
     let complete: Vec<_> = backups.iter().map(|b| b.record.name.as_str()).collect();
     for object in context.target.list("base/")? {
         // This host takes one backup at a time, so any other marker of its own is left from an interruption.
         if let Some((name, "begun")) = BackupName::from_object_name(&object)
             && name.host == context.config.host
-            && context.target.get(&object, 1 << 10).unwrap_or_default() == context.mark()
+            && context.target.get(&object, 1 << 10).unwrap_or_default() == context.marker_content()
         {
             if complete.contains(&name.to_string().as_str()) {
                 context.target.remove(&object)?;
             } else {
-                context.target.abandon(&name.object("age"));
+                context.target.remove_partial(&name.object_name("age"));
                 remove(context, &name)?;
             }
         }
@@ -220,7 +222,7 @@ mod tests {
     #[test]
     fn the_gtid_is_parsed_from_mariabackup_metadata() {
         let line = "binlog_pos = filename 'mariadb-bin.000003', position '790', GTID of the last change '0-1-6,1-2-3'";
-        assert_eq!(gtid(&format!("uuid = x\n{line}\ninnodb_from_lsn = 0\n")), "0-1-6,1-2-3");
-        assert_eq!(gtid("uuid = x\n"), "");
+        assert_eq!(parse_gtid(&format!("uuid = x\n{line}\ninnodb_from_lsn = 0\n")), "0-1-6,1-2-3");
+        assert_eq!(parse_gtid("uuid = x\n"), "");
     }
 }

@@ -16,7 +16,7 @@ use super::context::{self, Context};
 use super::{files, live, now_s, ship, snapshots, status, take};
 
 /// A backup that is still unverified after this long is verified by any host that has the key.
-const UNVERIFIED_S: i64 = 30 * 60;
+const VERIFY_AFTER_S: i64 = 30 * 60;
 /// Time for the previous host to start, and for the mount to appear after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
 const NOT_DUE: &str =
@@ -32,7 +32,7 @@ pub fn run_backup_timer() -> ExitCode {
         };
         std::thread::sleep(delay);
         status::run_recorded_backup(&context, || {
-            let due = || context.begun().map(|begun| backup::is_due(now_s(), context.config.interval_s, begun));
+            let due = || context.start_times().map(|begun| backup::is_due(now_s(), context.config.interval_s, begun));
             if !due()? {
                 return Ok(NOT_DUE.to_owned());
             }
@@ -67,7 +67,7 @@ pub fn run_archive_timer() -> ExitCode {
         let shipped = status::run_recorded(&context, || ship::ship(&context).and_then(|until| taken.map(|()| until)))?;
         let last = context.backups()?.into_iter().rfind(|b| !b.of_another);
         let late =
-            last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > UNVERIFIED_S);
+            last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > VERIFY_AFTER_S);
         if let (Some(late), Some(identity), Ok(_lock)) = (late, identity()?, context::try_lock_database()) {
             status::run_recorded_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
@@ -94,7 +94,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
         earlier_hosts.for_each(|_| std::thread::sleep(FILES_WAIT));
         Retry::new(FILES_WAIT, Duration::from_secs(1)).until_true(|| host_system::shared_mount::probe().ok);
         let take = || {
-            if !files::present(&context)?.is_due(context.cluster_id(), context.config.interval_s, now_s()) {
+            if !files::list_stored(&context)?.is_due(context.cluster_id(), context.config.interval_s, now_s()) {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _lock = context::try_lock_files()?;

@@ -6,23 +6,23 @@ use std::path::{Path, PathBuf};
 
 use host_system::Error;
 use secret::Secret;
-use wire::backup::MISSED;
+use wire::backup::MISSED_PATHS_FILE;
 use wire::kubernetes::VOLUMES;
 
 use super::context::Context;
 use super::{files, now_s};
 
 /// The staging directory in the storage root. Backups exclude names that start with `.quorate.`.
-const STAGED: &str = ".quorate.staged-volumes";
+const STAGING_DIR: &str = ".quorate.staged-volumes";
 
 /// Returns the staging directory, and the number of paths that are missing from the backup.
 pub(super) fn stage(context: &Context, backup: &str, keys: &Secret) -> Result<(PathBuf, u64), Error> {
-    let staged = files::mount()?.join(STAGED);
+    let staged = files::readable_mount()?.join(STAGING_DIR);
     match fs::remove_dir_all(&staged) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(Error::file("cannot remove", &staged)(error)),
         _ => {}
     }
-    match files::restore(context, backup, keys, &[VOLUMES.to_owned()], STAGED) {
+    match files::restore(context, backup, keys, &[VOLUMES.to_owned()], STAGING_DIR) {
         // No volume had been claimed yet.
         Err(Error::Noted(note))
             if note.code == "files-no-such" && note.args.get("path").is_some_and(|it| it == VOLUMES) =>
@@ -37,11 +37,11 @@ pub(super) fn stage(context: &Context, backup: &str, keys: &Secret) -> Result<(P
 
 /// Returns the directory with the previous volumes.
 pub(super) fn replace() -> Result<Option<PathBuf>, Error> {
-    replace_in(&files::mount()?, now_s())
+    replace_in(&files::readable_mount()?, now_s())
 }
 
 fn replace_in(storage: &Path, now_s: i64) -> Result<Option<PathBuf>, Error> {
-    let (staging, live) = (storage.join(STAGED), storage.join(VOLUMES));
+    let (staging, live) = (storage.join(STAGING_DIR), storage.join(VOLUMES));
     let staged = staging.join(VOLUMES);
     fs::metadata(&staged).map_err(Error::file("cannot inspect", &staged))?;
     let previous_dir = storage.join(format!("replaced-volumes-{}", backup::format_timestamp(now_s)));
@@ -53,7 +53,7 @@ fn replace_in(storage: &Path, now_s: i64) -> Result<Option<PathBuf>, Error> {
     };
     fs::rename(&staged, &live).map_err(Error::file("cannot create", &live))?;
     fs::File::open(storage).and_then(|root| root.sync_all()).map_err(Error::file("cannot flush", storage))?;
-    let _ = fs::remove_file(staging.join(MISSED));
+    let _ = fs::remove_file(staging.join(MISSED_PATHS_FILE));
     let _ = fs::remove_dir(&staging);
     Ok(previous)
 }
@@ -65,14 +65,14 @@ mod tests {
     #[test]
     fn replacing_volumes_requires_staged_ones_and_keeps_the_previous_ones() {
         let storage = tempfile::tempdir().unwrap();
-        let (live, staged) = (storage.path().join(VOLUMES), storage.path().join(STAGED).join(VOLUMES));
+        let (live, staged) = (storage.path().join(VOLUMES), storage.path().join(STAGING_DIR).join(VOLUMES));
         fs::create_dir_all(live.join("newer")).unwrap();
         assert!(replace_in(storage.path(), 0).is_err() && live.join("newer").exists());
 
         fs::create_dir_all(staged.join("older")).unwrap();
         let previous = replace_in(storage.path(), 0).unwrap().unwrap();
         assert!(previous.join("newer").exists() && live.join("older").exists());
-        assert!(!live.join("newer").exists() && !storage.path().join(STAGED).exists());
+        assert!(!live.join("newer").exists() && !storage.path().join(STAGING_DIR).exists());
 
         fs::remove_dir_all(&live).unwrap();
         fs::create_dir_all(staged.join("older")).unwrap();

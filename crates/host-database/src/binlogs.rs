@@ -33,7 +33,7 @@ pub fn is_current(session: &mut Session) -> Result<bool, SessionError> {
         let lag_s = source.get("seconds_behind_master").and_then(|s| s.parse::<u64>().ok());
         is_yes("slave_io_running") && is_yes("slave_sql_running") && lag_s.is_some_and(|s| s <= MAX_LAG_S)
     };
-    let sources = session.named("SHOW ALL SLAVES STATUS")?;
+    let sources = session.named_rows("SHOW ALL SLAVES STATUS")?;
     Ok(sources.is_empty() || sources.iter().any(has_low_lag))
 }
 
@@ -48,15 +48,15 @@ fn binlogs(session: &mut Session) -> Result<Option<Vec<PathBuf>>, Error> {
 
 /// Rotates the binary log. `LOCAL`, because the other members have their own logs.
 fn flush_binlogs(session: &mut Session) -> Result<(), Error> {
-    session.change("FLUSH LOCAL BINARY LOGS")?;
+    session.execute("FLUSH LOCAL BINARY LOGS")?;
     Ok(())
 }
 
 /// A closed log: its start time, its sequence number, the time until which it has every write, and its path.
-pub type Closed = (i64, u32, i64, PathBuf);
+pub type ClosedLog = (i64, u32, i64, PathBuf);
 
 /// Rotates the binary log, and returns all closed logs. `None` if binary logging is off.
-pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
+pub fn rotate_and_list(session: &mut Session) -> Result<Option<Vec<ClosedLog>>, Error> {
     if binlogs(session)?.is_none() {
         return Ok(None);
     }
@@ -65,20 +65,20 @@ pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
     let pair = |pair: &[PathBuf]| {
         let [log, next] = pair else { return None };
         // Purged by the server in the meantime: it was archived before, or is lost.
-        let (Ok(head), Ok(next_head)) = (read_head(log), read_head(next)) else { return None };
-        Some((head.begun_s, head.sequence, complete_until(log, next, &next_head).ok()?, log.clone()))
+        let (Ok(head), Ok(next_head)) = (read_header(log), read_header(next)) else { return None };
+        Some((head.started_s, head.sequence, complete_until(log, next, &next_head).ok()?, log.clone()))
     };
     Ok(Some(logs.windows(2).filter_map(pair).collect()))
 }
 
-struct Head {
-    begun_s: i64,
+struct LogHeader {
+    started_s: i64,
     sequence: u32,
     /// Whether this is the first log after a server start.
     follows_start: bool,
 }
 
-fn read_head(path: &Path) -> Result<Head, Error> {
+fn read_header(path: &Path) -> Result<LogHeader, Error> {
     let mut bytes = [0; CREATED_OFFSET + 4];
     let mut file = fs::File::open(path).map_err(Error::file("cannot open", path))?;
     file.read_exact(&mut bytes).map_err(Error::file("cannot read", path))?;
@@ -86,7 +86,7 @@ fn read_head(path: &Path) -> Result<Head, Error> {
     match sequence {
         Some(sequence) if bytes.starts_with(&MAGIC) => {
             let (begun_s, follows_start) = (u32_at(&bytes, MAGIC.len()).into(), u32_at(&bytes, CREATED_OFFSET) != 0);
-            Ok(Head { begun_s, sequence, follows_start })
+            Ok(LogHeader { started_s: begun_s, sequence, follows_start })
         }
         _ => Err(Error::Noted(Note::new("backup-no-binlog").with("path", path.display()))),
     }
@@ -94,9 +94,9 @@ fn read_head(path: &Path) -> Result<Head, Error> {
 
 /// The time until which `log` has every write. A server that cannot open the next log in a rotation keeps committing
 /// without one, until it is restarted. The log then ends before the next one begins, which is a gap in the archive.
-fn complete_until(log: &Path, next: &Path, next_head: &Head) -> io::Result<i64> {
+fn complete_until(log: &Path, next: &Path, next_head: &LogHeader) -> io::Result<i64> {
     let failed_s = if next_head.follows_start { rotated_at(log, next)? } else { None };
-    Ok(failed_s.map_or(next_head.begun_s, |at_s| at_s.min(next_head.begun_s - 1)))
+    Ok(failed_s.map_or(next_head.started_s, |at_s| at_s.min(next_head.started_s - 1)))
 }
 
 /// The timestamp of the log's last event, if it is a Rotate event that points to `next`.

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
-use components::agent_config::Access;
+use components::agent_config::EtcdAccess;
 use net::mtls;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ use wire::facts::EtcdMember;
 
 use super::error::EtcdError;
 use super::reply::{ErrorReply, GrantReply, KeepAliveReply, Members, Range, RangeReply, Status, TxnReply};
-use super::txn::{Change, Swap, Txn, b64};
+use super::txn::{Change, Txn, TxnOutcome, b64};
 
 /// The time for one of several endpoints to accept a connection, or to answer a request that can be retried.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
@@ -63,12 +63,12 @@ enum RetryPolicy {
 
 impl Client {
     /// Reads the certificates. Connects on the first request.
-    pub fn new(access: &Access) -> Result<Self, EtcdError> {
+    pub fn new(access: &EtcdAccess) -> Result<Self, EtcdError> {
         Self::with_preference(access, &EndpointPreference::default())
     }
 
     /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
-    pub fn with_preference(access: &Access, preference: &EndpointPreference) -> Result<Self, EtcdError> {
+    pub fn with_preference(access: &EtcdAccess, preference: &EndpointPreference) -> Result<Self, EtcdError> {
         let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
         let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
@@ -147,9 +147,9 @@ impl Client {
 
     /// Executes a transaction. Unless the error is [`EtcdError::is_not_applied`], it may have been applied, or may
     /// still be.
-    pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, EtcdError> {
+    pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<TxnOutcome, EtcdError> {
         let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), RetryPolicy::Never, deadline)?;
-        Ok(if succeeded { Swap::Done(header.revision) } else { Swap::Changed })
+        Ok(if succeeded { TxnOutcome::Committed(header.revision) } else { TxnOutcome::CompareFailed })
     }
 
     /// Puts a value unconditionally, and returns the revision.
@@ -170,8 +170,10 @@ impl Client {
 
     fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, EtcdError> {
         match self.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)? {
-            Swap::Done(revision) => Ok(revision),
-            Swap::Changed => Err(EtcdError::Indeterminate("etcd rejected an unconditional transaction".to_owned())),
+            TxnOutcome::Committed(revision) => Ok(revision),
+            TxnOutcome::CompareFailed => {
+                Err(EtcdError::Indeterminate("etcd rejected an unconditional transaction".to_owned()))
+            }
         }
     }
 

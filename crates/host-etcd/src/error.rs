@@ -27,7 +27,7 @@ pub enum EtcdError {
 const NOT_APPLIED_CODES: [u64; 7] = [3, 5, 6, 7, 9, 11, 16];
 const NOT_FOUND: u64 = 5;
 /// etcd also returns this gRPC code for too many or too large requests.
-const EXHAUSTED: u64 = 8;
+const RESOURCE_EXHAUSTED: u64 = 8;
 
 impl EtcdError {
     /// Whether a change certainly was not made.
@@ -55,7 +55,7 @@ impl EtcdError {
 
     /// Whether etcd rejects all writes because its database has reached its quota.
     pub fn is_quota_exceeded(&self) -> bool {
-        matches!(self, Self::Refused { code: EXHAUSTED, message } if message.contains("database space exceeded"))
+        matches!(self, Self::Refused { code: RESOURCE_EXHAUSTED, message } if message.contains("database space exceeded"))
     }
 
     /// Whether etcd rejects writes because of the CORRUPT alarm.

@@ -21,7 +21,7 @@ use serde_json::Value;
 use wire::Note;
 
 use super::reply::Status;
-use super::{Access, Client};
+use super::{Client, EtcdAccess};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 /// Hashing before a start counts against the unit's start timeout. The monitor verifies larger databases afterwards.
@@ -65,7 +65,7 @@ enum Verdict {
 }
 
 /// Runs before each start of the member.
-pub fn starting(unit: &str) -> Result<(), Error> {
+pub fn pre_start(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
     let _ = fs::remove_file(&member.initial_check);
     let voters = member.peers.len() + 1;
@@ -88,7 +88,7 @@ pub fn starting(unit: &str) -> Result<(), Error> {
 }
 
 /// Runs after each exit of the member.
-pub fn stopped(unit: &str) -> Result<(), Error> {
+pub fn post_stop(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
     let has_intact_peers = member.initial_check.exists();
     if !has_intact_peers || env::var("SERVICE_RESULT").is_ok_and(|result| result == "success") {
@@ -155,7 +155,7 @@ fn sleep_or_upgrade(pause: Duration) -> Result<(), Error> {
 }
 
 /// Why the member was taken out of service, if it was. Only root can read this.
-pub(super) fn damage(unit: &str) -> Option<Note> {
+pub(super) fn damage_note(unit: &str) -> Option<Note> {
     let member = LocalEtcdMember::load(unit, |path| fs::read_to_string(path).ok())?;
     Some(Note::new("etcd-damaged").with("evidence", fs::read_to_string(member.damage_marker).ok()?))
 }
@@ -176,7 +176,7 @@ fn quarantine(member: &LocalEtcdMember, evidence: &str) -> Result<(), Error> {
     tracing::error!(unit = member.unit, evidence, "stopping the damaged member; `quorate apply` replaces its data");
     // Stop the member even if its disk rejects the marker.
     let marked = store::replace(&member.damage_marker, evidence.as_bytes(), 0o644);
-    command::succeed("systemctl", &["stop", "--no-block", member.unit], command::DEFAULT_TIMEOUT).and(marked)
+    command::run_checked("systemctl", &["stop", "--no-block", member.unit], command::DEFAULT_TIMEOUT).and(marked)
 }
 
 /// The verdict if one is possible now, and whether a large database was hashed for it.
@@ -188,9 +188,9 @@ fn compare(member: &LocalEtcdMember) -> Option<(Option<Verdict>, bool)> {
     if voters.len() < 3 {
         return None;
     }
-    let endpoints: Vec<_> = voters.iter().filter_map(|voter| address(voter.client_urls.first()?)).collect();
+    let endpoints: Vec<_> = voters.iter().filter_map(|voter| parse_address(voter.client_urls.first()?)).collect();
     let (own, all) = (member.access.endpoints.first()?, statuses(&member.access, &endpoints));
-    let sample = sample(own, &all, voters.len())?;
+    let sample = select_sample(own, &all, voters.len())?;
     let mut found = hashes(&member.access, &sample, voters.len(), HASH_TIMEOUT);
     if sample.len() < all.len() && is_disputed(&found, voters.len()) {
         found = hashes(&member.access, &all, voters.len(), HASH_TIMEOUT);
@@ -203,10 +203,10 @@ fn is_large(statuses: &Statuses) -> bool {
 }
 
 /// The members to hash for a verdict on `own`. `None` if they would not include it, or would not be a majority.
-fn sample(own: &SocketAddr, all: &Statuses, voters: usize) -> Option<Statuses> {
+fn select_sample(own: &SocketAddr, all: &Statuses, voters: usize) -> Option<Statuses> {
     let mut sample = all.clone();
     if is_large(all) && !all.values().any(Status::has_corrupt_alarm) {
-        sample.retain(|_, status| status.leader != status.member());
+        sample.retain(|_, status| status.leader != status.member_id());
     }
     (sample.contains_key(own) && sample.len() > voters / 2).then_some(sample)
 }
@@ -233,9 +233,9 @@ fn peers_agree(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> bool {
 }
 
 /// Omits the endpoints that do not respond.
-fn statuses(access: &Access, endpoints: &[SocketAddr]) -> Statuses {
+fn statuses(access: &EtcdAccess, endpoints: &[SocketAddr]) -> Statuses {
     let status = |endpoint: SocketAddr| {
-        let client = Client::new(&Access { endpoints: vec![endpoint], ..access.clone() }).ok()?;
+        let client = Client::new(&EtcdAccess { endpoints: vec![endpoint], ..access.clone() }).ok()?;
         Some((endpoint, client.status(Instant::now() + STATUS_TIMEOUT).ok()?))
     };
     thread::scope(|scope| {
@@ -245,7 +245,7 @@ fn statuses(access: &Access, endpoints: &[SocketAddr]) -> Statuses {
 }
 
 /// The members' hashes at a revision that all of them have, if they are a majority.
-fn hashes(access: &Access, members: &Statuses, voters: usize, limit: Duration) -> BTreeMap<SocketAddr, KvHash> {
+fn hashes(access: &EtcdAccess, members: &Statuses, voters: usize, limit: Duration) -> BTreeMap<SocketAddr, KvHash> {
     let urls: Vec<_> = members.keys().map(|endpoint| format!("https://{endpoint}")).collect();
     let common = members.values().map(Status::revision).min().filter(|_| urls.len() > voters / 2);
     let Some(common) = common else { return BTreeMap::new() };
@@ -256,7 +256,12 @@ fn hashes(access: &Access, members: &Statuses, voters: usize, limit: Duration) -
 }
 
 /// Uses etcdctl, because the JSON gateways of etcd 3.4 and 3.5 have one path for both Hash and HashKV.
-fn hash_kv(access: &Access, urls: &[String], revision: Option<u64>, limit: Duration) -> BTreeMap<SocketAddr, KvHash> {
+fn hash_kv(
+    access: &EtcdAccess,
+    urls: &[String],
+    revision: Option<u64>,
+    limit: Duration,
+) -> BTreeMap<SocketAddr, KvHash> {
     let options = [
         format!("--endpoints={}", urls.join(",")),
         format!("--cacert={}", access.ca.display()),
@@ -279,12 +284,12 @@ fn hash_kv(access: &Access, urls: &[String], revision: Option<u64>, limit: Durat
             response["compact_revision"].as_i64().unwrap_or(0),
             revision.or(response["header"]["revision"].as_u64())?,
         );
-        Some((address(result["Endpoint"].as_str()?)?, KvHash { scope, hash: response["hash"].as_u64()? }))
+        Some((parse_address(result["Endpoint"].as_str()?)?, KvHash { scope, hash: response["hash"].as_u64()? }))
     };
     results.iter().filter_map(parse).collect()
 }
 
-fn address(url: &str) -> Option<SocketAddr> {
+fn parse_address(url: &str) -> Option<SocketAddr> {
     url.strip_prefix("https://")?.parse().ok()
 }
 
@@ -320,7 +325,7 @@ mod tests {
                 let status = json!({ "header": header, "leader": "1", "dbSizeInUse": size, "errors": errors });
                 (endpoint(id), serde_json::from_value(status).unwrap())
             };
-            let sample = sample(&endpoint(own), &responding.iter().copied().map(status).collect(), 3);
+            let sample = select_sample(&endpoint(own), &responding.iter().copied().map(status).collect(), 3);
             sample.map(|sample| sample.keys().map(SocketAddr::port).collect::<Vec<_>>())
         };
         assert_eq!(sampled(1, &[1, 2, 3], LARGE_BYTES - 1, &[]), Some(vec![1, 2, 3]));

@@ -11,7 +11,7 @@ use wire::Note;
 use wire::facts::EtcdMember;
 use wire::network::NetworkReport;
 
-use super::{Access, Client, EtcdError};
+use super::{Client, EtcdAccess, EtcdError};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 const QUERY_TIMEOUT: Duration = Duration::from_millis(500);
@@ -19,7 +19,7 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 /// etcd rejects writes for an election timeout during each failed transfer.
 const FAILURE_BACKOFF: Duration = Duration::from_secs(5);
 
-pub(super) fn watch(access: &Access) -> ! {
+pub(super) fn watch(access: &EtcdAccess) -> ! {
     let mut failures = 0;
     loop {
         thread::sleep(CHECK_INTERVAL);
@@ -32,17 +32,18 @@ pub(super) fn watch(access: &Access) -> ! {
 }
 
 /// Each earlier failure selects the next candidate.
-fn resign_if_impaired(access: &Access, failures: usize) -> Result<(), EtcdError> {
-    let local = network_quality::local();
+fn resign_if_impaired(access: &EtcdAccess, failures: usize) -> Result<(), EtcdError> {
+    let local = network_quality::local_report();
     if local.as_ref().is_some_and(|report| report.own_impairment().is_none()) {
         return Ok(());
     }
     let client = Client::new(access)?;
-    let Some(status) = client.status(Instant::now() + QUERY_TIMEOUT).ok().filter(|it| it.leader == it.member()) else {
+    let Some(status) = client.status(Instant::now() + QUERY_TIMEOUT).ok().filter(|it| it.leader == it.member_id())
+    else {
         return Ok(());
     };
     let mut candidates = client.members(Instant::now() + QUERY_TIMEOUT)?;
-    let report = local.or_else(|| report_of_peers(status.member(), &candidates)).unwrap_or_default();
+    let report = local.or_else(|| report_of_peers(status.member_id(), &candidates)).unwrap_or_default();
     let Some(impairment) = report.own_impairment() else { return Ok(()) };
     candidates.retain(|member| !member.learner && !report.impaired.contains_key(&member.name));
     // A status request would need a TLS handshake, which does not pass an MTU black hole.

@@ -20,29 +20,29 @@ pub mod snapshot;
 mod txn;
 
 pub use client::{Client, EndpointPreference};
-pub use components::agent_config::Access;
+pub use components::agent_config::EtcdAccess;
 pub use error::EtcdError;
-pub use membership::{change, change_of_kubernetes};
+pub use membership::{change, change_kubernetes_etcd};
 pub use probe::{member, members};
 pub use purge::purge_history;
 pub use reply::{Entry, Range, Status};
-pub use txn::{Change, Compare, Swap, Txn};
+pub use txn::{Change, Compare, Txn, TxnOutcome};
 
 fn settings() -> String {
     std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default()
 }
 
 /// Access to this host's own member, for root.
-pub fn local_access() -> Access {
+pub fn local_access() -> EtcdAccess {
     components::etcd_access(&[components::etcd_own_address(&settings())])
 }
 
 /// Access to the local member of the Kubernetes etcd, on a control plane node.
-pub fn kubernetes_access() -> Access {
+pub fn kubernetes_access() -> EtcdAccess {
     components::kube_etcd_access(&[([127, 0, 0, 1], components::reserved::KUBE_ETCD_PORTS[0]).into()])
 }
 
 /// The data directory of this host's own member.
-fn data() -> &'static std::path::Path {
+fn data_dir() -> &'static std::path::Path {
     std::path::Path::new(components::etcd_own_data(&settings()))
 }

@@ -16,7 +16,7 @@ use wire::{EtcdChange, Note};
 use super::relocation::{rename_host, start_redirected, update_peers};
 use super::retries::{change_error, request_deadline, retry_change};
 use super::snapshot::{activate_restored, restore, set_aside};
-use super::{Access, Client, EtcdError};
+use super::{Client, EtcdAccess, EtcdError};
 
 /// etcd rejects membership changes until the members have been connected for five seconds, and the other hosts'
 /// firewalls may have only just been opened.
@@ -26,7 +26,7 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// Applies a change to the member `name`, using the endpoints in `endpoints`.
 pub fn change(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    change_in(&components::etcd_access(endpoints), (components::ETCD_UNITS[0], super::data()), name, change)?;
+    change_in(&components::etcd_access(endpoints), (components::ETCD_UNITS[0], super::data_dir()), name, change)?;
     // Once its data is set aside, the member no longer needs to be restricted to local clients.
     let allows_remote_clients =
         matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
@@ -34,7 +34,7 @@ pub fn change(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Resu
 }
 
 /// A new member notifies systemd only after it has caught up, which may exceed the usual start timeout.
-fn allow_for_catching_up(unit: &str, is_extended: bool) -> Result<(), Error> {
+fn extend_start_timeout(unit: &str, is_extended: bool) -> Result<(), Error> {
     let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
     unit::mark_reload_pending()?;
     let drop_in = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP_TIMEOUT.as_secs());
@@ -42,20 +42,20 @@ fn allow_for_catching_up(unit: &str, is_extended: bool) -> Result<(), Error> {
 }
 
 /// Like [`change`], for the Kubernetes etcd.
-pub fn change_of_kubernetes(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
+pub fn change_kubernetes_etcd(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
     let member = (components::ETCD_UNITS[1], Path::new(components::reserved::KUBE_ETCD_DATA));
     let changed = change_in(&components::kube_etcd_access(endpoints), member, name, change);
-    changed.map_err(|error| Error::Noted(Note::of_kube_etcd(&error.note())))
+    changed.map_err(|error| Error::Noted(Note::for_kube_etcd(&error.note())))
 }
 
-fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &EtcdChange) -> Result<(), Error> {
+fn change_in(access: &EtcdAccess, (unit, data): (&str, &Path), name: &str, change: &EtcdChange) -> Result<(), Error> {
     let client = Client::new(access).map_err(|e| change_error(name, &e))?;
     match change {
         EtcdChange::Join { peer_url, flag } => {
             let is_this_member = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
             let members = retry_change(name, CHANGE_TIMEOUT, || join(&client, peer_url, is_this_member))?;
             set_aside(data)?;
-            allow_for_catching_up(unit, true)?;
+            extend_start_timeout(unit, true)?;
             let others = members.iter().filter(|m| !is_this_member(m)).flat_map(initial_cluster_entries);
             let all: Vec<_> = others.chain([format!("{name}={peer_url}")]).collect();
             let environment = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
@@ -69,7 +69,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
                 None => Err(EtcdError::Indeterminate("the member has not started yet".to_owned())),
             }
         })
-        .and_then(|()| allow_for_catching_up(unit, false)),
+        .and_then(|()| extend_start_timeout(unit, false)),
         EtcdChange::Restore { snapshot, peer_url } => restore(data, name, snapshot, peer_url),
         EtcdChange::SetAside { restored: false } => set_aside(data),
         EtcdChange::SetAside { restored: true } => activate_restored(data),

@@ -10,22 +10,22 @@ use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::facts::EtcdMember;
 use wire::{NOT_JOINED, Note, reading};
 
-use super::{Access, Change, Client, Compare, EtcdError, Txn};
+use super::{Change, Client, Compare, EtcdAccess, EtcdError, Txn};
 
 /// The key of the probe's transaction. It is never written.
 const KEY: &str = "quorate/probe";
 /// No key has this modification revision, because etcd's first write has revision 2.
-const NEVER: u64 = 1;
+const IMPOSSIBLE_REVISION: u64 = 1;
 /// For the member list, which a member does not return while it waits for its peers.
 const MEMBER_LIST_TIMEOUT: Duration = Duration::from_millis(800);
 /// The note argument for the unit whose journal the operator should read.
-const UNIT: &str = "unit";
+const UNIT_ARG: &str = "unit";
 
 /// The client of the last successful probe, so that a daemon does not need a TLS handshake for every probe.
-static CACHED_CLIENT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
+static CACHED_CLIENT: Mutex<Option<(EtcdAccess, Client)>> = Mutex::new(None);
 
 /// The cached client if it has the same `access`, or a new one.
-fn client(access: &Access) -> Result<Client, EtcdError> {
+fn client(access: &EtcdAccess) -> Result<Client, EtcdError> {
     match CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner).take() {
         Some((cached, client)) if cached == *access => Ok(client),
         _ => Client::new(access),
@@ -35,21 +35,21 @@ fn client(access: &Access) -> Result<Client, EtcdError> {
 /// The members that the etcd at `address` lists, within 0.8 s. The error is a message for the operator.
 pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Result<Vec<EtcdMember>, String> {
     let deadline = Instant::now() + MEMBER_LIST_TIMEOUT;
-    client(&Access::one(address, ca, certificate, key))
+    client(&EtcdAccess::for_member(address, ca, certificate, key))
         .and_then(|client| client.members(deadline))
         .map_err(|error| format!("etcd at {address}: {error}"))
 }
 
-pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+pub fn member(address: SocketAddr, access: &EtcdAccess, expected: &[String]) -> ProbeResult {
     let mut seen = probe_member(address, access, expected);
     let is_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
     if !seen.ok {
-        seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(is_kubernetes)]).or(seen.note);
+        seen.note = super::integrity::damage_note(components::ETCD_UNITS[usize::from(is_kubernetes)]).or(seen.note);
     }
     if is_kubernetes {
         let with_kube_unit =
-            |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
-        seen.note = seen.note.map(with_kube_unit).as_ref().map(Note::of_kube_etcd);
+            |note: Note| if note.args.contains_key(UNIT_ARG) { note.with(UNIT_ARG, "quorate-kube-etcd") } else { note };
+        seen.note = seen.note.map(with_kube_unit).as_ref().map(Note::for_kube_etcd);
         seen.readings.entry(wire::LEADS.to_owned()).and_modify(|value| value.insert_str(0, "kube-"));
     } else if !seen.ok && Path::new(components::ETCD_LOCAL_ONLY).exists() {
         seen.note = Some(components::etcd_own_local_only(&super::settings()));
@@ -57,50 +57,50 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
     seen
 }
 
-fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+fn probe_member(address: SocketAddr, access: &EtcdAccess, expected: &[String]) -> ProbeResult {
     let deadline = Instant::now() + PROBE_TIMEOUT;
     let client = match client(access) {
         Ok(client) => client,
-        Err(error) => return ProbeResult::bad(note(&error, address)),
+        Err(error) => return ProbeResult::failed(note(&error, address)),
     };
     // The member's status comes first: it needs no quorum, and explains why the next request may fail.
     let status = match client.status(deadline) {
         Ok(status) => status,
-        Err(error) => return ProbeResult::bad(note(&error, address)),
+        Err(error) => return ProbeResult::failed(note(&error, address)),
     };
     // A write whose condition never holds. It is replicated and rejected like any other write, but creates no key.
     let write = Txn {
-        compares: vec![Compare::Modified { key: KEY.to_owned(), revision: NEVER }],
+        compares: vec![Compare::Modified { key: KEY.to_owned(), revision: IMPOSSIBLE_REVISION }],
         changes: vec![Change::Put { key: KEY.to_owned(), value: vec![], lease: None }],
     };
     // A member can reject a write without contacting the others. A linearizable read proves the quorum that leases
     // need.
     let alarm = |note| match client.range(KEY, deadline) {
-        Ok(_) => ProbeResult::bad(note).reading(wire::READ_ONLY, "yes"),
-        Err(_) => ProbeResult::bad(note),
+        Ok(_) => ProbeResult::failed(note).with_reading(wire::READ_ONLY, "yes"),
+        Err(_) => ProbeResult::failed(note),
     };
     let seen = match client.txn(&write, deadline) {
         Ok(_) => match client.members(deadline) {
             Ok(members) => compare(expected, &members),
-            Err(error) => ProbeResult::bad(note(&error, address)),
+            Err(error) => ProbeResult::failed(note(&error, address)),
         },
-        Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
-        Err(EtcdError::TimedOut) => ProbeResult::bad(Note::new("etcd-no-quorum")),
+        Err(_) if status.leaderless() => ProbeResult::failed(Note::new("etcd-no-leader")),
+        Err(EtcdError::TimedOut) => ProbeResult::failed(Note::new("etcd-no-quorum")),
         Err(error) if error.is_quota_exceeded() => {
-            alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
+            alarm(Note::new("etcd-full").with("address", address)).with_reading(ETCD_FULL.reading, 1)
         }
-        Err(error) if error.is_corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
-        Err(error) => ProbeResult::bad(note(&error, address)),
+        Err(error) if error.is_corrupt() => alarm(Note::new("etcd-corrupt")).with_reading(ETCD_CORRUPT.reading, 1),
+        Err(error) => ProbeResult::failed(note(&error, address)),
     };
     if seen.ok {
         *CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
     }
-    let seen = if status.leader == status.member() { seen.reading(wire::LEADS, "etcd") } else { seen };
-    seen.reading("version", &status.version)
-        .reading("member", status.member())
-        .reading(reading::ETCD_LEADER, &status.leader)
-        .reading("raftTerm", status.raft_term())
-        .reading("raftIndex", &status.raft_index)
+    let seen = if status.leader == status.member_id() { seen.with_reading(wire::LEADS, "etcd") } else { seen };
+    seen.with_reading("version", &status.version)
+        .with_reading("member", status.member_id())
+        .with_reading(reading::ETCD_LEADER, &status.leader)
+        .with_reading("raftTerm", status.raft_term())
+        .with_reading("raftIndex", &status.raft_index)
 }
 
 /// A membership mismatch only adds a note, because this member still serves. An empty `expected` skips the comparison.
@@ -121,20 +121,20 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
         let state = if missing.is_empty() { "complete" } else { "incomplete" };
         note.with("state", state).with("joined", expected.len() - missing.len()).with("of", expected.len())
     };
-    let seen = ProbeResult { note: (!is_match).then(note), ..ProbeResult::good() };
-    let seen = if missing.is_empty() { seen } else { seen.reading(NOT_JOINED, missing.join(" ")) };
+    let seen = ProbeResult { note: (!is_match).then(note), ..ProbeResult::passed() };
+    let seen = if missing.is_empty() { seen } else { seen.with_reading(NOT_JOINED, missing.join(" ")) };
     let names: Vec<_> = members.iter().map(|m| m.name.as_str()).collect();
-    seen.reading(reading::ETCD_MEMBERS, names.join(" "))
+    seen.with_reading(reading::ETCD_MEMBERS, names.join(" "))
 }
 
 fn note(error: &EtcdError, address: SocketAddr) -> Note {
     match error {
         EtcdError::File { .. } => Note::new("etcd-certificate").with("error", error),
         EtcdError::Unsent(_) | EtcdError::TimedOut | EtcdError::Indeterminate(_) => {
-            Note::new("etcd-silent").with("address", address).with("error", error).with(UNIT, "etcd")
+            Note::new("etcd-silent").with("address", address).with("error", error).with(UNIT_ARG, "etcd")
         }
         EtcdError::Refused { message, .. } => {
-            Note::new("etcd-refuses").with("address", address).with("error", message).with(UNIT, "etcd")
+            Note::new("etcd-refuses").with("address", address).with("error", message).with(UNIT_ARG, "etcd")
         }
     }
 }
@@ -181,7 +181,7 @@ mod tests {
     fn an_unreadable_certificate_is_reported_with_its_path() {
         let path = Path::new("/nonexistent/ca.crt");
         let address = "127.0.0.1:1".parse().unwrap();
-        let note = member(address, &Access::one(address, path, path, path), &[]).note.unwrap();
+        let note = member(address, &EtcdAccess::for_member(address, path, path, path), &[]).note.unwrap();
         assert_eq!(note.code, "etcd-certificate");
         assert!(note.args["error"].starts_with("/nonexistent/ca.crt: "));
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use host_system::Error;
 use wire::Note;
 
-use super::{Access, Client, EtcdError};
+use super::{Client, EtcdAccess, EtcdError};
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 const MAINTENANCE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -32,7 +32,7 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
     for member in &members {
         let parse = |url: &String| url.strip_prefix("https://")?.parse::<SocketAddr>().ok();
         let endpoints = member.client_urls.iter().filter_map(parse).take(1).collect();
-        let client = Client::new(&Access { endpoints, ..access.clone() })
+        let client = Client::new(&EtcdAccess { endpoints, ..access.clone() })
             .and_then(|client| client.status(Instant::now() + QUERY_TIMEOUT).map(|_| client));
         clients.push(client.map_err(|error| failed(&member.name, error))?);
     }
@@ -46,7 +46,8 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
 fn purge(client: &Client, revision: u64, successor: Option<&str>) -> Result<(), EtcdError> {
     client.compact(revision, Instant::now() + MAINTENANCE_TIMEOUT)?;
     let status = client.status(Instant::now() + QUERY_TIMEOUT)?;
-    if let Some(to) = successor.filter(|_| status.leader == status.member() && status.db_size_in_use >= LARGE_BYTES) {
+    if let Some(to) = successor.filter(|_| status.leader == status.member_id() && status.db_size_in_use >= LARGE_BYTES)
+    {
         client.transfer_leadership(to, Instant::now() + QUERY_TIMEOUT)?;
     }
     client.defragment(Instant::now() + MAINTENANCE_TIMEOUT)

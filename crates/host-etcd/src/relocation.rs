@@ -9,14 +9,14 @@ use host_system::{Error, command};
 use serde_json::Value;
 
 use super::retries::{change_error, request_deadline, retry_change};
-use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
+use super::{Change, Client, Compare, Entry, EtcdAccess, EtcdError, Txn, TxnOutcome, redirect};
 
 /// The time for a member to replay its log and find a quorum.
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Starts the member behind a proxy, and waits until it is part of a quorum under its name.
 pub(crate) fn start_redirected(
-    access: &Access,
+    access: &EtcdAccess,
     (unit, name, flag): (&str, &str, &Path),
     moved: &[(SocketAddr, SocketAddr)],
     peers: &[SocketAddr],
@@ -28,7 +28,7 @@ pub(crate) fn start_redirected(
     let direct: Vec<_> = access.endpoints.iter().map(SocketAddr::to_string).collect();
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
     file::write_flag(flag, &environment)?;
-    command::succeed("systemctl", &["start", "--no-block", unit], command::DEFAULT_TIMEOUT)?;
+    command::run_checked("systemctl", &["start", "--no-block", unit], command::DEFAULT_TIMEOUT)?;
     retry_change(name, START_TIMEOUT, || {
         let published = client.members(request_deadline()).and_then(|members| {
             let unnamed = || EtcdError::Indeterminate("the member has not published its name yet".to_owned());
@@ -77,7 +77,7 @@ pub(crate) fn rename_host(
         txn.compares.push(Compare::Modified { key: entry.key.clone(), revision: entry.mod_revision });
         txn.changes.push(Change::Put { key: entry.key, value, lease: None });
     }
-    if txn.changes.is_empty() || matches!(client.txn(&txn, request_deadline())?, Swap::Done(_)) {
+    if txn.changes.is_empty() || matches!(client.txn(&txn, request_deadline())?, TxnOutcome::Committed(_)) {
         return Ok(());
     }
     Err(EtcdError::Indeterminate("the host's keys changed during the update".to_owned()))

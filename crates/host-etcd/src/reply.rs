@@ -42,7 +42,7 @@ pub struct Status {
 
 impl Status {
     /// The ID of the member that answered.
-    pub fn member(&self) -> &str {
+    pub fn member_id(&self) -> &str {
         &self.header.member_id
     }
 
@@ -112,11 +112,11 @@ pub(super) struct GrantReply {
 #[derive(Debug, Deserialize)]
 pub(super) struct KeepAliveReply {
     #[serde(default)]
-    pub result: Remaining,
+    pub result: LeaseTtl,
 }
 
 #[derive(Debug, Default, Deserialize)]
-pub(super) struct Remaining {
+pub(super) struct LeaseTtl {
     #[serde(rename = "TTL", default, deserialize_with = "number")]
     pub ttl: u64,
 }

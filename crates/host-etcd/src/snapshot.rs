@@ -12,7 +12,7 @@ use backup::snapshot::SnapshotVerifier;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host_system::Error;
-use host_system::command::{DEFAULT_TIMEOUT, Running, succeed};
+use host_system::command::{ChildProcess, DEFAULT_TIMEOUT, run_checked};
 use serde::Deserialize;
 use ureq::BodyReader;
 use wire::etcd::snapshot::SnapshotReply;
@@ -30,28 +30,28 @@ const REVISIONS_PER_MS: u128 = 100;
 const MIN_REVISION_BUMP: u128 = 1_000_000;
 
 /// A snapshot streamed from a member. If it is read to the end without an error, it is complete.
-pub struct Stream {
+pub struct SnapshotStream {
     lines: BufReader<BodyReader<'static>>,
-    piece: io::Cursor<Vec<u8>>,
-    proof: SnapshotVerifier,
+    chunk: io::Cursor<Vec<u8>>,
+    verifier: SnapshotVerifier,
 }
 
 /// One message of the stream, as etcd's gateway encodes it.
 #[derive(Deserialize)]
-struct Line {
-    result: Option<Piece>,
+struct StreamMessage {
+    result: Option<StreamChunk>,
     error: Option<serde_json::Value>,
 }
 
 #[derive(Deserialize)]
-struct Piece {
+struct StreamChunk {
     #[serde(default)]
     blob: String,
 }
 
-impl Stream {
+impl SnapshotStream {
     pub(super) fn new(body: BodyReader<'static>) -> Self {
-        Self { lines: BufReader::new(body), piece: io::Cursor::default(), proof: SnapshotVerifier::default() }
+        Self { lines: BufReader::new(body), chunk: io::Cursor::default(), verifier: SnapshotVerifier::default() }
     }
 
     fn next(&mut self) -> io::Result<Option<Vec<u8>>> {
@@ -59,7 +59,7 @@ impl Stream {
         if self.lines.read_until(b'\n', &mut line)? == 0 {
             return Ok(None);
         }
-        let Line { result, error } = serde_json::from_slice(&line)?;
+        let StreamMessage { result, error } = serde_json::from_slice(&line)?;
         let Some(chunk) = result else {
             return Err(io::Error::other(format!("etcd aborted the snapshot: {}", error.unwrap_or_default())));
         };
@@ -67,19 +67,19 @@ impl Stream {
     }
 }
 
-impl Read for Stream {
+impl Read for SnapshotStream {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         loop {
-            let read = self.piece.read(buffer)?;
+            let read = self.chunk.read(buffer)?;
             if read > 0 || buffer.is_empty() {
                 return Ok(read);
             }
             match self.next()? {
                 Some(chunk) => {
-                    self.proof.update(&chunk);
-                    self.piece = io::Cursor::new(chunk);
+                    self.verifier.update(&chunk);
+                    self.chunk = io::Cursor::new(chunk);
                 }
-                None if self.proof.clone().is_intact() => return Ok(0),
+                None if self.verifier.clone().is_intact() => return Ok(0),
                 None => {
                     return Err(io::Error::new(
                         io::ErrorKind::UnexpectedEof,
@@ -112,7 +112,7 @@ pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let mut reply = stage(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
     // Only a warning, because this snapshot may be the last copy of the data.
     if let SnapshotReply::Kept { warning, .. } = &mut reply {
-        *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm);
+        *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm_note);
     }
     Ok(reply)
 }
@@ -122,7 +122,7 @@ pub fn is_suspect(client: &Client) -> Result<bool, EtcdError> {
     Ok(client.status(Instant::now() + STATUS_TIMEOUT)?.has_corrupt_alarm())
 }
 
-pub fn corrupt_alarm() -> Note {
+pub fn corrupt_alarm_note() -> Note {
     Note::new("snapshot-corrupt-alarm")
 }
 
@@ -211,8 +211,9 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
         &invalidation,
     ];
-    Running::start(&tool, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
-    succeed("chown", &["--recursive", "etcd:etcd", &to], DEFAULT_TIMEOUT).map(drop)
+    ChildProcess::start(&tool, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?
+        .wait_checked()?;
+    run_checked("chown", &["--recursive", "etcd:etcd", &to], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
@@ -221,9 +222,9 @@ fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
     if data != Path::new(components::reserved::KUBE_ETCD_DATA) {
         return None;
     }
-    let help = succeed(tool, &["snapshot", "restore", "--help"], DEFAULT_TIMEOUT).ok()?;
+    let help = run_checked(tool, &["snapshot", "restore", "--help"], DEFAULT_TIMEOUT).ok()?;
     help.stdout.contains("--bump-revision").then(|| {
-        let status = succeed(tool, &["snapshot", "status", "--write-out=json", snapshot], DEFAULT_TIMEOUT).ok();
+        let status = run_checked(tool, &["snapshot", "status", "--write-out=json", snapshot], DEFAULT_TIMEOUT).ok();
         let revision =
             status.and_then(|it| serde_json::from_str::<serde_json::Value>(&it.stdout).ok()?["revision"].as_u64());
         bump_towards_clock(revision.unwrap_or(0), SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default())
@@ -240,7 +241,7 @@ fn restore_tool(data: &Path) -> String {
     let is_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA);
     match host_system::upstream::configured_etcd().filter(|_| is_kubernetes) {
         Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
-        None if succeed("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),
+        None if run_checked("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),
         None => "etcdctl".to_owned(),
     }
 }
@@ -253,8 +254,8 @@ pub(crate) fn activate_restored(data: &Path) -> Result<(), Error> {
 
 impl Client {
     /// Streams a full snapshot from the first member that provides one.
-    pub fn snapshot(&self) -> Result<Stream, EtcdError> {
-        self.stream("/v3/maintenance/snapshot").map(Stream::new)
+    pub fn snapshot(&self) -> Result<SnapshotStream, EtcdError> {
+        self.stream("/v3/maintenance/snapshot").map(SnapshotStream::new)
     }
 }
 

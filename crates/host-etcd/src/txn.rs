@@ -37,11 +37,11 @@ pub struct Txn {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Swap {
+pub enum TxnOutcome {
     /// The revision of the commit.
-    Done(u64),
+    Committed(u64),
     /// Nothing was changed.
-    Changed,
+    CompareFailed,
 }
 
 impl Txn {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use host_system::Error;
 use wire::Note;
-use wire::database::import::{Order, Phase, TableId};
+use wire::database::import::{Phase, TableId, WorkerCommand};
 
 use crate::freeze::{self, Settings};
 use crate::job::Freeze;
@@ -43,8 +43,11 @@ impl Run<'_> {
             self.refresh(false)?;
         }
         let settings = Settings::read(&mut source::open_short(self.source()?)?)?;
-        self.job.freeze =
-            Some(Freeze { resume: settings.resume(), since_unix_ms: unix_ms(), to_compare: self.suspect.clone() });
+        self.job.freeze = Some(Freeze {
+            resume: settings.restore_statements(),
+            since_unix_ms: unix_ms(),
+            to_compare: self.suspect.clone(),
+        });
         self.enter(Phase::CuttingOver)
     }
 
@@ -84,14 +87,14 @@ impl Run<'_> {
         } else {
             source::cursor(&mut admin).unwrap_or_default()
         };
-        self.reach(end.as_ref().filter(|_| self.cursor.is_some()))?;
+        self.advance_to(end.as_ref().filter(|_| self.cursor.is_some()))?;
         self.follower = None;
-        self.read_definitions(false)?;
+        self.refresh_definitions(false)?;
         // The source may have stopped logging some changes since the position was taken.
         if !self.plan.check.follows {
             self.mark_all_stale()?;
         }
-        let mut extra = self.verified_in_pause();
+        let mut extra = self.tables_to_verify_in_pause();
         // A repair deletes rows before it copies them, so the next worker must repeat an interrupted one.
         if let Some(freeze) = &mut self.job.freeze {
             freeze.to_compare.append(&mut extra);
@@ -101,26 +104,26 @@ impl Run<'_> {
         self.synchronize(&mut source::open_all(server, self.jobs())?, &extra, true)?;
         // The session is still open, so the source has not restarted with its writable settings.
         let settings = Settings::read(&mut admin)?;
-        if !settings.resume().is_empty() || (end.is_some() && source::cursor(&mut admin)? != end) {
+        if !settings.restore_statements().is_empty() || (end.is_some() && source::cursor(&mut admin)? != end) {
             return Err(Error::Noted(Note::new("import-job-source-written")));
         }
         if !settings.can_persist() {
             self.job.status.outcome.notes.push(Note::new("import-job-freeze-not-persistent"));
         }
-        self.note_peers(&peers);
+        self.warn_about_writable_peers(&peers);
         self.enter(Phase::Publishing)
     }
 
     /// The source has replicated from these servers, and the cutover does not stop their writes.
-    fn note_peers(&mut self, peers: &[String]) {
+    fn warn_about_writable_peers(&mut self, peers: &[String]) {
         let (notes, note) = (&mut self.job.status.outcome.notes, Note::new("import-job-writable-peer"));
         notes.retain(|earlier| earlier.code != note.code);
         notes.extend((!peers.is_empty()).then(|| note.with("peers", peers.join(", "))));
     }
 
     /// The followed tables that are compared once more: all on request, and otherwise the changed ones that fit the budget.
-    fn verified_in_pause(&self) -> BTreeSet<TableId> {
-        if self.job.order == Some(Order::Cutover { verify_all: true }) {
+    fn tables_to_verify_in_pause(&self) -> BTreeSet<TableId> {
+        if self.job.order == Some(WorkerCommand::Cutover { verify_all: true }) {
             return self.tables.clone();
         }
         let mut changed: Vec<_> =
@@ -136,20 +139,20 @@ impl Run<'_> {
 
     pub fn publish(&mut self) -> Result<(), Error> {
         let (staging, replace) = (&self.staging, self.job.options.replace);
-        let notes = publish::publish(&mut self.target.open()?, staging, &self.plan, replace)?;
+        let notes = publish::publish(&mut self.target.bulk_writer()?, staging, &self.plan, replace)?;
         let outcome = &mut self.job.status.outcome;
         outcome.notes.extend(notes);
         if let Some(Freeze { resume, since_unix_ms, .. }) = &self.job.freeze {
             outcome.pause_ms = Some(unix_ms().saturating_sub(*since_unix_ms));
             outcome.resume_source = (!resume.is_empty()).then(|| resume.join("; "));
         }
-        if matches!(self.job.order, Some(Order::Cutover { .. })) && self.was_source_written() {
+        if matches!(self.job.order, Some(WorkerCommand::Cutover { .. })) && self.was_source_written() {
             self.job.status.outcome.notes.push(Note::new("import-job-written-after-cutover"));
         }
-        if matches!(self.job.order, Some(Order::ManualCutover { .. })) {
+        if matches!(self.job.order, Some(WorkerCommand::ManualCutover { .. })) {
             self.job.status.outcome.notes.push(Note::new("import-job-still-writable"));
         }
-        if self.job.order == Some(Order::Publish) && !self.job.has_no_cutover() {
+        if self.job.order == Some(WorkerCommand::Publish) && !self.job.has_no_cutover() {
             self.job.status.outcome.notes.push(Note::new("import-job-without-cutover"));
         }
         self.finish(Phase::Done)
@@ -173,16 +176,16 @@ impl Run<'_> {
             let note = Note::new("import-job-still-frozen").with("sql", resume.join("; "));
             self.job.status.outcome.notes.push(note.with_note("error", &error.note()));
         }
-        crate::staging::remove(&mut self.target.open()?, &self.job.status.id)?;
+        crate::staging::remove(&mut self.target.bulk_writer()?, &self.job.status.id)?;
         self.finish(Phase::Aborted)
     }
 
     fn finish(&mut self, phase: Phase) -> Result<(), Error> {
         self.job.order = None;
-        self.session.change("BEGIN")?;
+        self.session.execute("BEGIN")?;
         // The plan holds password hashes.
         record::write(&mut self.session, self.token, PLAN, &import::Plan::default())?;
         self.enter(phase)?;
-        Ok(self.session.change("COMMIT").map(drop)?)
+        Ok(self.session.execute("COMMIT").map(drop)?)
     }
 }

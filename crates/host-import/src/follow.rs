@@ -27,7 +27,7 @@ const BATCH_TIME: Duration = Duration::from_millis(200);
 /// The log is purged or damaged, or has no such position.
 const LOG_UNAVAILABLE: u16 = 1236;
 /// MariaDB's annotation, checkpoint, GTID, GTID list and encryption events, and MySQL's second heartbeat and tagged GTID.
-const WITHOUT_ROWS: [u8; 7] = [160, 161, 162, 163, 164, 41, 42];
+const IGNORED_EVENT_TYPES: [u8; 7] = [160, 161, 162, 163, 164, 41, 42];
 
 pub(crate) struct Follower {
     events: BinlogStream,
@@ -71,7 +71,7 @@ impl Follower {
         }
         // MariaDB would otherwise rewrite its own events, and MySQL 8.4 reads the checksum setting under this name.
         let settings = "SET @mariadb_slave_capability = 4, @source_binlog_checksum = 'ALL'";
-        session.change(settings).map_err(source::error)?;
+        session.execute(settings).map_err(source::error)?;
         // The source disconnects a replica with the same ID, so the ID is far from those that people choose.
         let id = u32::try_from(RandomState::new().hash_one(0) >> 35).unwrap_or(0) | 0xE000_0000;
         let Position { file, offset } = &cursor.position;
@@ -138,7 +138,7 @@ impl Run<'_> {
 
     fn apply_batch(&mut self, follower: &mut Follower, end: &Position) -> Result<(), FollowError> {
         let (started, mut bytes) = (Instant::now(), 0);
-        self.session.change("BEGIN")?;
+        self.session.execute("BEGIN")?;
         while !follower.cursor.position.has_reached(end) {
             self.control.checkpoint()?;
             let event = follower.next()?;
@@ -149,7 +149,7 @@ impl Run<'_> {
         }
         follower.maps.clear();
         self.save_cursor(Some(follower.cursor.clone()))?;
-        self.session.change("COMMIT")?;
+        self.session.execute("COMMIT")?;
         self.report_lag();
         Ok(())
     }
@@ -181,12 +181,12 @@ impl Run<'_> {
             Ok(FORMAT_DESCRIPTION_EVENT) => {
                 position.offset = position.offset.max(header.log_pos().into());
                 follower.has_format = true;
-                match self.session.change(&row_event::format_statement(event)?) {
+                match self.session.execute(&row_event::format_statement(event)?) {
                     Err(SessionError::Refused(error)) => return Err(FollowError::LogLost(error.to_string())),
                     result => result.map(drop)?,
                 }
             }
-            Ok(TABLE_MAP_EVENT) => self.map(follower, event)?,
+            Ok(TABLE_MAP_EVENT) => self.record_table_map(follower, event)?,
             Ok(
                 WRITE_ROWS_EVENT_V1
                 | UPDATE_ROWS_EVENT_V1
@@ -200,7 +200,7 @@ impl Run<'_> {
                 ROTATE_EVENT | STOP_EVENT | HEARTBEAT_EVENT | IGNORABLE_EVENT | ROWS_QUERY_EVENT | GTID_EVENT
                 | ANONYMOUS_GTID_EVENT | PREVIOUS_GTIDS_EVENT,
             ) => {}
-            _ if WITHOUT_ROWS.contains(&header.event_type_raw()) => {}
+            _ if IGNORED_EVENT_TYPES.contains(&header.event_type_raw()) => {}
             _ => self.skip_event(event, position)?,
         }
         Ok(false)
@@ -215,7 +215,7 @@ impl Run<'_> {
         self.mark_all_stale()
     }
 
-    fn map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), FollowError> {
+    fn record_table_map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), FollowError> {
         let map: TableMapEvent<'_> = event.read_event()?;
         let table = TableId { schema: map.database_name().into_owned(), table: map.table_name().into_owned() };
         // With `lower_case_table_names=2`, the log spells a name differently from the definitions.
@@ -251,7 +251,7 @@ impl Run<'_> {
             return Err(FollowError::Rejected(table.clone(), error.to_owned()));
         }
         self.unverified.insert(table.clone());
-        match self.session.change(&row_event::rows_statement(map, event)?) {
+        match self.session.execute(&row_event::rows_statement(map, event)?) {
             // A lock conflict does not mean that the event is invalid.
             Err(error) if error.is_lock_conflict() => Err(error.into()),
             Err(SessionError::Refused(error)) => Err(FollowError::Rejected(table.clone(), error.to_string())),

@@ -53,7 +53,7 @@ impl Settings {
     }
 
     /// The statements that restore these settings.
-    pub fn resume(&self) -> Vec<String> {
+    pub fn restore_statements(&self) -> Vec<String> {
         let mut statements = Vec::new();
         for (name, present, _) in self.changes().into_iter().rev() {
             statements.push(format!("SET GLOBAL {name} = {present}"));
@@ -94,19 +94,19 @@ pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, E
 /// Returns once no further commit is possible. It can be repeated.
 pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
     let settings = Settings::read(session)?;
-    session.change(&format!("SET SESSION lock_wait_timeout = {}", FREEZE_TIMEOUT.as_secs())).map_err(freeze_error)?;
+    session.execute(&format!("SET SESSION lock_wait_timeout = {}", FREEZE_TIMEOUT.as_secs())).map_err(freeze_error)?;
     for (name, _, value) in settings.changes() {
         // A source that restarts should not accept writes again.
         let scope = if name == "super_read_only" && settings.can_persist() { "PERSIST" } else { "GLOBAL" };
-        session.change(&format!("SET {scope} {name} = {value}")).map_err(freeze_error)?;
+        session.execute(&format!("SET {scope} {name} = {value}")).map_err(freeze_error)?;
     }
-    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(freeze_error) }
+    if settings.has_super_read_only() { Ok(()) } else { kill_client_sessions(session).map_err(freeze_error) }
 }
 
 /// Refuses a frozen source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
 pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
     // On MySQL 8, `XA RECOVER` would need a privilege of its own.
-    if lists_prepared(&engine_report(session).map_err(freeze_error)?) {
+    if lists_prepared(&innodb_status(session).map_err(freeze_error)?) {
         return Err(Error::Noted(Note::new("import-job-source-prepared")));
     }
     Ok(())
@@ -114,10 +114,10 @@ pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
 
 /// The age of the oldest transaction that has changed rows; zero if there is none.
 pub(crate) fn oldest_uncommitted_seconds(session: &mut Session) -> Result<u64, Error> {
-    Ok(uncommitted_ages(&engine_report(session).map_err(source::error)?).max().unwrap_or(0))
+    Ok(uncommitted_ages(&innodb_status(session).map_err(source::error)?).max().unwrap_or(0))
 }
 
-fn engine_report(session: &mut Session) -> Result<String, SessionError> {
+fn innodb_status(session: &mut Session) -> Result<String, SessionError> {
     // The report quotes statements, which need not be UTF-8.
     let reports: Vec<(Vec<u8>, Vec<u8>, Vec<u8>)> = session.rows("SHOW ENGINE INNODB STATUS")?;
     Ok(reports.iter().map(|(_, _, report)| String::from_utf8_lossy(report)).collect())
@@ -133,12 +133,12 @@ fn lists_prepared(report: &str) -> bool {
 }
 
 /// Needed because a session keeps the access mode that it started with.
-fn end_clients(session: &mut Session) -> Result<(), SessionError> {
+fn kill_client_sessions(session: &mut Session) -> Result<(), SessionError> {
     // Fails without the PROCESS privilege, without which the process list would show only this account's sessions.
-    session.change("SHOW ENGINE INNODB STATUS")?;
+    session.execute("SHOW ENGINE INNODB STATUS")?;
     let clients: Vec<u64> = session.column(CLIENTS)?;
     for id in &clients {
-        match session.change(&format!("KILL CONNECTION {id}")) {
+        match session.execute(&format!("KILL CONNECTION {id}")) {
             // The session has already ended.
             Err(SessionError::Refused(error)) if error.code == code::UNKNOWN_CONNECTION => {}
             result => result.map(drop)?,
@@ -156,13 +156,13 @@ fn end_clients(session: &mut Session) -> Result<(), SessionError> {
 /// Runs the statements of [`Settings::restore_statements`].
 pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error> {
     let present = Settings::read(session)?;
-    if let Err(cause) = resume.iter().try_for_each(|statement| session.change(statement).map(drop)) {
+    if let Err(cause) = resume.iter().try_for_each(|statement| session.execute(statement).map(drop)) {
         // If the account could not stop writes, it cannot run these either.
-        return if present.resume() == resume { Ok(()) } else { Err(source::error(cause)) };
+        return if present.restore_statements() == resume { Ok(()) } else { Err(source::error(cause)) };
     }
     // Sessions that started during the pause would stay read-only.
     if !present.has_super_read_only()
-        && let Err(error) = end_clients(session)
+        && let Err(error) = kill_client_sessions(session)
     {
         tracing::warn!(%error, "cannot end the read-only sessions on the source");
     }
@@ -214,7 +214,7 @@ mod tests {
         ] {
             let pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
             let settings = Settings(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect());
-            assert_eq!(settings.resume().join("; "), expected);
+            assert_eq!(settings.restore_statements().join("; "), expected);
         }
     }
 }

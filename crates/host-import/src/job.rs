@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::database::import::{Options, Order, Phase, Status, TableId};
+use wire::database::import::{Options, Phase, Status, TableId, WorkerCommand};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -12,14 +12,14 @@ pub(crate) struct Job {
     pub status: Status,
     pub options: Options,
     /// The operator's unfinished command: a cutover or a publication.
-    pub order: Option<Order>,
+    pub order: Option<WorkerCommand>,
     /// Every staged table holds a state that the source once had. False while tables are being copied.
     pub is_complete: bool,
     /// The last cutover failed, and `status.error` is the reason.
     pub is_called_off: bool,
     /// Set before writes on the source are stopped.
     pub freeze: Option<Freeze>,
-    /// Set by `Order::Verify` for the next manual cutover: all tables were compared, and these must be compared again.
+    /// Set by `WorkerCommand::Verify` for the next manual cutover: all tables were compared, and these must be compared again.
     pub verified: Option<BTreeSet<TableId>>,
 }
 
@@ -40,22 +40,22 @@ impl Job {
     }
 
     /// The job after a command. `None` if the command is already in progress.
-    pub fn after_order(&self, order: Order) -> Result<Option<Self>, Note> {
-        use Order::{Cutover, ManualCutover, Verify};
+    pub fn after_command(&self, order: WorkerCommand) -> Result<Option<Self>, Note> {
         use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};
+        use WorkerCommand::{Cutover, ManualCutover, Verify};
         let mut next = self.clone();
         next.verified.take_if(|_| !matches!(order, ManualCutover { .. }));
         match (order, self.status.phase) {
-            (Order::Retry, _) if self.status.has_failed => {}
-            (Order::Retry, _)
-            | (Order::Abort, Aborting | Aborted)
-            | (Cutover { .. } | Verify | ManualCutover { .. } | Order::Publish, Publishing | Done)
+            (WorkerCommand::Retry, _) if self.status.has_failed => {}
+            (WorkerCommand::Retry, _)
+            | (WorkerCommand::Abort, Aborting | Aborted)
+            | (Cutover { .. } | Verify | ManualCutover { .. } | WorkerCommand::Publish, Publishing | Done)
             | (Cutover { .. } | Verify | ManualCutover { .. }, Verifying | CuttingOver) => return Ok(None),
-            (Order::Abort, Publishing | Done) => return Err(Note::new("import-job-too-late")),
-            (Order::Abort, _) => (next.status.phase, next.order) = (Aborting, None),
+            (WorkerCommand::Abort, Publishing | Done) => return Err(Note::new("import-job-too-late")),
+            (WorkerCommand::Abort, _) => (next.status.phase, next.order) = (Aborting, None),
             (_, Aborting | Aborted) => return Err(Note::new("import-job-aborted")),
-            (Order::Publish, _) if !self.is_complete => return Err(Note::new("import-job-incomplete")),
-            (Order::Publish, _) => (next.status.phase, next.order) = (Publishing, Some(order)),
+            (WorkerCommand::Publish, _) if !self.is_complete => return Err(Note::new("import-job-incomplete")),
+            (WorkerCommand::Publish, _) => (next.status.phase, next.order) = (Publishing, Some(order)),
             // The remaining commands belong to a cutover.
             _ if self.has_no_cutover() => return Err(Note::new("import-job-no-cutover")),
             (_, Copying) => return Err(Note::new("import-job-still-copying")),
@@ -88,7 +88,7 @@ mod tests {
 
     use super::*;
 
-    const CUTOVER: Order = Order::Cutover { verify_all: false };
+    const CUTOVER: WorkerCommand = WorkerCommand::Cutover { verify_all: false };
 
     fn job(phase: Phase, is_complete: bool) -> Job {
         Job { status: Status { phase, ..Status::default() }, is_complete, ..Job::default() }
@@ -101,18 +101,18 @@ mod tests {
             (Following, false, CUTOVER, Ok(Some(Verifying))),
             (CuttingOver, true, CUTOVER, Ok(None)),
             (Copying, false, CUTOVER, Err("import-job-still-copying")),
-            (Following, true, Order::Verify, Ok(Some(Verifying))),
-            (Following, true, Order::ManualCutover { verify_all: false }, Ok(Some(Verifying))),
-            (Copying, false, Order::Verify, Err("import-job-still-copying")),
+            (Following, true, WorkerCommand::Verify, Ok(Some(Verifying))),
+            (Following, true, WorkerCommand::ManualCutover { verify_all: false }, Ok(Some(Verifying))),
+            (Copying, false, WorkerCommand::Verify, Err("import-job-still-copying")),
             (Aborting, true, CUTOVER, Err("import-job-aborted")),
-            (Following, true, Order::Publish, Ok(Some(Publishing))),
-            (Following, false, Order::Publish, Err("import-job-incomplete")),
-            (Done, true, Order::Publish, Ok(None)),
-            (CuttingOver, true, Order::Abort, Ok(Some(Aborting))),
-            (Publishing, true, Order::Abort, Err("import-job-too-late")),
-            (Copying, false, Order::Retry, Ok(None)),
+            (Following, true, WorkerCommand::Publish, Ok(Some(Publishing))),
+            (Following, false, WorkerCommand::Publish, Err("import-job-incomplete")),
+            (Done, true, WorkerCommand::Publish, Ok(None)),
+            (CuttingOver, true, WorkerCommand::Abort, Ok(Some(Aborting))),
+            (Publishing, true, WorkerCommand::Abort, Err("import-job-too-late")),
+            (Copying, false, WorkerCommand::Retry, Ok(None)),
         ] {
-            let result = job(phase, is_complete).after_order(order);
+            let result = job(phase, is_complete).after_command(order);
             let result = result.map(|next| next.map(|job| job.status.phase)).map_err(|note| note.code);
             assert_eq!(result, expected.map_err(str::to_owned), "{order:?} in {phase:?}");
         }
@@ -121,10 +121,12 @@ mod tests {
     #[test]
     fn a_verification_result_is_kept_only_for_a_manual_cutover() {
         let verified = Job { verified: Some(BTreeSet::new()), ..job(Following, true) };
-        for (order, expected) in
-            [(Order::ManualCutover { verify_all: false }, true), (Order::Verify, false), (CUTOVER, false)]
-        {
-            assert_eq!(verified.after_order(order).unwrap().unwrap().verified.is_some(), expected, "{order:?}");
+        for (order, expected) in [
+            (WorkerCommand::ManualCutover { verify_all: false }, true),
+            (WorkerCommand::Verify, false),
+            (CUTOVER, false),
+        ] {
+            assert_eq!(verified.after_command(order).unwrap().unwrap().verified.is_some(), expected, "{order:?}");
         }
     }
 

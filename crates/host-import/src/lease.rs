@@ -25,9 +25,9 @@ const CANCEL_GRACE: Duration = Duration::from_secs(10);
 
 /// Measures the age of another process's heartbeat on this host's own clock.
 #[derive(Default)]
-pub(crate) struct Observer(Option<(u64, Instant)>);
+pub(crate) struct LeaseObserver(Option<(u64, Instant)>);
 
-impl Observer {
+impl LeaseObserver {
     /// `is_only_writer`: no other host can change the database, as under replication.
     pub fn may_take(&mut self, lease: &Row<Option<Holder>>, host: &str, is_only_writer: bool, now: Instant) -> bool {
         let Some(holder) = &lease.value else { return true };
@@ -63,10 +63,10 @@ impl Lease {
         let token = record::with_job(&mut session, |session, job| {
             let token = record::require(job, id)?.token + 1;
             let claim = format!("UPDATE {TABLE} SET token = {token} WHERE name = '{LEASE}' AND version = {version}");
-            if session.change(&claim)? == 0 {
+            if session.execute(&claim)? == 0 {
                 return Ok(None);
             }
-            session.change(&format!("UPDATE {TABLE} SET token = {token}"))?;
+            session.execute(&format!("UPDATE {TABLE} SET token = {token}"))?;
             record::write(session, token, LEASE, &holder).map(|()| Some(token))
         })?;
         Ok(token.map(|token| {
@@ -154,7 +154,7 @@ mod tests {
         for (host, is_loader, is_only_writer, is_gone) in
             [("a", false, false, true), ("a", true, true, false), ("b", false, true, true), ("b", false, false, false)]
         {
-            let mut observer = Observer::default();
+            let mut observer = LeaseObserver::default();
             let mut may_take =
                 |version, now| observer.may_take(&lease(host, is_loader, version), "a", is_only_writer, now);
             assert_eq!(may_take(1, start), is_gone);

@@ -10,7 +10,7 @@ use import::Plan;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::database::import::{Order, Phase, Position, Progress, Status, TableId};
+use wire::database::import::{Phase, Position, Progress, Status, TableId, WorkerCommand};
 
 use crate::control::INTERRUPTED;
 use crate::job::Job;
@@ -55,7 +55,7 @@ pub(crate) fn read<T: DeserializeOwned>(session: &mut Session, name: &str) -> Re
 }
 
 /// Reads a row that must exist.
-pub(crate) fn value<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<T, Error> {
+pub(crate) fn read_required<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<T, Error> {
     Ok(read(session, name)?.ok_or_else(replaced_error)?.value)
 }
 
@@ -75,7 +75,7 @@ fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) ->
 
 /// Fails if the token is outdated.
 pub(crate) fn write(session: &mut Session, token: u64, name: &str, value: &impl Serialize) -> Result<(), Error> {
-    let changed = session.change(&format!(
+    let changed = session.execute(&format!(
         "UPDATE {TABLE} SET value = {}, version = version + 1, written = UNIX_TIMESTAMP() \
          WHERE name = '{name}' AND token = {token}",
         json(value)?
@@ -96,9 +96,9 @@ pub(crate) fn with_job<T>(
     session: &mut Session,
     change: impl FnOnce(&mut Session, Option<Row<Job>>) -> Result<T, Error>,
 ) -> Result<T, Error> {
-    session.change("BEGIN")?;
+    session.execute("BEGIN")?;
     let result = select(session, JOB, "FOR UPDATE").and_then(|job| change(session, job));
-    let commit_result = session.change(if result.is_ok() { "COMMIT" } else { "ROLLBACK" });
+    let commit_result = session.execute(if result.is_ok() { "COMMIT" } else { "ROLLBACK" });
     let value = result?;
     commit_result?;
     Ok(value)
@@ -111,8 +111,8 @@ pub(crate) fn require(job: Option<Row<Job>>, id: &str) -> Result<Row<Job>, Error
 
 /// Creates the record. Replaces that of a finished import, and fails if an import is unfinished.
 pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Option<&Holder>) -> Result<(), Error> {
-    session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
-    session.change(&format!(
+    session.execute("CREATE DATABASE IF NOT EXISTS quorate")?;
+    session.execute(&format!(
         "CREATE TABLE IF NOT EXISTS {TABLE} (name VARCHAR(16) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL, \
          token BIGINT UNSIGNED NOT NULL, version BIGINT UNSIGNED NOT NULL, written BIGINT NOT NULL) \
          ENGINE=InnoDB CHARACTER SET utf8mb4"
@@ -133,7 +133,8 @@ pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Opti
         let verb = if last.is_some() { "REPLACE" } else { "INSERT" };
         let token = last.map_or(1, |last| last.token + 1);
         for (name, value) in rows {
-            session.change(&format!("{verb} INTO {TABLE} VALUES ('{name}', {value}, {token}, 0, UNIX_TIMESTAMP())"))?;
+            session
+                .execute(&format!("{verb} INTO {TABLE} VALUES ('{name}', {value}, {token}, 0, UNIX_TIMESTAMP())"))?;
         }
         Ok(())
     })
@@ -153,10 +154,10 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
     };
     (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
     status.is_cutover_cancelled = is_called_off && freeze.is_none();
-    status.position = value::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
+    status.position = read_required::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
     // While reading the source fails, stale tables stay outdated like deferred ones. `--source-lost` must list them.
     if status.error.is_some() && status.phase == Phase::Following {
-        let mut outdated: BTreeSet<TableId> = value(session, STALE)?;
+        let mut outdated: BTreeSet<TableId> = read_required(session, STALE)?;
         outdated.extend(status.deferred);
         status.deferred = outdated.into_iter().collect();
     }
@@ -167,12 +168,12 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
 }
 
 /// Stores an operator's command in the job, and interrupts the worker so that it reloads the job.
-pub(crate) fn order(session: &mut Session, id: &str, order: Order) -> Result<(), Error> {
+pub(crate) fn submit_order(session: &mut Session, id: &str, order: WorkerCommand) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: job, token, .. } = require(job, id)?;
-        if let Some(next) = job.after_order(order).map_err(Error::Noted)? {
+        if let Some(next) = job.after_command(order).map_err(Error::Noted)? {
             write(session, token, JOB, &next)?;
-            session.change(&format!("UPDATE {TABLE} SET token = token + 1 WHERE name <> '{LEASE}'"))?;
+            session.execute(&format!("UPDATE {TABLE} SET token = token + 1 WHERE name <> '{LEASE}'"))?;
         }
         Ok(())
     })
@@ -180,10 +181,10 @@ pub(crate) fn order(session: &mut Session, id: &str, order: Order) -> Result<(),
 
 pub(crate) fn plan(session: &mut Session, id: &str) -> Result<Plan, Error> {
     require(read(session, JOB)?, id)?;
-    value(session, PLAN)
+    read_required(session, PLAN)
 }
 
-pub(crate) fn count_loaded(session: &mut Session, id: &str, tables: u64, rows: u64) -> Result<(), Error> {
+pub(crate) fn record_dump_loaded(session: &mut Session, id: &str, tables: u64, rows: u64) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: mut job, token, .. } = require(job, id)?;
         if job.status.phase != Phase::Copying {

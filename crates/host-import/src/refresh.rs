@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use host_database::copy::{CopyError, Fault, Pair};
+use host_database::copy::{CopyError, TableError, TablePair};
 use host_database::mariadb::Session;
 use host_system::Error;
 use import::Plan;
@@ -33,14 +33,14 @@ impl Run<'_> {
         // The snapshot should not stay open while a backlog is applied.
         self.catch_up()?;
         let mut snapshot = Snapshot::take(self.source()?, self.jobs(), follows, &self.job.options, &self.control)?;
-        self.reach(snapshot.cursor.as_ref())?;
+        self.advance_to(snapshot.cursor.as_ref())?;
         // Close the binlog stream: the source would block while it is not read.
         self.follower = None;
-        self.read_definitions(true)?;
+        self.refresh_definitions(true)?;
         let extra = if verify { self.tables.clone() } else { BTreeSet::new() };
         self.synchronize(&mut snapshot.sessions, &extra, false)?;
-        self.refreshed = Instant::now();
-        self.up_to_date = snapshot.taken;
+        self.refreshed_at = Instant::now();
+        self.up_to_date_at = snapshot.taken;
         Ok(())
     }
 
@@ -73,17 +73,17 @@ impl Run<'_> {
             source::identity(&mut session).map(|_| None)?
         };
         self.monitor = Some(session);
-        self.reach(end.as_ref())?;
+        self.advance_to(end.as_ref())?;
         // Stale tables lag even at the end of the binlog.
         if self.unexpectedly_stale().is_empty() {
-            self.up_to_date = started;
+            self.up_to_date_at = started;
         }
         self.report_lag();
         Ok(())
     }
 
     /// Applies the binlog up to `end`. Without a binlog, any table may have changed, so all become stale.
-    pub fn reach(&mut self, end: Option<&Cursor>) -> Result<(), Error> {
+    pub fn advance_to(&mut self, end: Option<&Cursor>) -> Result<(), Error> {
         match end {
             Some(end) => self.follow(end),
             None => self.mark_all_stale().and_then(|()| self.save_cursor(None)),
@@ -92,14 +92,14 @@ impl Run<'_> {
 
     pub fn report_lag(&self) {
         if self.cursor.is_some() {
-            let lag = self.up_to_date.elapsed().as_secs();
+            let lag = self.up_to_date_at.elapsed().as_secs();
             self.control.update(|progress| (progress.stage, progress.lag_seconds) = (Stage::Log, Some(lag)));
         }
     }
 
     /// Recomputes the plan and updates the staged definitions. Views and stored programs are test-created if they have
     /// changed or `rehearse` is set.
-    pub fn read_definitions(&mut self, rehearse: bool) -> Result<(), Error> {
+    pub fn refresh_definitions(&mut self, rehearse: bool) -> Result<(), Error> {
         self.control.begin(Stage::Definitions, 0, 0);
         let server = self.source()?;
         let catalog = catalog::read(&mut source::open(server)?, server, &self.job.options)?;
@@ -126,7 +126,7 @@ impl Run<'_> {
         self.defer(self.plan.check.deferred.clone())?;
 
         // Use a new session, so that the follower's session keeps its settings.
-        let mut session = self.target.open()?;
+        let mut session = self.target.bulk_writer()?;
         let created = self.staging.reconcile(&mut session, &self.plan)?;
         self.mark_stale(created)?;
         if rehearse { self.staging.rehearse(&mut session, &self.plan) } else { Ok(()) }
@@ -142,17 +142,17 @@ impl Run<'_> {
         let selected = self.plan.tables().filter(|(id, _)| self.stale.contains(id) || extra.contains(id));
         let pairs = selected.filter_map(|(id, table)| {
             let (staging_schema, is_stable) = (self.staging.schema(&id.schema)?, is_frozen || table.is_transactional);
-            Some(Pair { id, staging_schema, data_bytes: table.data_bytes, is_stable })
+            Some(TablePair { id, staging_schema, data_bytes: table.data_bytes, is_stable })
         });
         let pairs: Vec<_> = pairs.collect();
         self.set_complete(self.stale.is_empty() && self.job.is_complete)?;
         let report = rows::synchronize(sources, self.target, &pairs, &self.control);
-        if let Err(CopyError::Table(table, Fault::IndexesDiffer(_))) = &report {
+        if let Err(CopyError::Table(table, TableError::IndexesDiffer(_))) = &report {
             // The binlog has values that were computed in another time zone, so the table cannot be followed.
             self.mark_stale([table.clone()])?;
             self.set_complete(false)?;
             self.defer([table.clone()])?;
-            self.staging.discard_table(&mut self.target.open()?, table)?;
+            self.staging.discard_table(&mut self.target.bulk_writer()?, table)?;
         }
         let report = report.map_err(rows::error)?;
         tracing::info!(compared = pairs.len(), written = report.changed.len(), "synchronized tables with the source");

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
-use host_database::mariadb::scratch::{Instance, Launch};
+use host_database::mariadb::scratch::{Instance, LaunchOptions};
 use host_database::mariadb::{STORAGE_FORMAT_SETTINGS, Session, SessionError, code};
 use host_system::{Error, disk};
 use import::Plan;
@@ -69,15 +69,15 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
             .chain(wanted.map(|(name, value)| format!("--{name}={value}")))
             .collect()
     };
-    instance.start(Launch {
+    instance.start(LaunchOptions {
         properties: &[
             "Description=Scratch server for the check of an import".to_owned(),
             // Stops the server even if this process is killed.
             "RuntimeMaxSec=1h".to_owned(),
-            instance.initialization(&options(|name| STORAGE_FORMAT_SETTINGS.contains(&name))),
+            instance.init_property(&options(|name| STORAGE_FORMAT_SETTINGS.contains(&name))),
         ],
         options: &options(|_| true),
-        limit: Duration::from_secs(10),
+        timeout: Duration::from_secs(10),
         failure: Note::new("import-check-scratch-failed"),
     })?;
     rehearse(&Target { socket: instance.socket(), host: target.host.clone() }, plan)
@@ -109,7 +109,7 @@ pub fn rehearse(scratch: &Target, plan: &Plan) -> Result<Vec<Finding>, Error> {
             zone.take_if(|zone| is_named_zone(zone));
         }
     }
-    let rejections = Staging::new("0", &plan).try_definitions(&mut scratch.open()?, &plan)?;
+    let rejections = Staging::new("0", &plan).try_definitions(&mut scratch.bulk_writer()?, &plan)?;
     Ok(findings(&plan, rejections))
 }
 

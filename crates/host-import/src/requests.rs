@@ -50,9 +50,11 @@ pub fn handle_request_for(
             let source = source.or_else(|| unit::load().ok()?.filter(|stored| stored.id == id)?.source);
             unit::start(&unit::Assignment { id, source }).map(|()| ImportReply::Accepted)
         }
-        ImportRequest::Dump(request) => load::answer(target, request, is_abandoned).map(|()| ImportReply::Accepted),
+        ImportRequest::Dump(request) => {
+            load::handle_dump_request(target, request, is_abandoned).map(|()| ImportReply::Accepted)
+        }
         ImportRequest::Order { id, order } => {
-            record::order(&mut target.writer()?, &id, order)?;
+            record::submit_order(&mut target.writer()?, &id, order)?;
             status(target)
         }
     }
@@ -80,7 +82,7 @@ fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Res
         Origin::Server(server) => (server.host_port(), false),
         Origin::Dump { name, .. } => (name.clone(), true),
     };
-    let mut session = target.open()?;
+    let mut session = target.bulk_writer()?;
     // IDs increase even if the clock does not.
     let last: u64 = record::status(&mut session)?.and_then(|last| last.id.parse().ok()).unwrap_or(0);
     let status = Status {

@@ -9,15 +9,15 @@ use mysql::binlog::events::{BinlogEventHeader, Event, UpdateRowsEventV1};
 use mysql::binlog::{BinlogVersion, EventType};
 
 /// The byte range of the size field in an event header.
-const SIZE: Range<usize> = 9..13;
+const SIZE_FIELD: Range<usize> = 9..13;
 /// Table map and row events begin with the table's ID in six bytes and two bytes of flags.
-const FLAGS: usize = 6;
-const SCHEMA_LENGTH: usize = 8;
+const FLAGS_OFFSET: usize = 6;
+const SCHEMA_LENGTH_OFFSET: usize = 8;
 const END_OF_STATEMENT: u8 = 1;
 
 pub(crate) fn table_id(rows: &Event) -> Option<u64> {
     let mut id = [0; 8];
-    id[..FLAGS].copy_from_slice(rows.data().get(..FLAGS)?);
+    id[..FLAGS_OFFSET].copy_from_slice(rows.data().get(..FLAGS_OFFSET)?);
     Some(u64::from_le_bytes(id))
 }
 
@@ -38,15 +38,16 @@ pub(crate) fn format_statement(description: &Event) -> io::Result<String> {
 /// The table map event, with another schema.
 pub(crate) fn redirect(map: &Event, schema: &str) -> io::Result<Vec<u8>> {
     let data = map.data();
-    let rest = data.get(SCHEMA_LENGTH).and_then(|length| data.get(SCHEMA_LENGTH + 1 + usize::from(*length)..));
+    let rest =
+        data.get(SCHEMA_LENGTH_OFFSET).and_then(|length| data.get(SCHEMA_LENGTH_OFFSET + 1 + usize::from(*length)..));
     let (Some(rest), Ok(length)) = (rest, u8::try_from(schema.len())) else { return Err(damaged()) };
-    with_data(map, &[&data[..SCHEMA_LENGTH], &[length], schema.as_bytes(), rest].concat())
+    with_data(map, &[&data[..SCHEMA_LENGTH_OFFSET], &[length], schema.as_bytes(), rest].concat())
 }
 
 /// Wraps one row event in its own statement, because the source's statement may also change skipped tables.
 pub(crate) fn rows_statement(map: &[u8], rows: &Event) -> io::Result<String> {
     let mut data = rows.data().to_vec();
-    *data.get_mut(FLAGS).ok_or_else(damaged)? |= END_OF_STATEMENT;
+    *data.get_mut(FLAGS_OFFSET).ok_or_else(damaged)? |= END_OF_STATEMENT;
     Ok(statement(&[map, &with_data(rows, &data)?].concat()))
 }
 
@@ -60,7 +61,7 @@ fn with_data(event: &Event, data: &[u8]) -> io::Result<Vec<u8>> {
     bytes.truncate(BinlogEventHeader::LEN);
     bytes.extend(data);
     let size = u32::try_from(bytes.len() + checksum.map_or(0, |checksum| checksum.len())).map_err(|_| damaged())?;
-    bytes[SIZE].copy_from_slice(&size.to_le_bytes());
+    bytes[SIZE_FIELD].copy_from_slice(&size.to_le_bytes());
     if checksum.is_some() {
         let mut crc = flate2::Crc::new();
         crc.update(&bytes);

@@ -1,6 +1,6 @@
 //! Copies rows from the source into the staged tables, and describes a failure for the import's operator.
 
-use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy, Report};
+use host_database::copy::{self, CopyError, Monitor, Policy, Report, TableError, TablePair};
 use host_database::mariadb::{Session, code};
 use host_system::Error;
 use wire::Note;
@@ -13,7 +13,7 @@ use crate::target::Target;
 pub(crate) fn synchronize(
     sources: &mut [Session],
     target: &Target,
-    tables: &[Pair],
+    tables: &[TablePair],
     control: &Control,
 ) -> Result<Report, CopyError> {
     control.begin(Stage::Rows, tables.len() as u64, tables.iter().map(|pair| pair.data_bytes).sum());
@@ -28,24 +28,24 @@ pub(crate) fn error(error: CopyError) -> Error {
     }
 }
 
-fn describe(fault: Fault) -> Note {
+fn describe(fault: TableError) -> Note {
     match fault {
-        Fault::Rejected(why) if why.code == code::DUPLICATE_KEY => {
+        TableError::Rejected(why) if why.code == code::DUPLICATE_KEY => {
             Note::new("import-rows-duplicate").with("error", why)
         }
-        Fault::Rejected(why) => Note::new("import-rows-refused").with("error", why),
-        Fault::ColumnsDiffer => Note::new("import-rows-definition-changed"),
-        Fault::TransactionHistory => Note::new("import-rows-transaction-history"),
-        Fault::ValuesDiffer { columns, warning } => {
+        TableError::Rejected(why) => Note::new("import-rows-refused").with("error", why),
+        TableError::ColumnsDiffer => Note::new("import-rows-definition-changed"),
+        TableError::TransactionHistory => Note::new("import-rows-transaction-history"),
+        TableError::ValuesDiffer { columns, warning } => {
             let columns = if columns.is_empty() { "-".to_owned() } else { columns.join(", ") };
             Note::new("import-rows-mismatch")
                 .with("columns", columns)
                 .with("warning", warning.as_deref().unwrap_or("-"))
         }
-        Fault::Uncovered { rows, source, target } => {
+        TableError::RowCountMismatch { rows, source, target } => {
             Note::new("import-rows-uncovered").with("rows", rows).with("source", source).with("target", target)
         }
-        Fault::IndexesDiffer(indexes) => Note::new("import-rows-indexes").with("indexes", indexes.join(", ")),
+        TableError::IndexesDiffer(indexes) => Note::new("import-rows-indexes").with("indexes", indexes.join(", ")),
     }
 }
 

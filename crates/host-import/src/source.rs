@@ -6,7 +6,7 @@ mod snapshot;
 
 use std::time::Duration;
 
-use host_database::mariadb::external::{Limits, connect_within};
+use host_database::mariadb::external::{Limits, connect_with_limits};
 use host_database::mariadb::{Session, SessionError, code};
 use host_system::Error;
 use wire::database::external::ExternalServer;
@@ -16,7 +16,7 @@ use wire::{ExternalError, Note};
 pub(crate) use self::channels::Channel;
 pub(crate) use self::snapshot::Snapshot;
 use crate::record::Cursor;
-use crate::target::PACKET;
+use crate::target::MAX_PACKET_BYTES;
 
 pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
 pub(crate) const BUSY: &str = "import-job-source-busy";
@@ -46,12 +46,12 @@ pub(crate) fn open_short(server: &ExternalServer) -> Result<Session, Error> {
 }
 
 fn open_within(server: &ExternalServer, io: Duration) -> Result<Session, Error> {
-    let limits = Limits { connect: Duration::from_secs(5), io, packet: PACKET };
-    let (connection, _) = connect_within(server, limits).map_err(|cause| login_error(server, &cause))?;
+    let limits = Limits { connect: Duration::from_secs(5), io, packet: MAX_PACKET_BYTES };
+    let (connection, _) = connect_with_limits(server, limits).map_err(|cause| login_error(server, &cause))?;
     let mut session = Session::from(connection);
-    session.change(SETTINGS).map_err(error)?;
+    session.execute(SETTINGS).map_err(error)?;
     for setting in OPTIONAL_SETTINGS {
-        match session.change(setting) {
+        match session.execute(setting) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(cause) => return Err(error(cause)),
         }
@@ -98,8 +98,8 @@ pub(crate) fn cursor(session: &mut Session) -> Result<Option<Cursor>, Error> {
 
 fn position(session: &mut Session) -> Result<Option<Position>, Error> {
     // MySQL 8.4 supports only the second statement.
-    let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
-        SessionError::Refused(why) if why.code == code::SYNTAX => session.named("SHOW BINARY LOG STATUS"),
+    let rows = session.named_rows("SHOW MASTER STATUS").or_else(|first| match first {
+        SessionError::Refused(why) if why.code == code::SYNTAX => session.named_rows("SHOW BINARY LOG STATUS"),
         first => Err(first),
     });
     Ok(rows

@@ -16,7 +16,7 @@ pub(crate) enum Effect {
 }
 
 const HARMLESS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
-const DEFINITIONS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
+const DDL_KEYWORDS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
 /// A longer statement is not treated as a heartbeat.
 const MAX_TOKENS: usize = 500;
 /// The words that may precede a parenthesis in a heartbeat. Any other one could be a stored function.
@@ -39,7 +39,7 @@ pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Eff
         || changes_only_system_table(&first, code.clone(), default_schema)
     {
         Effect::None
-    } else if is_any(&first, &DEFINITIONS) {
+    } else if is_any(&first, &DDL_KEYWORDS) {
         let drops_schema = code.clone().take(3).any(|token| is_any(&token, &["DATABASE", "SCHEMA"]));
         let names: BTreeSet<_> = code.filter_map(|token| token.name()).map(|name| name.to_lowercase()).collect();
         let is_named = |name: &str| names.contains(&name.to_lowercase());

@@ -25,7 +25,7 @@ pub(crate) struct Assignment {
 /// Starts and enables the worker. A running worker with the same assignment and binary is not restarted.
 pub(crate) fn start(assignment: &Assignment) -> Result<(), Error> {
     // Use the running binary: only `apply` updates the installed one, which may not understand this build's record.
-    let text = render(&program::running()?);
+    let text = render(&program::running_binary()?);
     let is_current = load().is_ok_and(|stored| stored.as_ref() == Some(assignment))
         && std::fs::read_to_string(path()).is_ok_and(|installed| installed == text);
     let state = systemd::unit(IMPORT_UNIT);

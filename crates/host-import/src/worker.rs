@@ -10,12 +10,12 @@ use host_system::Error;
 use import::Plan;
 use wire::Note;
 use wire::database::external::ExternalServer;
-use wire::database::import::{Order, Phase, TableId};
+use wire::database::import::{Phase, TableId, WorkerCommand};
 
 use crate::control::{Control, INTERRUPTED};
 use crate::follow::Follower;
 use crate::job::Job;
-use crate::lease::{Lease, Observer};
+use crate::lease::{Lease, LeaseObserver};
 use crate::record::{self, Cursor, JOB, LEASE, PLAN, POSITION, STALE};
 use crate::source::{BUSY, UNREACHABLE};
 use crate::staging::Staging;
@@ -31,7 +31,7 @@ const MAX_FAILURES: u32 = 3;
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 /// Errors after which the worker gives up the lease: an interruption, or a failure or role change of the local server.
 /// The next lease continues in the same phase.
-const HANDOVERS: [&str; 4] = [INTERRUPTED, NOT_WRITER, "database-silent", "galera-not-primary"];
+const HANDOVER_ERRORS: [&str; 4] = [INTERRUPTED, NOT_WRITER, "database-silent", "galera-not-primary"];
 
 pub fn run() -> Result<(), Error> {
     if let Some(assignment) = unit::load()? {
@@ -42,7 +42,7 @@ pub fn run() -> Result<(), Error> {
 
 /// Returns when the import has ended.
 pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
-    let (mut observer, mut last_error) = (Observer::default(), None);
+    let (mut observer, mut last_error) = (LeaseObserver::default(), None);
     loop {
         let error = match work_if_lease_available(target, id, source, &mut observer) {
             Ok(true) => return,
@@ -64,7 +64,7 @@ fn work_if_lease_available(
     target: &Target,
     id: &str,
     source: Option<&ExternalServer>,
-    observer: &mut Observer,
+    observer: &mut LeaseObserver,
 ) -> Result<bool, Error> {
     let mut session = target.reader()?;
     let is_writer = target.is_writer(&mut session)?;
@@ -107,14 +107,15 @@ pub(crate) struct Run<'w> {
     /// Tables for which the target has rejected an event. A second rejection defers them.
     pub rejected: BTreeSet<TableId>,
     pub compare_time: BTreeMap<TableId, Duration>,
-    pub refreshed: Instant,
-    pub up_to_date: Instant,
+    pub refreshed_at: Instant,
+    pub up_to_date_at: Instant,
 }
 
 impl<'w> Run<'w> {
     fn load(target: &'w Target, source: Option<&'w ExternalServer>, lease: &Lease) -> Result<Self, Error> {
-        let mut session = target.open()?;
-        let (job, plan): (Job, Plan) = (record::value(&mut session, JOB)?, record::value(&mut session, PLAN)?);
+        let mut session = target.bulk_writer()?;
+        let (job, plan): (Job, Plan) =
+            (record::read_required(&mut session, JOB)?, record::read_required(&mut session, PLAN)?);
         Ok(Self {
             target,
             source,
@@ -122,8 +123,8 @@ impl<'w> Run<'w> {
             control: lease.control(),
             staging: Staging::new(&job.status.id, &plan),
             tables: plan.tables().map(|(id, _)| id).collect(),
-            cursor: record::value(&mut session, POSITION)?,
-            stale: record::value(&mut session, STALE)?,
+            cursor: record::read_required(&mut session, POSITION)?,
+            stale: record::read_required(&mut session, STALE)?,
             session,
             job,
             plan,
@@ -133,8 +134,8 @@ impl<'w> Run<'w> {
             suspect: BTreeSet::new(),
             rejected: BTreeSet::new(),
             compare_time: BTreeMap::new(),
-            refreshed: Instant::now(),
-            up_to_date: Instant::now(),
+            refreshed_at: Instant::now(),
+            up_to_date_at: Instant::now(),
         })
     }
 
@@ -144,7 +145,7 @@ impl<'w> Run<'w> {
             self.control.checkpoint()?;
             match self.advance() {
                 Ok(()) => failures = 0,
-                Err(error) if HANDOVERS.contains(&error.note().code.as_str()) => return Err(error),
+                Err(error) if HANDOVER_ERRORS.contains(&error.note().code.as_str()) => return Err(error),
                 Err(error) => {
                     failures += u32::from(![UNREACHABLE, BUSY].contains(&error.note().code.as_str()));
                     self.fail(&error, failures >= MAX_FAILURES)?;
@@ -171,8 +172,8 @@ impl<'w> Run<'w> {
             Phase::Following if self.job.has_no_cutover() => self.enter(Phase::Publishing),
             Phase::Following => self.keep_up(),
             Phase::Verifying => match self.job.order {
-                Some(Order::Verify) => self.prepare_manual_cutover(),
-                Some(Order::ManualCutover { verify_all }) => self.cut_over_manually(verify_all),
+                Some(WorkerCommand::Verify) => self.prepare_manual_cutover(),
+                Some(WorkerCommand::ManualCutover { verify_all }) => self.cut_over_manually(verify_all),
                 _ => self.verify(),
             },
             Phase::CuttingOver => self.cut_over(),
@@ -183,7 +184,7 @@ impl<'w> Run<'w> {
 
     fn keep_up(&mut self) -> Result<(), Error> {
         self.catch_up()?;
-        let is_due = !self.unexpectedly_stale().is_empty() && self.refreshed.elapsed() > REFRESH_INTERVAL;
+        let is_due = !self.unexpectedly_stale().is_empty() && self.refreshed_at.elapsed() > REFRESH_INTERVAL;
         if is_due || !self.job.is_complete {
             self.refresh(false)?;
         }
@@ -221,10 +222,10 @@ impl<'w> Run<'w> {
     /// Rolls back an open transaction, and reloads the record to see which writes of a failed step took effect.
     pub fn reload(&mut self) -> Result<(), Error> {
         (self.follower, self.monitor) = (None, None);
-        self.session = self.target.open()?;
-        self.job = record::value(&mut self.session, JOB)?;
-        self.stale = record::value(&mut self.session, STALE)?;
-        self.cursor = record::value(&mut self.session, POSITION)?;
+        self.session = self.target.bulk_writer()?;
+        self.job = record::read_required(&mut self.session, JOB)?;
+        self.stale = record::read_required(&mut self.session, STALE)?;
+        self.cursor = record::read_required(&mut self.session, POSITION)?;
         Ok(())
     }
 

@@ -12,7 +12,7 @@ use wire::kubernetes::{ADMINS, Addons, ControlPlaneNode, Roles};
 
 use super::api::node_path;
 use super::control_plane::ControlPlaneRecord;
-use super::dns::{DNS, check_dns, spread_dns};
+use super::dns::{DNS_SERVICE_PATH, check_dns, spread_dns};
 use super::network_plugin::require_ready;
 use super::roles::set_roles;
 use super::{ADDONS_RECORD, api, credentials, download, release, retry_until, state_file, write_if_changed};
@@ -33,8 +33,8 @@ fn bind_admins(api: &Api) -> Result<(), Note> {
 
 /// Runs a command against the API endpoint, with retries because the endpoint may be failing over.
 fn run(program: &str, args: &[&str]) -> Result<(), Error> {
-    let args = [args, &["--kubeconfig", credentials::ADMIN]].concat();
-    retry_until(TIMEOUT / 4, || command::succeed(program, &args, TIMEOUT).map(drop).map_err(|error| error.note()))
+    let args = [args, &["--kubeconfig", credentials::ADMIN_KUBECONFIG]].concat();
+    retry_until(TIMEOUT / 4, || command::run_checked(program, &args, TIMEOUT).map(drop).map_err(|error| error.note()))
 }
 
 /// kubeadm fails on a CoreDNS version that it does not know, such as one that the operator upgraded or that a newer
@@ -94,7 +94,8 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         }
         // kubeadm replaces the Service, so save this field.
         let distribution =
-            retry_until(TIMEOUT, || api.get(DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
+            retry_until(TIMEOUT, || api.get(DNS_SERVICE_PATH))?.unwrap_or_default()["spec"]["trafficDistribution"]
+                .clone();
         match phase(&["addon", "coredns"]) {
             Err(error) if is_newer_coredns(&error.note()) => {
                 tracing::warn!("keeping a CoreDNS that is newer than kubeadm's")
@@ -102,7 +103,9 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
             result => result?,
         }
         if !distribution.is_null() {
-            retry_until(TIMEOUT, || api.merge(DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
+            retry_until(TIMEOUT, || {
+                api.merge_patch(DNS_SERVICE_PATH, &json!({ "spec": { "trafficDistribution": distribution } }))
+            })?;
         }
         if ready { retry_until(TIMEOUT, || check_dns(&api)) } else { Ok(()) }
     };

@@ -18,7 +18,7 @@ use super::credentials;
 /// Timeout of one API request in a step.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
-fn authority() -> Vec<u8> {
+fn ca_certificate() -> Vec<u8> {
     fs::read(format!("{PKI}/ca.crt")).unwrap_or_default()
 }
 
@@ -28,12 +28,12 @@ fn kubelet_identity() -> Vec<u8> {
 
 /// An anonymous client, which may check readiness.
 pub(super) fn anonymous(address: SocketAddr, timeout: Duration) -> Api {
-    Api::anonymous(address, &authority(), timeout)
+    Api::anonymous(address, &ca_certificate(), timeout)
 }
 
 /// A cluster administrator's client. Works only on a control plane node.
 pub(super) fn admin(address: SocketAddr, timeout: Duration) -> Result<Api, Note> {
-    Api::new(address, &authority(), credentials::admin().expose().as_bytes(), timeout)
+    Api::new(address, &ca_certificate(), credentials::admin_identity().expose().as_bytes(), timeout)
 }
 
 /// An administrator's client for any API server that is ready.
@@ -42,13 +42,13 @@ pub fn admin_client() -> Result<Api, Note> {
 }
 
 /// A client with the credentials of this node's kubelet, which cover the node and its pods.
-pub(super) fn node(timeout: Option<Duration>) -> Result<Api, Note> {
-    Api::new(BALANCER, &authority(), &kubelet_identity(), timeout.unwrap_or(REQUEST_TIMEOUT))
+pub(super) fn node_client(timeout: Option<Duration>) -> Result<Api, Note> {
+    Api::new(BALANCER, &ca_certificate(), &kubelet_identity(), timeout.unwrap_or(REQUEST_TIMEOUT))
 }
 
 /// Like [`node_client`], but connects to `endpoint`, which may be a DNS name.
-pub(super) fn node_at(endpoint: &str) -> Result<Api, Note> {
-    Api::by_name(endpoint, &authority(), &kubelet_identity(), REQUEST_TIMEOUT)
+pub(super) fn node_client_at(endpoint: &str) -> Result<Api, Note> {
+    Api::by_name(endpoint, &ca_certificate(), &kubelet_identity(), REQUEST_TIMEOUT)
 }
 
 pub(super) fn node_path(name: &str) -> String {
@@ -77,16 +77,16 @@ pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-pub(super) fn name(object: &Value) -> [&str; 2] {
+pub(super) fn namespaced_name(object: &Value) -> [&str; 2] {
     ["namespace", "name"].map(|key| object["metadata"][key].as_str().unwrap_or_default())
 }
 
-pub(super) fn file(secret: &Value, name: &str) -> String {
+pub(super) fn secret_file(secret: &Value, name: &str) -> String {
     let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
     String::from_utf8(bytes).unwrap_or_default()
 }
 
-pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
+pub(super) fn check_node_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
     let ready = readiness(node);
     if ready.is_some_and(|it| it["status"] == "True") {
@@ -100,14 +100,14 @@ pub(super) fn controller(pod: &Value) -> Option<&Value> {
     items(&pod["metadata"]["ownerReferences"]).find(|owner| owner["controller"] == true)
 }
 
-pub(super) fn has_ended(pod: &Value) -> bool {
+pub(super) fn has_terminated(pod: &Value) -> bool {
     ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
 }
 
 /// Whether a controller would recreate the pod on another node. A bare pod would be lost, so it is not evicted.
 pub(super) fn is_evictable(pod: &Value) -> bool {
     let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
-    !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
+    !has_terminated(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
 }
 
 pub(super) fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {

@@ -13,12 +13,12 @@ use secret::Secret;
 use serde_json::json;
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{AUTHORITIES, CLIENT_CA, FRONT_PROXY_CA, PKI, SIGNING, pki_file};
+use wire::kubernetes::{CA_STEMS, CLIENT_CA, FRONT_PROXY_CA, PKI, TOKEN_SIGNING_KEYS, pki_file};
 
 use super::retry_until;
 
 /// The ConfigMap from which extension servers and the scheduler read the client CAs. `KEYS` maps its keys to CAs.
-const PUBLISHED: &str = "extension-apiserver-authentication";
+const CLIENT_CA_CONFIG_MAP: &str = "extension-apiserver-authentication";
 const KEYS: [(&str, &str); 2] = [("client-ca-file", CLIENT_CA), ("requestheader-client-ca-file", FRONT_PROXY_CA)];
 const API_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -38,7 +38,7 @@ pub(super) fn issuer(stem: &str) -> Intermediate {
 }
 
 /// A certificate's expiry time, if the current CA issued it.
-pub(super) fn current(leaf: &str, stem: &str) -> Option<OffsetDateTime> {
+pub(super) fn valid_until_if_current(leaf: &str, stem: &str) -> Option<OffsetDateTime> {
     valid_until(leaf, &trusted(stem))
 }
 
@@ -50,15 +50,15 @@ fn certificates(text: &str) -> BTreeSet<String> {
 }
 
 /// A fingerprint of the trusted CAs and the service account keys.
-pub(super) fn stamp() -> String {
+pub(super) fn fingerprint() -> String {
     let all: String =
-        AUTHORITIES.into_iter().flat_map(|stem| certificates(&trusted(stem))).chain(read(SIGNING[1])).collect();
+        CA_STEMS.into_iter().flat_map(|stem| certificates(&trusted(stem))).chain(read(TOKEN_SIGNING_KEYS[1])).collect();
     hash::digest_bytes(all.as_bytes()).hex().to_owned()
 }
 
 /// Whether the ConfigMap still lists a retired CA. API servers add CAs to it, but remove only expired ones.
 pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
-    let map = api.get(&format!("{SYSTEM_CONFIG_MAPS}/{PUBLISHED}"))?.unwrap_or_default();
+    let map = api.get(&format!("{SYSTEM_CONFIG_MAPS}/{CLIENT_CA_CONFIG_MAP}"))?.unwrap_or_default();
     let has_retired_ca = |(key, stem): (&str, &str)| {
         !certificates(map["data"][key].as_str().unwrap_or_default()).is_subset(&certificates(&trusted(stem)))
     };
@@ -68,5 +68,7 @@ pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
 /// Must run after all API servers have restarted, or one of them would publish the retired CAs again.
 pub(super) fn unpublish_retired(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), trusted(stem).into())).collect();
-    retry_until(API_TIMEOUT, || api.merge(&format!("{SYSTEM_CONFIG_MAPS}/{PUBLISHED}"), &json!({ "data": data })))
+    retry_until(API_TIMEOUT, || {
+        api.merge_patch(&format!("{SYSTEM_CONFIG_MAPS}/{CLIENT_CA_CONFIG_MAP}"), &json!({ "data": data }))
+    })
 }

@@ -19,8 +19,8 @@ use wire::{Note, code};
 use super::api::{kubelet_version, node_path};
 use super::static_pod::{self, PODS, REVISION};
 use super::{
-    MANIFESTS, api, authorities, credentials, directory, encryption, read, release, retry_until, rollout, state_file,
-    write, write_if_changed,
+    MANIFESTS, api, authorities, create_directory, credentials, encryption, read, release, retry_until, rollout,
+    state_file, write, write_if_changed,
 };
 
 /// Symlinks that make kubectl work for root. Existing files are not replaced.
@@ -93,19 +93,19 @@ impl ControlPlaneRecord {
     fn revision(&self) -> String {
         let all = self.manifests.values().chain(&self.roots).chain(&self.authorities);
         let all = all.chain(self.master.files.values()).chain(&self.keys).chain(&self.write_key);
-        let all = all.cloned().collect::<String>() + &credentials::stamp();
+        let all = all.cloned().collect::<String>() + &credentials::fingerprint();
         format!("r{:.16}", net::hash::digest_bytes(all.as_bytes()).hex())
     }
 
     /// Whether the pods were started with the current certificates.
-    pub fn runs(&self) -> bool {
+    pub fn is_running(&self) -> bool {
         self.running == Some(self.revision())
     }
 
     /// Whether the pods have loaded the current Kubernetes CAs, all CAs of a shared etcd, and the encryption keys.
     pub fn has_current_trust(&self) -> bool {
-        self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::stamp())
-            && credentials::roots(&self.master).is_subset(&self.roots)
+        self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::fingerprint())
+            && credentials::etcd_ca_fingerprints(&self.master).is_subset(&self.roots)
             && (!self.encrypts() || self.keys == encryption::keyring().names())
     }
 
@@ -114,7 +114,7 @@ impl ControlPlaneRecord {
         let is_installed = |(pod, text): (&String, &String)| {
             fs::read_to_string(manifest(pod)).is_ok_and(|content| content == with_revision_label(text, &revision))
         };
-        self.runs()
+        self.is_running()
             && self.has_current_trust()
             && self.manifests.iter().all(is_installed)
             && self
@@ -137,7 +137,7 @@ impl ControlPlaneRecord {
     }
 
     /// Whether this configuration has replaced a working one, and is not yet confirmed to run.
-    pub fn is_on_trial(&self) -> bool {
+    pub fn is_unconfirmed(&self) -> bool {
         self.fallback.is_some()
     }
 
@@ -153,8 +153,8 @@ impl ControlPlaneRecord {
 
     /// Installs the manifests for the kubelet, and returns their revision.
     fn install_manifests(&mut self) -> Result<String, Error> {
-        self.roots = credentials::roots(&self.master);
-        self.authorities = Some(authorities::stamp());
+        self.roots = credentials::etcd_ca_fingerprints(&self.master);
+        self.authorities = Some(authorities::fingerprint());
         if self.encrypts() {
             self.keys = encryption::configure(self.write_key.as_deref())?;
         }
@@ -180,7 +180,7 @@ impl ControlPlaneRecord {
     /// Installs the manifests, and waits until the pods run. Rolls back an unconfirmed configuration that fails.
     pub fn start(mut self) -> Result<(), Error> {
         let started = self.install_manifests().and_then(|revision| {
-            rollout::await_pods(&revision, self.master.address, self.is_on_trial()).map(|()| revision)
+            rollout::await_pods(&revision, self.master.address, self.is_unconfirmed()).map(|()| revision)
         });
         match (started, self.fallback.take()) {
             (Ok(revision), replaced) => {
@@ -211,7 +211,7 @@ impl ControlPlaneRecord {
 /// Serializes changes to this node's control plane between steps and the node daemon.
 pub(super) fn lock_control_plane() -> Result<File, Error> {
     let path = state_file("");
-    directory(&path)?;
+    create_directory(&path)?;
     File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
 }
 
@@ -234,12 +234,12 @@ fn render_manifests(node: &ControlPlaneNode) -> Result<BTreeMap<String, String>,
     let under_root = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
     let _ = fs::remove_dir_all(&root);
     for path in CA_DIRECTORIES.map(Path::new).into_iter().filter(|path| path.exists()) {
-        directory(&under_root(path))?;
+        create_directory(&under_root(path))?;
     }
     write_if_changed(&root.join("kubeadm.yaml"), node.kubeadm.as_bytes(), 0o644)?;
     let args =
         ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
-    command::succeed(&release::kubeadm(&node.version), &args, command::DEFAULT_TIMEOUT)?;
+    command::run_checked(&release::kubeadm(&node.version), &args, command::DEFAULT_TIMEOUT)?;
     let read_manifest = |pod: &str| {
         let path = under_root(&manifest(pod));
         Ok((pod.to_owned(), fs::read_to_string(&path).map_err(Error::file("cannot read", path))?))
@@ -255,9 +255,10 @@ fn prepare(node: &ControlPlaneNode, write_key: &WriteKey) -> Result<ControlPlane
     if before.as_ref().is_none_or(|before| before.master != *node) || is_renewal_due(node, now) {
         credentials::renew(node, now)?;
     }
-    for (path, target) in
-        [(KUBECTL, release::version_dir(CURRENT).join("kubectl")), (ROOT_KUBECONFIG, credentials::ADMIN.into())]
-    {
+    for (path, target) in [
+        (KUBECTL, release::version_dir(CURRENT).join("kubectl")),
+        (ROOT_KUBECONFIG, credentials::ADMIN_KUBECONFIG.into()),
+    ] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(target, path);
     }

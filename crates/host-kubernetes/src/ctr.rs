@@ -18,7 +18,7 @@ fn arguments<'a>(args: &[&'a str]) -> Vec<&'a str> {
 
 /// The output of a command, or `None` if it failed.
 pub(super) fn output(args: &[&str]) -> Option<String> {
-    command::succeed("ctr", &arguments(args), command::DEFAULT_TIMEOUT).ok().map(|output| output.stdout)
+    command::run_checked("ctr", &arguments(args), command::DEFAULT_TIMEOUT).ok().map(|output| output.stdout)
 }
 
 /// The output of a command, even if it failed. Cleanup must continue without containerd.
@@ -27,7 +27,7 @@ pub(super) fn best_effort(args: &[&str]) -> String {
 }
 
 pub(super) fn tasks(args: &[&str]) -> Result<String, Error> {
-    Ok(command::succeed("ctr", &arguments(&[&["tasks"], args].concat()), command::DEFAULT_TIMEOUT)?.stdout)
+    Ok(command::run_checked("ctr", &arguments(&[&["tasks"], args].concat()), command::DEFAULT_TIMEOUT)?.stdout)
 }
 
 /// The output of `ctr images`, with the proxy settings and the time limit of a pull.
@@ -39,12 +39,12 @@ pub(super) fn images(args: &[&str], password: Option<&Secret>) -> Result<String,
     let prefix = [program.as_str(), "--debug"].into_iter().chain(arguments(&["images"]));
     let args: Vec<_> = environment.iter().map(String::as_str).chain(prefix).chain(args.iter().copied()).collect();
     let output = match password {
-        Some(password) => command::succeed_with_password("env", &args, password, PULL_TIMEOUT),
-        None => command::succeed("env", &args, PULL_TIMEOUT),
+        Some(password) => command::run_checked_with_password("env", &args, password, PULL_TIMEOUT),
+        None => command::run_checked("env", &args, PULL_TIMEOUT),
     };
     Ok(output?.stdout)
 }
 
 pub(super) fn version() -> Result<String, Error> {
-    Ok(command::succeed("ctr", &["--version"], command::DEFAULT_TIMEOUT)?.stdout)
+    Ok(command::run_checked("ctr", &["--version"], command::DEFAULT_TIMEOUT)?.stdout)
 }

@@ -15,10 +15,10 @@ use wire::kubernetes::{KUBELET, Node};
 use super::api_connections::{self, ApiConnections};
 use super::control_plane::{ControlPlaneRecord, lock_control_plane};
 use super::fencing::attach::Attacher;
-use super::fencing::node::readmit_returned;
+use super::fencing::node::unfence_ready_nodes;
 use super::lease::Lease;
 use super::node::uncordon_after_maintenance;
-use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
+use super::{NFT_TABLE, ROUTE_PROTOCOL, api, credentials, settings, stale, volumes};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 /// A month later than `apply` would renew.
@@ -45,7 +45,7 @@ pub fn run_daemon(run_delegated_probes: fn()) {
     thread::spawn(move || repeat(|_| stale::restart_containers(&mut last_device), || true));
     let mut attacher = Attacher::default();
     thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
-    thread::spawn(|| repeat(|_| readmit_returned().map_err(Error::Noted), || true));
+    thread::spawn(|| repeat(|_| unfence_ready_nodes().map_err(Error::Noted), || true));
     thread::spawn(|| repeat(super::heartbeat::renew, || true));
     let mut connections = ApiConnections::default();
     thread::spawn(move || {
@@ -85,8 +85,8 @@ fn route_changes(node: &Node, listed: &str) -> String {
         .routes
         .iter()
         .filter(|(pods, via)| !present.iter().any(|route| *route == [pods.as_str(), "via", &via.to_string()]));
-    let stale = stale.map(|pods| format!("route delete {pods} proto {PROTOCOL}\n"));
-    stale.chain(missing.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
+    let stale = stale.map(|pods| format!("route delete {pods} proto {ROUTE_PROTOCOL}\n"));
+    stale.chain(missing.map(|(pods, via)| format!("route replace {pods} via {via} proto {ROUTE_PROTOCOL}\n"))).collect()
 }
 
 fn run_with_input(argv: [&str; 3], input: String) -> Result<(), Error> {
@@ -103,14 +103,15 @@ fn run_with_input(argv: [&str; 3], input: String) -> Result<(), Error> {
 fn maintain_network(node: &Node) -> Result<(), Error> {
     // Without a release, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
-    if !command::run("nft", &["list", "table", "ip", TABLE], command::DEFAULT_TIMEOUT)?.success {
+    if !command::run("nft", &["list", "table", "ip", NFT_TABLE], command::DEFAULT_TIMEOUT)?.success {
         let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
         run_with_input(
             ["nft", "--file", "-"],
-            format!("table ip {TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
+            format!("table ip {NFT_TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
         )?;
     }
-    let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::DEFAULT_TIMEOUT)?.stdout;
+    let listed =
+        command::run_checked("ip", &["route", "show", "proto", ROUTE_PROTOCOL], command::DEFAULT_TIMEOUT)?.stdout;
     match route_changes(node, &listed) {
         changes if changes.is_empty() => Ok(()),
         changes => run_with_input(["ip", "-batch", "-"], changes),
@@ -129,7 +130,7 @@ fn maintain_certificates(node: &Node) -> Result<(), Error> {
     let no_run_is_active =
         || host_system::lock::read_status(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
     let due = |record: &ControlPlaneRecord| {
-        validity(record) < RENEW_BEFORE || !record.runs() || (!record.has_current_trust() && no_run_is_active())
+        validity(record) < RENEW_BEFORE || !record.is_running() || (!record.has_current_trust() && no_run_is_active())
     };
     if !ControlPlaneRecord::load().as_ref().is_some_and(due) {
         return Ok(());
@@ -140,7 +141,7 @@ fn maintain_certificates(node: &Node) -> Result<(), Error> {
     let kubelet_runs = |_: &ControlPlaneRecord| host_system::systemd::unit(KUBELET).active == "active";
     let Some(record) = ControlPlaneRecord::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
     // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
-    if record.is_on_trial() {
+    if record.is_unconfirmed() {
         tracing::info!("completing an interrupted change of the control plane");
         return record.start();
     }

@@ -13,13 +13,13 @@ use super::api::readiness;
 use super::roles::{CONTROL_PLANE, taints};
 use super::{api, retry_until};
 
-pub(super) const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
-pub(super) const DNS: &str = "/api/v1/namespaces/kube-system/services/kube-dns";
+pub(super) const COREDNS_PATH: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+pub(super) const DNS_SERVICE_PATH: &str = "/api/v1/namespaces/kube-system/services/kube-dns";
 const SPREAD_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Checks that a pod of the current CoreDNS revision is ready, which needs the scheduler, pod network and kube-proxy.
 pub(super) fn check_dns(api: &Api) -> Result<(), Note> {
-    let coredns = api.get(COREDNS)?.unwrap_or_default();
+    let coredns = api.get(COREDNS_PATH)?.unwrap_or_default();
     let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
     let count = |key: &str| status[key].as_u64().unwrap_or(0);
     let is_observed = status["observedGeneration"] == coredns["metadata"]["generation"];
@@ -30,8 +30,8 @@ pub(super) fn check_dns(api: &Api) -> Result<(), Note> {
 
 /// Fails if no API server responds. Has a note if CoreDNS is missing, or has replicas but none is ready.
 pub(super) fn probe() -> ProbeResult {
-    let coredns = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| api.get(COREDNS));
-    coredns.map_or_else(ProbeResult::bad, |deployment| dns_result(deployment.as_ref()))
+    let coredns = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| api.get(COREDNS_PATH));
+    coredns.map_or_else(ProbeResult::failed, |deployment| dns_result(deployment.as_ref()))
 }
 
 fn dns_result(deployment: Option<&Value>) -> ProbeResult {
@@ -39,11 +39,11 @@ fn dns_result(deployment: Option<&Value>) -> ProbeResult {
         None => Some("kubernetes-dns-missing"),
         // The operator has replaced CoreDNS.
         Some(it) if it["spec"]["replicas"] == 0 => {
-            return ProbeResult::good().reading(wire::probe::NOT_APPLICABLE, true);
+            return ProbeResult::passed().with_reading(wire::probe::NOT_APPLICABLE, true);
         }
         Some(it) => (it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0).then_some("kubernetes-no-dns"),
     };
-    ProbeResult { note: code.map(Note::new), ..ProbeResult::good() }
+    ProbeResult { note: code.map(Note::new), ..ProbeResult::passed() }
 }
 
 /// Evicts a CoreDNS pod if all are on one node. Kubernetes does not rebalance pods, so a cluster that was scaled out

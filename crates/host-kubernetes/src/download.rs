@@ -30,7 +30,7 @@ pub(super) fn open_through(location: &str, proxy: Option<&Proxy>) -> io::Result<
     if location.starts_with('/') {
         return Ok(Box::new(File::open(location)?));
     }
-    let registry_ca = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
+    let registry_ca = fs::read(wire::registry::CA_FILE).unwrap_or_default();
     let proxies = proxy.map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
     let downloader = web::Downloader::new(RESPONSE_TIMEOUT, web::TrustStore::new(&registry_ca), proxies);
     let response =

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::registry::abbreviated_list;
 
-use super::api::{is_evictable, is_ready, items, name, node_path, pods};
+use super::api::{check_node_ready, is_evictable, items, namespaced_name, node_path, pods};
 use super::{api, retry_until, settings};
 
 /// How long to wait for any API server to respond.
@@ -16,7 +16,7 @@ pub(super) const API_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns whether the eviction was accepted. The pod's disruption budget can refuse it.
 pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
-    let [namespace, name] = name(pod);
+    let [namespace, name] = namespaced_name(pod);
     // Every Kubernetes version still accepts v1beta1 here.
     let eviction = json!({
         "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace },
@@ -27,13 +27,13 @@ pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     Ok(api.request("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
 }
 
-pub(super) fn cordon(api: &Api, node: &str, unschedulable: bool) -> Result<(), Note> {
-    api.merge(&node_path(node), &json!({ "spec": { "unschedulable": unschedulable } }))
+pub(super) fn set_cordoned(api: &Api, node: &str, unschedulable: bool) -> Result<(), Note> {
+    api.merge_patch(&node_path(node), &json!({ "spec": { "unschedulable": unschedulable } }))
 }
 
-pub(super) fn evict(api: &Api, node: &str, timeout: Duration) -> Result<(), Error> {
+pub(super) fn drain_node(api: &Api, node: &str, timeout: Duration) -> Result<(), Error> {
     // Evict only the current pods: some tolerate the cordon, so their replacements return to this node.
-    let present = retry_until(API_TIMEOUT, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
+    let present = retry_until(API_TIMEOUT, || set_cordoned(api, node, true).and_then(|()| pods(api, node)))?;
     // Wait for deletion, not just termination: only then does a StatefulSet recreate the pod.
     let must_leave =
         |pod: &Value| present.iter().any(|it| is_evictable(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
@@ -42,7 +42,7 @@ pub(super) fn evict(api: &Api, node: &str, timeout: Duration) -> Result<(), Erro
         for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
             evict_pod(api, pod)?;
         }
-        let remaining: Vec<_> = pods.iter().map(|pod| name(pod).join("/")).collect();
+        let remaining: Vec<_> = pods.iter().map(|pod| namespaced_name(pod).join("/")).collect();
         if remaining.is_empty() {
             Ok(())
         } else {
@@ -63,20 +63,21 @@ pub(super) fn remove_node(node: &str) -> Result<(), Error> {
     };
     // Kubernetes reports a lost node as ready for up to a minute.
     let mut addresses = items(&seen["status"]["addresses"]).filter_map(|it| it["address"].as_str());
-    if is_ready(node, Some(&seen)).is_ok() && addresses.any(kubelet_responds) {
+    if check_node_ready(node, Some(&seen)).is_ok() && addresses.any(kubelet_responds) {
         let is_bare =
             |pod: &&Value| pod["metadata"]["ownerReferences"].is_null() && pod["status"]["phase"] == "Running";
         let bare_pods: Vec<_> = retry_until(API_TIMEOUT, || pods(&api, node))?
             .iter()
             .filter(is_bare)
-            .map(|pod| name(pod).join("/"))
+            .map(|pod| namespaced_name(pod).join("/"))
             .collect();
         if !bare_pods.is_empty() {
             return Err(Error::Noted(
                 Note::new("kubernetes-bare-pods").with("node", node).with("pods", abbreviated_list(&bare_pods)),
             ));
         }
-        evict(&api, node, timeout).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;
+        drain_node(&api, node, timeout)
+            .inspect_err(|_| drop(set_cordoned(&api, node, seen["spec"]["unschedulable"] == true)))?;
     }
     retry_until(API_TIMEOUT, || api.request("DELETE", &node_path(node), None, &[404])).map(drop)
 }

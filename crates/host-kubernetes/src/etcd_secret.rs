@@ -12,10 +12,10 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 
-use super::api::{file, items};
-use super::authorities::{current, issuer, trusted};
+use super::api::{items, secret_file};
+use super::authorities::{issuer, trusted, valid_until_if_current};
 use super::credentials::issue_error;
-use super::outdated_pods::{Outdated, is_recreated};
+use super::outdated_pods::{OutdatedPods, is_recreated};
 use super::{api, retry_until};
 
 const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
@@ -36,27 +36,28 @@ pub(super) fn read(api: &Api) -> Result<Option<Value>, Note> {
 }
 
 /// The pods that mount the Secret, and that a controller would recreate.
-fn dependent_pods(api: &Api) -> Result<Option<Outdated>, Note> {
+fn dependent_pods(api: &Api) -> Result<Option<OutdatedPods>, Note> {
     let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
     let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && is_recreated(pod);
-    Ok(Outdated::among(&api.list(&format!("{}/pods", namespace()))?, uses))
+    Ok(OutdatedPods::collect(&api.list(&format!("{}/pods", namespace()))?, uses))
 }
 
 /// Whether the Secret needs no new certificate. One that Quorate does not manage is never replaced.
 pub(super) fn is_current(secret: &Value) -> bool {
-    let certificate = file(secret, "cert-file");
-    let key_matches = pki::key_matches(&certificate, &secret::Secret::new(file(secret, "key-file")));
-    let is_valid =
-        file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && key_matches;
+    let certificate = secret_file(secret, "cert-file");
+    let key_matches = pki::key_matches(&certificate, &secret::Secret::new(secret_file(secret, "key-file")));
+    let is_valid = secret_file(secret, "ca-file") == trusted(ETCD_CA)
+        && valid_until_if_current(&certificate, ETCD_CA).is_some()
+        && key_matches;
     is_valid || secret["metadata"]["labels"][MANAGED_BY] != "quorate"
 }
 
-pub(super) fn outdated(secret: &Value) -> Option<Outdated> {
+pub(super) fn outdated(secret: &Value) -> Option<OutdatedPods> {
     serde_json::from_str(secret["metadata"]["annotations"][OUTDATED].as_str()?).ok()?
 }
 
 pub(super) fn clear_outdated(api: &Api) -> Result<(), Note> {
-    api.merge(&path(), &json!({ "metadata": { "annotations": { OUTDATED: null } } }))
+    api.merge_patch(&path(), &json!({ "metadata": { "annotations": { OUTDATED: null } } }))
 }
 
 pub(super) fn issue_secret() -> Result<(), Error> {

@@ -6,7 +6,7 @@ use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
 
-use crate::api::{is_ready, items, name, readiness};
+use crate::api::{check_node_ready, items, namespaced_name, readiness};
 
 const LEADER_LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
 /// Counted from when a node becomes not ready. A higher `failoverSeconds` does not affect this interval.
@@ -33,7 +33,7 @@ pub(crate) fn untainted(api: &Api, nodes: &[Value]) -> Result<Untainted, Note> {
 }
 
 fn is_lost(node: &Value) -> bool {
-    is_ready("", Some(node)).is_err()
+    check_node_ready("", Some(node)).is_err()
 }
 
 fn lacks_taint(node: &Value) -> bool {
@@ -62,7 +62,7 @@ fn overdue(nodes: &[Value], lease: &Value) -> Option<Untainted> {
     let mut untainted = Untainted::default();
     for node in nodes.iter().filter(|node| lacks_taint(node) && is_overdue(node)) {
         let names = if is_withheld(node, nodes) { &mut untainted.withheld } else { &mut untainted.stalled };
-        names.push(name(node)[1].to_owned());
+        names.push(namespaced_name(node)[1].to_owned());
     }
     Some(untainted)
 }

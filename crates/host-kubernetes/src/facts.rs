@@ -41,7 +41,7 @@ pub fn facts() -> NodeFacts {
     NodeFacts {
         foreign: foreign_installation(),
         name: release::current().and(super::settings().ok()).map(|node| node.name),
-        releases: release::complete(),
+        releases: release::installed_releases(),
         upstream: [Project::Etcd, Project::Containerd].into_iter().filter_map(|it| Some((it, in_use(it)?))).collect(),
         kubelet: release::current(),
         kubelet_runs: host_system::systemd::unit(KUBELET).active == "active",
@@ -50,8 +50,8 @@ pub fn facts() -> NodeFacts {
         self_signed: super::serving::is_self_signed(),
         whole: record.as_ref().is_some_and(ControlPlaneRecord::is_converged),
         encryption: record.as_ref().map(ControlPlaneRecord::encryption).unwrap_or_default(),
-        authorities: authorities::stamp(),
-        replaced: tokens::was_replaced(),
+        authorities: authorities::fingerprint(),
+        replaced: tokens::was_ca_rotated(),
         cluster: record.as_ref().and_then(query_api),
         master: record.map(|record| record.master),
     }

@@ -31,7 +31,7 @@ pub(super) fn renew(node: &Node) -> Result<(), Error> {
     }
     let path = format!("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{}", node.name);
     let patch = json!({ "spec": { "renewTime": micro_time(OffsetDateTime::now_utc()) } });
-    api::node(None).and_then(|api| api.merge(&path, &patch)).map_err(Error::Noted)
+    api::node_client(None).and_then(|api| api.merge_patch(&path, &patch)).map_err(Error::Noted)
 }
 
 /// The API requires exactly six decimal places.

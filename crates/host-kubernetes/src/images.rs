@@ -6,7 +6,7 @@ use host_system::Error;
 use secret::Secret;
 use serde_json::Value;
 use wire::Note;
-use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
+use wire::kubernetes::{REGISTRY_ACCOUNTS, nested_coredns_image};
 
 use super::ctr;
 use super::download::with_retries;
@@ -25,7 +25,7 @@ pub fn pull_all(images: &[String]) -> Result<(), Error> {
             ctr::images(&args.collect::<Vec<_>>(), password.as_ref())
         };
         let pull_nested = || {
-            let other = nested(image)?;
+            let other = nested_coredns_image(image)?;
             pull(&other).and_then(|_| ctr::images(&["tag", "--force", &other, image], None)).ok()
         };
         with_retries(|| pull(image).or_else(|error| pull_nested().ok_or(error))).map_err(|error| {

@@ -8,13 +8,13 @@ use std::time::{Duration, SystemTime};
 
 use host_system::Error;
 use net::kubernetes::Api;
-use pki::kubernetes::{DAYS, valid_until};
+use pki::kubernetes::{LEAF_DAYS, valid_until};
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{AccessGrant, AccessRequest, CLIENT_CA};
 
-use super::api::name;
+use super::api::namespaced_name;
 use super::{api, authorities, state_file, write_if_changed};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
@@ -24,9 +24,9 @@ const CERTIFICATE: &str = "quorate.dev/certificate";
 /// A directory with an empty file for each revoked ID.
 const REVOKED: &str = "revoked-kubeconfigs";
 /// How long a revocation is enforced: longer than any certificate is valid.
-const RETENTION: Duration = Duration::from_secs((DAYS.unsigned_abs() + 1) * 86_400);
+const RETENTION: Duration = Duration::from_secs((LEAF_DAYS.unsigned_abs() + 1) * 86_400);
 
-fn collection(namespace: Option<&str>) -> String {
+fn bindings_path(namespace: Option<&str>) -> String {
     match namespace {
         Some(namespace) => format!("/apis/{RBAC}/v1/namespaces/{namespace}/rolebindings"),
         None => format!("/apis/{RBAC}/v1/clusterrolebindings"),
@@ -43,7 +43,7 @@ fn id(binding: &Value) -> &str {
 }
 
 fn delete(api: &Api, binding: &Value) -> Result<(), Note> {
-    let path = format!("{}/{}", collection(binding["metadata"]["namespace"].as_str()), name(binding)[1]);
+    let path = format!("{}/{}", bindings_path(binding["metadata"]["namespace"].as_str()), namespaced_name(binding)[1]);
     api.request("DELETE", &path, None, &[404]).map(drop)
 }
 
@@ -77,7 +77,7 @@ fn create(api: &Api, grant: &AccessGrant, certificate: &str) -> Result<(), Note>
         "subjects": [{ "apiGroup": RBAC, "kind": "Group", "name": grant.group() }],
     });
     // The binding already exists if another node created it and the response was lost.
-    api.request("POST", &collection(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
+    api.request("POST", &bindings_path(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
 }
 
 fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {

@@ -54,7 +54,7 @@ pub(super) fn apply(name: &str, wanted: &NodeLabels) -> Result<(), Error> {
     let (api, path) = (api::admin_client().map_err(Error::Noted)?, node_path(name));
     retry_until(REGISTRATION_TIMEOUT, || {
         let node = api.get(&path)?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
-        api.merge(&path, &patch(&node, wanted))
+        api.merge_patch(&path, &patch(&node, wanted))
     })
 }
 

@@ -60,7 +60,7 @@ use host_system::store::replace;
 use retry::Retry;
 use serde::Serialize;
 use wire::Note;
-use wire::kubernetes::{Node, SETTINGS, Work};
+use wire::kubernetes::{Node, NodeOperation, SETTINGS};
 
 pub use api::admin_client;
 pub use control_plane::validate_configuration;
@@ -81,42 +81,44 @@ pub use reset::reset;
 pub use secret_rewrite::PurgeHistory;
 
 /// State that persists between runs.
-const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
+const KUBERNETES_STATE_DIR: &str = "/var/lib/quorate/kubernetes";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 /// The ConfigMap that records the settings of the applied add-ons.
 const ADDONS_RECORD: &str = "quorate-addons";
 /// The routing protocol number that identifies Quorate's routes.
-const PROTOCOL: &str = "113";
-const TABLE: &str = "quorate_pods";
+const ROUTE_PROTOCOL: &str = "113";
+const NFT_TABLE: &str = "quorate_pods";
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
-pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
+pub fn perform(work: &NodeOperation, purge_history: PurgeHistory) -> Result<(), Error> {
     match work {
-        Work::Fetch { release, from } => release::fetch(release, from),
-        Work::Enrol { issued, serving, rolling, .. } => node::enrol(issued.as_ref().zip(serving.as_ref()), *rolling),
-        Work::Register { node, endpoint, roles, taints } => node::register(node, endpoint, *roles, taints),
-        Work::Labels { node, wanted } => labels::apply(node, wanted),
-        Work::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
-        Work::Master { master, write_key, .. } => control_plane::apply(master, write_key),
-        Work::EncryptSecrets { key } => secret_rewrite::encrypt_secrets(key, purge_history),
-        Work::Join { master } => control_plane::join(master),
-        Work::Joined => control_plane::finish_join(),
-        Work::AwaitControlPlane => control_plane::await_after_runtime_change(),
-        Work::Kubelet { version, drain } => node::switch(version, *drain),
-        Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
-        Work::NetworkProbe { image } => probe_pods::install(image),
-        Work::EtcdSecret => etcd_secret::issue_secret(),
-        Work::StorageClass { name } => volumes::create_class(name),
-        Work::NoStorageClass { name } => volumes::remove_class(name),
-        Work::ForgetAuthorities => authorities::unpublish_retired(&api::admin_client().map_err(Error::Noted)?),
-        Work::TellPods => tokens::propagate(),
-        Work::RestartPods => restart::restart_outdated(),
-        Work::Unenrol { .. } => node::unenrol(),
-        Work::Halt { .. } => stop::halt(),
-        Work::Suspend { suspension, .. } => suspension::suspend(suspension),
-        Work::Resume { .. } => suspension::resume(),
-        Work::Readdress { master, .. } => relocation::readdress(master.as_ref()),
-        Work::Leave { node } => drain::remove_node(node),
+        NodeOperation::Fetch { release, from } => release::fetch(release, from),
+        NodeOperation::Enrol { issued, serving, rolling, .. } => {
+            node::enrol(issued.as_ref().zip(serving.as_ref()), *rolling)
+        }
+        NodeOperation::Register { node, endpoint, roles, taints } => node::register(node, endpoint, *roles, taints),
+        NodeOperation::Labels { node, wanted } => labels::apply(node, wanted),
+        NodeOperation::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
+        NodeOperation::Master { master, write_key, .. } => control_plane::apply(master, write_key),
+        NodeOperation::EncryptSecrets { key } => secret_rewrite::encrypt_secrets(key, purge_history),
+        NodeOperation::Join { master } => control_plane::join(master),
+        NodeOperation::Joined => control_plane::finish_join(),
+        NodeOperation::AwaitControlPlane => control_plane::await_after_runtime_change(),
+        NodeOperation::Kubelet { version, drain } => node::switch_kubelet_version(version, *drain),
+        NodeOperation::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
+        NodeOperation::NetworkProbe { image } => probe_pods::install(image),
+        NodeOperation::EtcdSecret => etcd_secret::issue_secret(),
+        NodeOperation::StorageClass { name } => volumes::create_class(name),
+        NodeOperation::NoStorageClass { name } => volumes::remove_class(name),
+        NodeOperation::ForgetAuthorities => authorities::unpublish_retired(&api::admin_client().map_err(Error::Noted)?),
+        NodeOperation::TellPods => tokens::propagate(),
+        NodeOperation::RestartPods => restart::restart_outdated(),
+        NodeOperation::Unenrol { .. } => node::unenrol(),
+        NodeOperation::Halt { .. } => stop::halt(),
+        NodeOperation::Suspend { suspension, .. } => suspension::suspend(suspension),
+        NodeOperation::Resume { .. } => suspension::resume(),
+        NodeOperation::Readdress { master, .. } => relocation::readdress(master.as_ref()),
+        NodeOperation::Leave { node } => drain::remove_node(node),
     }
 }
 
@@ -130,7 +132,7 @@ pub fn node_name() -> Result<String, Note> {
 }
 
 fn state_file(name: &str) -> PathBuf {
-    Path::new(STATE_FILES).join(name)
+    Path::new(KUBERNETES_STATE_DIR).join(name)
 }
 
 fn write<T: Serialize>(path: &Path, value: &T) -> Result<(), Error> {
@@ -142,16 +144,16 @@ fn write_if_changed(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Error> {
     if fs::read(path).is_ok_and(|present| present == bytes) {
         return Ok(());
     }
-    directory(path.parent().unwrap_or(path))?;
+    create_directory(path.parent().unwrap_or(path))?;
     replace(path, bytes, mode)
 }
 
-fn directory(path: &Path) -> Result<(), Error> {
+fn create_directory(path: &Path) -> Result<(), Error> {
     fs::create_dir_all(path).map_err(Error::file("cannot create", path))
 }
 
 /// Atomically creates or replaces a symlink.
-fn link(path: &Path, target: &Path) -> Result<(), Error> {
+fn replace_symlink(path: &Path, target: &Path) -> Result<(), Error> {
     let temporary = path.with_extension("new");
     let _ = fs::remove_file(&temporary);
     let linked = std::os::unix::fs::symlink(target, &temporary).and_then(|()| fs::rename(&temporary, path));

@@ -7,7 +7,7 @@ use net::kubernetes::Api;
 use serde_json::json;
 use wire::Note;
 
-use super::dns::{COREDNS, DNS};
+use super::dns::{COREDNS_PATH, DNS_SERVICE_PATH};
 
 /// kube-proxy still uses the other nodes' pods if its own node has no ready one.
 fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
@@ -24,13 +24,13 @@ fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
 pub fn localize(api: &Api, namespace: &str) -> Result<(), Note> {
     let services = format!("/api/v1/namespaces/{namespace}/services");
     for service in api.list(&services)? {
-        prefer_same_node(api, &format!("{services}/{}", super::api::name(&service)[1]))?;
+        prefer_same_node(api, &format!("{services}/{}", super::api::namespaced_name(&service)[1]))?;
     }
-    prefer_same_node(api, DNS)?;
+    prefer_same_node(api, DNS_SERVICE_PATH)?;
     // Keep any replica count other than kubeadm's default: the operator has set it.
-    let has_default = api.get(COREDNS)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
+    let has_default = api.get(COREDNS_PATH)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
     if has_default && api.list("/api/v1/nodes")?.len() > 2 {
-        api.merge(COREDNS, &json!({ "spec": { "replicas": 3 } }))?;
+        api.merge_patch(COREDNS_PATH, &json!({ "spec": { "replicas": 3 } }))?;
     }
     Ok(())
 }

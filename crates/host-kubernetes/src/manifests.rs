@@ -33,7 +33,7 @@ const PERMANENT_ERRORS: [&str; 7] = [
 
 pub(super) fn applied(api: &Api) -> Result<BTreeMap<String, String>, Note> {
     let record = api.get(RECORD)?.unwrap_or_default();
-    Ok(serde_json::from_str(&api::file(&record, "digests")).unwrap_or_default())
+    Ok(serde_json::from_str(&api::secret_file(&record, "digests")).unwrap_or_default())
 }
 
 fn record(api: &Api, digests: &BTreeMap<String, String>) -> Result<(), Error> {
@@ -61,7 +61,8 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
     let kubectl = release::kubectl();
     let dry_run = if dry_run { "--dry-run=server" } else { "--dry-run=none" };
     let argv = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
-    let argv = argv.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);
+    let argv =
+        argv.into_iter().chain(["--kubeconfig", credentials::ADMIN_KUBECONFIG, "--filename", "-"]).map(str::to_owned);
     let output = command::run_argv(&argv.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
     match (!output.success).then(|| rejection(batch, &output.stderr)) {
         Some((note, true)) => Err(Error::Noted(note)),

@@ -8,7 +8,7 @@ use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
 
-use super::api::{self, is_ready, items, name, node_path, readiness};
+use super::api::{self, check_node_ready, items, namespaced_name, node_path, readiness};
 use super::settings;
 
 /// Container states that are part of a normal start.
@@ -17,16 +17,16 @@ const NORMAL_REASONS: [&str; 3] = ["ContainerCreating", "PodInitializing", "Comp
 /// Fails only if such a pod is found on this node. Other probes report an unreachable API.
 pub(super) fn probe() -> ProbeResult {
     let find = || {
-        let (node_name, api) = (settings().ok()?.name, api::node(Some(PROBE_TIMEOUT)).ok()?);
+        let (node_name, api) = (settings().ok()?.name, api::node_client(Some(PROBE_TIMEOUT)).ok()?);
         let node = api.get(&node_path(&node_name)).ok()??;
         diagnose(&api, &node_name, &node)
     };
-    find().map_or_else(ProbeResult::good, ProbeResult::bad)
+    find().map_or_else(ProbeResult::passed, ProbeResult::failed)
 }
 
 /// Like [`check_node_ready`], but the error includes the failing pod if there is one.
 pub(super) fn require_ready(api: &Api, node_name: &str, node: Option<&Value>) -> Result<(), Note> {
-    is_ready(node_name, node).map_err(|why| node.and_then(|node| diagnose(api, node_name, node)).unwrap_or(why))
+    check_node_ready(node_name, node).map_err(|why| node.and_then(|node| diagnose(api, node_name, node)).unwrap_or(why))
 }
 
 fn diagnose(api: &Api, node_name: &str, node: &Value) -> Option<Note> {
@@ -45,7 +45,7 @@ fn awaits_plugin(node: &Value) -> bool {
 fn start_failure(pod: &Value) -> Option<Note> {
     // Static pods belong to the control plane, which has its own probes.
     let is_static = api::controller(pod).is_some_and(|owner| owner["kind"] == "Node");
-    if pod["spec"]["hostNetwork"] != true || is_static || api::has_ended(pod) {
+    if pod["spec"]["hostNetwork"] != true || is_static || api::has_terminated(pod) {
         return None;
     }
     let containers = items(&pod["status"]["initContainerStatuses"]).chain(items(&pod["status"]["containerStatuses"]));
@@ -54,7 +54,7 @@ fn start_failure(pod: &Value) -> Option<Note> {
         let reason = state["reason"].as_str().filter(|reason| !NORMAL_REASONS.contains(reason))?;
         Some(state["message"].as_str().map_or_else(|| reason.to_owned(), |message| format!("{reason}: {message}")))
     })?;
-    let [namespace, pod] = name(pod);
+    let [namespace, pod] = namespaced_name(pod);
     let note = Note::new("kubernetes-plugin-pod-failing").with("namespace", namespace).with("pod", pod);
     Some(note.with("reason", sanitize_line(&reason)))
 }

@@ -16,11 +16,11 @@ use wire::Note;
 use wire::kubernetes::{CA, CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles, Taint};
 use wire::resource::IssuedCertificate;
 
-use super::api::{is_ready, kubelet_version, node_path};
+use super::api::{check_node_ready, kubelet_version, node_path};
 use super::control_plane::{self, ControlPlaneRecord};
-use super::drain::{API_TIMEOUT, cordon, evict};
+use super::drain::{API_TIMEOUT, drain_node, set_cordoned};
 use super::{
-    api, authorities, healthz, link, read, release, retry_until, serving, settings, state_file, stop, write,
+    api, authorities, healthz, read, release, replace_symlink, retry_until, serving, settings, state_file, stop, write,
     write_if_changed,
 };
 
@@ -72,7 +72,7 @@ impl CordonReason {
             None => {
                 let seen = retry_until(API_TIMEOUT, || api.get(&node_path(node)))?;
                 let cordoned = seen.as_ref().is_some_and(|it| it["spec"]["unschedulable"] == true);
-                PriorState { cordoned, ready: is_ready(node, seen.as_ref()).is_ok() }
+                PriorState { cordoned, ready: check_node_ready(node, seen.as_ref()).is_ok() }
             }
         };
         write(&self.file(), &before).map(|()| before)
@@ -81,7 +81,7 @@ impl CordonReason {
     /// Uncordons the node, unless the operator had cordoned it or the other reason still applies.
     pub fn end(self, api: &Api, node: &str) -> Result<(), Note> {
         if read(self.file()).is_some_and(|before: PriorState| !before.cordoned) && !self.other().is_active() {
-            cordon(api, node, false)?;
+            set_cordoned(api, node, false)?;
         }
         let _ = fs::remove_file(self.file());
         Ok(())
@@ -89,13 +89,13 @@ impl CordonReason {
 
     /// Uncordons the node again if the drain fails.
     fn drain(self, api: &Api, node: &Node) -> Result<(), Error> {
-        evict(api, &node.name, Duration::from_secs(node.drain_s)).inspect_err(|_| drop(self.end(api, &node.name)))
+        drain_node(api, &node.name, Duration::from_secs(node.drain_s)).inspect_err(|_| drop(self.end(api, &node.name)))
     }
 }
 
 pub(super) fn is_enrolled() -> bool {
     [(KUBELET_IDENTITY, CLIENT_CA), (serving::CURRENT, CA)].into_iter().all(|(file, stem)| {
-        let until = authorities::current(&fs::read_to_string(file).unwrap_or_default(), stem);
+        let until = authorities::valid_until_if_current(&fs::read_to_string(file).unwrap_or_default(), stem);
         until.is_some_and(|until| until - OffsetDateTime::now_utc() >= RENEW_BEFORE)
     })
 }
@@ -110,7 +110,7 @@ pub(super) fn enrol(
     // The kubelet requires a symlink, which it points to each new certificate.
     let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
     write_if_changed(&file, format!("{}{}", client.chain, client.key.expose()).as_bytes(), 0o600)?;
-    link(Path::new(KUBELET_IDENTITY), &file)?;
+    replace_symlink(Path::new(KUBELET_IDENTITY), &file)?;
     serving::install(server)?;
     if host_system::systemd::unit(KUBELET).active == "active" {
         systemctl("restart", KUBELET)?;
@@ -133,7 +133,7 @@ pub(super) fn unenrol() -> Result<(), Error> {
 
 /// The Node object to register. A kubelet adds its labels to an existing node, but no taints. Until its first report it
 /// admits pods based on this capacity, and it never retries a rejected static pod.
-fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
+fn node_object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
     let taints: Vec<_> =
         super::roles::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
@@ -145,16 +145,16 @@ fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
 }
 
 pub(super) fn register(name: &str, endpoint: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Result<(), Error> {
-    let node = object(name, roles, taints);
-    let api = api::node_at(endpoint).map_err(Error::Noted)?;
+    let node = node_object(name, roles, taints);
+    let api = api::node_client_at(endpoint).map_err(Error::Noted)?;
     let registered =
         retry_until(REGISTER_TIMEOUT, || api.request("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
     let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
     registered.map(drop).map_err(|why| Error::Noted(note(why)))
 }
 
-pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
-    let (node, api) = (settings()?, api::node(None).map_err(Error::Noted)?);
+pub(super) fn switch_kubelet_version(version: &str, drain: bool) -> Result<(), Error> {
+    let (node, api) = (settings()?, api::node_client(None).map_err(Error::Noted)?);
     let before = CordonReason::Upgrade.begin(&api, &node.name)?;
     if drain && before.ready {
         CordonReason::Upgrade.drain(&api, &node)?;
@@ -173,7 +173,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
             return Err(Note::new("kubernetes-kubelet-awaited").with("node", &node.name).with("version", reported));
         }
         if before.ready {
-            is_ready(&node.name, seen.as_ref())?;
+            check_node_ready(&node.name, seen.as_ref())?;
         }
         CordonReason::Upgrade.end(&api, &node.name)
     })?;
@@ -199,11 +199,11 @@ pub fn drain_for_maintenance() -> Result<(), Error> {
     if release::current().is_none() {
         return Ok(());
     }
-    let (node, api) = (settings()?, api::node(None).map_err(Error::Noted)?);
+    let (node, api) = (settings()?, api::node_client(None).map_err(Error::Noted)?);
     if CordonReason::Maintenance.begin(&api, &node.name)?.ready {
         CordonReason::Maintenance.drain(&api, &node)
     } else {
-        cordon(&api, &node.name, true).map_err(Error::Noted)
+        set_cordoned(&api, &node.name, true).map_err(Error::Noted)
     }
 }
 
@@ -213,7 +213,7 @@ pub fn end_maintenance(node: &str) -> Result<(), Note> {
 }
 
 pub(super) fn uncordon_after_maintenance(node: &str, timeout: Option<Duration>) -> Result<(), Note> {
-    if maintenance_is_over(node) { CordonReason::Maintenance.end(&api::node(timeout)?, node) } else { Ok(()) }
+    if maintenance_is_over(node) { CordonReason::Maintenance.end(&api::node_client(timeout)?, node) } else { Ok(()) }
 }
 
 /// Whether the host has left maintenance, but the node is not uncordoned yet.
@@ -227,14 +227,14 @@ mod tests {
 
     #[test]
     fn a_new_control_plane_node_has_capacity_and_a_taint() {
-        let node = object("node2", Roles { master: true, worker: false }, &BTreeSet::new());
+        let node = node_object("node2", Roles { master: true, worker: false }, &BTreeSet::new());
         let allocatable = |resource: &str| {
             node["status"]["allocatable"][resource].as_str().unwrap().trim_end_matches("Mi").parse::<u64>().unwrap()
         };
         assert!(allocatable("cpu") >= 1 && allocatable("memory") > 0 && allocatable("pods") > 3);
         assert_eq!(node["spec"]["taints"][0]["effect"], "NoSchedule");
         let worker_taints =
-            |taints| object("node4", Roles { master: false, worker: true }, &taints)["spec"]["taints"].take();
+            |taints| node_object("node4", Roles { master: false, worker: true }, &taints)["spec"]["taints"].take();
         assert_eq!(worker_taints(BTreeSet::new()), json!([]));
         let taints = json!([{ "key": "a", "value": "b", "effect": "NoExecute" }]);
         assert_eq!(worker_taints(serde_json::from_value(taints.clone()).unwrap()), taints);

@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
 
-use super::api::{controller, has_ended, name, readiness};
+use super::api::{controller, has_terminated, namespaced_name, readiness};
 
 /// One in this many pods of a large controller is evicted at a time.
 const EVICT_ONE_IN: usize = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Outdated {
+pub(super) struct OutdatedPods {
     pods: BTreeSet<String>,
     /// Their controllers, with how many ready pods each had.
     controllers: BTreeMap<String, Controller>,
@@ -32,7 +32,7 @@ fn uid(object: &Value) -> &str {
 }
 
 fn is_live(pod: &&Value) -> bool {
-    !has_ended(pod) && pod["metadata"]["deletionTimestamp"].is_null()
+    !has_terminated(pod) && pod["metadata"]["deletionTimestamp"].is_null()
 }
 
 fn is_ready(object: &&Value) -> bool {
@@ -50,7 +50,7 @@ pub(super) fn runs_to_completion(pod: &Value) -> bool {
 
 /// All pods that have not terminated, reduced to the fields used here.
 pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
-    api.list_as("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
+    api.list_reduced("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
         let pick = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
         json!({
             "metadata": pick("metadata", &["uid", "namespace", "name", "ownerReferences", "deletionTimestamp"]),
@@ -95,9 +95,9 @@ pub(super) struct Round<'p> {
     pub unevictable: Vec<&'p Value>,
 }
 
-impl Outdated {
+impl OutdatedPods {
     /// Collects the scheduled pods for which `is_affected` is true.
-    pub fn among(pods: &[Value], is_affected: impl Fn(&Value) -> bool) -> Option<Self> {
+    pub fn collect(pods: &[Value], is_affected: impl Fn(&Value) -> bool) -> Option<Self> {
         let (mut outdated, siblings) = (Self::default(), by_controller(pods));
         for pod in pods.iter().filter(is_live).filter(|pod| pod["spec"]["nodeName"].is_string() && is_affected(pod)) {
             outdated.pods.insert(uid(&pod["metadata"]).to_owned());
@@ -106,7 +106,7 @@ impl Outdated {
                 let [kind, owner_name] = ["kind", "name"].map(|key| owner[key].as_str().unwrap_or_default().to_owned());
                 let ready =
                     siblings.get(uid(owner)).into_iter().flatten().copied().filter(is_live).filter(is_ready).count();
-                Controller { kind, namespace: name(pod)[0].to_owned(), name: owner_name, ready }
+                Controller { kind, namespace: namespaced_name(pod)[0].to_owned(), name: owner_name, ready }
             });
         }
         (!outdated.pods.is_empty()).then_some(outdated)
@@ -164,8 +164,10 @@ mod tests {
 
     #[test]
     fn the_next_pod_is_evicted_once_the_ready_count_has_recovered() {
-        let outdated =
-            Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
+        let outdated = OutdatedPods::collect(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| {
+            namespaced_name(pod)[1] != "other-1"
+        })
+        .unwrap();
         for (now, wanted, evicted, awaited, unevictable) in [
             ("a-1 a-2 b-1 b-2! bare-1 job-1 other-1", Some(2), "a-1 b-2 b-1", 0, 2),
             ("a-2 b-3 b-4!", Some(2), "", 1, 0),
@@ -178,7 +180,7 @@ mod tests {
         ] {
             let now = pods(now);
             let round = outdated.round(&now, |_| Ok(wanted)).unwrap();
-            let names: Vec<_> = round.evict.iter().map(|pod| name(pod)[1]).collect();
+            let names: Vec<_> = round.evict.iter().map(|pod| namespaced_name(pod)[1]).collect();
             assert_eq!(
                 (names.join(" ").as_str(), round.awaited.len(), round.unevictable.len()),
                 (evicted, awaited, unevictable)

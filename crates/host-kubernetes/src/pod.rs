@@ -16,13 +16,13 @@ const PODS: &str = "/api/v1/namespaces/kube-system/pods";
 /// Its value is the pod's creation time in seconds.
 const LABEL: &str = "quorate.dev/probe";
 /// The lifetime of a pod whose probe was killed. The next probe then deletes it.
-const LIFE_S: i64 = 60;
+const LIFETIME_S: i64 = 60;
 
 /// Fails if no API server is ready. Has a note if scheduling fails.
 pub(super) fn probe(image: &str) -> ProbeResult {
     let api = match api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| api.check_ready().map(|()| api)) {
         Ok(api) => api,
-        Err(why) => return ProbeResult::bad(why),
+        Err(why) => return ProbeResult::failed(why),
     };
     // An admission webhook that rejects or hangs blocks pods while all other writes succeed.
     let not_created = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
@@ -30,12 +30,12 @@ pub(super) fn probe(image: &str) -> ProbeResult {
         None => api.list("/api/v1/nodes?resourceVersion=0").map(|nodes| no_ready_node(&nodes)),
         failure => Ok(failure),
     };
-    note.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+    note.map_or_else(ProbeResult::failed, |note| ProbeResult { note, ..ProbeResult::passed() })
 }
 
 /// Needed because the probe pod tolerates every taint, and so is also scheduled on nodes that are not ready.
 fn no_ready_node(nodes: &[Value]) -> Option<Note> {
-    let rejects_pods = |node| api::is_ready("", Some(node)).is_err() || api::pressure(node).is_some();
+    let rejects_pods = |node| api::check_node_ready("", Some(node)).is_err() || api::pressure(node).is_some();
     nodes.iter().all(rejects_pods).then(|| Note::new("kubernetes-no-ready-node"))
 }
 
@@ -51,7 +51,7 @@ fn pod(image: &str, now_s: i64) -> Value {
             // The operator's taints must not fail the probe.
             "tolerations": [{ "operator": "Exists" }],
             "automountServiceAccountToken": false, "restartPolicy": "Never",
-            "activeDeadlineSeconds": LIFE_S, "terminationGracePeriodSeconds": 0,
+            "activeDeadlineSeconds": LIFETIME_S, "terminationGracePeriodSeconds": 0,
         },
     })
 }
@@ -65,7 +65,7 @@ fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
         pod = api.get(&path).ok().flatten().unwrap_or(pod);
     }
     api.request("DELETE", &path, None, &[404])?;
-    let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFE_S), None);
+    let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFETIME_S), None);
     let message =
         pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), sanitize_line);
     Ok(pod["spec"]["nodeName"].is_null().then(|| Note::new("kubernetes-unscheduled").with("said", message)))

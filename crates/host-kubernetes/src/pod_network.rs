@@ -30,7 +30,7 @@ type Pods = BTreeMap<String, IpAddr>;
 
 /// The alert uses the note, because it cannot compare nodes. `status` compares the readings of all nodes.
 pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeResult, Note> {
-    let (node, api) = (settings().map_err(|error| error.note())?.name, api::node(Some(PROBE_TIMEOUT))?);
+    let (node, api) = (settings().map_err(|error| error.note())?.name, api::node_client(Some(PROBE_TIMEOUT))?);
     let endpoints = |service: &str| {
         let found = api.get(&format!("/api/v1/namespaces/kube-system/endpoints/{service}"))?;
         Ok::<_, Note>(ready_pods(&found.unwrap_or_default()))
@@ -38,14 +38,14 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
     let pods = endpoints(NAME)?;
     let unchecked = || -> Result<ProbeResult, Note> {
         // Another probe reports a node that is not ready.
-        let is_ready = api::is_ready(&node, api.get(&api::node_path(&node))?.as_ref()).is_ok();
-        Ok(if is_ready { ProbeResult::good().reading(NO_PROBE_POD, true) } else { ProbeResult::good() })
+        let is_ready = api::check_node_ready(&node, api.get(&api::node_path(&node))?.as_ref()).is_ok();
+        Ok(if is_ready { ProbeResult::passed().with_reading(NO_PROBE_POD, true) } else { ProbeResult::passed() })
     };
     let Some(own_address) = pods.get(&node) else { return unchecked() };
     let (dns_pods, peers) = (endpoints(DNS_SERVICE)?, peers(&pods, &node));
     let (seen, services_work) = thread::scope(|scope| {
         let services = scope.spawn(|| TcpStream::connect_timeout(&api_service, TIMEOUT).is_ok());
-        (netns::run_in(*own_address, || exchange(&peers, dns)), services.join().unwrap_or(false))
+        (netns::run_in(*own_address, || probe_peers_and_dns(&peers, dns)), services.join().unwrap_or(false))
     });
     let seen = seen.map_err(|error| Error::file("cannot enter a network namespace in", "/run/netns")(error).note())?;
     // After a reboot, the API still lists the pod's previous address for a while.
@@ -54,10 +54,11 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
         let matching = peers.iter().zip(&responded).filter(|(_, responded)| **responded == wanted);
         matching.map(|((name, _), _)| *name).collect::<Vec<_>>().join(" ")
     };
-    let mut result = ProbeResult::good().reading(PEERS_REACHED, names(true)).reading(PEERS_UNREACHED, names(false));
+    let mut result =
+        ProbeResult::passed().with_reading(PEERS_REACHED, names(true)).with_reading(PEERS_UNREACHED, names(false));
     // Other probes report an unready CoreDNS and a broken kube-proxy.
     if !resolves && !dns_pods.is_empty() && services_work {
-        result = result.reading(DNS_UNANSWERED, dns_pods.into_keys().collect::<Vec<_>>().join(" "));
+        result = result.with_reading(DNS_UNANSWERED, dns_pods.into_keys().collect::<Vec<_>>().join(" "));
         result.note = Some(Note::new("kubernetes-pods-no-dns"));
     }
     if !peers.is_empty() && !responded.contains(&true) {
@@ -79,10 +80,11 @@ fn peers<'p>(pods: &'p Pods, node: &str) -> Vec<(&'p str, IpAddr)> {
 }
 
 /// Runs in the pod's network namespace. Returns whether each peer responded, and whether DNS did.
-fn exchange(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
+fn probe_peers_and_dns(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
     let errors_before = icmp_errors();
     let (mut answered, resolves) = thread::scope(|scope| {
-        let attempts: Vec<_> = peers.iter().map(|(_, address)| scope.spawn(|| answers(*address, TIMEOUT))).collect();
+        let attempts: Vec<_> =
+            peers.iter().map(|(_, address)| scope.spawn(|| is_reachable(*address, TIMEOUT))).collect();
         let resolves = net::dns::resolves(&[dns; DNS_QUERIES], DNS_NAME, TIMEOUT);
         (attempts.into_iter().map(|attempt| attempt.join().unwrap_or(false)).collect::<Vec<_>>(), resolves)
     });
@@ -91,13 +93,13 @@ fn exchange(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
     if icmp_errors() != errors_before {
         for ((_, address), answered) in peers.iter().zip(&mut answered).filter(|(_, answered)| **answered) {
             let before = icmp_errors();
-            *answered = answers(*address, RECHECK_TIMEOUT) && icmp_errors() == before;
+            *answered = is_reachable(*address, RECHECK_TIMEOUT) && icmp_errors() == before;
         }
     }
     (answered, resolves)
 }
 
-fn answers(address: IpAddr, timeout: Duration) -> bool {
+fn is_reachable(address: IpAddr, timeout: Duration) -> bool {
     let error = TcpStream::connect_timeout(&(address, PORT).into(), timeout).err();
     error.is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused)
 }

@@ -25,33 +25,33 @@ static LAST_READY: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
 
 pub fn probe(check: &Check) -> ProbeResult {
     let result = match check {
-        Check::Serves { address } => serves(*address),
-        Check::Writes { address } => writes(*address),
+        Check::Serves { address } => check_api_ready(*address),
+        Check::Writes { address } => check_api_write(*address),
         Check::Healthy { program, port } => check_component(program, *port),
         Check::Kubelet { address } => check_kubelet(*address),
-        Check::KubeletStable { address } => kubelet_stable(*address),
+        Check::KubeletStable { address } => check_kubelet_stable(*address),
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
         Check::Resolves => return super::dns::probe(),
         Check::PodNetwork { dns, api } => {
-            return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::bad);
+            return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::failed);
         }
         Check::Binds { class } => return super::volumes::probe(class),
         Check::NoBlockedPods => return super::fencing::waiting::probe(),
-        Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
+        Check::Ready => return probe_node_ready().unwrap_or_else(ProbeResult::failed),
         Check::NetworkPlugin => return network_plugin::probe(),
-        Check::Service { address } => service(*address),
+        Check::Service { address } => check_service(*address),
     };
-    result.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+    result.map_or_else(ProbeResult::failed, |()| ProbeResult::passed())
 }
 
 /// Whether `/readyz` lists failed checks, and all of them are etcd checks.
-fn only_etcd(page: &str) -> bool {
+fn only_etcd_checks_fail(page: &str) -> bool {
     let mut failed = page.lines().filter_map(|line| line.strip_prefix("[-]")).peekable();
     failed.peek().is_some() && failed.all(|check| check.starts_with("etcd"))
 }
 
-fn serves(address: SocketAddr) -> Result<(), Note> {
+fn check_api_ready(address: SocketAddr) -> Result<(), Note> {
     let mut last = LAST_READY.lock().unwrap_or_else(PoisonError::into_inner);
     let api = last.as_ref().map_or_else(|| api::anonymous(address, READINESS_TIMEOUT), |(api, _)| api.clone());
     let (why, may_be_election) = match api.send("GET", "/readyz", None) {
@@ -59,14 +59,14 @@ fn serves(address: SocketAddr) -> Result<(), Note> {
             *last = Some((api, Instant::now()));
             return Ok(());
         }
-        Ok(response) => (api.status_error("/readyz", &response), only_etcd(&response.1)),
+        Ok(response) => (api.status_error("/readyz", &response), only_etcd_checks_fail(&response.1)),
         Err(error) => (api.unreachable_error(&error), matches!(error, ureq::Error::Timeout(_))),
     };
     *last = last.take().filter(|(_, ready_at)| may_be_election && ready_at.elapsed() < ELECTION_GRACE_PERIOD);
     if last.is_some() { Ok(()) } else { Err(why) }
 }
 
-fn writes(address: SocketAddr) -> Result<(), Note> {
+fn check_api_write(address: SocketAddr) -> Result<(), Note> {
     let api = api::admin(address, PROBE_TIMEOUT)?;
     api.check_ready()?;
     // Use the node name, because the address can change.
@@ -74,7 +74,7 @@ fn writes(address: SocketAddr) -> Result<(), Note> {
     api.write_config_map(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
 }
 
-fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
+fn check_kubelet_stable(address: SocketAddr) -> Result<(), Note> {
     const MIN_HEALTHY_TIME: Duration = Duration::from_secs(5);
     /// An invocation of the unit, and when it was first seen healthy.
     static HEALTHY: Mutex<Option<(Option<PathBuf>, Instant)>> = Mutex::new(None);
@@ -86,12 +86,12 @@ fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
     if since.elapsed() >= MIN_HEALTHY_TIME { Ok(()) } else { Err(Note::new("kubelet-starting")) }
 }
 
-fn ready() -> Result<ProbeResult, Note> {
+fn probe_node_ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
-    let api = api::node(Some(PROBE_TIMEOUT))?;
+    let api = api::node_client(Some(PROBE_TIMEOUT))?;
     match api.get(&node_path(&name)) {
         // Pods keep running without a control plane, and other probes report its failure.
-        Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
+        Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::passed()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
         Ok(Some(node)) if node["spec"]["unschedulable"] == true && CordonReason::Upgrade.is_active() => {
             Err(Note::new("kubernetes-left-drained"))
@@ -101,14 +101,14 @@ fn ready() -> Result<ProbeResult, Note> {
             network_plugin::require_ready(&api, &name, node.as_ref())?;
             let version = node.as_ref().and_then(kubelet_version);
             // Only a warning, so that `apply` can still change the eviction thresholds.
-            let result = ProbeResult { note: node.as_ref().and_then(api::pressure), ..ProbeResult::good() };
-            Ok(version.into_iter().fold(result, |result, it| result.reading(KUBELET_VERSION, sanitize_line(it))))
+            let result = ProbeResult { note: node.as_ref().and_then(api::pressure), ..ProbeResult::passed() };
+            Ok(version.into_iter().fold(result, |result, it| result.with_reading(KUBELET_VERSION, sanitize_line(it))))
         }
     }
 }
 
 /// A lost API server stays among the Service's endpoints for some seconds, so several attempts are made.
-fn service(address: SocketAddr) -> Result<(), Note> {
+fn check_service(address: SocketAddr) -> Result<(), Note> {
     let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT / 4));
     if attempts.any(|attempt| attempt.is_ok()) {
         Ok(())
@@ -124,9 +124,10 @@ mod tests {
     #[test]
     fn only_failed_etcd_checks_count_as_an_election() {
         let election_page = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
-        assert!(only_etcd(election_page));
+        assert!(only_etcd_checks_fail(election_page));
         assert!(
-            !only_etcd(&format!("{election_page}[-]shutdown failed: reason withheld\n")) && !only_etcd("Unauthorized")
+            !only_etcd_checks_fail(&format!("{election_page}[-]shutdown failed: reason withheld\n"))
+                && !only_etcd_checks_fail("Unauthorized")
         );
     }
 }

@@ -22,9 +22,9 @@ pub(super) fn probe(address: SocketAddr) -> ProbeResult {
             .get(format!("http://{address}/metrics"))
             .call();
         let page = response.and_then(|mut reply| reply.body_mut().read_to_string()).unwrap_or_default();
-        *last = Some((Instant::now(), evaluate(&page).unwrap_or_else(ProbeResult::good)));
+        *last = Some((Instant::now(), evaluate(&page).unwrap_or_else(ProbeResult::passed)));
     }
-    last.as_ref().map_or_else(ProbeResult::good, |(_, seen)| seen.clone())
+    last.as_ref().map_or_else(ProbeResult::passed, |(_, seen)| seen.clone())
 }
 
 fn evaluate(page: &str) -> Option<ProbeResult> {
@@ -36,8 +36,8 @@ fn evaluate(page: &str) -> Option<ProbeResult> {
     let (size, quota) = (metric("etcd_mvcc_db_total_size_in_bytes")?, metric("etcd_server_quota_backend_bytes")?);
     let note = || Note::new("kubernetes-quota").with("size", size >> 20).with("quota", quota >> 20);
     let seen =
-        ProbeResult { note: (size >= quota / 100 * ETCD_QUOTA_WARNING_PERCENT).then(note), ..ProbeResult::good() };
-    Some(seen.reading(ETCD_SIZE, size).reading(ETCD_QUOTA, quota))
+        ProbeResult { note: (size >= quota / 100 * ETCD_QUOTA_WARNING_PERCENT).then(note), ..ProbeResult::passed() };
+    Some(seen.with_reading(ETCD_SIZE, size).with_reading(ETCD_QUOTA, quota))
 }
 
 #[cfg(test)]

@@ -4,13 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use host_system::{Error, command};
-use wire::kubernetes::{CURRENT, PAUSE, PROGRAMS, RELEASES, Release, images, list_images_arguments, minor, program};
+use wire::kubernetes::{
+    BINARIES, CURRENT, PAUSE, RELEASES, Release, binary_path, images, list_images_arguments, minor,
+};
 
 use super::download::{download, fetch_error, with_retries};
-use super::{directory, link, read, write, write_if_changed};
+use super::{create_directory, read, replace_symlink, write, write_if_changed};
 
 /// The record of an installed release. It is written last, so it marks the release as complete.
-const COMPLETE: &str = "release.json";
+const RELEASE_RECORD: &str = "release.json";
 pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian();
 
 pub(super) fn version_dir(version: &str) -> PathBuf {
@@ -31,7 +33,7 @@ pub(super) fn current() -> Option<String> {
 }
 
 pub(super) fn activate(version: &str) -> Result<(), Error> {
-    link(&version_dir(CURRENT), Path::new(version))
+    replace_symlink(&version_dir(CURRENT), Path::new(version))
 }
 
 fn versions() -> Vec<String> {
@@ -40,12 +42,12 @@ fn versions() -> Vec<String> {
     names.filter(|name| name.starts_with('v')).collect()
 }
 
-pub(super) fn complete() -> Vec<Release> {
-    let has_all_binaries = |version: &String| PROGRAMS.iter().all(|name| version_dir(version).join(name).exists());
+pub(super) fn installed_releases() -> Vec<Release> {
+    let has_all_binaries = |version: &String| BINARIES.iter().all(|name| version_dir(version).join(name).exists());
     versions()
         .into_iter()
         .filter(has_all_binaries)
-        .filter_map(|version| read(version_dir(&version).join(COMPLETE)))
+        .filter_map(|version| read(version_dir(&version).join(RELEASE_RECORD)))
         .collect()
 }
 
@@ -57,7 +59,7 @@ pub(super) fn keep_only(kept: &[&str]) {
 }
 
 /// The content of `kubelet.env`: flags that only some Kubernetes versions support.
-fn flags(release: &Release) -> String {
+fn kubelet_env(release: &Release) -> String {
     let minor = minor(&release.version).unwrap_or(u32::MAX);
     let remote = (minor < 24).then(|| "--container-runtime=remote".to_owned());
     let pause = (minor < 35).then(|| format!("--pod-infra-container-image={}/{PAUSE}", release.repository));
@@ -71,21 +73,21 @@ fn flags(release: &Release) -> String {
 pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     let Release { version, repository, master } = release;
     let release_dir = version_dir(version);
-    directory(&release_dir)?;
-    for name in PROGRAMS.into_iter().filter(|name| !release_dir.join(name).exists()) {
-        let from = format!("{from}/{}", program(version, ARCHITECTURE, name));
+    create_directory(&release_dir)?;
+    for name in BINARIES.into_iter().filter(|name| !release_dir.join(name).exists()) {
+        let from = format!("{from}/{}", binary_path(version, ARCHITECTURE, name));
         with_retries(|| download(&from, &release_dir.join(name))).map_err(fetch_error(&from))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
     let listed =
-        command::succeed(&kubeadm(version), &list_images_arguments(version, repository), command::DEFAULT_TIMEOUT)?
+        command::run_checked(&kubeadm(version), &list_images_arguments(version, repository), command::DEFAULT_TIMEOUT)?
             .stdout;
     super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {
         // The kubelet cannot watch the manifest directory unless it exists at startup.
-        directory(Path::new(crate::MANIFESTS))?;
+        create_directory(Path::new(crate::MANIFESTS))?;
     }
-    write_if_changed(&release_dir.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
-    write(&release_dir.join(COMPLETE), release)?;
+    write_if_changed(&release_dir.join("kubelet.env"), kubelet_env(release).as_bytes(), 0o644)?;
+    write(&release_dir.join(RELEASE_RECORD), release)?;
     if current().is_none() { activate(version) } else { Ok(()) }
 }

@@ -18,7 +18,7 @@ pub(super) fn readdress(new_config: Option<&ControlPlaneNode>) -> Result<(), Err
     stop::stop_pods()?;
     // The bridge plugin refuses a bridge that has the address of another pod subnet.
     if Path::new("/sys/class/net").join(BRIDGE).exists() {
-        command::succeed("ip", &["link", "delete", BRIDGE], command::DEFAULT_TIMEOUT)?;
+        command::run_checked("ip", &["link", "delete", BRIDGE], command::DEFAULT_TIMEOUT)?;
     }
     // The serving certificate contains the old address. The next run reissues both kubelet certificates.
     node::unenrol()?;

@@ -9,7 +9,7 @@ use wire::kubernetes::{BRIDGE, GENERATED_FILES, KUBELET_IDENTITY, NODE_DAEMON_UN
 
 use super::static_pod::PODS;
 use super::stop::stop_pods;
-use super::{PROTOCOL, STATE_FILES, TABLE, control_plane, credentials, ctr};
+use super::{KUBERNETES_STATE_DIR, NFT_TABLE, ROUTE_PROTOCOL, control_plane, credentials, ctr};
 
 fn run_best_effort(program: &str, args: &[&str]) -> String {
     command::run(program, args, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
@@ -47,7 +47,7 @@ pub fn reset() -> Result<(), Error> {
     }
     for link in [control_plane::KUBECTL, control_plane::ROOT_KUBECONFIG] {
         if fs::read_link(link)
-            .is_ok_and(|target| target.starts_with(RELEASES) || target == Path::new(credentials::ADMIN))
+            .is_ok_and(|target| target.starts_with(RELEASES) || target == Path::new(credentials::ADMIN_KUBECONFIG))
         {
             let _ = fs::remove_file(link);
         }
@@ -59,16 +59,17 @@ pub fn reset() -> Result<(), Error> {
     let _ = fs::remove_dir(crate::MANIFESTS);
     crate::upstream::remove_all_but_runtime()?;
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in [STATE_FILES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
-        .map(Path::new)
-        .into_iter()
-        .chain(identity)
-        .filter(|it| it.exists())
+    for directory in
+        [KUBERNETES_STATE_DIR, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
+            .map(Path::new)
+            .into_iter()
+            .chain(identity)
+            .filter(|it| it.exists())
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }
     run_best_effort("ip", &["link", "delete", BRIDGE]);
-    run_best_effort("ip", &["route", "flush", "proto", PROTOCOL]);
-    run_best_effort("nft", &["delete", "table", "ip", TABLE]);
+    run_best_effort("ip", &["route", "flush", "proto", ROUTE_PROTOCOL]);
+    run_best_effort("nft", &["delete", "table", "ip", NFT_TABLE]);
     Ok(())
 }

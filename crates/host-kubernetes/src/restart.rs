@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 use host_system::Error;
 use net::kubernetes::Api;
 use serde_json::Value;
-use wire::kubernetes::Work;
+use wire::kubernetes::NodeOperation;
 use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
-use super::api::name;
+use super::api::namespaced_name;
 use super::drain::{API_TIMEOUT, evict_pod};
-use super::outdated_pods::{Outdated, pods, runs_to_completion};
+use super::outdated_pods::{OutdatedPods, pods, runs_to_completion};
 use super::tokens::TokenRollout;
 use super::{api, etcd_secret, retry_until, state_file};
 
@@ -24,7 +24,7 @@ const MAX_STEP_DURATION: Duration = Duration::from_secs(600);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 fn pod_names(pods: &[&Value]) -> String {
-    abbreviated_list(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
+    abbreviated_list(&pods.iter().map(|pod| namespaced_name(pod).join("/")).collect::<Vec<_>>())
 }
 
 enum Progress {
@@ -34,7 +34,7 @@ enum Progress {
     Stuck(Note),
 }
 
-fn advance(api: &Api, outdated: &Outdated) -> Result<Progress, Note> {
+fn advance(api: &Api, outdated: &OutdatedPods) -> Result<Progress, Note> {
     std::thread::sleep(POLL_INTERVAL);
     let pods = pods(api)?;
     let round = outdated.round(&pods, |controller| controller.desired_replicas(api))?;
@@ -68,13 +68,13 @@ pub(super) fn restart_outdated() -> Result<(), Error> {
     let (etcd_clients, api_clients) =
         (secret.as_ref().and_then(etcd_secret::outdated), rollout.as_mut().and_then(|rollout| rollout.outdated.take()));
     // Merge the lists, so that a pod on both restarts only once.
-    let Some(all) = etcd_clients.iter().chain(&api_clients).cloned().reduce(Outdated::merge) else { return Ok(()) };
+    let Some(all) = etcd_clients.iter().chain(&api_clients).cloned().reduce(OutdatedPods::merge) else { return Ok(()) };
     loop {
         match retry_until(PROGRESS_TIMEOUT, || advance(&api, &all))? {
             Progress::Evicted if started.elapsed() < MAX_STEP_DURATION => {}
             Progress::Evicted => {
                 let timed_out = Note::new(code::STEP_TIMEOUT).with("seconds", MAX_STEP_DURATION.as_secs());
-                return Err(Error::Noted(timed_out.with("doing", Work::RestartPods.key())));
+                return Err(Error::Noted(timed_out.with("doing", NodeOperation::RestartPods.key())));
             }
             Progress::Done => break,
             Progress::Stuck(why) => return Err(Error::Noted(why)),

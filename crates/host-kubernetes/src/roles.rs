@@ -35,5 +35,5 @@ pub(super) fn set_roles(api: &Api, name: &str, wanted: Roles) -> Result<(), Note
     let labels = json!({ CONTROL_PLANE: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
     // The patch replaces the list of taints, so it must fail if a controller has changed the node.
     let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
-    api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
+    api.merge_patch(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
 }

@@ -12,9 +12,9 @@ use super::{api, healthz, retry_until};
 
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
-const TRIAL_RESTARTS: u32 = 2;
+const MAX_RESTARTS_WITH_ROLLBACK: u32 = 2;
 /// Without a rollback configuration, waiting longer costs nothing, and etcd may still be starting.
-const OTHER_RESTARTS: u32 = 4;
+const MAX_RESTARTS_WITHOUT_ROLLBACK: u32 = 4;
 
 /// `can_roll_back`: the configuration is new, so all three components must be healthy, not only the API server.
 pub(super) fn await_pods(revision: &str, address: SocketAddr, can_roll_back: bool) -> Result<(), Error> {
@@ -22,7 +22,11 @@ pub(super) fn await_pods(revision: &str, address: SocketAddr, can_roll_back: boo
     let crash = retry_until(START_TIMEOUT, || {
         let sandboxes = PODS.into_iter().skip(found.len()).try_for_each(|name| {
             let pod = StaticPod::find(name, revision)?;
-            let limit = if can_roll_back { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };
+            let limit = if can_roll_back {
+                MAX_RESTARTS_WITH_ROLLBACK
+            } else {
+                pod.restarts().unwrap_or(0) + MAX_RESTARTS_WITHOUT_ROLLBACK
+            };
             found.push((pod, limit));
             Ok(())
         });

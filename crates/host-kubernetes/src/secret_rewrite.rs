@@ -18,7 +18,7 @@ pub type PurgeHistory = fn(bool) -> Result<(), Error>;
 
 fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
     api.list_in_pages("/api/v1/secrets", PAGE_SIZE, |secret| {
-        let [namespace, name] = api::name(&secret);
+        let [namespace, name] = api::namespaced_name(&secret);
         json!(format!("/api/v1/namespaces/{namespace}/secrets/{name}"))
     })
 }

@@ -10,9 +10,9 @@ use wire::Note;
 use wire::kubernetes::{KUBELET_IDENTITY, Node};
 use wire::resource::IssuedCertificate;
 
-use super::api::{items, name};
+use super::api::{items, namespaced_name};
 use super::control_plane::ControlPlaneRecord;
-use super::{api, link, write_if_changed};
+use super::{api, replace_symlink, write_if_changed};
 
 /// The kubelet points this link to each certificate that it receives.
 pub(super) const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-server-current.pem";
@@ -27,11 +27,11 @@ pub(super) fn install(issued: &IssuedCertificate) -> Result<(), Error> {
     let current = Path::new(CURRENT);
     let file = current.with_file_name("kubelet-server-first.pem");
     write_if_changed(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
-    link(current, &file)?;
+    replace_symlink(current, &file)?;
     // A kubelet configured by an earlier release reads these files. It must present the new certificate before the API
     // servers start to verify it, but its own configuration is updated after theirs.
     let self_signed = ["kubelet.crt", "kubelet.key"].map(|name| current.with_file_name(name));
-    self_signed.iter().filter(|path| path.exists()).try_for_each(|path| link(path, current))
+    self_signed.iter().filter(|path| path.exists()).try_for_each(|path| replace_symlink(path, current))
 }
 
 /// Whether a node in the cluster file requested this certificate for itself. The API server sets `username`.
@@ -55,7 +55,7 @@ pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
         if items(&request["status"]["conditions"]).next().is_some() || !is_legitimate(&request, node) {
             continue;
         }
-        let path = format!("{REQUESTS}/{}/approval", name(&request)[1]);
+        let path = format!("{REQUESTS}/{}/approval", namespaced_name(&request)[1]);
         let message = "The names and addresses match the cluster file.";
         request["status"] = json!({ "conditions": [{ "type": "Approved", "status": "True", "reason": "QuorateApprove", "message": message }] });
         // A conflict means that another control plane node was faster.

@@ -12,18 +12,18 @@ use net::kubernetes::Api;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{CA, FORMER_CAS, SIGNING};
+use wire::kubernetes::{CA, FORMER_CAS, TOKEN_SIGNING_KEYS};
 use wire::registry::abbreviated_list;
 
-use super::api::{file, items, name};
+use super::api::{items, namespaced_name, secret_file};
 use super::authorities::{read, trusted};
-use super::outdated_pods::{Outdated, is_recreated, pods};
+use super::outdated_pods::{OutdatedPods, is_recreated, pods};
 use super::{api, retry_until};
 
 /// The ConfigMap with a [`TokenRollout`].
 const RECORD: &str = "quorate-tokens";
 const SECRETS: &str = "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token";
-const PUBLISHED: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
+const ROOT_CA_CONFIG_MAPS: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
 /// `kubeadm join` uses it to discover the API servers.
 const CLUSTER_INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(300);
@@ -32,7 +32,7 @@ const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(300);
 #[derive(Serialize, Deserialize)]
 pub(super) struct TokenRollout {
     stamp: String,
-    pub outdated: Option<Outdated>,
+    pub outdated: Option<OutdatedPods>,
 }
 
 impl TokenRollout {
@@ -45,16 +45,16 @@ impl TokenRollout {
     }
 }
 
-fn stamp() -> String {
-    hash::digest_bytes((trusted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
+fn fingerprint() -> String {
+    hash::digest_bytes((trusted(CA) + &read(TOKEN_SIGNING_KEYS[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
 }
 
 pub(super) fn is_due(rollout: Option<&TokenRollout>) -> bool {
-    rollout.map_or_else(was_replaced, |rollout| rollout.stamp != stamp())
+    rollout.map_or_else(was_ca_rotated, |rollout| rollout.stamp != fingerprint())
 }
 
 /// Whether a rotation of the API servers' CA has ever begun.
-pub(super) fn was_replaced() -> bool {
+pub(super) fn was_ca_rotated() -> bool {
     read(FORMER_CAS).is_some_and(|former| former.contains("-----BEGIN"))
 }
 
@@ -71,10 +71,10 @@ fn is_signed_by(token: &str, keys: &str) -> bool {
 
 /// Returns the token Secrets once they and all namespaces have the current CA and tokens.
 fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
-    let (ca, keys) = (trusted(CA), read(SIGNING[1]).unwrap_or_default());
+    let (ca, keys) = (trusted(CA), read(TOKEN_SIGNING_KEYS[1]).unwrap_or_default());
     let (secrets, mut outdated) = (api.list(SECRETS)?, Vec::new());
     for secret in &secrets {
-        let ([namespace, name], token) = (name(secret), file(secret, "token"));
+        let ([namespace, name], token) = (namespaced_name(secret), secret_file(secret, "token"));
         let signed = is_signed_by(&token, &keys);
         if !signed && !token.is_empty() {
             // The token controller replaces a missing token.
@@ -85,10 +85,10 @@ fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
             );
             api.request("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
         }
-        outdated.extend((!signed || file(secret, "ca.crt") != ca).then(|| format!("{namespace}/{name}")));
+        outdated.extend((!signed || secret_file(secret, "ca.crt") != ca).then(|| format!("{namespace}/{name}")));
     }
-    let maps = api.list(PUBLISHED)?;
-    outdated.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *ca).map(|map| name(map).join("/")));
+    let maps = api.list(ROOT_CA_CONFIG_MAPS)?;
+    outdated.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *ca).map(|map| namespaced_name(map).join("/")));
     if outdated.is_empty() {
         Ok(secrets)
     } else {
@@ -104,7 +104,7 @@ fn publish_for_kubeadm(api: &Api) -> Result<(), Note> {
         None => format!("{line}\n"),
     };
     let kubeconfig: String = map["data"]["kubeconfig"].as_str().unwrap_or_default().lines().map(renewed).collect();
-    api.merge(CLUSTER_INFO, &json!({ "data": { "kubeconfig": kubeconfig } }))
+    api.merge_patch(CLUSTER_INFO, &json!({ "data": { "kubeconfig": kubeconfig } }))
 }
 
 /// Users and groups that have a role beyond Kubernetes' defaults.
@@ -115,7 +115,7 @@ impl RoleHolders {
         let is_custom = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
         let user = |binding: &Value, subject: &Value| {
             let (namespace, name) =
-                (subject["namespace"].as_str().unwrap_or(name(binding)[0]), subject["name"].as_str()?);
+                (subject["namespace"].as_str().unwrap_or(namespaced_name(binding)[0]), subject["name"].as_str()?);
             let is_account = subject["kind"] == "ServiceAccount";
             Some(if is_account { format!("system:serviceaccount:{namespace}:{name}") } else { name.to_owned() })
         };
@@ -133,13 +133,13 @@ impl RoleHolders {
 
     /// Whether a pod has a token with permissions. Most pods do not, and need no restart.
     fn uses_api(&self, pod: &Value, secrets: &[Value]) -> bool {
-        let namespace = name(pod)[0];
+        let namespace = namespaced_name(pod)[0];
         let account = |volume: &Value| {
             if items(&volume["projected"]["sources"]).any(|source| source["serviceAccountToken"].is_object()) {
                 return Some(&pod["spec"]["serviceAccountName"]);
             }
             let mounted = [namespace, volume["secret"]["secretName"].as_str()?];
-            let secret = secrets.iter().find(|secret| name(secret) == mounted)?;
+            let secret = secrets.iter().find(|secret| namespaced_name(secret) == mounted)?;
             Some(&secret["metadata"]["annotations"]["kubernetes.io/service-account.name"])
         };
         items(&pod["spec"]["volumes"]).filter_map(account).any(|account| self.has(namespace, account))
@@ -160,7 +160,7 @@ pub(super) fn propagate() -> Result<(), Error> {
         let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
         let role_holders = RoleHolders::from_bindings(&[bindings("clusterrole")?, bindings("role")?].concat());
         let is_affected = |pod: &Value| (is_first_phase || is_recreated(pod)) && role_holders.uses_api(pod, &secrets);
-        TokenRollout { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, is_affected) }.write(&api)
+        TokenRollout { stamp: fingerprint(), outdated: OutdatedPods::collect(&pods(&api)?, is_affected) }.write(&api)
     })
 }
 

@@ -20,7 +20,7 @@ use super::release::ARCHITECTURE;
 const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];
 
 pub fn observe(Install { project, version, .. }: &Install) -> Difference {
-    if missing_program(*project, Path::new(&project.directory(version))).is_none() {
+    if missing_binary(*project, Path::new(&project.directory(version))).is_none() {
         return Difference::None;
     }
     let change = |before| vec![Change { aspect: "version".to_owned(), before, after: version.clone() }];
@@ -50,7 +50,7 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
     for binary in project.programs().iter().take(1) {
         // Retry on ETXTBSY: a process that another step forks can briefly inherit the open file.
         with_retries(|| {
-            command::succeed(&staging.join(binary).to_string_lossy(), &[argument], command::DEFAULT_TIMEOUT)
+            command::run_checked(&staging.join(binary).to_string_lossy(), &[argument], command::DEFAULT_TIMEOUT)
         })
         .map_err(|error| failed(&error))?;
     }
@@ -94,7 +94,7 @@ fn remove_directory(path: &Path) -> Result<(), Error> {
     if path.exists() { fs::remove_dir_all(path).map_err(Error::file("cannot remove", path)) } else { Ok(()) }
 }
 
-fn missing_program(project: Project, directory: &Path) -> Option<&'static str> {
+fn missing_binary(project: Project, directory: &Path) -> Option<&'static str> {
     project.programs().iter().copied().find(|name| !directory.join(name).exists())
 }
 
@@ -112,17 +112,17 @@ fn download(Install { project, from, proxy, .. }: &Install, asset: &Asset, direc
     } else {
         let archive = directory.join(".archive");
         save_verified(&mut open(&asset.path)?, &sum, &archive)?;
-        unpack_programs(&archive, directory)?;
+        unpack_binaries(&archive, directory)?;
         fs::remove_file(archive)?;
     }
-    match missing_program(*project, directory) {
+    match missing_binary(*project, directory) {
         Some(name) => Err(io::Error::other(format!("the archive does not contain {name}"))),
         None => File::open(directory)?.sync_all(),
     }
 }
 
 /// Extracts the executables. Only file names are used, so that no entry can write outside the directory.
-fn unpack_programs(archive: &Path, directory: &Path) -> io::Result<()> {
+fn unpack_binaries(archive: &Path, directory: &Path) -> io::Result<()> {
     for entry in tar::Archive::new(GzDecoder::new(File::open(archive)?)).entries()? {
         let mut entry = entry?;
         let is_executable = entry.header().entry_type().is_file() && entry.header().mode()? & 0o111 != 0;

@@ -19,7 +19,7 @@ use wire::Note;
 use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
 use wire::registry::abbreviated_list;
 
-use super::api::name;
+use super::api::namespaced_name;
 use super::control_plane::ControlPlaneRecord;
 use super::fencing::{gate, lock};
 use super::lease::Lease;
@@ -44,11 +44,14 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
     let all = api.list(CLASSES)?;
     let name_and_provisioner =
-        |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
+        |class: &Value| Some((namespaced_name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
     let own = all.iter().filter(|class| {
         class["metadata"]["labels"][MANAGED_BY[0]] == MANAGED_BY[1] && class["provisioner"] == PROVISIONER
     });
-    Ok((all.iter().filter_map(name_and_provisioner).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
+    Ok((
+        all.iter().filter_map(name_and_provisioner).collect(),
+        own.map(|class| namespaced_name(class)[1].to_owned()).collect(),
+    ))
 }
 
 /// The shared storage mount point of a volume that Quorate created.
@@ -64,7 +67,7 @@ fn mount_of(volume: &Value) -> Option<&str> {
 
 pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note> {
     let mut all = BTreeMap::<String, Vec<String>>::new();
-    for pair in api.list_as(ALL_VOLUMES, |volume| json!([mount_of(&volume), name(&volume)[1]]))? {
+    for pair in api.list_reduced(ALL_VOLUMES, |volume| json!([mount_of(&volume), namespaced_name(&volume)[1]]))? {
         if let Some((mount, name)) = pair[0].as_str().zip(pair[1].as_str()) {
             all.entry(mount.to_owned()).or_default().push(name.to_owned());
         }
@@ -80,7 +83,7 @@ fn unfenced_claim(volume: &Value) -> Option<String> {
 
 /// The claims of the `ReadWriteOnce` volumes that an earlier release created without a gate.
 pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
-    let claims = api.list_as(ALL_VOLUMES, |volume| json!(unfenced_claim(&volume)))?;
+    let claims = api.list_reduced(ALL_VOLUMES, |volume| json!(unfenced_claim(&volume)))?;
     Ok(claims.iter().filter_map(Value::as_str).map(str::to_owned).collect())
 }
 
@@ -108,7 +111,7 @@ fn is_pending(claim: &Value) -> bool {
 }
 
 fn pending_claims(api: &Api) -> Result<Vec<Value>, Note> {
-    let kept = api.list_as(CLAIMS, |claim| if is_pending(&claim) { claim } else { Value::Null })?;
+    let kept = api.list_reduced(CLAIMS, |claim| if is_pending(&claim) { claim } else { Value::Null })?;
     Ok(kept.into_iter().filter(Value::is_object).collect())
 }
 
@@ -124,12 +127,12 @@ fn uid(claim: &Value) -> &str {
 
 /// Includes the UID, so that a later claim of the same name gets a new directory.
 fn directory(claim: &Value) -> String {
-    let [namespace, name] = name(claim);
+    let [namespace, name] = namespaced_name(claim);
     format!("{namespace}_{name:.120}_{}", uid(claim))
 }
 
 fn reference(claim: &Value) -> Value {
-    let [namespace, name] = name(claim);
+    let [namespace, name] = namespaced_name(claim);
     json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "namespace": namespace, "name": name, "uid": uid(claim) })
 }
 
@@ -160,8 +163,13 @@ fn record_event(api: &Api, claim: &Value, suffix: &str, message: &str) -> Result
         "firstTimestamp": now, "lastTimestamp": now,
     });
     // A terminating namespace rejects events.
-    api.request("POST", &format!("/api/v1/namespaces/{}/events", name(claim)[0]), Some(("json", &event)), &[403, 409])
-        .map(drop)
+    api.request(
+        "POST",
+        &format!("/api/v1/namespaces/{}/events", namespaced_name(claim)[0]),
+        Some(("json", &event)),
+        &[403, 409],
+    )
+    .map(drop)
 }
 
 fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
@@ -246,14 +254,14 @@ fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
         unsupported(claim).is_none() && created_at(claim).is_some_and(|at| at + TIMEOUT < OffsetDateTime::now_utc())
     };
     let claims: Vec<_> =
-        pending_claims(api)?.into_iter().filter(is_overdue).map(|claim| name(&claim).join("/")).collect();
+        pending_claims(api)?.into_iter().filter(is_overdue).map(|claim| namespaced_name(&claim).join("/")).collect();
     Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
 }
 
 /// Fails if no API server responds. Has a note if the class is missing or claims stay unbound.
 pub(super) fn probe(class: &str) -> ProbeResult {
     let seen = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| find_problem(&api, class));
-    seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+    seen.map_or_else(ProbeResult::failed, |note| ProbeResult { note, ..ProbeResult::passed() })
 }
 
 #[cfg(test)]
@@ -301,7 +309,11 @@ mod tests {
             if is_legacy {
                 volume["spec"]["hostPath"]["path"] = json!("/shared/kube-volumes/a");
             }
-            assert_eq!(unfenced_claim(&volume), expected.then(|| name(&claim).join("/")), "{mode} {is_legacy} {phase}");
+            assert_eq!(
+                unfenced_claim(&volume),
+                expected.then(|| namespaced_name(&claim).join("/")),
+                "{mode} {is_legacy} {phase}"
+            );
         }
     }
 

@@ -25,7 +25,7 @@ const DIVERTED: &str = "diverted.json";
 const TIMEOUT_MARGIN: Duration = Duration::from_secs(120);
 
 pub(crate) struct Helm<'a> {
-    program: String,
+    binary: String,
     profile: &'a Profile,
     client: &'a Client,
 }
@@ -46,7 +46,7 @@ impl<'a> Helm<'a> {
             "runtimeConfig": { "platformCommand": [{ "command": wire::PROGRAM, "args": ["platform-post-render"] }] },
         });
         write(&format!("{PLUGINS}/quorate/plugin.yaml"), &plugin)?;
-        Ok(Self { program: format!("{}/helm", Project::Helm.directory(&job.helm)), profile, client })
+        Ok(Self { binary: format!("{}/helm", Project::Helm.directory(&job.helm)), profile, client })
     }
 
     fn run(&self, command: &str, flags: &[&str], timeout: Duration) -> Result<String, Note> {
@@ -54,13 +54,15 @@ impl<'a> Helm<'a> {
         let environment =
             [format!("HOME={home}"), format!("HELM_PLUGINS={plugins}"), format!("KUBECONFIG={ADMIN_CONFIG}")];
         let Profile { release, namespace, .. } = *self.profile;
-        let prefix = [self.program.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
+        let prefix = [self.binary.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
         let args: Vec<_> = environment.iter().map(String::as_str).chain(prefix).chain(flags.iter().copied()).collect();
         let output = command::run("env", &args, timeout).map_err(|error| error.note())?;
         if output.success {
             return Ok(output.stdout);
         }
-        Err(Note::new("platform-helm").with("command", command).with("said", self.client.secrets.quote(&output.stderr)))
+        Err(Note::new("platform-helm")
+            .with("command", command)
+            .with("said", self.client.secrets.redacted_excerpt(&output.stderr)))
     }
 
     /// Renders the chart without changing anything. Helm does not see the cluster's CRDs, so the chart's always appear.
@@ -92,7 +94,7 @@ impl<'a> Helm<'a> {
 /// The CRDs that Helm would create but never upgrade: those of `crds/` and those that are hooks.
 pub(crate) fn unmanaged_crds(objects: &[Object]) -> Vec<Value> {
     let is_unmanaged =
-        |object: &&Object| object.is_hook_of(&[CRD]) || (object.kind() == CRD && object.is_in_crds_directory());
+        |object: &&Object| object.is_hook_of_kind(&[CRD]) || (object.kind() == CRD && object.is_in_crds_directory());
     objects.iter().filter(is_unmanaged).map(Object::without_helm_annotations).collect()
 }
 
@@ -103,8 +105,11 @@ pub fn post_render() -> Result<(), Note> {
     let pipe_error = |error| Error::file("cannot use", "the pipe to Helm")(error).note();
     let mut objects =
         objects::parse_and_patch(&io::read_to_string(io::stdin()).map_err(pipe_error)?, &release.patches)?;
-    objects.retain(|object| !object.is_hook_of(&[CRD]));
-    let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of(stateful));
+    objects.retain(|object| !object.is_hook_of_kind(&[CRD]));
+    let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of_kind(stateful));
     write(DIVERTED, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;
-    io::stdout().write_all(objects::stream(kept).as_bytes()).and_then(|()| io::stdout().flush()).map_err(pipe_error)
+    io::stdout()
+        .write_all(objects::to_yaml_stream(kept).as_bytes())
+        .and_then(|()| io::stdout().flush())
+        .map_err(pipe_error)
 }

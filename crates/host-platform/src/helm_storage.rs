@@ -23,7 +23,7 @@ pub(crate) struct Revision {
     secret: Value,
 }
 
-fn collection(profile: &Profile) -> String {
+fn secrets_path(profile: &Profile) -> String {
     format!("/api/v1/namespaces/{}/secrets", profile.namespace)
 }
 
@@ -43,7 +43,7 @@ impl Revision {
     /// `None` if the release does not exist, or was uninstalled.
     pub fn latest(api: &Api, profile: &Profile) -> Result<Option<Self>, Note> {
         let secrets =
-            api.list(&format!("{}?labelSelector=owner%3Dhelm,name%3D{}", collection(profile), profile.release))?;
+            api.list(&format!("{}?labelSelector=owner%3Dhelm,name%3D{}", secrets_path(profile), profile.release))?;
         let numbered = |secret: Value| Some((secret["metadata"]["labels"]["version"].as_str()?.parse().ok()?, secret));
         let Some((number, secret)) = secrets.into_iter().filter_map(numbered).max_by_key(|(number, _)| *number) else {
             return Ok(None);
@@ -74,7 +74,7 @@ impl Revision {
         let data = encode(&release).map_err(|_| unreadable(&secret))?;
         let change = json!({ "metadata": { "labels": { "status": "failed" } }, "data": { "release": data } });
         helm::values::overlay(&mut secret, &change);
-        let path = format!("{}/{}", collection(profile), name(&secret));
+        let path = format!("{}/{}", secrets_path(profile), name(&secret));
         api.request("PUT", &path, Some(("json", &secret)), &[]).map(drop)
     }
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use helm::archive::ChartFiles;
-use platforms::release::difference::Side;
+use platforms::release::difference::ReleaseView;
 use platforms::release::{Definition, Kubernetes};
 use retry::Retry;
 use serde_json::{Value, json};
@@ -74,7 +74,7 @@ fn run_locked(definition: &dyn Definition, job: &Job, client: &mut Client) -> Re
         return Ok(false);
     }
     let release = state.desired(job);
-    let side = Side { release: &release, public: &job.public };
+    let side = ReleaseView { release: &release, public: &job.public };
     side.secrets().iter().for_each(|(path, value)| client.secrets.add(path, value));
     client.secrets.add("password", &json!([job.administrator.password.expose(), job.monitor.password.expose()]));
     let run = Run { definition, job, client, state, release };
@@ -184,7 +184,7 @@ impl<'a> Run<'a> {
         let (definition, client, url) = (self.definition, self.client, &self.release.url);
         let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
         let attempt = || {
-            let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
+            let pods = || workloads::check_rolled_out(&client.api, definition.profile().namespace);
             host_kubernetes::localize(&client.api, definition.profile().namespace)?;
             // Prefer a pod's start failure to the error of the platform operator that waits for it.
             definition.converge(&self.release, client).map_or_else(|why| pods().and(Err(why)), |()| pods())?;

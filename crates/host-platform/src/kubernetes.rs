@@ -37,7 +37,9 @@ impl Client {
         let argv: Vec<_> = prefix.iter().chain(arguments).map(|argument| (*argument).to_owned()).collect();
         let output = command::run_argv(&argv, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
         let failed = || {
-            Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.secrets.quote(&output.stderr))
+            Note::new("platform-kubectl")
+                .with("command", arguments[0])
+                .with("said", self.secrets.redacted_excerpt(&output.stderr))
         };
         if output.success { Ok(output.stdout.clone()) } else { Err(failed()) }
     }
@@ -77,7 +79,7 @@ impl Kubernetes for Client {
     }
 
     fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
-        self.api.merge(path, patch)
+        self.api.merge_patch(path, patch)
     }
 
     fn create(&self, collection: &str, object: &Value) -> Result<(), Note> {

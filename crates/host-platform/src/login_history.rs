@@ -122,27 +122,27 @@ impl LoginHistory {
 
     pub fn result(&self, now_ms: u64, namespace: &str) -> ProbeResult {
         let failures = match &self.state {
-            _ if !self.is_current(now_ms) => return ProbeResult::bad(Note::new(login::UNCHECKED)),
-            State::Works => return ProbeResult::good(),
+            _ if !self.is_current(now_ms) => return ProbeResult::failed(Note::new(login::UNCHECKED)),
+            State::Works => return ProbeResult::passed(),
             State::LacksReplica { pod, since_ms } => {
                 let is_starting = now_ms.saturating_sub(*since_ms) < login::START_S * 1000;
                 let note = Note::new(if is_starting { login::STARTING } else { login::UNREADY });
                 return ProbeResult {
                     note: Some(note.with("pod", pod).with("namespace", namespace)),
-                    ..ProbeResult::good()
+                    ..ProbeResult::passed()
                 };
             }
-            State::NotInstalled => return ProbeResult::bad(Note::new(login::NOT_INSTALLED)),
+            State::NotInstalled => return ProbeResult::failed(Note::new(login::NOT_INSTALLED)),
             State::Failing(failures) => failures,
         };
         let note = |code| Note::new(code).with_note("why", &failures.why);
         if self.tolerates(failures) {
-            ProbeResult { note: Some(note(login::UNSTEADY)), ..ProbeResult::good() }
+            ProbeResult { note: Some(note(login::UNSTEADY)), ..ProbeResult::passed() }
         } else if now_ms.saturating_sub(failures.api_since_ms) < login::START_S * 1000 {
-            ProbeResult::bad(note(login::FAILED).with("namespace", namespace))
+            ProbeResult::failed(note(login::FAILED).with("namespace", namespace))
         } else {
             let minutes = now_ms.saturating_sub(failures.since_ms) / 60_000;
-            ProbeResult::bad(note(login::DOWN).with("namespace", namespace).with("minutes", minutes))
+            ProbeResult::failed(note(login::DOWN).with("namespace", namespace).with("minutes", minutes))
         }
     }
 }

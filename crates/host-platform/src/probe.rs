@@ -36,7 +36,7 @@ fn published(url: &str) -> Option<LoginHistory> {
 
 pub fn probe(check: &Check) -> ProbeResult {
     let Check::Login { url, .. } = check else {
-        return crate::unit::stage().map_or_else(ProbeResult::good, ProbeResult::bad);
+        return crate::unit::stage().map_or_else(ProbeResult::passed, ProbeResult::failed);
     };
     let (before, retry) = (published(url), Retry::new(PROBE_TIMEOUT, POLL_INTERVAL));
     // If this fails, the result stays pending until the next regular attempt.
@@ -44,7 +44,7 @@ pub fn probe(check: &Check) -> ProbeResult {
     if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms()))
         && !retry.until_true(|| published(url).as_ref() != Some(&before))
     {
-        return ProbeResult { ok: before.works(), ..ProbeResult::bad(Note::new(login::PENDING)) };
+        return ProbeResult { ok: before.works(), ..ProbeResult::failed(Note::new(login::PENDING)) };
     }
     latest_login(check)
 }
@@ -55,7 +55,7 @@ pub fn latest_login(check: &Check) -> ProbeResult {
         let Check::Login { platform, url, .. } = check else { return None };
         Some(published(url)?.result(now_ms(), crate::definition(platform).ok()?.profile().namespace))
     };
-    result().unwrap_or_else(|| ProbeResult::bad(Note::new(login::UNCHECKED)))
+    result().unwrap_or_else(|| ProbeResult::failed(Note::new(login::UNCHECKED)))
 }
 
 /// Runs in the node daemon: logs in if an attempt is due, and publishes the result.

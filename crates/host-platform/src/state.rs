@@ -6,7 +6,7 @@ use helm::values::overlay;
 use host_kubernetes::Lease;
 use model::Version;
 use platforms::release::Definition;
-use platforms::release::difference::{Side, changes};
+use platforms::release::difference::{ReleaseView, changes};
 use serde_json::{Value, json};
 use wire::kubernetes::ADMIN_CONFIG;
 use wire::platform::{Installed, Job, Release, Update};
@@ -89,7 +89,8 @@ impl State {
             before.values = revision.release["config"].clone();
         }
         before.version = self.version.clone().unwrap_or(before.version);
-        let mut found = changes(Side { release: &before, public }, Side { release: &desired, public: &job.public });
+        let mut found =
+            changes(ReleaseView { release: &before, public }, ReleaseView { release: &desired, public: &job.public });
         found.extend(state.map(|(before, after)| Change {
             aspect: format!("revision {}", revision.number),
             before: before.to_owned(),
@@ -115,7 +116,9 @@ impl State {
         let profile = definition.profile();
         let is_guarded = |pointer: &&str| self.is_manual_revision() || !job.confirmed.iter().any(|it| it == pointer);
         let guarded: Vec<_> = profile.data_values.iter().copied().filter(is_guarded).collect();
-        let Some(pointer) = moved_data(&revision.release, &self.desired(job).values, &guarded) else { return Ok(()) };
+        let Some(pointer) = changed_data_value(&revision.release, &self.desired(job).values, &guarded) else {
+            return Ok(());
+        };
         let note =
             if self.is_manual_revision() { Note::new("platform-adoption") } else { Note::new("platform-data-differs") };
         let note = note.with("key", pointer[1..].replace('/', "."));
@@ -124,7 +127,7 @@ impl State {
 }
 
 /// The first of the `pointers` whose effective value would change.
-fn moved_data<'p>(stored: &Value, desired: &Value, pointers: &[&'p str]) -> Option<&'p str> {
+fn changed_data_value<'p>(stored: &Value, desired: &Value, pointers: &[&'p str]) -> Option<&'p str> {
     let effective = |values: &Value, pointer: &str| {
         let value = values.pointer(pointer).or_else(|| stored["chart"]["values"].pointer(pointer));
         // A port may be written as a number or as a string.
@@ -176,7 +179,7 @@ mod tests {
             (json!({ "host": "a", "builtIn": false }), Some("/db/builtIn")),
             (json!({ "host": "a", "class": "shared" }), Some("/db/class")),
         ] {
-            assert_eq!(moved_data(&stored, &json!({ "db": db }), &pointers), expected);
+            assert_eq!(changed_data_value(&stored, &json!({ "db": db }), &pointers), expected);
         }
     }
 }

@@ -33,8 +33,9 @@ pub fn apply(update: &Update) -> Result<bool, Note> {
     write(JOB, &job)?;
     let (unit, limit) = (format!("--unit={UNIT}"), format!("--property=RuntimeMaxSec={}", update.limit_s()));
     let args = ["--quiet", "--collect", &unit, &limit, wire::PROGRAM, "platform-release"];
-    let outcome =
-        command::succeed("systemd-run", &args, command::DEFAULT_TIMEOUT).map_err(|error| error.note()).and_then(|_| {
+    let outcome = command::run_checked("systemd-run", &args, command::DEFAULT_TIMEOUT)
+        .map_err(|error| error.note())
+        .and_then(|_| {
             await_end();
             read::<Result<bool, Note>>(OUTCOME)?
         });

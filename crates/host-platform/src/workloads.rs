@@ -27,10 +27,10 @@ pub(crate) fn unready_pod(pods: &[Value], is_needed: impl Fn(&str) -> bool) -> O
     })
 }
 
-pub(crate) fn rolled_out(api: &Api, namespace: &str) -> Result<(), Note> {
+pub(crate) fn check_rolled_out(api: &Api, namespace: &str) -> Result<(), Note> {
     for kind in WorkloadKind::ALL {
         for workload in api.list(&format!("/apis/apps/v1/namespaces/{namespace}/{}s", kind.name))? {
-            let Some(why) = kind.unfinished(&workload) else { continue };
+            let Some(why) = kind.pending_rollout(&workload) else { continue };
             let prefix = format!("{}-", workload["metadata"]["name"].as_str().unwrap_or_default());
             let explain = |pod: &Value| {
                 let name = pod["metadata"]["name"].as_str().filter(|name| name.starts_with(&prefix))?;

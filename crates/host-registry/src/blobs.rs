@@ -18,7 +18,7 @@ pub(super) const RESERVED_SPACE: u64 = 64 << 20;
 const BLOB_OVERHEAD: u64 = 32 << 10;
 
 #[derive(Clone, Debug)]
-pub struct Depot {
+pub struct BlobStore {
     pub(super) root: PathBuf,
 }
 
@@ -50,8 +50,8 @@ pub(super) fn digest_in_name(path: &Path) -> Option<Digest> {
     Digest::from_hex(path.file_name()?.to_str()?)
 }
 
-impl Depot {
-    pub fn at(root: impl Into<PathBuf>) -> Self {
+impl BlobStore {
+    pub fn new(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into() }
     }
 
@@ -90,7 +90,7 @@ impl Depot {
         missing.map(|(digest, size)| (digest.clone(), received(digest).min(*size))).collect()
     }
 
-    pub(super) fn free(&self) -> u64 {
+    pub(super) fn free_bytes(&self) -> u64 {
         host_system::disk::usage_of_mount(&self.root).map_or(u64::MAX, |disk| disk.free)
     }
 
@@ -104,25 +104,25 @@ impl Depot {
     }
 
     pub(super) fn no_space_error(&self, needed: u64) -> Error {
-        let note = Note::new(code::BOOTSTRAP_NO_ROOM).with("directory", self.root.display());
-        Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
+        let note = Note::new(code::BOOTSTRAP_NO_SPACE).with("directory", self.root.display());
+        Error::Noted(note.with("free", self.free_bytes() >> 20).with("needed", needed >> 20))
     }
 
     /// Like [`Self::missing_blobs`], but fails if the missing blobs do not fit on the disk.
     pub(super) fn require_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
         let (missing, needed) = (self.missing_blobs(blobs), self.space_needed(blobs));
-        if missing.is_empty() || self.free() >= needed { Ok(missing) } else { Err(self.no_space_error(needed)) }
+        if missing.is_empty() || self.free_bytes() >= needed { Ok(missing) } else { Err(self.no_space_error(needed)) }
     }
 
     /// Like [`Self::require_space`], but frees space if necessary: first the leftovers of unfinished pushes, then the
     /// previous generation if that is enough, because the next activation would drop it anyway.
-    pub(super) fn free_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+    pub(super) fn reclaim_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
         if let Ok(missing) = self.require_space(blobs) {
             return Ok(missing);
         }
         let _lock = self.lock()?;
         self.collect_garbage(blobs.keys().cloned().collect());
-        let (reclaimable, needed, free) = (self.only_in_previous(blobs), self.space_needed(blobs), self.free());
+        let (reclaimable, needed, free) = (self.only_in_previous(blobs), self.space_needed(blobs), self.free_bytes());
         if free < needed && reclaimable.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
             reclaimable.keys().for_each(|digest| drop(self.remove(digest)));
         }
@@ -131,9 +131,9 @@ impl Depot {
 
     /// The stored blobs that only the previous generation needs, excluding `wanted`.
     pub(super) fn only_in_previous(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
-        let both = self
-            .current()
-            .and_then(|current| self.needs(&current.previous?).ok().zip(self.needs(&current.content).ok()));
+        let both = self.current().and_then(|current| {
+            self.required_blobs(&current.previous?).ok().zip(self.required_blobs(&current.content).ok())
+        });
         let ((mut previous_blobs, served), uploaded) = both.zip(self.upload_blobs()).unwrap_or_default();
         previous_blobs.retain(|digest, size| {
             let needed = served.contains_key(digest) || wanted.contains_key(digest) || uploaded.contains(digest);
@@ -168,11 +168,11 @@ impl Depot {
         if received < size {
             return Ok((received, false));
         }
-        self.place(&mut file, &path, digest).map(|size| (size, true))
+        self.store_verified(&mut file, &path, digest).map(|size| (size, true))
     }
 
     /// Moves a file into the store if it has this digest, and deletes it otherwise. Returns its size.
-    pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
+    pub(super) fn store_verified(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
         let (failed, target) = (|| Error::file("cannot write", path), self.blob(digest));
         let (found, size) = file.rewind().and_then(|()| hash::digest_reader(file)).map_err(failed())?;
         if found != *digest {
@@ -200,8 +200,10 @@ impl Depot {
     pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
         let mut blobs = self.upload_blobs()?;
         let Some(current) = self.current() else { return (!self.has_active_generation()).then_some(blobs) };
-        blobs.extend(self.needs(&current.content).ok()?.into_keys());
-        blobs.extend(current.previous.and_then(|content| self.needs(&content).ok()).unwrap_or_default().into_keys());
+        blobs.extend(self.required_blobs(&current.content).ok()?.into_keys());
+        blobs.extend(
+            current.previous.and_then(|content| self.required_blobs(&content).ok()).unwrap_or_default().into_keys(),
+        );
         Some(blobs)
     }
 

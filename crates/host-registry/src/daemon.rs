@@ -13,20 +13,21 @@ use std::time::{Duration, Instant, SystemTime};
 
 use host_system::Error;
 use host_system::clock::now_ms;
-use host_system::probes::holds;
+use host_system::probes::has_address;
 use net::probes::PROBE_TIMEOUT;
 use net::registry::PeerFacts;
 use wire::registry::{
-    ActiveSelection, DIRECTORY, DaemonStatus, Digest, Front, Generation, Revision, SERVES, STATUS, Settings, UPLOADS,
+    ActiveSelection, DIRECTORY, DaemonStatus, Digest, Generation, NameRouting, Revision, SERVING_FLAG, STATUS,
+    Settings, UPLOADS,
 };
 use wire::{Note, PROGRAM};
 
-use super::blobs::Depot;
+use super::blobs::BlobStore;
 use super::name::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, connect, newest, publish, read, repair, runtime, scrub, settings, status, switchover, withhold,
-    witness,
+    NEWEST, WITHHELD, connect, newest_generation, publish, read, repair, requested_switchover, runtime_path, scrub,
+    settings, status, take_out_of_service, witness,
 };
 
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
@@ -50,10 +51,10 @@ const SCRUB_INTERVAL_S: i64 = 86_400;
 /// The longest time for which a push postpones a scrub.
 const MAX_SCRUB_DELAY_S: i64 = 600;
 /// Files in the blob store: the start time of the last full scrub, and the selected active host.
-const SCRUBBED: &str = "scrubbed";
-const CHOICE: &str = "choice.json";
+const LAST_SCRUB_FILE: &str = "scrubbed";
+const ACTIVE_HOST_FILE: &str = "choice.json";
 /// In the blob store: the revision that this host must reach before it serves again.
-const REQUIRED: &str = "required-revision.json";
+const REQUIRED_REVISION_FILE: &str = "required-revision.json";
 /// The maximum number of damaged items that are reported by name.
 const MAX_NAMED: usize = 6;
 
@@ -72,21 +73,21 @@ struct SharedState {
     /// Whether uploads that this host has lost are being copied.
     copying_uploads: bool,
     /// Since when the peer has answered no TCP handshake.
-    peer_silent_since: Option<Instant>,
+    peer_unresponsive_since: Option<Instant>,
 }
 
 /// Timestamps that persist between rounds.
 struct Timers {
-    begun: Instant,
+    started: Instant,
     peer_served: Option<Instant>,
     /// The time of the last successful fetch from the peer, and its status then.
     fetched: Option<(Instant, PeerFacts)>,
     /// Since when this host has been damaged while the peer is intact.
-    worse: Option<Instant>,
+    damaged_since: Option<Instant>,
 }
 
 struct Daemon {
-    depot: Depot,
+    store: BlobStore,
     state: Mutex<SharedState>,
 }
 
@@ -94,14 +95,14 @@ struct Daemon {
 pub fn run_daemon(serve_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
-    let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));
+    let daemon: &Daemon = Box::leak(Box::new(Daemon { store: BlobStore::new(DIRECTORY), state: Mutex::new(state) }));
     let workers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::maintain_dns_record]
         .map(|task| thread::spawn(move || task(daemon)));
     let uploads =
         thread::spawn(move || serve_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
     let binary_inode = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (initial_inode, mut timers) =
-        (binary_inode(), Timers { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
+        (binary_inode(), Timers { started: Instant::now(), peer_served: None, fetched: None, damaged_since: None });
     while binary_inode() == initial_inode && !workers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
         daemon.round(&settings()?, &mut timers)?;
         sleep(ROUND_INTERVAL);
@@ -146,12 +147,12 @@ impl Daemon {
             since.peer_served = Some(Instant::now());
         }
         let peer = peer.map(|(seen, _)| seen);
-        let (newest, wanted) = self.compare(peer.as_ref(), witnessed);
-        let behind = wanted.is_some() || self.depot.current().map_or(0, |current| current.number) < newest;
-        let flag = runtime(SERVES);
+        let (newest, wanted) = self.compare_generations(peer.as_ref(), witnessed);
+        let behind = wanted.is_some() || self.store.current().map_or(0, |current| current.number) < newest;
+        let flag = runtime_path(SERVING_FLAG);
         let alone = settings.peer.is_some() && peer.is_none() && witnessed.is_none();
         let unconfirmed = alone && newest > 0 && !flag.exists();
-        let in_boot_grace = unconfirmed && since.begun.elapsed() < BOOT_GRACE_PERIOD;
+        let in_boot_grace = unconfirmed && since.started.elapsed() < BOOT_GRACE_PERIOD;
         // A host that has missed a CA rotation may have missed pushes and uploads too, but cannot verify any witness
         // report.
         let untrusted = unconfirmed && responses.contains(&Err(witness::NoReport::Untrusted));
@@ -159,30 +160,32 @@ impl Daemon {
         let peer_status = peer.as_ref().map(|seen| &seen.status);
         let (own, replicated) = self.revisions(peer_status, &reports);
         let peer_count = peer_status.map_or(0, |peer_status| peer_status.revision.uploads);
-        let withheld = read(runtime(WITHHELD)).or_else(|| revision::staleness(own, peer_status, replicated));
+        let withheld = read(runtime_path(WITHHELD)).or_else(|| revision::staleness(own, peer_status, replicated));
         let withheld = withheld.or_else(|| untrusted.then(|| Note::new("bootstrap-witnesses-untrusted")));
         let withheld = withheld.or_else(|| in_boot_grace.then(|| Note::new("bootstrap-unsure")));
         // Comparing the lists also detects uploads that no revision has counted, such as those of an earlier release.
         let peer_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
-        let uploads = self.depot.uploads_digest();
+        let uploads = self.store.uploads_digest();
         let unverified = !flag.exists() && !self.state().uploads_compared;
         let outdated =
             peer_uploads.is_some() && peer_uploads != uploads && (unverified || self.state().copying_uploads);
-        let defers = outdated && (peer_serves || since.begun.elapsed() < BOOT_GRACE_PERIOD);
+        let defers = outdated && (peer_serves || since.started.elapsed() < BOOT_GRACE_PERIOD);
         let withheld = withheld.or_else(|| defers.then(|| Note::new(UPLOADS_BEHIND)));
         let peer_is_intact = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
         let only_peer_is_intact = peer_is_intact && self.state().status.damaged_count > 0;
-        since.worse = only_peer_is_intact.then(|| since.worse.unwrap_or_else(Instant::now));
-        let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIR_GRACE_PERIOD);
+        since.damaged_since = only_peer_is_intact.then(|| since.damaged_since.unwrap_or_else(Instant::now));
+        let yields = since.damaged_since.is_some_and(|since| since.elapsed() > REPAIR_GRACE_PERIOD);
         match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
             (false, false) => publish(&flag, &true)?,
             _ => {}
         }
-        let overdue = peer_in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > FAILOVER_DELAY;
-        let is_unresponsive = self.state().peer_silent_since.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
+        let overdue = peer_in_doubt && since.peer_served.unwrap_or(since.started).elapsed() > FAILOVER_DELAY;
+        let is_unresponsive =
+            self.state().peer_unresponsive_since.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
         let peer_lost = !peer_serves && (overdue || (is_unresponsive && since.peer_served.is_some()));
-        let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
+        let choice =
+            self.select_active_host(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
         let current_status = {
@@ -208,29 +211,30 @@ impl Daemon {
                 peer_count,
                 uploads_compared: state.uploads_compared,
                 copying_uploads: state.copying_uploads,
-                peer_silent_since: state.peer_silent_since,
+                peer_unresponsive_since: state.peer_unresponsive_since,
             };
             state.status.clone()
         };
         if status().as_ref() != Some(&current_status) {
             tracing::info!(newest, behind, peer_serves, on_standby, damaged = current_status.damaged_count);
-            publish(runtime(STATUS), &current_status)?;
+            publish(runtime_path(STATUS), &current_status)?;
         }
         Ok(())
     }
 
     /// The newest known generation number, and the peer's generation if it must still be fetched.
-    fn compare(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
-        let own = self.depot.current();
+    fn compare_generations(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
+        let own = self.store.current();
         let newer = |other: &Generation| own.as_ref().is_none_or(|own| other.rank() > own.rank());
         // The second host of a push has the generation staged, and must keep serving between the two activations.
-        let followed = |other: &Generation| self.depot.is_staged(other) && repair::follow(&self.depot, other).is_ok();
+        let followed =
+            |other: &Generation| self.store.is_staged(other) && repair::activate_if_newer(&self.store, other).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|other| newer(other) && !followed(other));
         let reported = peer.map(|seen| seen.generation_number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
         // Also use the value in memory, because a full disk may have prevented recording it.
-        let (known, reported) = (newest(), reported.max(self.state().status.newest));
+        let (known, reported) = (newest_generation(), reported.max(self.state().status.newest));
         if reported > known {
-            let _ = publish(self.depot.root.join(NEWEST), &reported);
+            let _ = publish(self.store.root.join(NEWEST), &reported);
         }
         (reported.max(known), wanted)
     }
@@ -238,7 +242,7 @@ impl Daemon {
     /// This host's revision, and the highest that both hosts have reached. Call it after the other hosts have
     /// responded, or their reports could be newer than the local revision that was read.
     fn revisions(&self, peer: Option<&DaemonStatus>, reports: &[witness::Report]) -> (Revision, Revision) {
-        let (own, path) = (self.depot.revision(), self.depot.root.join(REQUIRED));
+        let (own, path) = (self.store.revision(), self.store.root.join(REQUIRED_REVISION_FILE));
         let required: Revision = read(&path).unwrap_or_default();
         let known = required.max(self.state().status.replicated);
         let recorded = reports.iter().map(|report| report.replicated).fold(known, Revision::max);
@@ -250,25 +254,25 @@ impl Daemon {
         (own, replicated)
     }
 
-    fn choose(
+    fn select_active_host(
         &self,
         settings: &Settings,
         peer_selection: Option<ActiveSelection>,
         peer_serves: bool,
         peer_lost: bool,
     ) -> ActiveSelection {
-        let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
+        let (path, me) = (self.store.root.join(ACTIVE_HOST_FILE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
         let stored = read::<ActiveSelection>(&path);
         let all = [stored.clone(), self.state().status.choice.clone(), peer_selection].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| ActiveSelection { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
-            Front::Vip(address) if holds(address) => name::move_to(known, me, now_ms()),
-            Front::Vip(_) | Front::Outside => known,
-            Front::Dns { .. } => {
+            NameRouting::Vip(address) if has_address(address) => name::move_to(known, me, now_ms()),
+            NameRouting::Vip(_) | NameRouting::Outside => known,
+            NameRouting::Dns { .. } => {
                 let fetched = connect(&settings.service, settings.me.address, PROBE_TIMEOUT).fetch();
-                let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), switchover());
+                let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), requested_switchover());
                 let round = Round {
                     me,
                     peer,
@@ -288,28 +292,28 @@ impl Daemon {
     }
 
     fn scrub(&self) {
-        let path = self.depot.root.join(SCRUBBED);
+        let path = self.store.root.join(LAST_SCRUB_FILE);
         let mut full_scrub_s: i64 = read(&path).unwrap_or(0);
         let mut last_scan_s = full_scrub_s;
         // The list of uploads is written before their links, so a crash can leave links missing.
-        if self.depot.uploads_digest().is_some() {
-            let _ = self.depot.relink();
+        if self.store.uploads_digest().is_some() {
+            let _ = self.store.relink();
         }
         loop {
             let now_s = now_ms() / 1000;
             let due = !(0..SCRUB_INTERVAL_S).contains(&(now_s - full_scrub_s));
             // New blobs were hashed on arrival, and the push needs the disk and the CPU.
-            if self.depot.received_within(SCAN_INTERVAL) && (0..MAX_SCRUB_DELAY_S).contains(&(now_s - last_scan_s)) {
+            if self.store.received_within(SCAN_INTERVAL) && (0..MAX_SCRUB_DELAY_S).contains(&(now_s - last_scan_s)) {
                 sleep(SCAN_INTERVAL);
                 continue;
             }
             let started = Instant::now();
             // Throttle to a quarter of the time, so that clients are not slowed. File timestamps can lag the clock by a
             // tick.
-            let passed = scrub::pass(&self.depot, (!due).then_some(last_scan_s - 1), |took| sleep(3 * took));
+            let passed = scrub::verify_blobs(&self.store, (!due).then_some(last_scan_s - 1), |took| sleep(3 * took));
             last_scan_s = now_s;
-            self.depot.remove_expired(SystemTime::now());
-            if passed.map_err(withhold).is_ok() && due {
+            self.store.remove_expired(SystemTime::now());
+            if passed.map_err(take_out_of_service).is_ok() && due {
                 full_scrub_s = now_s;
                 let _ = publish(&path, &full_scrub_s);
             }
@@ -319,9 +323,9 @@ impl Daemon {
 
     /// Records the damaged items in the status, and returns whether there are any.
     fn count_damage(&self) -> bool {
-        let mut damaged = self.depot.damaged();
+        let mut damaged = self.store.damaged();
         // The peer must not be stopped until this host has copied its uploads.
-        let none_yet = self.state().peer_uploads.is_some() && self.depot.uploads_size() == 0;
+        let none_yet = self.state().peer_uploads.is_some() && self.store.uploads_size() == 0;
         damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
         let count = damaged.len();
         damaged.truncate(MAX_NAMED);
@@ -333,19 +337,19 @@ impl Daemon {
     /// Merges the peer's uploads if they have changed, or if the local list is lost.
     fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
         let peer_count = self.state().peer_count;
-        let (peer_digest, own) = (self.state().peer_uploads.clone(), self.depot.uploads_digest());
-        let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
-        let lags = peer_count > self.depot.revision().uploads;
+        let (peer_digest, own) = (self.state().peer_uploads.clone(), self.store.uploads_digest());
+        let is_lost = || own.is_none() || (damaged && self.store.uploads().is_none());
+        let lags = peer_count > self.store.revision().uploads;
         if lags || (peer_digest.is_some() && ((peer_digest != *seen && peer_digest != own) || is_lost())) {
-            let merged = repair::merge_peer_uploads(&self.depot, settings, || self.state().copying_uploads = true);
+            let merged = repair::merge_peer_uploads(&self.store, settings, || self.state().copying_uploads = true);
             self.state().copying_uploads &= merged.is_err();
             merged?;
-            self.depot.adopt_uploads_count(peer_count)?;
+            self.store.adopt_uploads_count(peer_count)?;
             self.state().uploads_compared = true;
             *seen = peer_digest;
         }
-        let needed = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
-        needed.map_or(Ok(()), |blobs| repair::fetch(&self.depot, settings, &blobs))
+        let needed = damaged.then(|| self.store.uploads().unwrap_or_default().catalogue().sizes);
+        needed.map_or(Ok(()), |blobs| repair::fetch(&self.store, settings, &blobs))
     }
 
     fn repair(&self) {
@@ -354,9 +358,9 @@ impl Daemon {
             let started = Instant::now();
             let (damaged, scan_time) = (self.count_damage(), started.elapsed());
             let wanted = self.state().wanted.clone();
-            let repaired = match (&wanted, self.depot.current()) {
-                (Some(wanted), _) => repair::catch_up(&self.depot, &settings, wanted),
-                (None, Some(current)) if damaged => repair::complete(&self.depot, &settings, &current.content),
+            let repaired = match (&wanted, self.store.current()) {
+                (Some(wanted), _) => repair::catch_up(&self.store, &settings, wanted),
+                (None, Some(current)) if damaged => repair::fetch_content(&self.store, &settings, &current.content),
                 (None, _) => Ok(()),
             };
             let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
@@ -364,7 +368,7 @@ impl Daemon {
             self.state().status.unmended = repaired.err().map(|error| error.note());
             if let Some(previous) = wanted.and_then(|wanted| wanted.previous).filter(|_| succeeded) {
                 // Fetch the rollback generation, if there is space and the peer still has it.
-                let _ = repair::complete(&self.depot, &settings, &previous);
+                let _ = repair::fetch_content(&self.store, &settings, &previous);
             }
             sleep(if succeeded { ROUND_INTERVAL } else { SCAN_INTERVAL }.max(20 * scan_time));
         }
@@ -374,12 +378,12 @@ impl Daemon {
     fn probe_peer(&self) {
         while let Ok(Settings { service, peer, front, .. }) = settings() {
             let started = Instant::now();
-            let failure = peer.filter(|_| matches!(front, Front::Dns { .. })).and_then(|peer| {
+            let failure = peer.filter(|_| matches!(front, NameRouting::Dns { .. })).and_then(|peer| {
                 TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), HANDSHAKE_TIMEOUT).err()
             });
             let unanswered = failure.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
             let mut state = self.state();
-            state.peer_silent_since = unanswered.then(|| state.peer_silent_since.unwrap_or(started));
+            state.peer_unresponsive_since = unanswered.then(|| state.peer_unresponsive_since.unwrap_or(started));
             drop(state);
             sleep(HANDSHAKE_TIMEOUT.saturating_sub(started.elapsed()));
         }
@@ -397,7 +401,7 @@ impl Daemon {
                 })
             };
             match (front, target.map(|member| member.address).filter(due)) {
-                (Front::Dns { server, ttl_s, key }, Some(target)) => {
+                (NameRouting::Dns { server, ttl_s, key }, Some(target)) => {
                     if last.is_none_or(|(last_target, _)| last_target != target) {
                         name::save_for_bind(target);
                     }
@@ -409,7 +413,7 @@ impl Daemon {
                     self.state().status.unpointed = dns_error;
                     last = Some((target, Instant::now()));
                 }
-                (Front::Dns { .. }, None) => {}
+                (NameRouting::Dns { .. }, None) => {}
                 _ => self.state().status.unpointed = None,
             }
             sleep(ROUND_INTERVAL / 4);

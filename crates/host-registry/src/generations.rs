@@ -11,7 +11,7 @@ use net::hash;
 use wire::Note;
 use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, abbreviated_list};
 
-use super::blobs::{Depot, entries};
+use super::blobs::{BlobStore, entries};
 use super::{publish, read, tree};
 
 const CURRENT: &str = "current";
@@ -22,7 +22,7 @@ pub(super) fn incomplete_error(names: &[String]) -> Error {
     Error::Noted(Note::new("bootstrap-not-whole").with("names", abbreviated_list(names)))
 }
 
-impl Depot {
+impl BlobStore {
     /// The generation that is served.
     pub fn current(&self) -> Option<Generation> {
         read(self.root.join(CURRENT).join(GENERATION))
@@ -56,7 +56,7 @@ impl Depot {
         Ok(catalogue)
     }
 
-    pub(super) fn needs(&self, content: &Content) -> Result<BTreeMap<Digest, u64>, Error> {
+    pub(super) fn required_blobs(&self, content: &Content) -> Result<BTreeMap<Digest, u64>, Error> {
         let mut blobs = self.catalogue(&content.catalogue)?.sizes;
         blobs.insert(content.catalogue.clone(), content.catalogue_size);
         Ok(blobs)
@@ -65,7 +65,7 @@ impl Depot {
     /// The images and files of `content` that have missing blobs.
     fn missing(&self, content: &Content) -> Vec<String> {
         let Ok(catalogue) = self.catalogue(&content.catalogue) else { return vec![CATALOGUE.to_owned()] };
-        catalogue.needing(&self.missing_blobs(&catalogue.sizes).into_keys().collect())
+        catalogue.items_using(&self.missing_blobs(&catalogue.sizes).into_keys().collect())
     }
 
     /// The served images and files that have missing blobs, including uploads.

@@ -23,11 +23,11 @@ use host_system::Error;
 use host_system::json_file::{publish, read};
 use net::registry::Client;
 use wire::registry::{
-    AUTHORITY, BootstrapReply, BootstrapRequest, DIRECTORY, DaemonStatus, RUNTIME, SETTINGS, STATUS, Service, Settings,
+    BootstrapReply, BootstrapRequest, CA_FILE, DIRECTORY, DaemonStatus, RUNTIME, SETTINGS, STATUS, Service, Settings,
 };
 use wire::{Note, STATE_DIR};
 
-pub use blobs::Depot;
+pub use blobs::BlobStore;
 pub use probe::probe;
 
 /// In [`STATE_DIR`] of any host, and in the blob store: the newest known generation.
@@ -39,7 +39,7 @@ const WITHHELD: &str = "withheld";
 /// A switchover request expires, in case the operator's command was interrupted.
 const SWITCHOVER_TTL: Duration = Duration::from_secs(20);
 
-fn runtime(name: &str) -> PathBuf {
+fn runtime_path(name: &str) -> PathBuf {
     Path::new(RUNTIME).join(name)
 }
 
@@ -49,37 +49,37 @@ fn settings() -> Result<Settings, Error> {
 
 /// A client that trusts this host's CA.
 fn connect(service: &Service, address: IpAddr, timeout: Duration) -> Client {
-    Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), timeout)
+    Client::new(service, address, &fs::read(CA_FILE).unwrap_or_default(), timeout)
 }
 
 fn status() -> Option<DaemonStatus> {
-    read(runtime(STATUS))
+    read(runtime_path(STATUS))
 }
 
 /// The newest generation that this host knows of, from a push, from its daemon or as a witness.
-fn newest() -> u64 {
+fn newest_generation() -> u64 {
     let recorded = [STATE_DIR, DIRECTORY].into_iter().filter_map(|directory| read(Path::new(directory).join(NEWEST)));
     recorded.fold(witness::recorded().generation, u64::max)
 }
 
 /// Records the reason for the daemon, which then stops serving. Returns it.
-fn withhold(why: Note) -> Note {
-    let _ = publish(runtime(WITHHELD), &why);
+fn take_out_of_service(why: Note) -> Note {
+    let _ = publish(runtime_path(WITHHELD), &why);
     why
 }
 
-fn switchover() -> Option<String> {
-    let age = fs::metadata(runtime(SWITCHOVER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
-    read::<Option<String>>(runtime(SWITCHOVER))?.filter(|_| age < SWITCHOVER_TTL)
+fn requested_switchover() -> Option<String> {
+    let age = fs::metadata(runtime_path(SWITCHOVER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    read::<Option<String>>(runtime_path(SWITCHOVER))?.filter(|_| age < SWITCHOVER_TTL)
 }
 
 /// The blob directory, if it has blobs. They are kept when the cluster is destroyed.
-pub fn data() -> Option<&'static str> {
-    Depot::at(DIRECTORY).stored_blobs().next().map(|_| DIRECTORY)
+pub fn data_directory() -> Option<&'static str> {
+    BlobStore::new(DIRECTORY).stored_blobs().next().map(|_| DIRECTORY)
 }
 
 pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
-    let store = Depot::at(DIRECTORY);
+    let store = BlobStore::new(DIRECTORY);
     if !matches!(request, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
         settings()?;
     }
@@ -91,17 +91,17 @@ pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
             let withheld = status().and_then(|status| status.withheld);
             let misses_uploads = withheld.is_some_and(|why| why.code == revision::UPLOADS_MISSING);
             let generation = store.current().map(Box::new);
-            return Ok(BootstrapReply::Holding { generation, newest: newest(), uploaded, misses_uploads });
+            return Ok(BootstrapReply::Holding { generation, newest: newest_generation(), uploaded, misses_uploads });
         }
         BootstrapRequest::Catalogue(digest) => return store.catalogue(&digest).map(BootstrapReply::Catalogue),
         BootstrapRequest::Uploads => return store.require_uploads().map(BootstrapReply::Uploads),
-        BootstrapRequest::Lacks(blobs) => return store.free_space(&blobs).map(BootstrapReply::Lacking),
+        BootstrapRequest::Lacks(blobs) => return store.reclaim_space(&blobs).map(BootstrapReply::Lacking),
         BootstrapRequest::Put { digest, size, at, data } => {
             let (bytes, whole) = store.receive(&digest, size, at, &mut data.as_slice())?;
             return Ok(BootstrapReply::Has { bytes, whole });
         }
         BootstrapRequest::Verify => {
-            scrub::pass(&store, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
+            scrub::verify_blobs(&store, None, |_| ()).map_err(|why| Error::Noted(take_out_of_service(why)))?;
             return Ok(BootstrapReply::Damaged(store.damaged()));
         }
         BootstrapRequest::Borrow(blobs) => repair::fetch_with_space(&store, &settings()?, &blobs)?,
@@ -109,8 +109,10 @@ pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
         BootstrapRequest::Flip(generation) => {
             store.activate(&generation, |current| generation.number > current.number)?
         }
-        BootstrapRequest::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
-        BootstrapRequest::Order(host) => publish(runtime(SWITCHOVER), &host)?,
+        BootstrapRequest::Pushed(number) => {
+            publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest_generation()))?
+        }
+        BootstrapRequest::Order(host) => publish(runtime_path(SWITCHOVER), &host)?,
     }
     Ok(BootstrapReply::Done)
 }

@@ -13,7 +13,7 @@ use host_system::store::replace;
 use secret::Secret;
 use wire::registry::{ActiveSelection, RECORD};
 
-use super::runtime;
+use super::runtime_path;
 
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -56,7 +56,7 @@ fn record_type(address: IpAddr) -> &'static str {
 
 /// Saves the record, so that a BIND starting on this host does not return the primary's address after a failover.
 pub(super) fn save_for_bind(address: IpAddr) {
-    let _ = replace(&runtime(RECORD), format!("@ {} {address}\n", record_type(address)).as_bytes(), 0o644);
+    let _ = replace(&runtime_path(RECORD), format!("@ {} {address}\n", record_type(address)).as_bytes(), 0o644);
 }
 
 /// Updates the record if it is wrong. The update fails if the record has changed since it was read.

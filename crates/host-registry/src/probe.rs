@@ -15,7 +15,7 @@ use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
-use super::{connect, newest, status, switchover};
+use super::{connect, newest_generation, requested_switchover, status};
 
 /// The timeout of a reverse lookup. Without a record, an unreachable resolver delays the probe this long.
 const REVERSE_LOOKUP_TIMEOUT: Duration = Duration::from_millis(500);
@@ -23,33 +23,34 @@ const CATCHING_UP: [&str; 3] = [code::BOOTSTRAP_BEHIND, UPLOADS_BEHIND, UPLOADS_
 
 pub fn probe(check: &Check) -> ProbeResult {
     match check {
-        Check::Serves { service, address } => serves(service, *address),
-        Check::Started { service, address } => match serves(service, *address) {
+        Check::Serves { service, address } => probe_serving(service, *address),
+        Check::Started { service, address } => match probe_serving(service, *address) {
             result if result.note.as_ref().is_some_and(|note| CATCHING_UP.contains(&note.code.as_str())) => {
-                ProbeResult::good()
+                ProbeResult::passed()
             }
             result => result,
         },
         Check::ByName { service, by_dns, resolvers } => probe_by_name(service, *by_dns, resolvers),
         Check::Whole => {
-            status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| probe_integrity(&s))
+            status().map_or_else(|| ProbeResult::failed(Note::new(code::BOOTSTRAP_NO_DAEMON)), |s| probe_integrity(&s))
         }
         Check::Stands => {
-            let must_switch_over =
-                |status: &DaemonStatus| status.peer_serves && switchover().is_some_and(|host| host != status.host);
+            let must_switch_over = |status: &DaemonStatus| {
+                status.peer_serves && requested_switchover().is_some_and(|host| host != status.host)
+            };
             let yields = status().is_some_and(|status| status.yields || must_switch_over(&status));
-            if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
+            if yields { ProbeResult::failed(Note::new("bootstrap-yields")) } else { ProbeResult::passed() }
         }
-        Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
+        Check::Pushed => ProbeResult::passed().with_reading(PUSHED, newest_generation()),
     }
 }
 
-fn serves(service: &Service, address: IpAddr) -> ProbeResult {
+fn probe_serving(service: &Service, address: IpAddr) -> ProbeResult {
     match connect(service, address, PROBE_TIMEOUT).fetch() {
-        Ok(seen) => {
-            ProbeResult::good().reading(SERVED, seen.generation_number()).reading(ANSWERED_BY, seen.status.host)
-        }
-        Err(note) => ProbeResult::bad(note),
+        Ok(seen) => ProbeResult::passed()
+            .with_reading(SERVED, seen.generation_number())
+            .with_reading(ANSWERED_BY, seen.status.host),
+        Err(note) => ProbeResult::failed(note),
     }
 }
 
@@ -58,9 +59,9 @@ fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> Probe
     let Some(found) = web::resolve(&service.name, service.port).first().copied() else {
         let note =
             if resolvers.is_empty() { Note::new("bootstrap-unresolved") } else { Note::new("bootstrap-unasked") };
-        return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
+        return ProbeResult::failed(note.with("name", &service.name).with("resolvers", listed(resolvers)));
     };
-    let mut result = serves(service, found.ip());
+    let mut result = probe_serving(service, found.ip());
     let [resolv_conf, upstream] =
         [RESOLV_CONF, RESOLVED_UPSTREAM].map(|path| std::fs::read_to_string(path).unwrap_or_default());
     let in_use = effective(&resolv_conf, &upstream);
@@ -84,7 +85,7 @@ fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> Probe
         && by_dns
         && !servers.is_empty()
         && dns::reverse_lookup(&servers, found.ip(), REVERSE_LOOKUP_TIMEOUT).is_none();
-    if lacks_reverse_dns { result.reading(NO_REVERSE_DNS, found.ip()) } else { result }
+    if lacks_reverse_dns { result.with_reading(NO_REVERSE_DNS, found.ip()) } else { result }
 }
 
 fn probe_integrity(status: &DaemonStatus) -> ProbeResult {
@@ -93,16 +94,16 @@ fn probe_integrity(status: &DaemonStatus) -> ProbeResult {
         .with("names", abbreviated_list(&status.damaged));
     let result = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
         (true, Some(why), _) => {
-            ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
+            ProbeResult::failed(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
         }
-        (true, None, _) => ProbeResult::bad(damaged),
-        (false, Some(why), _) if status.behind => ProbeResult::bad(why.clone()),
-        (false, _, Some(why)) => ProbeResult::bad(why.clone()),
-        (false, _, None) => ProbeResult::good(),
+        (true, None, _) => ProbeResult::failed(damaged),
+        (false, Some(why), _) if status.behind => ProbeResult::failed(why.clone()),
+        (false, _, Some(why)) => ProbeResult::failed(why.clone()),
+        (false, _, None) => ProbeResult::passed(),
     };
     let since = status.choice.as_ref().filter(|_| status.on_standby).map(|choice| choice.since_ms);
     let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
-    host_system::transfer::report(result, Kind::RegistrySync)
-        .reading(DAMAGED, status.damaged_count)
-        .reading(ON_STANDBY, seconds)
+    host_system::transfer::add_progress(result, Kind::RegistrySync)
+        .with_reading(DAMAGED, status.damaged_count)
+        .with_reading(ON_STANDBY, seconds)
 }

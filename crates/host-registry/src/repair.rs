@@ -11,7 +11,7 @@ use wire::Note;
 use wire::registry::{Content, Digest, Generation, Settings};
 use wire::transfer::Kind;
 
-use super::blobs::Depot;
+use super::blobs::BlobStore;
 use super::connect;
 
 /// The size of one range request.
@@ -19,12 +19,16 @@ const CHUNK_BYTES: u64 = 16 << 20;
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Frees space for these blobs of a generation, and fetches the missing ones.
-pub(super) fn fetch_with_space(store: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
-    store.free_space(blobs).and_then(|_| fetch(store, settings, blobs))
+pub(super) fn fetch_with_space(
+    store: &BlobStore,
+    settings: &Settings,
+    blobs: &BTreeMap<Digest, u64>,
+) -> Result<(), Error> {
+    store.reclaim_space(blobs).and_then(|_| fetch(store, settings, blobs))
 }
 
 /// Fetches the missing blobs without freeing space. A blob that the peer also lacks does not block the others.
-pub(super) fn fetch(store: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+pub(super) fn fetch(store: &BlobStore, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     let mut outcome = Ok(());
     let peer = settings.peer.as_ref().map(|peer| connect(&settings.service, peer.address, CHUNK_TIMEOUT));
     let missing = store.require_space(blobs)?;
@@ -46,7 +50,7 @@ pub(super) fn fetch(store: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
 
 /// Merges the peer's upload list. Uploads whose blobs cannot be fetched then count as damaged. `on_copy` is called
 /// first if blobs must be copied, which can be slow.
-pub(super) fn merge_peer_uploads(store: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
+pub(super) fn merge_peer_uploads(store: &BlobStore, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
     let list = connect(&settings.service, peer.address, CHUNK_TIMEOUT).upload_list().map_err(Error::Noted)?;
     let Some(peer_list) = list.and_then(|list| super::uploads::list::read(&list)) else { return Ok(()) };
@@ -61,7 +65,7 @@ pub(super) fn merge_peer_uploads(store: &Depot, settings: &Settings, on_copy: im
 }
 
 fn fetch_blob(
-    store: &Depot,
+    store: &BlobStore,
     peer: &Client,
     digest: &Digest,
     size: u64,
@@ -82,20 +86,20 @@ fn fetch_blob(
     }
 }
 
-pub(super) fn complete(store: &Depot, settings: &Settings, content: &Content) -> Result<(), Error> {
+pub(super) fn fetch_content(store: &BlobStore, settings: &Settings, content: &Content) -> Result<(), Error> {
     fetch_with_space(store, settings, &[(content.catalogue.clone(), content.catalogue_size)].into())?;
-    fetch_with_space(store, settings, &store.needs(content)?)
+    fetch_with_space(store, settings, &store.required_blobs(content)?)
 }
 
 /// Fetches, stages and activates the peer's generation.
-pub(super) fn catch_up(store: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
-    complete(store, settings, &generation.content)?;
+pub(super) fn catch_up(store: &BlobStore, settings: &Settings, generation: &Generation) -> Result<(), Error> {
+    fetch_content(store, settings, &generation.content)?;
     merge_peer_uploads(store, settings, || ())?;
     store.stage(generation)?;
-    follow(store, generation)
+    activate_if_newer(store, generation)
 }
 
 /// Activates the peer's generation, which must be staged.
-pub(super) fn follow(store: &Depot, generation: &Generation) -> Result<(), Error> {
+pub(super) fn activate_if_newer(store: &BlobStore, generation: &Generation) -> Result<(), Error> {
     store.activate(generation, |current| generation.rank() > current.rank())
 }

@@ -9,13 +9,17 @@ use rustix::fs::{Advice, fadvise};
 use rustix::io::Errno;
 use wire::Note;
 
-use super::blobs::Depot;
+use super::blobs::BlobStore;
 
 /// Hashes all blobs, or those changed since `since_s`. `throttle` receives the duration of each chunk.
 ///
 /// # Errors
 /// When a damaged blob cannot be removed. A disk with errors is often remounted read-only.
-pub(super) fn pass(store: &Depot, since_s: Option<i64>, mut throttle: impl FnMut(Duration)) -> Result<(), Note> {
+pub(super) fn verify_blobs(
+    store: &BlobStore,
+    since_s: Option<i64>,
+    mut throttle: impl FnMut(Duration),
+) -> Result<(), Note> {
     for digest in store.stored_blobs() {
         let path = store.blob(&digest);
         let Ok(before) = path.metadata() else { continue };

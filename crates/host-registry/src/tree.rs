@@ -8,7 +8,7 @@ use std::path::Path;
 
 use wire::registry::{Catalogue, Digest, Image, Uploads};
 
-use super::blobs::{self, Depot};
+use super::blobs::{self, BlobStore};
 
 const REGISTRY: &str = "registry/docker/registry/v2";
 const REVISIONS: &str = "_manifests/revisions/sha256";
@@ -16,7 +16,7 @@ const TAGS: &str = "_manifests/tags";
 
 /// Creates the tree. Correct links are not touched.
 pub(super) fn create(
-    store: &Depot,
+    store: &BlobStore,
     directory: &Path,
     catalogue: &Catalogue,
     previous: Option<&Catalogue>,

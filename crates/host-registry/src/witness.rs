@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wire::AGENT_PORT;
 use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
 
-use super::{connect, newest, publish, read};
+use super::{connect, newest_generation, publish, read};
 
 pub const ROUTE: &str = "/bootstrap";
 /// Prefix of a file in the blob store, followed by an address. The file exists once that witness has signed a report.
@@ -38,7 +38,7 @@ pub(super) fn recorded() -> Revision {
 }
 
 pub fn local() -> Report {
-    Report { generation: newest(), replicated: recorded() }
+    Report { generation: newest_generation(), replicated: recorded() }
 }
 
 /// Polls the bootstrap hosts once, and records a higher revision.

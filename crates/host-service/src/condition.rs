@@ -27,18 +27,18 @@ pub(crate) enum Condition {
 #[derive(Debug, Default)]
 pub(crate) struct CheckHistory {
     /// The latest check that did not time out.
-    last_answer: Option<Outcome>,
+    last_response: Option<Outcome>,
     slow_since: Option<Instant>,
 }
 
 impl CheckHistory {
     pub(crate) fn record(&mut self, outcome: Outcome, now: Instant) -> Condition {
         if outcome != Outcome::TimedOut {
-            *self = Self { last_answer: Some(outcome), slow_since: None };
+            *self = Self { last_response: Some(outcome), slow_since: None };
             return if outcome == Outcome::Passed { Condition::Healthy } else { Condition::Failed };
         }
         let slow_for = now.saturating_duration_since(*self.slow_since.get_or_insert(now));
-        match self.last_answer {
+        match self.last_response {
             Some(Outcome::Failed) => Condition::Failed,
             Some(Outcome::Passed) if slow_for < DELAY_LIMIT => Condition::Delayed,
             _ if slow_for < HANG_TIMEOUT => Condition::Slow,

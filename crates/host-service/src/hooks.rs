@@ -12,7 +12,7 @@ use retry::Retry;
 use wire::Note;
 use wire::service::{Check, spec_file};
 
-use super::instance::{check_ready, read, run_check, runtime_file, spec};
+use super::instance::{check_ready, read_spec, run_check, runtime_file, spec};
 
 /// The time for every gateway to notice a change. The agent probes twice a second, and gateways poll it more often.
 const GATEWAY_NOTICE_DELAY: Duration = Duration::from_millis(1200);
@@ -37,11 +37,13 @@ fn missing_error(name: &str) -> Error {
 /// Runs before the start. From now on, the server is checked against the installed spec.
 pub fn starting(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
-    let spec = read(&spec_file(name)).ok_or_else(|| missing_error(name))?;
+    let spec = read_spec(&spec_file(name)).ok_or_else(|| missing_error(name))?;
     write_flag(&runtime_file(name, "out"), "")?;
     // Remove leftover containers. The new unit stopped the previous version, but may not use Docker. Docker may also
     // keep a container across its own restart.
-    for container in read(&runtime_file(name, "json")).and_then(|previous| previous.docker).iter().chain(&spec.docker) {
+    for container in
+        read_spec(&runtime_file(name, "json")).and_then(|previous| previous.docker).iter().chain(&spec.docker)
+    {
         let _ = command::run("docker", &["rm", "--force", container], command::DEFAULT_TIMEOUT);
     }
     write_flag(&runtime_file(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
@@ -83,7 +85,7 @@ pub fn started(name: &str) -> Result<(), Error> {
 /// Waits for [`started`] to finish if the gateways may already route to this unit's server. systemd stops a unit that
 /// is still starting without draining it.
 pub fn await_announced(unit: &str) {
-    let Some(name) = wire::service::of_unit(unit) else { return };
+    let Some(name) = wire::service::name_from_unit(unit) else { return };
     Retry::new(3 * GATEWAY_NOTICE_DELAY, POLL_INTERVAL)
         .until_true(|| runtime_file(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
 }

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use host_system::command;
 use host_system::probes::unit;
 use net::probes::{PROBE_TIMEOUT, ProbeResult, http, nfs, session};
-use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, of_unit, spare_name, spec_file};
+use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, name_from_unit, spare_name, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
 use crate::condition::{CheckHistory, Condition, Outcome};
@@ -28,14 +28,14 @@ pub(crate) fn runtime_file(name: &str, extension: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{name}.{extension}"))
 }
 
-pub(crate) fn read(path: &Path) -> Option<Spec> {
+pub(crate) fn read_spec(path: &Path) -> Option<Spec> {
     host_system::json_file::read(path)
 }
 
 /// The spec of the running version, even if the next one is already installed.
 pub(crate) fn spec(name: &str) -> Option<Spec> {
-    let written = read(&spec_file(name))?;
-    written.unit.as_ref().and_then(|_| read(&runtime_file(name, "json"))).or(Some(written))
+    let written = read_spec(&spec_file(name))?;
+    written.unit.as_ref().and_then(|_| read_spec(&runtime_file(name, "json"))).or(Some(written))
 }
 
 /// Runs a health check. `unit_name` is the unit for `Check::Runs`.
@@ -58,7 +58,7 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
         }
         Check::Session { address, tls, exchange } => return session::check_session(*address, tls.as_ref(), exchange),
         Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, unit_name)),
-        Check::Runs => unit_name.map(unit::active),
+        Check::Runs => unit_name.map(unit::probe_active),
     };
     result.and_then(|result| result.note).map_or(Ok(()), Err)
 }
@@ -71,12 +71,12 @@ pub(crate) fn check_ready(check: &Check, published: &[SocketAddr]) -> Result<(),
 
 /// The unit of this unit's temporary instance, if the service has a spare port.
 pub fn temporary_unit(unit: &str) -> Option<String> {
-    read(&spec_file(&spare_name(of_unit(unit)?)))?.unit
+    read_spec(&spec_file(&spare_name(name_from_unit(unit)?)))?.unit
 }
 
 /// The server unit that a lease controller's unit manages.
 pub fn server_unit_of_controller(unit: &str) -> Option<String> {
-    read(&spec_file(wire::singleton::service_of_lease_controller(unit)?))?.unit
+    read_spec(&spec_file(wire::singleton::service_of_lease_controller(unit)?))?.unit
 }
 
 /// Whether the running server passes its health check.
@@ -85,7 +85,7 @@ pub(crate) fn is_healthy(name: &str) -> bool {
 }
 
 /// Only an immediate refusal on all published ports counts: the ports of a busy server time out instead.
-pub fn has_ended(name: &str) -> bool {
+pub fn refuses_connections(name: &str) -> bool {
     let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
     let started = Instant::now();
     !ports.is_empty()
@@ -94,7 +94,7 @@ pub fn has_ended(name: &str) -> bool {
 }
 
 pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
-    let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
+    let Some(spec) = spec(name) else { return ProbeResult::failed(Note::new("service-missing").with("service", name)) };
     let started = Instant::now();
     let passed = run_check(&spec.check, spec.unit.as_deref());
     let outcome = match passed {
@@ -104,14 +104,14 @@ pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
     };
     let unhealthy = |why: &Note| {
         let unit_name = spec.unit.as_deref().unwrap_or("none");
-        ProbeResult::bad(
+        ProbeResult::failed(
             Note::new("service-unwell").with("service", name).with("unit", unit_name).with_note("why", why),
         )
     };
     if spec.unit.is_some() && runtime_file(name, "out").exists() {
         // Discard the previous process's history.
         histories().remove(name);
-        return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
+        return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).with_reading(DRAINS, "yes");
     }
     let marker = Path::new(SEEN_DIR).join(format!("service-{name}"));
     let has_never_passed = spec.unit.is_none() && !marker.exists();
@@ -124,13 +124,15 @@ pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
             {
                 tracing::warn!(%error, path = %marker.display(), "cannot record the service's first successful health check");
             }
-            ProbeResult::good()
+            ProbeResult::passed()
         }
-        Err(_) if has_never_passed => ProbeResult::good().reading(AWAITED, "yes"),
+        Err(_) if has_never_passed => ProbeResult::passed().with_reading(AWAITED, "yes"),
         Err(why) => match condition {
-            Condition::Delayed if is_agent => ProbeResult::good(),
-            Condition::Delayed | Condition::Slow => unhealthy(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
-            Condition::Hung => unhealthy(&why).reading(SLOW, "yes"),
+            Condition::Delayed if is_agent => ProbeResult::passed(),
+            Condition::Delayed | Condition::Slow => {
+                unhealthy(&why).with_reading(SLOW, "yes").with_reading(DRAINS, "yes")
+            }
+            Condition::Hung => unhealthy(&why).with_reading(SLOW, "yes"),
             Condition::Healthy | Condition::Failed => unhealthy(&why),
         },
     }

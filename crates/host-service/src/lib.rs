@@ -13,14 +13,14 @@ use net::probes::ProbeResult;
 use wire::service::{Check, SPARE_MARKER, spare_name, spec_file};
 use wire::{Note, code};
 
-pub use instance::{check_refusal, has_ended, server_unit_of_controller, temporary_unit};
-use instance::{probe_instance, read, runtime_file};
+pub use instance::{check_refusal, refuses_connections, server_unit_of_controller, temporary_unit};
+use instance::{probe_instance, read_spec, runtime_file};
 
 pub fn probe(name: &str, is_agent: bool) -> ProbeResult {
     let result = probe_server(name, is_agent);
     // Only `status` compares accounts; the agent would read them twice a second.
     match (!is_agent).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
-        Some(id) => result.reading(wire::service::ACCOUNT, id),
+        Some(id) => result.with_reading(wire::service::ACCOUNT, id),
         None => result,
     }
 }
@@ -31,17 +31,17 @@ pub fn timed_out(name: &str) -> ProbeResult {
     let spec = instance::spec(name).filter(|spec| is_in_service && !spec.once && matches!(spec.check, Check::Runs));
     match spec.and_then(|spec| spec.unit) {
         Some(unit) => host_system::probes::unit::timed_out(&unit),
-        None => ProbeResult::bad(Note::new(code::PROBE_HANGS)),
+        None => ProbeResult::failed(Note::new(code::PROBE_HANGS)),
     }
 }
 
 fn probe_server(name: &str, is_agent: bool) -> ProbeResult {
-    if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
+    if let Some(spec) = read_spec(&spec_file(name)).filter(|spec| spec.once) {
         return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, is_agent));
     }
     let (result, spare) = (probe_instance(name, is_agent), spare_name(name));
     match ["json", "out"].map(|extension| runtime_file(&spare, extension).exists()) {
         [false, _] => result,
-        [true, is_draining] => result.reading(SPARE_MARKER, if is_draining { "drain" } else { "ready" }),
+        [true, is_draining] => result.with_reading(SPARE_MARKER, if is_draining { "drain" } else { "ready" }),
     }
 }

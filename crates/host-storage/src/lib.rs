@@ -13,8 +13,8 @@ use std::path::Path;
 
 use host_system::Error;
 use host_system::json_file::read_required;
-use wire::storage::{WATCH, Watch};
+use wire::storage::{WATCH, WatcherConfig};
 
-fn read_config(dir: &str) -> Result<Watch, Error> {
+fn read_config(dir: &str) -> Result<WatcherConfig, Error> {
     read_required(&Path::new(dir).join(WATCH))
 }

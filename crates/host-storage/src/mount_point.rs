@@ -21,7 +21,7 @@ pub(crate) fn resolved(path: &Path) -> PathBuf {
     parent.zip(path.file_name()).map_or_else(|| path.to_owned(), |(parent, name)| parent.join(name))
 }
 
-fn is_ours(path: &Path) -> bool {
+fn is_shared_mount(path: &Path) -> bool {
     mount_point().is_some_and(|point| point == path || point == resolved(path))
 }
 
@@ -31,7 +31,7 @@ pub fn obstacle(path: &Path) -> Option<Note> {
         |other: &Path| Some(Note::new("mount-taken").with("path", path.display()).with("other", other.display()));
     match mount_point() {
         Some(point) if point != path && (path.starts_with(&point) || point.starts_with(path)) => return taken(&point),
-        _ if is_ours(path) => return None,
+        _ if is_shared_mount(path) => return None,
         _ => {}
     }
     let point = resolved(path);
@@ -41,12 +41,12 @@ pub fn obstacle(path: &Path) -> Option<Note> {
     fs::read_dir(path).ok()?.next().map(|_| Note::new("mount-hides").with("path", path.display()))
 }
 
-fn is_sealed(path: &Path) -> bool {
+fn is_immutable(path: &Path) -> bool {
     File::open(path)
         .is_ok_and(|directory| ioctl_getflags(directory).is_ok_and(|flags| flags.contains(IFlags::IMMUTABLE)))
 }
 
-fn seal(path: &Path, immutable: bool) -> std::io::Result<()> {
+fn set_immutable(path: &Path, immutable: bool) -> std::io::Result<()> {
     let directory = File::open(path)?;
     let mut flags = ioctl_getflags(&directory)?;
     flags.set(IFlags::IMMUTABLE, immutable);
@@ -54,7 +54,7 @@ fn seal(path: &Path, immutable: bool) -> std::io::Result<()> {
 }
 
 pub fn observe(path: &Path) -> Difference {
-    if is_ours(path) || is_sealed(path) { Difference::None } else { Difference::Missing }
+    if is_shared_mount(path) || is_immutable(path) { Difference::None } else { Difference::Missing }
 }
 
 pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
@@ -78,13 +78,13 @@ pub(crate) fn create(path: &Path) -> Result<(), Error> {
         return Err(Error::Noted(note));
     }
     fs::create_dir_all(path).map_err(Error::file("cannot create", path))?;
-    seal(path, true)
+    set_immutable(path, true)
         .map_err(|e| Error::Noted(Note::new("mount-not-sealed").with("path", path.display()).with("error", e)))
 }
 
 /// Reverts the mount point after its unit has stopped. Returns whether anything changed.
 pub fn revert(path: &Path, was_created: bool) -> bool {
-    !is_ours(path) && seal(path, false).is_ok() && (!was_created || fs::remove_dir(path).is_ok())
+    !is_shared_mount(path) && set_immutable(path, false).is_ok() && (!was_created || fs::remove_dir(path).is_ok())
 }
 
 /// Unmounts lazily, so open files stay open. A killed client leaves a mount on which all I/O fails.

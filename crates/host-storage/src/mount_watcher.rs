@@ -11,7 +11,7 @@ use host_system::processes::binary_was_replaced;
 use host_system::shared_mount::{MountStatus, PROBE_INTERVAL, PROBE_TIMEOUT, STATUS_FILE, mount_point, probe};
 use host_system::{Error, clock, disk, shared_mount};
 use wire::Note;
-use wire::storage::{MOUNT_DIR, Watch};
+use wire::storage::{MOUNT_DIR, WatcherConfig};
 
 use super::read_config;
 use crate::glusterfs::{client, names};
@@ -22,7 +22,7 @@ pub(crate) const PROBE_FILE_PREFIX: &str = ".quorate-";
 /// The retry interval after a failure, so that waiting services start as soon as the storage is back.
 const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-fn write(mount: &Path, host: &str) -> io::Result<File> {
+fn write_probe_file(mount: &Path, host: &str) -> io::Result<File> {
     let file = File::options()
         .write(true)
         .create(true)
@@ -42,10 +42,10 @@ fn io_failure(code: &str, error: &io::Error) -> MountStatus {
 }
 
 /// `due`: whether it is time for a write.
-fn probe_volume(watch: &Watch, due: bool) -> MountStatus {
+fn probe_volume(watch: &WatcherConfig, due: bool) -> MountStatus {
     let names = names::restore_entries();
     let Some(mount) = mount_point() else { return failed(Note::new("mount-missing")) };
-    if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
+    if let Some(Err(error)) = due.then(|| write_probe_file(&mount, &watch.host)) {
         return names.map_or_else(|| io_failure("mount-fails", &error), failed);
     }
     let unreached = client::unreached_hosts(&mount, &watch.bricks);
@@ -53,7 +53,7 @@ fn probe_volume(watch: &Watch, due: bool) -> MountStatus {
     MountStatus { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
 }
 
-fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
+fn lost_set(watch: &WatcherConfig, unreached: &[String]) -> Option<Note> {
     watch.sets.iter().find_map(|set| {
         let missing: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
         (set.bricks.len() - missing.len() < set.quorum)
@@ -61,12 +61,12 @@ fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
     })
 }
 
-fn probe_export(watch: &Watch, due: bool) -> MountStatus {
+fn probe_export(watch: &WatcherConfig, due: bool) -> MountStatus {
     let Some(mount) = mount_point() else {
-        let failure = shared_mount::attempt().and_then(|attempt| attempt.failure);
+        let failure = shared_mount::last_attempt().and_then(|attempt| attempt.failure);
         return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
     };
-    match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
+    match due.then(|| write_probe_file(&mount, &watch.host).map(|file| file.try_lock())) {
         Some(Err(error)) => io_failure("export-fails", &error),
         Some(Ok(Err(TryLockError::Error(error)))) => io_failure("export-no-locks", &error),
         // `WouldBlock` is this host's own lock, from before a crash.

@@ -70,13 +70,13 @@ pub(crate) fn enter(image: &Path, host_mount: HostMount<'_>) -> io::Result<()> {
         Ok(set_propagation(&bind(from, to, MsFlags::MS_REC)?, MsFlags::MS_REC | MsFlags::MS_SLAVE)?)
     };
     bind_as_slave(&image.join("usr"), Path::new("/usr"))?;
-    for name in image::INTO_USR {
+    for name in image::USR_SYMLINKS {
         symlink(Path::new("usr").join(name), Path::new(ROOT).join(name))?;
     }
     HOST_DIRECTORIES.map(Path::new).into_iter().try_for_each(|path| bind_as_slave(path, path))?;
     let inside = |path: &Path| Path::new(ROOT).join(path.strip_prefix("/").unwrap_or(path));
     // The image may be read-only, so only existing mount points are used.
-    let linked = image::links::targets().into_iter().filter(|path| path.starts_with("/usr"));
+    let linked = image::links::hidden_targets().into_iter().filter(|path| path.starts_with("/usr"));
     let hidden = wire::engines::LOADER_FILES.map(|file| (PathBuf::from("/dev/null"), inside(Path::new(file))));
     for (from, to) in linked.map(|path| (path.clone(), inside(&path))).chain(hidden) {
         if to.canonicalize().is_ok_and(|real| real.starts_with(ROOT)) {

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use net::{MAX_LINE_CHARS, sanitize_line};
 use secret::Secret;
-use wire::engines::PROGRAMS;
+use wire::engines::BIN_DIR;
 use wire::upstream::Project;
 
 use crate::{Error, names};
@@ -31,13 +31,13 @@ pub struct Output {
 }
 
 /// Builds a `Command`, with the path that [`program`] resolves.
-pub fn engine(program: &str) -> Command {
+pub fn build_command(program: &str) -> Command {
     Command::new(self::program(program))
 }
 
 /// Replaces this process with a program.
 pub fn exec(program: &str, arguments: &[String]) -> Result<std::convert::Infallible, Error> {
-    Err(Error::file("cannot start", program)(engine(program).args(arguments).exec()))
+    Err(Error::file("cannot start", program)(build_command(program).args(arguments).exec()))
 }
 
 /// Runs a program to completion, or kills it at the deadline.
@@ -47,7 +47,7 @@ pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Erro
 
 /// Like [`run`], with the program as the first element of `argv`. `input` is its standard input.
 pub fn run_argv(argv: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
-    run_list(argv, input, None, limit)
+    run_argv_as(argv, input, None, limit)
 }
 
 /// Like [`run_argv`], with standard input read from a file.
@@ -59,16 +59,16 @@ pub fn run_argv_with_input_file(argv: &[String], input: Option<&Path>, limit: Du
 /// Like [`run_argv`], but drops privileges to the agent's account if the caller is root. Use it for programs that other
 /// users may be able to modify.
 pub fn run_argv_unprivileged(argv: &[String], limit: Duration) -> Result<Output, Error> {
-    let number = |file| names::number(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
-    run_list(
+    let number = |file| names::id_of(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+    run_argv_as(
         argv,
         None,
-        rustix::process::geteuid().is_root().then(|| (number(names::ACCOUNTS), number(names::GROUPS))),
+        rustix::process::geteuid().is_root().then(|| (number(names::PASSWD_FILE), number(names::GROUP_FILE))),
         limit,
     )
 }
 
-fn run_list(
+fn run_argv_as(
     argv: &[String],
     input: Option<&Secret>,
     ids: Option<(u32, u32)>,
@@ -110,7 +110,7 @@ fn run_with_input(
         Input::Pipe(secret) => (Stdio::piped(), Some(secret)),
         Input::Terminal(terminal) => (terminal.into(), None),
     };
-    let mut command = engine(program);
+    let mut command = build_command(program);
     if let Some((user, group)) = ids {
         // Clear the environment: systemd hooks inherit the service's variables.
         command.uid(user).gid(group).env_clear().env("PATH", "/usr/local/bin:/usr/bin:/bin").current_dir("/");
@@ -137,8 +137,8 @@ fn run_with_input(
         std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
     }
     let (eof_guard, closed) = mpsc::channel();
-    let stdout = collect(child.stdout.take(), eof_guard.clone());
-    let stderr = collect(child.stderr.take(), eof_guard);
+    let stdout = spawn_pipe_reader(child.stdout.take(), eof_guard.clone());
+    let stderr = spawn_pipe_reader(child.stderr.take(), eof_guard);
     let deadline = Instant::now() + limit;
     let mut pause = Duration::from_micros(200);
     let status = loop {
@@ -162,19 +162,19 @@ fn run_with_input(
 }
 
 /// Like [`run`], but a non-zero exit status is an error.
-pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
+pub fn run_checked(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
     require_success(program, args, run(program, args, limit)?)
 }
 
 /// Like [`run_checked`], for a program that prompts for a password at its terminal.
-pub fn succeed_with_password(
+pub fn run_checked_with_password(
     program: &str,
     args: &[&str],
     password: &Secret,
     limit: Duration,
 ) -> Result<Output, Error> {
     let (_pty_master, terminal) =
-        crate::terminal::with_line(password).map_err(Error::file("cannot pass a password to", program))?;
+        crate::terminal::pty_with_input(password).map_err(Error::file("cannot pass a password to", program))?;
     require_success(program, args, run_with_input(program, args, Input::Terminal(terminal), None, limit)?)
 }
 
@@ -192,7 +192,10 @@ fn require_success(program: &str, args: &[&str], output: Output) -> Result<Outpu
 }
 
 /// Reads a pipe on a separate thread, so that a full pipe cannot block the program. `eof_guard` is dropped at EOF.
-fn collect<R: Read + Send + 'static>(pipe: Option<R>, eof_guard: mpsc::Sender<()>) -> impl FnOnce() -> String {
+fn spawn_pipe_reader<R: Read + Send + 'static>(
+    pipe: Option<R>,
+    eof_guard: mpsc::Sender<()>,
+) -> impl FnOnce() -> String {
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
             let mut bytes = Vec::new();
@@ -205,16 +208,16 @@ fn collect<R: Read + Send + 'static>(pipe: Option<R>, eof_guard: mpsc::Sender<()
 }
 
 /// A running program whose stdin and stdout the caller handles. Dropping it kills the program if it has not exited.
-pub struct Running {
+pub struct ChildProcess {
     name: String,
     child: std::process::Child,
-    errors: Option<std::thread::JoinHandle<Vec<String>>>,
+    stderr_reader: Option<std::thread::JoinHandle<Vec<String>>>,
 }
 
 /// Number of trailing stderr lines that are kept.
 const STDERR_TAIL_LINES: usize = 8;
 
-impl Running {
+impl ChildProcess {
     /// Starts a program, and keeps the last lines of its stderr for [`ChildProcess::wait_checked`].
     pub fn start(
         program: &str,
@@ -235,7 +238,7 @@ impl Running {
         stdin: Stdio,
         stdout: Stdio,
     ) -> Result<Self, Error> {
-        let mut child = engine(program)
+        let mut child = build_command(program)
             .args(args)
             .env("LC_ALL", "C")
             .envs(environment.iter().copied())
@@ -249,7 +252,7 @@ impl Running {
                 message: e.to_string(),
             })?;
         let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || read_stderr(pipe)));
-        Ok(Self { name: program.to_owned(), child, errors })
+        Ok(Self { name: program.to_owned(), child, stderr_reader: errors })
     }
 
     pub fn stdin(&mut self) -> Option<std::process::ChildStdin> {
@@ -261,9 +264,9 @@ impl Running {
     }
 
     /// Waits for the program to exit. The error includes the kept stderr lines.
-    pub fn end(self) -> Result<(), Error> {
+    pub fn wait_checked(self) -> Result<(), Error> {
         let program = self.name.clone();
-        match self.outcome() {
+        match self.wait_with_stderr() {
             (Ok(status), _) if status.success() => Ok(()),
             (outcome, stderr_lines) => Err(Error::Command {
                 program,
@@ -274,16 +277,16 @@ impl Running {
     }
 
     /// Waits for the program to exit, and returns its status and the kept stderr lines.
-    pub fn outcome(mut self) -> (std::io::Result<std::process::ExitStatus>, Vec<String>) {
+    pub fn wait_with_stderr(mut self) -> (std::io::Result<std::process::ExitStatus>, Vec<String>) {
         drop(self.child.stdin.take());
         let status = self.child.wait();
-        (status, self.errors.take().and_then(|e| e.join().ok()).unwrap_or_default())
+        (status, self.stderr_reader.take().and_then(|e| e.join().ok()).unwrap_or_default())
     }
 }
 
-impl Drop for Running {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
-        if self.errors.is_some() {
+        if self.stderr_reader.is_some() {
             let _ = self.child.kill();
             let _ = self.child.wait();
         }
@@ -335,7 +338,7 @@ pub fn program(name: &str) -> PathBuf {
         return name.into();
     }
     let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
-    let in_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
+    let in_image = file.map(|file| Path::new(BIN_DIR).join(file)).filter(|path| path.exists());
     containerd_program(name).or(in_image).unwrap_or_else(|| name.into())
 }
 

@@ -6,6 +6,6 @@ pub fn change(aspect: &str, before: impl ToString, after: impl ToString) -> Chan
     Change { aspect: aspect.to_owned(), before: before.to_string(), after: after.to_string() }
 }
 
-pub fn differs(changes: Vec<Change>) -> Difference {
+pub fn from_changes(changes: Vec<Change>) -> Difference {
     if changes.is_empty() { Difference::None } else { Difference::Differs(changes) }
 }

@@ -20,15 +20,19 @@ pub fn usage_of_directory(directory: &Path) -> Option<Disk> {
     // Other accounts cannot enter an engine's private directory, so the nearest accessible ancestor is queried.
     let stat = directory.ancestors().map(rustix::fs::statvfs).find(|stat| !matches!(stat, Err(Errno::ACCESS)))?.ok()?;
     let mount = mount_point_of(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
-    Some(Disk { logs: database_log_bytes(directory), rotational: is_rotational(directory), ..sizes(mount, &stat) })
+    Some(Disk {
+        logs: database_log_bytes(directory),
+        rotational: is_rotational(directory),
+        ..disk_from_statvfs(mount, &stat)
+    })
 }
 
 /// The usage of the filesystem at `mount`, from a single `statvfs` call.
 pub fn usage_of_mount(mount: &Path) -> Option<Disk> {
-    Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
+    Some(disk_from_statvfs(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
 }
 
-fn sizes(mount: PathBuf, stat: &rustix::fs::StatVfs) -> Disk {
+fn disk_from_statvfs(mount: PathBuf, stat: &rustix::fs::StatVfs) -> Disk {
     Disk {
         mount,
         // Excludes the blocks reserved for root, which engines cannot use. `df` does the same.
@@ -42,7 +46,7 @@ fn sizes(mount: PathBuf, stat: &rustix::fs::StatVfs) -> Disk {
 
 /// Probes whether an engine has space to write in the directory. Passes if the directory does not exist yet.
 pub fn probe_free_space(directory: &Path) -> ProbeResult {
-    usage_of_directory(directory).map_or_else(ProbeResult::good, |disk| assess_usage(directory, &disk))
+    usage_of_directory(directory).map_or_else(ProbeResult::passed, |disk| assess_usage(directory, &disk))
 }
 
 /// Whether a directory is known to have run out of blocks or inodes.
@@ -71,19 +75,21 @@ pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {
             .with("free", inodes.free)
     };
     let mut seen = if disk.full() {
-        ProbeResult::bad(note("disk-full"))
+        ProbeResult::failed(note("disk-full"))
     } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.exhausted()) {
-        ProbeResult::bad(inode_note(wire::code::DISK_INODES_EXHAUSTED, inodes))
+        ProbeResult::failed(inode_note(wire::code::DISK_INODES_EXHAUSTED, inodes))
     } else if disk.is_nearly_full() {
-        ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::good() }
+        ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::passed() }
     } else {
         let scarce = disk.inodes.filter(|inodes| inodes.scarce());
-        ProbeResult { note: scarce.map(|inodes| inode_note("disk-inodes-scarce", inodes)), ..ProbeResult::good() }
+        ProbeResult { note: scarce.map(|inodes| inode_note("disk-inodes-scarce", inodes)), ..ProbeResult::passed() }
     };
     if let Some(inodes) = disk.inodes {
-        seen = seen.reading("inodes", inodes.total).reading("inodesFree", inodes.free);
+        seen = seen.with_reading("inodes", inodes.total).with_reading("inodesFree", inodes.free);
     }
-    seen.reading("directory", directory.display()).reading("diskSize", disk.size).reading("diskFree", disk.free)
+    seen.with_reading("directory", directory.display())
+        .with_reading("diskSize", disk.size)
+        .with_reading("diskFree", disk.free)
 }
 
 /// The mount point of the filesystem that contains a path.
@@ -113,7 +119,10 @@ fn database_log_bytes(directory: &Path) -> u64 {
 pub fn is_on_root_or_database_disk(path: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
     let path_device = path.ancestors().find_map(device);
-    [Path::new("/"), Path::new(components::server::DATA)].into_iter().filter_map(device).any(|d| Some(d) == path_device)
+    [Path::new("/"), Path::new(components::server::DATA_DIR)]
+        .into_iter()
+        .filter_map(device)
+        .any(|d| Some(d) == path_device)
 }
 
 #[cfg(test)]

@@ -11,8 +11,8 @@ use crate::Error;
 use crate::clock::now_ms;
 use crate::store::Store;
 
-pub const NAME: &str = "journal.jsonl";
-const PREVIOUS: &str = "journal.previous.jsonl";
+pub const FILE_NAME: &str = "journal.jsonl";
+const PREVIOUS_FILE_NAME: &str = "journal.previous.jsonl";
 /// The journal is rotated at this size, and one previous file is kept.
 const ROTATE_AT: u64 = 4 << 20;
 
@@ -22,10 +22,10 @@ pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<
     let entry = JournalEntry { run: run.to_owned(), step: step.to_owned(), at_ms: now_ms(), outcome };
     let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Damaged(e.to_string()))?;
     line.push(b'\n');
-    let path = store.root().join(NAME);
+    let path = store.root().join(FILE_NAME);
     fs::create_dir_all(store.root()).map_err(Error::file("cannot create the directory", store.root()))?;
     if fs::metadata(&path).is_ok_and(|m| m.len() > ROTATE_AT) {
-        let _ = fs::rename(&path, store.root().join(PREVIOUS));
+        let _ = fs::rename(&path, store.root().join(PREVIOUS_FILE_NAME));
     }
     let mut file = fs::OpenOptions::new()
         .read(true)
@@ -59,8 +59,8 @@ pub(crate) fn completed_steps(store: &Store, run: &str, since_ms: i64) -> BTreeS
     let text = |name| fs::read_to_string(store.root().join(name)).unwrap_or_default();
     let mut done = BTreeSet::new();
     // The journal may have been rotated during the run.
-    let texts = [text(PREVIOUS), text(NAME)];
-    let entries = texts.iter().flat_map(|t| t.lines()).filter_map(read);
+    let texts = [text(PREVIOUS_FILE_NAME), text(FILE_NAME)];
+    let entries = texts.iter().flat_map(|t| t.lines()).filter_map(parse_entry);
     for entry in entries.filter(|e| e.run == run && e.at_ms >= since_ms) {
         match entry.outcome {
             Outcome::Done => done.insert(entry.step),
@@ -70,15 +70,15 @@ pub(crate) fn completed_steps(store: &Store, run: &str, since_ms: i64) -> BTreeS
     done
 }
 
-fn read(line: &str) -> Option<JournalEntry> {
+fn parse_entry(line: &str) -> Option<JournalEntry> {
     serde_json::from_str(line).ok()
 }
 
 /// Intents without a result, which are steps that a crash interrupted. A line damaged by the crash is skipped.
 pub fn unfinished(store: &Store) -> Vec<JournalEntry> {
-    let text = fs::read_to_string(store.root().join(NAME)).unwrap_or_default();
+    let text = fs::read_to_string(store.root().join(FILE_NAME)).unwrap_or_default();
     let mut pending: Vec<JournalEntry> = Vec::new();
-    for entry in text.lines().filter_map(read) {
+    for entry in text.lines().filter_map(parse_entry) {
         // A step of an older run may end after a newer run began the same one: its result closes its own intent only.
         let intent = entry.outcome == Outcome::Intent;
         pending.retain(|e| e.step != entry.step || (!intent && e.run != entry.run));
@@ -113,7 +113,7 @@ mod tests {
     fn an_entry_after_a_truncated_line_is_kept() {
         let dir = std::env::temp_dir().join(format!("quorate-journal-truncated-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
-        fs::write(dir.join(NAME), r#"{"run":"one","st"#).unwrap();
+        fs::write(dir.join(FILE_NAME), r#"{"run":"one","st"#).unwrap();
         let store = Store::new(&dir);
         append(&store, "two", "etcd/node1/run", Outcome::Intent).unwrap();
         assert_eq!(unfinished(&store).len(), 1);

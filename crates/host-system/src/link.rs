@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
-use net::http::Get;
+use net::http::GetRequest;
 use net::probes::ProbeResult;
 use nix::ifaddrs::{InterfaceAddress, getifaddrs};
 use nix::net::if_::InterfaceFlags;
@@ -27,9 +27,14 @@ pub fn has_carrier(address: IpAddr) -> bool {
 
 /// The link states that an agent reports; `None` if it does not respond.
 pub fn reported_by(agent: SocketAddr) -> Option<Vec<LinkState>> {
-    let response =
-        Get { address: agent, host: "localhost", path: ROUTE, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }
-            .send();
+    let response = GetRequest {
+        address: agent,
+        host: "localhost",
+        path: ROUTE,
+        timeout: REQUEST_TIMEOUT,
+        max_body: MAX_BODY_BYTES,
+    }
+    .send();
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 
@@ -37,13 +42,15 @@ pub fn reported_by(agent: SocketAddr) -> Option<Vec<LinkState>> {
 pub fn state(address: IpAddr) -> LinkState {
     let reported = reported_by((Ipv4Addr::LOCALHOST, AGENT_PORT).into()).unwrap_or_default();
     let from_agent = reported.into_iter().find(|link| link.address == address);
-    from_agent.unwrap_or_else(|| LinkState::of_carrier(None, address, has_carrier(address)))
+    from_agent.unwrap_or_else(|| LinkState::from_carrier(None, address, has_carrier(address)))
 }
 
 pub fn probe(address: IpAddr) -> ProbeResult {
     let state = state(address);
     let warning = state.unconfirmed.then(|| Note::new(code::LINK_UNCONFIRMED).with("address", address));
-    state.failure.map_or(ProbeResult { note: warning, ..ProbeResult::good() }, |it| ProbeResult::bad(it.note(address)))
+    state
+        .failure
+        .map_or(ProbeResult { note: warning, ..ProbeResult::passed() }, |it| ProbeResult::failed(it.note(address)))
 }
 
 #[cfg(test)]

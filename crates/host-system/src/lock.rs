@@ -53,13 +53,13 @@ impl BootTime {
 impl LockState {
     /// The grant that excludes other runs. A grant superseded by a later run can neither act nor be renewed. If it
     /// counted, the grants that two killed helpers left on two hosts would block a majority that no run holds.
-    fn holder(&self, now: &BootTime) -> Option<&Grant> {
-        self.grant.as_ref().filter(|grant| grant.token == self.token && grant.left_ms(now) > 0)
+    fn active_grant(&self, now: &BootTime) -> Option<&Grant> {
+        self.grant.as_ref().filter(|grant| grant.token == self.token && grant.remaining_ms(now) > 0)
     }
 }
 
 impl Grant {
-    fn left_ms(&self, now: &BootTime) -> i64 {
+    fn remaining_ms(&self, now: &BootTime) -> i64 {
         if self.boot_id != now.boot_id {
             return 0;
         }
@@ -67,13 +67,13 @@ impl Grant {
         i64::try_from(end).unwrap_or(i64::MAX) - i64::try_from(now.ms).unwrap_or(i64::MAX)
     }
 
-    fn shown(&self, now: &BootTime) -> LockHolder {
+    fn to_holder(&self, now: &BootTime) -> LockHolder {
         LockHolder {
             token: self.token,
             holder: self.holder.clone(),
             run: self.run.clone(),
             since_ms: self.since_ms,
-            left_ms: self.left_ms(now),
+            left_ms: self.remaining_ms(now),
         }
     }
 }
@@ -82,14 +82,14 @@ impl Grant {
 pub fn read_status(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     let state = file::load(store)?;
     let now = BootTime::now();
-    Ok((state.token, state.holder(&now).map(|g| g.shown(&now))))
+    Ok((state.token, state.active_grant(&now).map(|g| g.to_holder(&now))))
 }
 
 pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error> {
     let _guard = store.lock();
     let mut state = file::load(store)?;
     let before = state.clone();
-    let grant = decide(&mut state, request, &BootTime::now(), now_ms());
+    let grant = apply_request(&mut state, request, &BootTime::now(), now_ms());
     if state != before {
         file::save(store, state)?;
     }
@@ -116,13 +116,13 @@ pub fn check_fencing_token(store: &Store, token: u64) -> Result<(), Error> {
     Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", state.token).with("holder", holder)))
 }
 
-fn decide(state: &mut LockState, request: &LockRequest, now: &BootTime, clock_ms: i64) -> LockGrant {
+fn apply_request(state: &mut LockState, request: &LockRequest, now: &BootTime, clock_ms: i64) -> LockGrant {
     match request {
         LockRequest::Acquire { token, holder, run, control } => {
-            if let Some(grant) = state.holder(now)
+            if let Some(grant) = state.active_grant(now)
                 && grant.run != *run
             {
-                return LockGrant::Refused(grant.shown(now));
+                return LockGrant::Refused(grant.to_holder(now));
             }
             if *token <= state.token && state.grant.as_ref().is_none_or(|g| g.run != *run) {
                 return LockGrant::Refused(LockHolder {
@@ -166,7 +166,7 @@ fn decide(state: &mut LockState, request: &LockRequest, now: &BootTime, clock_ms
                     since_ms: clock_ms,
                     left_ms: 0,
                 },
-                |g| g.shown(now),
+                |g| g.to_holder(now),
             )),
         },
         LockRequest::Release { token } => {
@@ -193,26 +193,29 @@ mod tests {
     #[test]
     fn a_second_run_is_refused_until_the_first_expires() {
         let mut state = LockState::default();
-        assert_eq!(decide(&mut state, &acquire(1, "one"), &at(0), 0), LockGrant::Granted);
+        assert_eq!(apply_request(&mut state, &acquire(1, "one"), &at(0), 0), LockGrant::Granted);
         assert!(
-            matches!(decide(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(h) if h.run == "one")
+            matches!(apply_request(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(h) if h.run == "one")
         );
-        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 1 }, &at(15_000), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut state, &acquire(2, "two"), &at(30_000), 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut state, &acquire(2, "two"), &at(35_001), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut state, &LockRequest::Renew { token: 1 }, &at(35_002), 0), LockGrant::Refused(_)));
+        assert_eq!(apply_request(&mut state, &LockRequest::Renew { token: 1 }, &at(15_000), 0), LockGrant::Granted);
+        assert!(matches!(apply_request(&mut state, &acquire(2, "two"), &at(30_000), 0), LockGrant::Refused(_)));
+        assert_eq!(apply_request(&mut state, &acquire(2, "two"), &at(35_001), 0), LockGrant::Granted);
+        assert!(matches!(
+            apply_request(&mut state, &LockRequest::Renew { token: 1 }, &at(35_002), 0),
+            LockGrant::Refused(_)
+        ));
         assert_eq!(state.token, 2);
     }
 
     #[test]
     fn a_superseded_grant_blocks_no_run() {
         let mut state = LockState::default();
-        decide(&mut state, &acquire(1, "killed"), &at(0), 0);
-        assert!(matches!(decide(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
+        apply_request(&mut state, &acquire(1, "killed"), &at(0), 0);
+        assert!(matches!(apply_request(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
         // The other hosts granted the lock to the second run, whose renewal now arrives here.
-        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 2 }, &at(1100), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut state, &acquire(2, "same token"), &at(1200), 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut state, &acquire(3, "three"), &at(9000), 0), LockGrant::Granted);
+        assert_eq!(apply_request(&mut state, &LockRequest::Renew { token: 2 }, &at(1100), 0), LockGrant::Granted);
+        assert!(matches!(apply_request(&mut state, &acquire(2, "same token"), &at(1200), 0), LockGrant::Refused(_)));
+        assert_eq!(apply_request(&mut state, &acquire(3, "three"), &at(9000), 0), LockGrant::Granted);
     }
 
     #[test]
@@ -251,10 +254,10 @@ mod tests {
     #[test]
     fn a_reboot_expires_the_grant_but_keeps_the_fencing_token() {
         let mut state = LockState::default();
-        decide(&mut state, &acquire(5, "one"), &at(0), 0);
+        apply_request(&mut state, &acquire(5, "one"), &at(0), 0);
         let rebooted = BootTime { ms: 10, boot_id: "c".into() };
-        assert!(matches!(decide(&mut state, &acquire(5, "two"), &rebooted, 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut state, &acquire(6, "two"), &rebooted, 0), LockGrant::Granted);
+        assert!(matches!(apply_request(&mut state, &acquire(5, "two"), &rebooted, 0), LockGrant::Refused(_)));
+        assert_eq!(apply_request(&mut state, &acquire(6, "two"), &rebooted, 0), LockGrant::Granted);
     }
 
     #[test]
@@ -274,15 +277,15 @@ mod tests {
     #[test]
     fn a_late_renewal_leaves_no_state_on_an_uninstalled_host() {
         let mut state = LockState::default();
-        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 7 }, &at(0), 0), LockGrant::Granted);
+        assert_eq!(apply_request(&mut state, &LockRequest::Renew { token: 7 }, &at(0), 0), LockGrant::Granted);
         assert_eq!(state, LockState::default());
     }
 
     #[test]
     fn a_released_lock_can_be_acquired_immediately() {
         let mut state = LockState::default();
-        decide(&mut state, &acquire(1, "one"), &at(0), 0);
-        decide(&mut state, &LockRequest::Release { token: 1 }, &at(1), 0);
-        assert_eq!(decide(&mut state, &acquire(2, "two"), &at(2), 0), LockGrant::Granted);
+        apply_request(&mut state, &acquire(1, "one"), &at(0), 0);
+        apply_request(&mut state, &LockRequest::Release { token: 1 }, &at(1), 0);
+        assert_eq!(apply_request(&mut state, &acquire(2, "two"), &at(2), 0), LockGrant::Granted);
     }
 }

@@ -11,7 +11,7 @@ pub struct Mount {
     /// The directory of the filesystem that is visible at the mount point.
     pub root: PathBuf,
     pub point: PathBuf,
-    pub kind: String,
+    pub fs_type: String,
     pub source: String,
 }
 
@@ -23,7 +23,7 @@ impl Mount {
             device: info.majmin,
             root: unescape(&info.root),
             point: unescape(info.mount_point.to_str()?),
-            kind: info.fs_type,
+            fs_type: info.fs_type,
             source: info.mount_source.unwrap_or_else(|| "none".to_owned()),
         })
     }
@@ -48,7 +48,7 @@ fn parse_table(mountinfo: &[u8]) -> Vec<Mount> {
 }
 
 /// A configured mount point at or above the directory that is not mounted.
-pub fn unmounted(directory: &Path) -> Option<PathBuf> {
+pub fn find_unmounted(directory: &Path) -> Option<PathBuf> {
     let units = fs::read_dir("/etc/systemd/system").into_iter().flatten().flatten();
     let units = units.map(|e| e.path()).filter(|p| p.extension().is_some_and(|e| e == "mount"));
     let units: Vec<String> = units.filter_map(|p| fs::read_to_string(p).ok()).collect();

@@ -8,23 +8,25 @@ use std::fs;
 
 use wire::service::AccountId;
 
-pub(crate) const ACCOUNTS: &str = "/etc/passwd";
-pub(crate) const GROUPS: &str = "/etc/group";
+pub(crate) const PASSWD_FILE: &str = "/etc/passwd";
+pub(crate) const GROUP_FILE: &str = "/etc/group";
 
-pub(crate) fn name(file: &str, id: u32) -> Option<String> {
-    entry(&fs::read_to_string(file).ok()?, |_, found| found == id).map(|(name, _)| name)
+pub(crate) fn name_of(file: &str, id: u32) -> Option<String> {
+    find_entry(&fs::read_to_string(file).ok()?, |_, found| found == id).map(|(name, _)| name)
 }
 
-pub(crate) fn number(file: &str, name: &str) -> Option<u32> {
-    entry(&fs::read_to_string(file).ok()?, |found, _| found == name).map(|(_, id)| id)
+pub(crate) fn id_of(file: &str, name: &str) -> Option<u32> {
+    find_entry(&fs::read_to_string(file).ok()?, |found, _| found == name).map(|(_, id)| id)
 }
 
 pub fn users() -> BTreeMap<String, AccountId> {
-    entries(ACCOUNTS, |fields| Some(AccountId { uid: fields.get(2)?.parse().ok()?, gid: fields.get(3)?.parse().ok()? }))
+    entries(PASSWD_FILE, |fields| {
+        Some(AccountId { uid: fields.get(2)?.parse().ok()?, gid: fields.get(3)?.parse().ok()? })
+    })
 }
 
 pub fn groups() -> BTreeMap<String, u32> {
-    entries(GROUPS, |fields| fields.get(2)?.parse().ok())
+    entries(GROUP_FILE, |fields| fields.get(2)?.parse().ok())
 }
 
 fn entries<T>(file: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<String, T> {
@@ -36,7 +38,7 @@ fn entries<T>(file: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<Stri
 }
 
 /// The first matching entry. Both files have the name in the first field and the ID in the third.
-fn entry(text: &str, wanted: impl Fn(&str, u32) -> bool) -> Option<(String, u32)> {
+fn find_entry(text: &str, wanted: impl Fn(&str, u32) -> bool) -> Option<(String, u32)> {
     text.lines().find_map(|line| {
         let mut fields = line.split(':');
         let name = fields.next()?;
@@ -51,11 +53,11 @@ mod tests {
 
     #[test]
     fn account_names_and_ids_are_looked_up_in_both_directions() {
-        assert_eq!(name(ACCOUNTS, 0).as_deref(), Some("root"));
-        assert_eq!(number(GROUPS, "root"), Some(0));
-        assert_eq!(number(ACCOUNTS, "nobody-of-that-name"), None);
+        assert_eq!(name_of(PASSWD_FILE, 0).as_deref(), Some("root"));
+        assert_eq!(id_of(GROUP_FILE, "root"), Some(0));
+        assert_eq!(id_of(PASSWD_FILE, "nobody-of-that-name"), None);
         let text = "# a comment\nroot:x:0:0::/root:/bin/sh\nbroken:x\n+nis\netcd:x:107:\n";
-        assert_eq!(entry(text, |n, _| n == "etcd"), Some(("etcd".to_owned(), 107)));
-        assert_eq!(entry(text, |n, _| n == "broken"), None);
+        assert_eq!(find_entry(text, |n, _| n == "etcd"), Some(("etcd".to_owned(), 107)));
+        assert_eq!(find_entry(text, |n, _| n == "broken"), None);
     }
 }

@@ -21,12 +21,12 @@ const DUMP: u16 = 0x300;
 const ERROR: u16 = 2;
 const DONE: u16 = 3;
 /// From `linux/netfilter/nfnetlink.h`: the messages between these two form one transaction.
-const BEGIN: u16 = 16;
-const END: u16 = 17;
-const TABLES: u16 = 10;
+const BATCH_BEGIN: u16 = 16;
+const BATCH_END: u16 = 17;
+const SUBSYS_NFTABLES: u16 = 10;
 /// From `linux/netfilter/nf_tables.h`, combined with the subsystem ID.
-const NEW_ELEMENT: u16 = (TABLES << 8) | 12;
-const DELETE_ELEMENT: u16 = (TABLES << 8) | 14;
+const NEW_ELEMENT: u16 = (SUBSYS_NFTABLES << 8) | 12;
+const DELETE_ELEMENT: u16 = (SUBSYS_NFTABLES << 8) | 14;
 const INET: u8 = 1;
 /// From `linux/rtnetlink.h`.
 const NEW_ADDRESS: u16 = 20;
@@ -42,7 +42,7 @@ const NO_ROUTE: u32 = 0x200;
 
 /// A change to an nftables set, such as the one that opens a database's client port.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Change<'s> {
+pub enum SetChange<'s> {
     /// Adds an element, which expires after `life` if that is given. An existing element keeps its expiry time.
     Add {
         set: &'s str,
@@ -60,8 +60,12 @@ pub enum Change<'s> {
 }
 
 /// Applies the changes atomically, in one transaction.
-pub fn change(table: &str, changes: &[Change<'_>]) -> io::Result<()> {
-    exchange(SockProtocol::NetlinkNetFilter, &transaction(table, changes), u32::try_from(changes.len()).unwrap_or(0))
+pub fn change_sets(table: &str, changes: &[SetChange<'_>]) -> io::Result<()> {
+    send_and_confirm(
+        SockProtocol::NetlinkNetFilter,
+        &transaction(table, changes),
+        u32::try_from(changes.len()).unwrap_or(0),
+    )
 }
 
 /// An address of an interface.
@@ -76,7 +80,7 @@ pub(crate) struct Address {
 
 /// Adds an address to an interface, or renews it, with a lifetime of `seconds`.
 pub(super) fn add_address(address: &Address, seconds: u32) -> io::Result<()> {
-    exchange(SockProtocol::NetlinkRoute, &hold_message(address, seconds), 1)
+    send_and_confirm(SockProtocol::NetlinkRoute, &add_address_message(address, seconds), 1)
 }
 
 /// Removes an address from an interface.
@@ -85,13 +89,13 @@ pub(crate) fn remove_address(address: &Address) -> io::Result<()> {
     message.attribute(LOCAL, &address.bytes);
     // This attribute makes the kernel match the prefix too: an interface can have one address with several prefixes.
     message.attribute(ADDRESS, &address.bytes);
-    exchange(SockProtocol::NetlinkRoute, &message.done(), 1)
+    send_and_confirm(SockProtocol::NetlinkRoute, &message.finish(), 1)
 }
 
 /// The addresses of all interfaces, and whether each is permanent, which getifaddrs(3) does not report.
 pub(crate) fn addresses() -> io::Result<Vec<(Address, bool)>> {
     let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::NetlinkRoute)?;
-    send(socket.as_raw_fd(), &Message::new(GET_ADDRESS, REQUEST | DUMP, 1, &[0; 8]).done(), MsgFlags::empty())?;
+    send(socket.as_raw_fd(), &Message::new(GET_ADDRESS, REQUEST | DUMP, 1, &[0; 8]).finish(), MsgFlags::empty())?;
     let (mut found, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
     loop {
         let received = recv(socket.as_raw_fd(), &mut buffer, MsgFlags::MSG_DONTWAIT)?;
@@ -101,9 +105,9 @@ pub(crate) fn addresses() -> io::Result<Vec<(Address, bool)>> {
             match u16::from_ne_bytes([low, high]) {
                 DONE => return Ok(found),
                 ERROR => return Err(io::ErrorKind::InvalidData.into()),
-                _ => found.extend(bytes.get(HEADER..length).and_then(parse_address)),
+                _ => found.extend(bytes.get(HEADER_BYTES..length).and_then(parse_address)),
             }
-            bytes = bytes.get(padded(length).max(HEADER)..).unwrap_or_default();
+            bytes = bytes.get(padded(length).max(HEADER_BYTES)..).unwrap_or_default();
         }
     }
 }
@@ -123,32 +127,32 @@ fn parse_address(message: &[u8]) -> Option<(Address, bool)> {
     Some((Address { bytes: bytes?, prefix, interface: u32::from_ne_bytes([a, b, c, d]) }, flags & PERMANENT != 0))
 }
 
-fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
+fn transaction(table: &str, changes: &[SetChange<'_>]) -> Vec<u8> {
     // The family, a version, and the subsystem ID in network byte order.
-    let frame = [0, 0, 0, u8::try_from(TABLES).unwrap_or_default()];
-    let mut all = Message::new(BEGIN, REQUEST, 0, &frame).done();
+    let frame = [0, 0, 0, u8::try_from(SUBSYS_NFTABLES).unwrap_or_default()];
+    let mut all = Message::new(BATCH_BEGIN, REQUEST, 0, &frame).finish();
     for (sequence, change) in (1..).zip(changes) {
         let (kind, flags, set) = match change {
-            Change::Add { set, .. } => (NEW_ELEMENT, CREATE, set),
-            Change::Delete { set, .. } | Change::Flush { set } => (DELETE_ELEMENT, 0, set),
+            SetChange::Add { set, .. } => (NEW_ELEMENT, CREATE, set),
+            SetChange::Delete { set, .. } | SetChange::Flush { set } => (DELETE_ELEMENT, 0, set),
         };
         let mut message = Message::new(kind, REQUEST | ACK | flags, sequence, &[INET, 0, 0, 0]);
         message.attribute(1, &nul_terminated(table));
         message.attribute(2, &nul_terminated(set));
-        if let Change::Add { key, .. } | Change::Delete { key, .. } = change {
+        if let SetChange::Add { key, .. } | SetChange::Delete { key, .. } = change {
             message.nested(3, |list| {
                 list.nested(1, |element| {
                     element.nested(1, |data| data.attribute(1, key));
-                    if let Change::Add { life: Some(life), .. } = change {
+                    if let SetChange::Add { life: Some(life), .. } = change {
                         let millis = u64::try_from(life.as_millis()).unwrap_or(u64::MAX);
                         element.attribute(4, &millis.to_be_bytes());
                     }
                 });
             });
         }
-        all.extend(message.done());
+        all.extend(message.finish());
     }
-    all.extend(Message::new(END, REQUEST, 0, &frame).done());
+    all.extend(Message::new(BATCH_END, REQUEST, 0, &frame).finish());
     all
 }
 
@@ -178,7 +182,7 @@ impl Address {
     }
 }
 
-fn hold_message(address: &Address, seconds: u32) -> Vec<u8> {
+fn add_address_message(address: &Address, seconds: u32) -> Vec<u8> {
     let header @ [_, _, flags, ..] = address.header();
     let mut message = Message::new(NEW_ADDRESS, REQUEST | ACK | CREATE | REPLACE, 1, &header);
     message.attribute(LOCAL, &address.bytes);
@@ -187,11 +191,11 @@ fn hold_message(address: &Address, seconds: u32) -> Vec<u8> {
     message.attribute(CACHE_INFO, &[seconds, seconds, 0, 0].map(u32::to_ne_bytes).concat());
     // A prefix route would break connectivity when the host's address moves to a bridge and this one stays behind.
     message.attribute(FLAGS, &(u32::from(flags) | NO_ROUTE).to_ne_bytes());
-    message.done()
+    message.finish()
 }
 
 /// Sends messages, and checks that the kernel acknowledged the last one, and therefore all of them.
-fn exchange(protocol: SockProtocol, messages: &[u8], last_sequence: u32) -> io::Result<()> {
+fn send_and_confirm(protocol: SockProtocol, messages: &[u8], last_sequence: u32) -> io::Result<()> {
     let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, protocol)?;
     let socket = socket.as_fd().as_raw_fd();
     send(socket, messages, MsgFlags::empty())?;
@@ -217,16 +221,16 @@ fn parse_acks(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     while let (Some(length), Some(kind), Some(sequence)) = (word(bytes, 0), word(bytes, 4), word(bytes, 8)) {
         let [low, high, ..] = kind.to_ne_bytes();
         if u16::from_ne_bytes([low, high]) == ERROR {
-            let errno = word(bytes, HEADER).map_or(0, |e| i32::from_ne_bytes(e.to_ne_bytes()));
+            let errno = word(bytes, HEADER_BYTES).map_or(0, |e| i32::from_ne_bytes(e.to_ne_bytes()));
             found.push((sequence, errno.saturating_neg()));
         }
-        let next = padded(usize::try_from(length).unwrap_or(usize::MAX)).max(HEADER);
+        let next = padded(usize::try_from(length).unwrap_or(usize::MAX)).max(HEADER_BYTES);
         bytes = bytes.get(next..).unwrap_or_default();
     }
     found
 }
 
-const HEADER: usize = 16;
+const HEADER_BYTES: usize = 16;
 
 fn padded(length: usize) -> usize {
     length.saturating_add(3) & !3
@@ -259,7 +263,7 @@ impl Message {
         self.attribute(kind | NESTED, &inside.0);
     }
 
-    fn done(mut self) -> Vec<u8> {
+    fn finish(mut self) -> Vec<u8> {
         let length = u32::try_from(self.0.len()).unwrap_or(u32::MAX).to_ne_bytes();
         self.0.iter_mut().zip(length).for_each(|(byte, new)| *byte = new);
         self.0
@@ -282,9 +286,9 @@ mod tests {
         let life = Some(Duration::from_millis(3500));
         let key = || 3306_u16.to_be_bytes().to_vec();
         let changes = [
-            Change::Add { set: "open", key: key(), life },
-            Change::Delete { set: "open", key: key() },
-            Change::Flush { set: "open" },
+            SetChange::Add { set: "open", key: key(), life },
+            SetChange::Delete { set: "open", key: key() },
+            SetChange::Flush { set: "open" },
         ];
         let names = "06000100 74000000 09000200 6f70656e 00000000";
         assert_eq!(
@@ -307,15 +311,16 @@ mod tests {
     fn an_address_request_carries_its_lifetime() {
         let ipv4 = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };
         assert_eq!(
-            hex(&hold_message(&ipv4, 4)),
+            hex(&add_address_message(&ipv4, 4)),
             "44000000 14000505 01000000 00000000 02180000 02000000 08000200 0a000007 08000100 0a000007 \
              14000600 04000000 04000000 00000000 00000000 08000800 00020000"
         );
         let ipv6 = Address { bytes: vec![0xfd; 16], prefix: 64, interface: 2 };
         assert!(
-            hex(&hold_message(&ipv6, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200")
+            hex(&add_address_message(&ipv6, 4))
+                .starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200")
         );
-        assert!(hex(&hold_message(&ipv6, 4)).ends_with("08000800 02020000"));
+        assert!(hex(&add_address_message(&ipv6, 4)).ends_with("08000800 02020000"));
     }
 
     #[test]
@@ -324,7 +329,7 @@ mod tests {
             let mut message = Message::new(ERROR, 0, sequence, &errno.to_ne_bytes());
             // The kernel echoes the request.
             message.attribute(1, &[0; 5]);
-            message.done()
+            message.finish()
         };
         assert_eq!(parse_acks(&[ack(1, 0), ack(2, -2)].concat()), [(1, 0), (2, 2)]);
         assert_eq!(parse_acks(&[0; 3]), []);
@@ -336,6 +341,6 @@ mod tests {
     fn a_rejected_request_is_an_error() {
         let nonexistent = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
         assert!(remove_address(&nonexistent).is_err());
-        assert!(change("quorate_no_such_table", &[Change::Flush { set: "none" }]).is_err());
+        assert!(change_sets("quorate_no_such_table", &[SetChange::Flush { set: "none" }]).is_err());
     }
 }

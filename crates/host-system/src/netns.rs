@@ -7,12 +7,12 @@ use std::{io, thread};
 use nix::sched::{CloneFlags, setns};
 
 /// containerd keeps the namespace of each pod here.
-const NAMESPACES: &str = "/run/netns";
+const NETNS_DIR: &str = "/run/netns";
 
 /// Runs `work` in the namespace that has this address, or returns `None` if none has. Threads that it starts inherit the
 /// namespace; the calling thread stays in its own.
 pub fn run_in<T: Send>(address: IpAddr, work: impl FnOnce() -> T + Send) -> io::Result<Option<T>> {
-    let entries = match fs::read_dir(NAMESPACES) {
+    let entries = match fs::read_dir(NETNS_DIR) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         entries => entries?,
     };

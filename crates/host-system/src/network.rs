@@ -65,7 +65,7 @@ fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
 }
 
 /// Whether anything on this host accepts connections to a TCP port.
-pub fn listens(port: u16) -> bool {
+pub fn is_listening(port: u16) -> bool {
     has_local_port(&sockets(LISTEN), &[port])
 }
 
@@ -129,7 +129,7 @@ pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
 
 /// Only logs a warning on a kernel that cannot close the connections, because the peers also recover by a timeout.
 fn close_if_possible(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<(), Error> {
-    if let Err(error) = close(filter, matches)? {
+    if let Err(error) = close_connections(filter, matches)? {
         tracing::warn!(%error, ?filter, "this kernel cannot close another process's connections");
     }
     Ok(())
@@ -138,9 +138,9 @@ fn close_if_possible(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Resu
 /// Closes the connections that an `ss` filter and the equivalent predicate select.
 ///
 /// Without `CONFIG_INET_DIAG_DESTROY`, `ss` reports success and closes nothing. The inner error is that of the fallback.
-pub fn close(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<io::Result<()>, Error> {
+pub fn close_connections(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<io::Result<()>, Error> {
     let before: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(|socket| socket.inode).collect();
-    command::succeed(
+    command::run_checked(
         "ss",
         &[&["--kill", "--tcp", "--numeric", "state", "connected"], filter].concat(),
         command::DEFAULT_TIMEOUT,
@@ -171,7 +171,7 @@ pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Soc
 
 /// The VRRP router IDs (VRIDs) in advertisements, multicast or addressed to this host. The group is joined on the
 /// interface with `local_address`, or else on that of the default route.
-pub fn vrids(local_address: Option<IpAddr>) -> Option<Vec<u8>> {
+pub fn listen_for_vrids(local_address: Option<IpAddr>) -> Option<Vec<u8>> {
     use rustix::net::{AddressFamily, Protocol, SocketType, recv, socket, sockopt};
     const VRRP: u32 = 112;
     let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);

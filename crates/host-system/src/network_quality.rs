@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
-use net::http::Get;
+use net::http::GetRequest;
 use net::probes::ProbeResult;
 use nix::sys::socket::{getsockopt, setsockopt, sockopt};
 use wire::AGENT_PORT;
@@ -24,19 +24,24 @@ const MAX_SEGMENT: u32 = 12_000;
 
 /// `None` if the agent does not respond, or is of a release that does not measure.
 pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
-    let response =
-        Get { address: agent, host: "localhost", path: ROUTE, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }
-            .send();
+    let response = GetRequest {
+        address: agent,
+        host: "localhost",
+        path: ROUTE,
+        timeout: REQUEST_TIMEOUT,
+        max_body: MAX_BODY_BYTES,
+    }
+    .send();
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 
-pub fn local() -> Option<NetworkReport> {
+pub fn local_report() -> Option<NetworkReport> {
     reported_by((Ipv4Addr::LOCALHOST, AGENT_PORT).into())
 }
 
 /// The report on this host's link. While its agent is stopped, its `peers` still measure that link.
 pub fn own_link_report(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkReport> {
-    local().or_else(|| from_peers(host, &peers()))
+    local_report().or_else(|| from_peers(host, &peers()))
 }
 
 /// `None` if no peer responds, which is common over a faulty link.
@@ -61,7 +66,7 @@ fn report_on_behalf_of(host: &str, reports: impl IntoIterator<Item = NetworkRepo
 
 /// Always passes, because an impaired host still counts towards quorums. Another probe reports an unresponsive agent.
 pub fn probe() -> ProbeResult {
-    ProbeResult { note: local().and_then(|report| report.warning()), ..ProbeResult::good() }
+    ProbeResult { note: local_report().and_then(|report| report.warning()), ..ProbeResult::passed() }
 }
 
 /// Sends a request of exactly one full-size segment to an agent, and returns whether it was dropped.

@@ -20,17 +20,17 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often a missing cgroup is checked for. Starting a unit takes longer than this.
 const REWATCH_INTERVAL: Duration = Duration::from_millis(300);
 
-pub fn runs(unit: &str) -> bool {
-    match fs::read_to_string(group(unit).join("cgroup.events")) {
+pub fn has_processes(unit: &str) -> bool {
+    match fs::read_to_string(cgroup_path(unit).join("cgroup.events")) {
         Ok(events) => events.lines().any(|l| l == "populated 1"),
-        Err(_) if root().is_some() => false,
-        Err(_) => !procfs::processes(unit).unwrap_or_default().is_empty(),
+        Err(_) if cgroup2_root().is_some() => false,
+        Err(_) => !procfs::unit_processes(unit).unwrap_or_default().is_empty(),
     }
 }
 
 /// The IDs of the unit's processes, without starting a program.
-pub fn ids(unit: &str) -> BTreeSet<u32> {
-    let root = root().unwrap_or(Path::new("/sys/fs/cgroup/systemd"));
+pub fn pids(unit: &str) -> BTreeSet<u32> {
+    let root = cgroup2_root().unwrap_or(Path::new("/sys/fs/cgroup/systemd"));
     let listed = fs::read_to_string(root.join("system.slice").join(unit).join("cgroup.procs")).unwrap_or_default();
     listed.lines().filter_map(|line| line.parse().ok()).collect()
 }
@@ -38,13 +38,13 @@ pub fn ids(unit: &str) -> BTreeSet<u32> {
 /// The bytes that the unit's processes have written to files. Needs `CAP_SYS_PTRACE`.
 pub fn bytes_written(unit: &str) -> u64 {
     // `wchar` misses asynchronous I/O, and `write_bytes` misses some filesystems. Most writes are in both.
-    ids(unit).into_iter().filter_map(procfs::io_counters).map(|io| io.wchar.midpoint(io.write_bytes)).sum()
+    pids(unit).into_iter().filter_map(procfs::io_counters).map(|io| io.wchar.midpoint(io.write_bytes)).sum()
 }
 
 /// Calls `notify` when the unit's first process starts or its last one exits, immediately if the kernel's cgroups
 /// support that. Never returns. The callback must check the state itself.
-pub fn observe(unit: &str, mut notify: impl FnMut()) {
-    let events = group(unit).join("cgroup.events");
+pub fn watch_unit(unit: &str, mut notify: impl FnMut()) {
+    let events = cgroup_path(unit).join("cgroup.events");
     loop {
         // The cgroup does not exist while the unit is stopped, and each start creates a new one.
         if watch_until_removed(&events, &mut notify).is_ok() {
@@ -71,9 +71,9 @@ fn watch_until_removed(events: &Path, notify: &mut impl FnMut()) -> rustix::io::
 /// then.
 pub fn kill(unit: &str) {
     let mut last_warning = clock::now();
-    while runs(unit) {
-        if fs::write(group(unit).join("cgroup.kill"), "1").is_err() {
-            for process in procfs::processes(unit).unwrap_or_default() {
+    while has_processes(unit) {
+        if fs::write(cgroup_path(unit).join("cgroup.kill"), "1").is_err() {
+            for process in procfs::unit_processes(unit).unwrap_or_default() {
                 let _ = i32::try_from(process.pid).map(|pid| signal(Pid::from_raw(pid), Signal::SIGKILL));
             }
         }
@@ -89,22 +89,22 @@ pub fn kill(unit: &str) {
 pub fn stop(unit: &str) {
     let retry = Retry::new(STOP_TIMEOUT, Duration::from_millis(20));
     let _ = command::run("systemctl", &["stop", "--no-block", unit], SYSTEMCTL_TIMEOUT);
-    retry.until_true(|| !runs(unit));
+    retry.until_true(|| !has_processes(unit));
     kill(unit);
 }
 
 /// The unit's cgroup. Services are in systemd's default slice.
-fn group(unit: &str) -> PathBuf {
-    root().unwrap_or(Path::new(ROOTS[0])).join("system.slice").join(unit)
+fn cgroup_path(unit: &str) -> PathBuf {
+    cgroup2_root().unwrap_or(Path::new(CGROUP2_ROOTS[0])).join("system.slice").join(unit)
 }
 
 /// Mount points of cgroup v2, which reports whether a group is populated: in systemd's unified mode, and in its hybrid
 /// mode, next to the v1 controllers.
-const ROOTS: [&str; 2] = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"];
+const CGROUP2_ROOTS: [&str; 2] = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"];
 
-fn root() -> Option<&'static Path> {
+fn cgroup2_root() -> Option<&'static Path> {
     let is_cgroup2 = |root: &&Path| root.join("cgroup.controllers").exists() && root.join("system.slice").exists();
-    ROOTS.iter().map(Path::new).find(is_cgroup2)
+    CGROUP2_ROOTS.iter().map(Path::new).find(is_cgroup2)
 }
 
 /// Whether the binary was replaced since this process started. A watcher then exits, and its unit starts the new one.

@@ -29,17 +29,17 @@ impl Process {
     }
 
     /// Whether a signal has stopped the process. A debugger's tracing stop does not count.
-    pub fn stopped(&self) -> bool {
+    pub fn is_stopped(&self) -> bool {
         self.state == 'T'
     }
 
-    pub fn ended(&self) -> bool {
+    pub fn is_zombie_or_dead(&self) -> bool {
         matches!(self.state, 'Z' | 'X')
     }
 
     /// Whether the process has exited since this value was read.
     pub fn has_exited(&self) -> bool {
-        Self::read(self.pid).is_none_or(|now| now.start_time != self.start_time || now.ended())
+        Self::read(self.pid).is_none_or(|now| now.start_time != self.start_time || now.is_zombie_or_dead())
     }
 }
 
@@ -98,8 +98,8 @@ pub fn open_sockets(pid: u32) -> impl Iterator<Item = (i32, String)> {
 }
 
 /// The processes of a unit, including those in nested cgroups.
-pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
-    let group = property(unit, "ControlGroup")?;
+pub fn unit_processes(unit: &str) -> Result<Vec<Process>, Error> {
+    let group = unit_property(unit, "ControlGroup")?;
     let group = group.trim();
     if group.is_empty() {
         return Ok(vec![]);
@@ -131,8 +131,8 @@ fn is_in_cgroup(line: &str, group: &str) -> bool {
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-pub fn property(unit: &str, names: &str) -> Result<String, Error> {
-    Ok(command::succeed("systemctl", &["show", "-p", names, "--value", "--", unit], DEFAULT_TIMEOUT)?.stdout)
+pub fn unit_property(unit: &str, names: &str) -> Result<String, Error> {
+    Ok(command::run_checked("systemctl", &["show", "-p", names, "--value", "--", unit], DEFAULT_TIMEOUT)?.stdout)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use wire::{ADDRESSES_FILE, GENERATION_FILE, Progress, STATE_DIR, StartedRun};
 use crate::store::{Store, remove_if_present, replace};
 use crate::{Error, clock, journal, lock};
 
-const BEGUN: &str = "begun.json";
+const RUN_RECORD_FILE: &str = "begun.json";
 
 /// A run's pending steps, and when this host recorded them. The time is needed because a run may repeat steps later.
 #[derive(Serialize, Deserialize)]
@@ -20,17 +20,17 @@ struct RunRecord {
 }
 
 /// Records the steps that a run is about to execute on this host.
-pub fn begin(store: &Store, begun: StartedRun) -> Result<(), Error> {
-    store.write(BEGUN, &RunRecord { begun, since_ms: clock::now_ms() })
+pub fn record_run_start(store: &Store, begun: StartedRun) -> Result<(), Error> {
+    store.write(RUN_RECORD_FILE, &RunRecord { begun, since_ms: clock::now_ms() })
 }
 
 /// Clears the record of a run that has finished here. A `generation` is recorded as fully applied.
-pub fn end(store: &Store, generation: Option<u64>) -> Result<(), Error> {
+pub fn record_run_end(store: &Store, generation: Option<u64>) -> Result<(), Error> {
     if let Some(generation) = generation {
         // World-readable, because the agent runs under its own account.
         replace(&store.root().join(GENERATION_FILE), format!("{generation}\n").as_bytes(), 0o644)?;
     }
-    remove_if_present(&store.root().join(BEGUN))
+    remove_if_present(&store.root().join(RUN_RECORD_FILE))
 }
 
 /// Records that this host has the virtual IP assignments of this generation.
@@ -40,7 +40,7 @@ pub fn record_vip_generation(store: &Store, generation: u64) -> Result<(), Error
 
 /// The recorded progress. For an unfinished run, it lists only the steps that have not completed.
 pub fn read_progress(store: &Store) -> Result<Progress, Error> {
-    let mut record: Option<RunRecord> = store.read(BEGUN)?;
+    let mut record: Option<RunRecord> = store.read(RUN_RECORD_FILE)?;
     if let Some(RunRecord { begun, since_ms }) = &mut record {
         let done = journal::completed_steps(store, &begun.run, *since_ms);
         begun.steps.retain(|step| !done.contains(step));
@@ -56,7 +56,7 @@ pub fn generation() -> Option<u64> {
 
 /// The time since a run that has not finished began on this host. Needs no privileges.
 pub fn unfinished_run_age() -> Option<std::time::Duration> {
-    fs::metadata(Path::new(STATE_DIR).join(BEGUN)).ok()?.modified().ok()?.elapsed().ok()
+    fs::metadata(Path::new(STATE_DIR).join(RUN_RECORD_FILE)).ok()?.modified().ok()?.elapsed().ok()
 }
 
 fn generation_in(directory: &Path, file: &str) -> Option<u64> {
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(read_progress(&store).unwrap(), Progress::default());
         let steps = ["names/a/configure", "agent/a/run", "vip/a/run"].map(str::to_owned).to_vec();
         let begun = StartedRun { run: "one".into(), generation: 2, steps: steps.clone(), ..StartedRun::default() };
-        begin(&store, begun.clone()).unwrap();
+        record_run_start(&store, begun.clone()).unwrap();
         for (run, step, outcome) in [
             ("one", "names/a/configure", Outcome::Done),
             ("one", "agent/a/run", Outcome::Failed("so".into())),
@@ -90,11 +90,11 @@ mod tests {
         assert_eq!(seen.begun.unwrap().steps, ["agent/a/run", "vip/a/run"]);
         // A later pass of the same run repeats the steps, for changes that the first pass made possible.
         std::thread::sleep(std::time::Duration::from_millis(2));
-        begin(&store, begun).unwrap();
+        record_run_start(&store, begun).unwrap();
         assert_eq!(read_progress(&store).unwrap().begun.unwrap().steps, steps);
-        end(&store, Some(2)).unwrap();
+        record_run_end(&store, Some(2)).unwrap();
         assert_eq!(read_progress(&store).unwrap(), Progress { generation: Some(2), begun: None });
-        end(&store, None).unwrap();
+        record_run_end(&store, None).unwrap();
         assert_eq!(read_progress(&store).unwrap().generation, Some(2));
         fs::remove_dir_all(directory).unwrap();
     }

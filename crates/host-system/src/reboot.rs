@@ -15,7 +15,7 @@ pub fn pending_reason() -> String {
     }
     let running = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
     let installed = ["/vmlinuz", "/boot/vmlinuz"].iter().find_map(|link| fs::read_link(link).ok());
-    if let Some(newer) = installed.and_then(|path| newer(&path, running.trim())) {
+    if let Some(newer) = installed.and_then(|path| pending_kernel_version(&path, running.trim())) {
         return format!("linux {newer}");
     }
     let mapped = fs::read_to_string("/proc/1/maps").unwrap_or_default();
@@ -26,7 +26,7 @@ pub fn pending_reason() -> String {
 }
 
 /// The version in a kernel's file name, if it differs from the running one.
-fn newer(path: &Path, running: &str) -> Option<String> {
+fn pending_kernel_version(path: &Path, running: &str) -> Option<String> {
     let version = path.file_name()?.to_str()?.strip_prefix("vmlinuz-")?;
     (version != running).then(|| version.to_owned())
 }
@@ -34,7 +34,7 @@ fn newer(path: &Path, running: &str) -> Option<String> {
 /// Schedules the reboot with a delay, so that the caller gets the reply before the connection closes.
 pub fn schedule() -> Result<(), Error> {
     let args = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
-    command::succeed("systemd-run", &args, command::DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("systemd-run", &args, command::DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]
@@ -43,7 +43,7 @@ mod tests {
 
     #[test]
     fn a_pending_kernel_update_is_detected_from_the_vmlinuz_symlink() {
-        let newer = |link: &str| newer(Path::new(link), "6.1.0-30-amd64");
+        let newer = |link: &str| pending_kernel_version(Path::new(link), "6.1.0-30-amd64");
         assert_eq!(newer("boot/vmlinuz-6.1.0-31-amd64").as_deref(), Some("6.1.0-31-amd64"));
         assert_eq!(newer("boot/vmlinuz-6.1.0-30-amd64"), None);
         assert_eq!(newer("boot/other"), None);

@@ -51,7 +51,7 @@ pub fn relabel(path: &Path) -> Result<(), Error> {
         return Ok(());
     }
     // `-i`: a parallel step may rename its temporary file.
-    command::succeed("restorecon", &["-R", "-i", &path.to_string_lossy()], RELABEL_TIMEOUT).map(drop)
+    command::run_checked("restorecon", &["-R", "-i", &path.to_string_lossy()], RELABEL_TIMEOUT).map(drop)
 }
 
 /// Additional settings for a unit that runs in the engine image.

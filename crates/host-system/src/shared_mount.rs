@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
-use wire::storage::{HELD, LOST_LOCKS, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOURCE};
+use wire::storage::{LOST_LOCKS, MOUNT_HOLD_FILE, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOURCE};
 use wire::{BEHIND, Disk, Note};
 
 use crate::json_file::read;
@@ -41,7 +41,7 @@ pub struct MountStatus {
 /// An NFS mount attempt, recorded before the mount call. Other programs, such as a kubelet, mount the same export
 /// elsewhere, and the cluster file may name another export by the time this one is unmounted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Attempt {
+pub struct MountAttempt {
     pub source: String,
     /// `None` while something else occupies the mount point.
     pub point: Option<PathBuf>,
@@ -49,14 +49,14 @@ pub struct Attempt {
     pub failure: Option<Note>,
 }
 
-impl Attempt {
+impl MountAttempt {
     /// Does not compare the source: the kernel shows the name under which the export was first mounted, by any program.
     pub fn is_own_mount(&self, mount: &Mount) -> bool {
-        self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.kind.as_str())
+        self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.fs_type.as_str())
     }
 }
 
-pub fn attempt() -> Option<Attempt> {
+pub fn last_attempt() -> Option<MountAttempt> {
     read(Path::new(ATTEMPT_FILE))
 }
 
@@ -70,7 +70,7 @@ pub fn is_own_mount(mount: &Mount) -> bool {
 }
 
 pub fn mount_point() -> Option<PathBuf> {
-    let attempt = attempt();
+    let attempt = last_attempt();
     let ours =
         |mount: &Mount| is_own_mount(mount) || attempt.as_ref().is_some_and(|attempt| attempt.is_own_mount(mount));
     mounts::all().into_iter().find(ours).map(|mount| mount.point)
@@ -78,36 +78,37 @@ pub fn mount_point() -> Option<PathBuf> {
 
 /// The reason, if the storage is deliberately left unmounted.
 pub fn hold_reason() -> Option<Note> {
-    Path::new(HELD).exists().then(|| Note::new("mount-held"))
+    Path::new(MOUNT_HOLD_FILE).exists().then(|| Note::new("mount-held"))
 }
 
 pub fn probe() -> ProbeResult {
     if let Some(note) = hold_reason() {
-        return ProbeResult::bad(note);
+        return ProbeResult::failed(note);
     }
-    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|result| !result.ok) {
+    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::probe_active).find(|result| !result.ok)
+    {
         return stopped;
     }
-    assess_status(read(Path::new(STATUS_FILE)), clock::now(), attempt().map(|attempt| attempt.source))
+    assess_status(read(Path::new(STATUS_FILE)), clock::now(), last_attempt().map(|attempt| attempt.source))
 }
 
 /// `export` is the source of an NFS mount.
 fn assess_status(status: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
-    let Some(status) = status else { return ProbeResult::bad(Note::new("mount-missing")) };
+    let Some(status) = status else { return ProbeResult::failed(Note::new("mount-missing")) };
     let age = now.saturating_sub(status.at);
     if age > PROBE_INTERVAL + PROBE_TIMEOUT {
         let hangs = export.map_or(Note::new("mount-hangs"), |export| Note::new("export-hangs").with("export", export));
-        ProbeResult::bad(hangs.with("seconds", age.as_secs()))
+        ProbeResult::failed(hangs.with("seconds", age.as_secs()))
     } else if let Some(failure) = status.failure {
-        ProbeResult::bad(failure)
+        ProbeResult::failed(failure)
     } else if let Some(disk) = status.disk {
         disk::assess_usage(&disk.mount, &disk)
     } else {
-        let result = ProbeResult { note: status.names, ..ProbeResult::good() };
+        let result = ProbeResult { note: status.names, ..ProbeResult::passed() };
         result
-            .reading("unreached", status.unreached.len())
-            .reading(BEHIND, status.unreached.join(" "))
-            .reading(LOST_LOCKS, status.lost_locks.join(", "))
+            .with_reading("unreached", status.unreached.len())
+            .with_reading(BEHIND, status.unreached.join(" "))
+            .with_reading(LOST_LOCKS, status.lost_locks.join(", "))
     }
 }
 
@@ -144,12 +145,12 @@ mod tests {
 
     #[test]
     fn only_an_nfs_mount_at_the_recorded_mount_point_is_ours() {
-        let attempt = Attempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
+        let attempt = MountAttempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
         let mount = |kind: &str, point: &str| Mount {
             device: String::new(),
             root: "/".into(),
             point: point.into(),
-            kind: kind.to_owned(),
+            fs_type: kind.to_owned(),
             source: "10.0.0.5:/a".to_owned(),
         };
         assert!(attempt.is_own_mount(&mount("nfs4", "/grdata")));
@@ -157,6 +158,6 @@ mod tests {
             !attempt.is_own_mount(&mount("nfs4", "/var/lib/kubelet/pods/1"))
                 && !attempt.is_own_mount(&mount("ext4", "/grdata"))
         );
-        assert!(!Attempt { point: None, ..attempt }.is_own_mount(&mount("nfs4", "/grdata")));
+        assert!(!MountAttempt { point: None, ..attempt }.is_own_mount(&mount("nfs4", "/grdata")));
     }
 }

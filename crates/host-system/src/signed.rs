@@ -17,15 +17,15 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::Error;
-use crate::tls::Trust;
+use crate::tls::TlsFiles;
 
 /// Separates these signatures from the TLS handshakes that use the same key.
 const CONTEXT: &str = "quorate signed agent report, version 1";
 
 /// The certificate, key and trusted roots of this host's agent.
-pub fn credentials() -> Trust {
+pub fn credentials() -> TlsFiles {
     let (ca, certificate, key) = components::agent_certificate();
-    Trust { ca, certificate, key }
+    TlsFiles { ca, certificate, key }
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -61,7 +61,7 @@ impl Challenge {
         serde_json::json!([CONTEXT, self.route, self.nonce, report]).to_string().into_bytes()
     }
 
-    pub fn sign(&self, trust: &Trust, report: &impl Serialize) -> Result<SignedReport, Error> {
+    pub fn sign(&self, trust: &TlsFiles, report: &impl Serialize) -> Result<SignedReport, Error> {
         let report = serde_json::to_string(report).map_err(cannot_sign)?;
         let (chain, key) = trust.certificate_and_key()?;
         let random = SystemRandom::new();
@@ -72,7 +72,7 @@ impl Challenge {
     }
 
     /// Returns the report if the cluster host at `peer` signed it for this challenge.
-    pub fn verify<T: DeserializeOwned>(&self, trust: &Trust, peer: IpAddr, signed: &SignedReport) -> Option<T> {
+    pub fn verify<T: DeserializeOwned>(&self, trust: &TlsFiles, peer: IpAddr, signed: &SignedReport) -> Option<T> {
         let decode = |text: &String| STANDARD.decode(text).ok().map(CertificateDer::from);
         let chain: Vec<CertificateDer<'static>> = signed.chain.iter().map(decode).collect::<Option<_>>()?;
         let (leaf, intermediates) = chain.split_first()?;
@@ -112,7 +112,7 @@ mod tests {
     const PEER: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
     /// Credentials for `PEER` from a new CA.
-    fn issue(now: OffsetDateTime) -> (TempDir, Trust) {
+    fn issue(now: OffsetDateTime) -> (TempDir, TlsFiles) {
         let directory = tempfile::tempdir().unwrap();
         let root = pki::new_root("demo", now).unwrap();
         let intermediate = pki::new_intermediate("demo", &root, now).unwrap();
@@ -121,7 +121,7 @@ mod tests {
         fs::write(&ca, &root.certificate).unwrap();
         fs::write(&certificate, &issued.chain).unwrap();
         fs::write(&key, issued.key.expose()).unwrap();
-        (directory, Trust { ca, certificate, key })
+        (directory, TlsFiles { ca, certificate, key })
     }
 
     #[test]

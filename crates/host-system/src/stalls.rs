@@ -8,14 +8,14 @@ use std::time::Duration;
 use crate::processes;
 use crate::procfs::Status;
 
-const STALLS: usize = 3;
+const STALL_THRESHOLD: usize = 3;
 const WINDOW: Duration = Duration::from_secs(30);
 /// How long after its last stall a unit still counts as stalling.
-const HOLD: Duration = Duration::from_secs(60);
+const RECOVERY_DELAY: Duration = Duration::from_secs(60);
 
 /// If a process of the unit is suspended, returns its context switch count, which identifies this suspension.
 pub fn suspension(unit: &str) -> Option<u64> {
-    processes::ids(unit).into_iter().find_map(|process| {
+    processes::pids(unit).into_iter().find_map(|process| {
         let status = Status::read(format!("/proc/{process}"))?;
         (status.state == 'T').then_some(status.voluntary_switches)
     })
@@ -34,10 +34,10 @@ impl StallDetector {
     pub fn update(&mut self, suspension: Option<u64>, now: Duration) -> Option<Duration> {
         if std::mem::replace(&mut self.previous, suspension) != suspension && suspension.is_some() {
             self.stalls.push_front(now);
-            self.stalls.truncate(STALLS);
+            self.stalls.truncate(STALL_THRESHOLD);
         }
-        let reached_threshold = self.stalls.get(STALLS - 1).is_some_and(|oldest| now < *oldest + WINDOW);
-        let is_recent = self.stalls.front().is_some_and(|newest| now < *newest + HOLD);
+        let reached_threshold = self.stalls.get(STALL_THRESHOLD - 1).is_some_and(|oldest| now < *oldest + WINDOW);
+        let is_recent = self.stalls.front().is_some_and(|newest| now < *newest + RECOVERY_DELAY);
         self.since = self.since.or(reached_threshold.then_some(now)).filter(|_| is_recent);
         self.since.map(|since| now.saturating_sub(since))
     }

@@ -13,7 +13,7 @@ use crate::{Error, command};
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
 
 pub fn reload() -> Result<(), Error> {
-    command::succeed("systemctl", &["daemon-reload"], RELOAD_TIMEOUT).map(drop)
+    command::run_checked("systemctl", &["daemon-reload"], RELOAD_TIMEOUT).map(drop)
 }
 
 /// How long a unit has been starting.
@@ -59,11 +59,11 @@ pub fn unit(name: &str) -> UnitFacts {
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     // Takes a third of the time of `show`, for which systemd computes every property of each unit.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
-    let output = command::succeed("systemctl", &list, command::DEFAULT_TIMEOUT);
+    let output = command::run_checked("systemctl", &list, command::DEFAULT_TIMEOUT);
     let mut units = output.as_ref().map(|o| parse_unit_list(&o.stdout)).unwrap_or_default();
     // A unit that systemd has not loaded is not running.
     for name in names.iter().filter(|name| output.is_ok() && has_own_file(name)) {
-        let inactive = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
+        let inactive = || UnitFacts { exists: true, enabled: is_enabled(name), active: "inactive".to_owned() };
         units.entry((*name).to_owned()).or_insert_with(inactive);
     }
     // The remaining names may be aliases.
@@ -71,7 +71,7 @@ pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     if !rest.is_empty() {
         // The output has one paragraph for each unit, in the order of the arguments.
         let text = show_output(&rest);
-        let unit_properties = text.split("\n\n").map(properties);
+        let unit_properties = text.split("\n\n").map(parse_properties);
         units.extend(
             rest.iter()
                 .zip(unit_properties)
@@ -92,7 +92,7 @@ fn parse_unit_list(text: &str) -> BTreeMap<String, UnitFacts> {
     let unit = |line: &str| {
         let mut words = line.split_whitespace();
         let (name, load, active) = (words.next()?, words.next()?, words.next()?);
-        let unit = UnitFacts { exists: load != "not-found", enabled: enabled(name), active: active.to_owned() };
+        let unit = UnitFacts { exists: load != "not-found", enabled: is_enabled(name), active: active.to_owned() };
         Some((name.to_owned(), unit))
     };
     text.lines().filter_map(unit).collect()
@@ -101,14 +101,14 @@ fn parse_unit_list(text: &str) -> BTreeMap<String, UnitFacts> {
 pub fn facts_from_properties(name: &str, properties: &BTreeMap<String, String>) -> UnitFacts {
     UnitFacts {
         exists: properties.get("LoadState").is_some_and(|s| s != "not-found"),
-        enabled: enabled(name),
+        enabled: is_enabled(name),
         active: properties.get("ActiveState").cloned().unwrap_or_default(),
     }
 }
 
 /// Whether a unit starts at boot, because another one wants or requires it. The links are read directly, because
 /// systemd keeps reporting the state as of its last reload.
-fn enabled(name: &str) -> bool {
+fn is_enabled(name: &str) -> bool {
     let linked = |directory: &fs::DirEntry| {
         let kind = directory.path().extension().is_some_and(|e| e == "wants" || e == "requires");
         kind && fs::symlink_metadata(directory.path().join(name)).is_ok()
@@ -120,7 +120,7 @@ fn enabled(name: &str) -> bool {
 
 /// The unit's properties that Quorate uses, from `systemctl show`.
 pub fn show(name: &str) -> BTreeMap<String, String> {
-    properties(&show_output(&[name]))
+    parse_properties(&show_output(&[name]))
 }
 
 fn show_output(names: &[&str]) -> String {
@@ -130,7 +130,7 @@ fn show_output(names: &[&str]) -> String {
     command::run("systemctl", &arguments, command::DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default()
 }
 
-fn properties(text: &str) -> BTreeMap<String, String> {
+fn parse_properties(text: &str) -> BTreeMap<String, String> {
     text.lines().filter_map(|l| l.split_once('=')).map(|(k, v)| (k.to_owned(), v.to_owned())).collect()
 }
 

@@ -13,7 +13,7 @@ const MAX_LINE_BYTES: usize = 4095;
 
 /// Opens a pseudo-terminal with `line` as pending input. The master must stay open while the program reads from the
 /// file.
-pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
+pub(crate) fn pty_with_input(line: &Secret) -> io::Result<(PtyMaster, File)> {
     if line.expose().len() >= MAX_LINE_BYTES || line.expose().contains(char::is_control) {
         return Err(io::Error::other("the password is too long or contains a control character"));
     }
@@ -29,13 +29,13 @@ pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{DEFAULT_TIMEOUT, succeed_with_password};
+    use crate::command::{DEFAULT_TIMEOUT, run_checked_with_password};
 
     #[test]
     fn a_program_reads_the_password_from_a_terminal() {
         let read = |password: &str| {
             let script = r#"test -t 0 && read -r line && printf %s "$line""#;
-            succeed_with_password("sh", &["-c", script], &Secret::new(password.to_owned()), DEFAULT_TIMEOUT)
+            run_checked_with_password("sh", &["-c", script], &Secret::new(password.to_owned()), DEFAULT_TIMEOUT)
         };
         assert_eq!(read("p:a \\\"$s").unwrap().stdout, "p:a \\\"$s");
         assert!(read("two\nlines").is_err());

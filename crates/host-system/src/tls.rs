@@ -15,13 +15,13 @@ use crate::Error;
 
 /// The paths of the agent's certificate, key and trusted roots.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trust {
+pub struct TlsFiles {
     pub ca: PathBuf,
     pub certificate: PathBuf,
     pub key: PathBuf,
 }
 
-impl Trust {
+impl TlsFiles {
     /// The server side, for the sending agent. The files are read on every call, because certificates are renewed.
     pub fn server_connection(&self) -> Result<ServerConnection, Error> {
         let provider = net::crypto::provider();
@@ -50,7 +50,7 @@ impl Trust {
     }
 
     /// The server side of connections that must also work on a host whose clock is wrong.
-    pub fn server_despite_clock(&self) -> Result<ServerConfig, Error> {
+    pub fn skew_tolerant_server(&self) -> Result<ServerConfig, Error> {
         let (provider, (chain, key)) = (net::crypto::provider(), self.certificate_and_key()?);
         let roots = Arc::new(self.roots().map_err(certificate_error)?);
         let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
@@ -71,7 +71,7 @@ impl Trust {
     }
 
     /// The client side of [`Self::skew_tolerant_server`].
-    pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
+    pub fn skew_tolerant_client(&self) -> Result<ClientConfig, Error> {
         let (chain, key) = self.certificate_and_key()?;
         ClientConfig::builder_with_details(
             net::crypto::provider(),

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use net::probes::ProbeResult;
 use wire::transfer::Kind;
 
-const INTERVAL: Duration = Duration::from_millis(500);
+const PUBLISH_INTERVAL: Duration = Duration::from_millis(500);
 
 fn path(kind: Kind) -> PathBuf {
     // The bootstrap daemon's sandbox lets it write only to its own runtime directory.
@@ -31,10 +31,10 @@ pub struct Meter {
 impl Meter {
     /// `total` is an estimate.
     pub fn start(kind: Kind, total: Option<u64>) -> Self {
-        Self::at(&path(kind), total)
+        Self::with_file(&path(kind), total)
     }
 
-    fn at(path: &Path, total: Option<u64>) -> Self {
+    fn with_file(path: &Path, total: Option<u64>) -> Self {
         let file = File::options().create(true).truncate(false).write(true).mode(0o644).open(path).ok();
         let mut meter = Self { file, done: 0, total, published: Instant::now() };
         meter.publish();
@@ -43,7 +43,7 @@ impl Meter {
 
     pub fn add(&mut self, bytes: u64) {
         self.done = self.done.saturating_add(bytes);
-        if self.published.elapsed() >= INTERVAL {
+        if self.published.elapsed() >= PUBLISH_INTERVAL {
             self.publish();
         }
     }
@@ -92,10 +92,10 @@ impl<T: Write> Write for Metered<'_, T> {
 }
 
 /// Adds the progress of this host's transfer to a probe's result, if one is running.
-pub fn report(result: ProbeResult, kind: Kind) -> ProbeResult {
+pub fn add_progress(result: ProbeResult, kind: Kind) -> ProbeResult {
     let Some((done, total)) = read(&path(kind)) else { return result };
-    let result = result.reading(&kind.done_reading(), done);
-    if total > 0 { result.reading(&kind.total_reading(), total) } else { result }
+    let result = result.with_reading(&kind.done_reading(), done);
+    if total > 0 { result.with_reading(&kind.total_reading(), total) } else { result }
 }
 
 fn read(path: &Path) -> Option<(u64, u64)> {
@@ -117,12 +117,12 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("transfer");
         assert_eq!(read(&path), None);
-        let mut meter = Meter::at(&path, Some(100));
+        let mut meter = Meter::with_file(&path, Some(100));
         assert_eq!(read(&path), Some((0, 100)));
         io::copy(&mut meter.wrap(&[0_u8; 30][..]), &mut io::sink()).unwrap();
         meter.wrap(io::sink()).write_all(&[0; 12]).unwrap();
         meter.publish();
-        let second = Meter::at(&path, Some(7));
+        let second = Meter::with_file(&path, Some(7));
         assert_eq!(read(&path), Some((42, 100)), "a second transfer does not overwrite the first");
         drop((meter, second));
         assert_eq!(read(&path), None);

@@ -30,38 +30,40 @@ impl Vip {
     /// Holds the address until `until`, rounded up to a second. Calling it again before then extends the lifetime.
     pub fn hold(&self, until: Duration) -> Result<(), Error> {
         // A permanent assignment gets a lifetime here. Its expiry must not remove the secondary addresses.
-        self.copies().iter().flatten().for_each(Assignment::protect_secondaries);
-        let lifetime = seconds(until.saturating_sub(clock::now()));
-        netlink::add_address(&self.on_link()?, lifetime).map_err(|e| self.failed(&e))
+        self.assignments().iter().flatten().for_each(Assignment::protect_secondaries);
+        let lifetime = lifetime_seconds(until.saturating_sub(clock::now()));
+        netlink::add_address(&self.netlink_address()?, lifetime).map_err(|e| self.to_error(&e))
     }
 
     /// Removes the address without notifying its clients. Another program may have copied it to other interfaces.
     pub fn release(&self) -> Result<(), Error> {
-        self.copies().and_then(|copies| copies.iter().try_for_each(Assignment::remove)).map_err(|e| self.failed(&e))
+        self.assignments()
+            .and_then(|copies| copies.iter().try_for_each(Assignment::remove))
+            .map_err(|e| self.to_error(&e))
     }
 
     pub fn is_held(&self) -> bool {
-        self.copies().is_ok_and(|copies| !copies.is_empty())
+        self.assignments().is_ok_and(|copies| !copies.is_empty())
     }
 
-    fn copies(&self) -> std::io::Result<Vec<Assignment>> {
+    fn assignments(&self) -> std::io::Result<Vec<Assignment>> {
         let mut all = addresses::list()?;
         all.retain(|copy| copy.address == self.address && (copy.interface == self.interface || !copy.is_local_only()));
         Ok(all)
     }
 
-    fn on_link(&self) -> Result<Address, Error> {
-        let interface = if_nametoindex(self.interface.as_str()).map_err(|e| self.failed(&e.into()))?;
+    fn netlink_address(&self) -> Result<Address, Error> {
+        let interface = if_nametoindex(self.interface.as_str()).map_err(|e| self.to_error(&e.into()))?;
         Ok(Address::new(self.address, self.prefix, interface))
     }
 
-    fn failed(&self, error: &std::io::Error) -> Error {
+    fn to_error(&self, error: &std::io::Error) -> Error {
         Error::Damaged(format!("{}/{} on {}: {error}", self.address, self.prefix, self.interface))
     }
 }
 
 /// The kernel counts address lifetimes in seconds, and treats 0 as expired.
-fn seconds(remaining: Duration) -> u32 {
+fn lifetime_seconds(remaining: Duration) -> u32 {
     let whole = remaining.as_secs() + u64::from(remaining.subsec_nanos() > 0);
     // `u32::MAX` would mean forever.
     u32::try_from(whole.max(1)).unwrap_or(u32::MAX - 1)
@@ -72,11 +74,13 @@ fn seconds(remaining: Duration) -> u32 {
 /// section 7.2.6), which the kernel itself sends only if `ndisc_notify` is set.
 pub fn announce(vip: &Vip) -> Result<(), Error> {
     let failed = |e: nix::Error| Error::Damaged(format!("announcing {} on {}: {e}", vip.address, vip.interface));
-    let link = link(&vip.interface).map_err(failed)?;
+    let link = link_address(&vip.interface).map_err(failed)?;
     let Some(hardware) = link.addr() else { return Err(failed(nix::Error::EADDRNOTAVAIL)) };
     let socket = socket(AddressFamily::Packet, SockType::Raw, SockFlag::SOCK_CLOEXEC, None).map_err(failed)?;
     let frames = match vip.address {
-        IpAddr::V4(address) => [REQUEST, REPLY].map(|operation| frame(hardware, address, operation)).to_vec(),
+        IpAddr::V4(address) => {
+            [ARP_REQUEST, ARP_REPLY].map(|operation| arp_frame(hardware, address, operation)).to_vec()
+        }
         IpAddr::V6(address) => vec![advertisement(hardware, address)],
     };
     for frame in frames {
@@ -86,7 +90,7 @@ pub fn announce(vip: &Vip) -> Result<(), Error> {
 }
 
 /// An interface's link-layer address, which includes its index.
-fn link(interface: &str) -> nix::Result<LinkAddr> {
+fn link_address(interface: &str) -> nix::Result<LinkAddr> {
     let mut all = nix::ifaddrs::getifaddrs()?;
     let found = all.find_map(|i| {
         let link = i.address.as_ref().and_then(|a| a.as_link_addr()).copied();
@@ -95,15 +99,15 @@ fn link(interface: &str) -> nix::Result<LinkAddr> {
     found.ok_or(nix::Error::ENODEV)
 }
 
-const REQUEST: u8 = 1;
-const REPLY: u8 = 2;
+const ARP_REQUEST: u8 = 1;
+const ARP_REPLY: u8 = 2;
 
 /// A broadcast gratuitous ARP frame (RFC 826).
-fn frame(hardware: [u8; 6], address: Ipv4Addr, operation: u8) -> Vec<u8> {
+fn arp_frame(hardware: [u8; 6], address: Ipv4Addr, operation: u8) -> Vec<u8> {
     const BROADCAST: [u8; 6] = [0xff; 6];
     const ARP: [u8; 2] = [0x08, 0x06];
     const ETHERNET_AND_IPV4: [u8; 6] = [0x00, 0x01, 0x08, 0x00, 6, 4];
-    let target = if operation == REQUEST { [0; 6] } else { BROADCAST };
+    let target = if operation == ARP_REQUEST { [0; 6] } else { BROADCAST };
     let address = address.octets();
     [&BROADCAST[..], &hardware, &ARP, &ETHERNET_AND_IPV4, &[0, operation], &hardware, &address, &target, &address]
         .concat()
@@ -154,9 +158,9 @@ mod tests {
 
     #[test]
     fn a_vip_lifetime_is_rounded_up_to_whole_seconds() {
-        assert_eq!(seconds(Duration::from_millis(3500)), 4);
-        assert_eq!(seconds(Duration::from_secs(3)), 3);
-        assert_eq!(seconds(Duration::ZERO), 1);
+        assert_eq!(lifetime_seconds(Duration::from_millis(3500)), 4);
+        assert_eq!(lifetime_seconds(Duration::from_secs(3)), 3);
+        assert_eq!(lifetime_seconds(Duration::ZERO), 1);
     }
 
     #[test]
@@ -176,7 +180,7 @@ mod tests {
 
     #[test]
     fn an_ipv4_announcement_is_a_gratuitous_arp_frame() {
-        let frame = frame([2, 0, 0, 0, 0, 9], Ipv4Addr::new(10, 0, 0, 7), REQUEST);
+        let frame = arp_frame([2, 0, 0, 0, 0, 9], Ipv4Addr::new(10, 0, 0, 7), ARP_REQUEST);
         assert_eq!(frame.len(), 42);
         assert_eq!(&frame[..14], &[255, 255, 255, 255, 255, 255, 2, 0, 0, 0, 0, 9, 8, 6]);
         assert_eq!(&frame[14..22], &[0, 1, 8, 0, 6, 4, 0, 1]);

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use host_system::tls::Trust;
+use host_system::tls::TlsFiles;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, ClientConnection, Connection, RootCertStore, ServerConfig, ServerConnection};
@@ -39,7 +39,7 @@ fn console_mtls_accepts_only_own_consoles_and_agent_mtls_rejects_them() {
         std::fs::write(directory.path().join(name), text).unwrap();
         directory.path().join(name)
     });
-    let trust = Trust { ca, certificate, key };
+    let trust = TlsFiles { ca, certificate, key };
     for (issuer, name, accepted) in
         [(&own, "console.a.demo", true), (&own, "gateway.a.demo", false), (&foreign, "console.a.demo", false)]
     {
@@ -50,6 +50,6 @@ fn console_mtls_accepts_only_own_consoles_and_agent_mtls_rejects_them() {
         let key = PrivateKeyDer::from_pem_slice(issued.key.expose().as_bytes()).unwrap();
         let client = net::agent_tls::console_client(roots, chain, key).unwrap();
         assert_eq!(handshake(client.clone(), trust.server_for_consoles().unwrap()).is_ok(), accepted, "{name}");
-        assert!(handshake(client, trust.server_despite_clock().unwrap()).is_err(), "{name}");
+        assert!(handshake(client, trust.skew_tolerant_server().unwrap()).is_err(), "{name}");
     }
 }

@@ -9,7 +9,7 @@ use host_system::addresses::interfaces;
 use host_system::kernel::memory_mib;
 use host_system::store::Store;
 use host_system::{Error, clock, journal, lock, network, procfs, progress};
-use wire::facts::Listening;
+use wire::facts::ListeningSocket;
 use wire::{FactQuery, Facts, PROTOCOL};
 
 use crate::queries;
@@ -22,7 +22,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     let needs_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
     let manifest = store.manifest()?;
     let (token, holder) = lock::read_status(store)?;
-    let release = text("/etc/os-release");
+    let release = read_trimmed("/etc/os-release");
     let field = |name: &str| {
         release
             .lines()
@@ -32,12 +32,12 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     };
     Ok(Facts {
         protocol: PROTOCOL,
-        hostname: text("/proc/sys/kernel/hostname"),
-        machine_id: text("/etc/machine-id"),
-        boot_id: format!("{}/{}", text("/proc/sys/kernel/random/boot_id"), init_start_time()),
+        hostname: read_trimmed("/proc/sys/kernel/hostname"),
+        machine_id: read_trimmed("/etc/machine-id"),
+        boot_id: format!("{}/{}", read_trimmed("/proc/sys/kernel/random/boot_id"), init_start_time()),
         os: field("ID"),
         os_version: field("VERSION_ID"),
-        kernel: text("/proc/sys/kernel/osrelease"),
+        kernel: read_trimmed("/proc/sys/kernel/osrelease"),
         memory_mib: memory_mib(),
         disk_free_mib: disk_free_mib("/var/lib"),
         worked_ms: i64::try_from(started.elapsed().as_millis()).unwrap_or(0),
@@ -66,14 +66,14 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     })
 }
 
-fn text(path: &str) -> String {
+fn read_trimmed(path: &str) -> String {
     fs::read_to_string(path).unwrap_or_default().trim().to_owned()
 }
 
 fn mtus() -> BTreeMap<String, u32> {
     let mtu = |interface: fs::DirEntry| {
         let name = interface.file_name().into_string().ok()?;
-        let mtu = text(&format!("/sys/class/net/{name}/mtu")).parse().ok()?;
+        let mtu = read_trimmed(&format!("/sys/class/net/{name}/mtu")).parse().ok()?;
         Some((name, mtu))
     };
     fs::read_dir("/sys/class/net").into_iter().flatten().flatten().filter_map(mtu).collect()
@@ -88,11 +88,11 @@ fn disk_free_mib(path: &str) -> u64 {
     rustix::fs::statvfs(path).map_or(0, |s| s.f_bavail.saturating_mul(s.f_frsize) >> 20)
 }
 
-fn listening() -> Vec<Listening> {
+fn listening() -> Vec<ListeningSocket> {
     let (sockets, owners) = (network::sockets(network::LISTEN), socket_owners());
     let listening = |socket: network::Socket| {
         let (process, unit) = owners.get(&socket.inode).cloned().unwrap_or_default();
-        Listening { address: socket.local.ip(), port: socket.local.port(), process, unit }
+        ListeningSocket { address: socket.local.ip(), port: socket.local.port(), process, unit }
     };
     sockets.into_iter().map(listening).collect()
 }
@@ -106,7 +106,7 @@ fn socket_owners() -> HashMap<String, (String, String)> {
             continue;
         }
         let directory = format!("/proc/{pid}");
-        let name = text(&format!("{directory}/comm"));
+        let name = read_trimmed(&format!("{directory}/comm"));
         // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
         let name = if foreign_servers::is_foreign_server(directory.as_ref()) { format!("{name}[{pid}]") } else { name };
         let groups = procfs::cgroups(pid);

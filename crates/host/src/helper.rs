@@ -39,7 +39,7 @@ pub fn serve() -> ExitCode {
     let store = Store::new(STATE_DIR);
     let output = Arc::new(Mutex::new(io::stdout()));
     let mut input = io::stdin().lock();
-    frame::reuse_memory();
+    frame::raise_mmap_threshold();
     // A larger pipe saves sixteen context switches with sshd per chunk of a blob. Stdin need not be a pipe.
     let _ = fcntl(&input, FcntlArg::F_SETPIPE_SZ(1 << 20));
     let mut running = Vec::new();
@@ -70,7 +70,7 @@ pub fn serve() -> ExitCode {
             }
         }));
     };
-    connection.ended.store(true, Ordering::SeqCst);
+    connection.disconnected.store(true, Ordering::SeqCst);
     Retry::new(DISCONNECT_GRACE_PERIOD, POLL_INTERVAL).until_true(|| running.iter().all(|thread| thread.is_finished()));
     release_lock(&store, connection.token.load(Ordering::SeqCst));
     for thread in running {
@@ -84,7 +84,7 @@ pub fn serve() -> ExitCode {
 struct Connection {
     /// The token of the run lock that this connection acquired, or 0.
     token: AtomicU64,
-    ended: AtomicBool,
+    disconnected: AtomicBool,
 }
 
 /// Safe even if the CLI is alive and an action is still running: the CLI cannot change this host without its
@@ -151,7 +151,8 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Finish { probes, token, generation } => {
             if generation.is_some() {
                 // Reply even if this fails; `status` reports a host that has not recorded the generation.
-                let _ = lock::check_fencing_token(store, token).and_then(|()| progress::end(store, generation));
+                let _ =
+                    lock::check_fencing_token(store, token).and_then(|()| progress::record_run_end(store, generation));
             }
             let reports = probes::run_all(&probes);
             let lock = lock::request(store, &LockRequest::Release { token })?;
@@ -175,12 +176,12 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Kept => {
             let (state, progress) = (store.state()?, progress::read_progress(store)?);
-            let (maintenance, image) = (host_system::maintenance::current_list(), image::current());
+            let (maintenance, image) = (host_system::maintenance::current_list(), image::current_condition());
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
         Request::Revisions => Reply::Revisions(store.revisions()),
         Request::Logs(request) => Reply::Logs(crate::logs::read(&request)?),
-        Request::Sql(statement) => Reply::Rows(host_database::mariadb::external::statement(&statement)?),
+        Request::Sql(statement) => Reply::Rows(host_database::mariadb::external::execute(&statement)?),
         Request::Reboot => {
             reboot::schedule()?;
             Reply::Noted
@@ -204,12 +205,12 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Access(request) => Reply::Access(host_kubernetes::answer_kubeconfig(&request)?),
         Request::Begin { token, begun } => {
             lock::check_fencing_token(store, token)?;
-            progress::begin(store, begun)?;
+            progress::record_run_start(store, begun)?;
             Reply::Noted
         }
         Request::End { token, generation } => {
             lock::check_fencing_token(store, token)?;
-            progress::end(store, generation)?;
+            progress::record_run_end(store, generation)?;
             Reply::Noted
         }
         Request::Addressed { token, generation } => {
@@ -219,12 +220,12 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Withdraw { token, cluster, delete_data } => {
             lock::check_fencing_token(store, token)?;
-            let (removed, kept) = withdraw::withdraw(store, &cluster, delete_data)?;
+            let (removed, kept) = withdraw::uninstall(store, &cluster, delete_data)?;
             Reply::Withdrawn { removed, kept }
         }
         Request::Validate { steps } => {
             let warnings: Vec<_> =
-                steps.iter().map(|resources| validation::step(resources)).collect::<Result<_, _>>()?;
+                steps.iter().map(|resources| validation::validate_step(resources)).collect::<Result<_, _>>()?;
             Reply::Validated(warnings.concat())
         }
         Request::Revert { token, cluster, units } => {
@@ -232,7 +233,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             revert::restore_pending(store, &cluster, &units)?;
             Reply::Noted
         }
-        Request::Act(act) => Reply::Acted(act_within_limit(store, act, connection)),
+        Request::Act(act) => Reply::Acted(run_step_with_timeout(store, act, connection)),
         Request::Inject(injection) => {
             lock::check_fencing_token(store, injection.token)?;
             // Recorded first, because nothing can be written after a reset.
@@ -250,22 +251,22 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             Reply::Noted
         }
         Request::VerifyTables => {
-            Reply::Verified(host_database::galera::verify(&|| connection.ended.load(Ordering::SeqCst)))
+            Reply::Verified(host_database::galera::verify(&|| connection.disconnected.load(Ordering::SeqCst)))
         }
         Request::InspectTables => {
-            Reply::Verified(host_database::mariadb::damage::inspect(&|| connection.ended.load(Ordering::SeqCst)))
+            Reply::Verified(host_database::mariadb::damage::inspect(&|| connection.disconnected.load(Ordering::SeqCst)))
         }
         Request::Backup(request) => {
-            let is_disconnected = || connection.ended.load(Ordering::SeqCst);
+            let is_disconnected = || connection.disconnected.load(Ordering::SeqCst);
             Reply::Backup(Box::new(host_backup::handle_request(
                 request,
                 &is_disconnected,
                 host_storage::glusterfs::peers::ensure_current,
             )?))
         }
-        Request::Import(request) => {
-            Reply::Import(Box::new(host_import::handle_request(request, &|| connection.ended.load(Ordering::SeqCst))?))
-        }
+        Request::Import(request) => Reply::Import(Box::new(host_import::handle_request(request, &|| {
+            connection.disconnected.load(Ordering::SeqCst)
+        })?)),
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {
             let (bytes, whole) = image::upload_progress(&digest)?;
@@ -325,24 +326,24 @@ fn forward_to_agent(request: &AgentRequest) -> Reply {
 }
 
 /// A running step's state: its current activity for the timeout message, and whether it is cancelled.
-struct Progress {
-    doing: Mutex<String>,
+struct StepProgress {
+    activity: Mutex<String>,
     warnings: Mutex<Vec<Note>>,
     cancelled: AtomicBool,
     connection: Arc<Connection>,
 }
 
-impl Progress {
+impl StepProgress {
     fn set_activity(&self, activity: String) {
-        *self.doing.lock().unwrap_or_else(PoisonError::into_inner) = activity;
+        *self.activity.lock().unwrap_or_else(PoisonError::into_inner) = activity;
     }
 }
 
-fn act_within_limit(store: &Store, step: StepRequest, connection: &Arc<Connection>) -> StepResult {
+fn run_step_with_timeout(store: &Store, step: StepRequest, connection: &Arc<Connection>) -> StepResult {
     let started = Instant::now();
     let limit = Duration::from_millis(step.timeout_ms);
-    let progress = Arc::new(Progress {
-        doing: Mutex::default(),
+    let progress = Arc::new(StepProgress {
+        activity: Mutex::default(),
         warnings: Mutex::default(),
         cancelled: AtomicBool::new(false),
         connection: Arc::clone(connection),
@@ -352,24 +353,29 @@ fn act_within_limit(store: &Store, step: StepRequest, connection: &Arc<Connectio
         let (store, progress) = (store.clone(), Arc::clone(&progress));
         thread::spawn(move || {
             let mut changed = Vec::new();
-            let failure = perform(&store, &step, &progress, &mut changed).err().map(|e| e.note());
+            let failure = run_step(&store, &step, &progress, &mut changed).err().map(|e| e.note());
             let _ = sender.send((changed, failure));
         });
     }
     let (changed, failure) = receiver.recv_timeout(limit).unwrap_or_else(|_| {
         progress.cancelled.store(true, Ordering::SeqCst);
-        let activity = progress.doing.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let activity = progress.activity.lock().unwrap_or_else(PoisonError::into_inner).clone();
         (vec![], Some(Note::new(code::STEP_TIMEOUT).with("seconds", limit.as_secs()).with("doing", activity)))
     });
     let warnings = progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone();
     StepResult { changed, failure, warnings, took_ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX) }
 }
 
-fn perform(store: &Store, step: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+fn run_step(
+    store: &Store,
+    step: &StepRequest,
+    progress: &StepProgress,
+    changed: &mut Vec<String>,
+) -> Result<(), Error> {
     lock::check_fencing_token(store, step.token)?;
     journal::append(store, &step.run, &step.step, Outcome::Intent)?;
     pause_for_test(step, Breakpoint::BeforeAction);
-    let outcome = apply_all(store, step, progress, changed).map_err(|error| blame_settings(step, error));
+    let outcome = apply_all(store, step, progress, changed).map_err(|error| attribute_to_settings(step, error));
     // If the lock was lost, the staged files belong to the next run.
     if step.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
         && lock::check_fencing_token(store, step.token).is_ok()
@@ -386,7 +392,7 @@ fn perform(store: &Store, step: &StepRequest, progress: &Progress, changed: &mut
 }
 
 /// Attributes a server's failure to start to the settings, if this step contains them.
-fn blame_settings(step: &StepRequest, error: Error) -> Error {
+fn attribute_to_settings(step: &StepRequest, error: Error) -> Error {
     let why = error.note();
     let has_settings = step.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
     if has_settings && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
@@ -395,7 +401,12 @@ fn blame_settings(step: &StepRequest, error: Error) -> Error {
     error
 }
 
-fn apply_all(store: &Store, step: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+fn apply_all(
+    store: &Store,
+    step: &StepRequest,
+    progress: &StepProgress,
+    changed: &mut Vec<String>,
+) -> Result<(), Error> {
     let mut fingerprints = BTreeMap::new();
     let replacements = std::path::Path::new(in_progress::DIRECTORY);
     while in_progress::has_other_run(replacements, step.token) {
@@ -404,7 +415,7 @@ fn apply_all(store: &Store, step: &StepRequest, progress: &Progress, changed: &m
         }
         thread::sleep(POLL_INTERVAL);
     }
-    let _setting_up = image::batch::join(&step.resources);
+    let _setting_up = image::batch::wait_or_register(&step.resources);
     let mut transaction = revert::Transaction::begin(store, step)?;
     let applied = if step.rolls_back {
         let _replacing = in_progress::begin(replacements, step.token)?;
@@ -427,7 +438,7 @@ fn apply_all(store: &Store, step: &StepRequest, progress: &Progress, changed: &m
 fn apply_each(
     store: &Store,
     step: &StepRequest,
-    progress: &Progress,
+    progress: &StepProgress,
     changed: &mut Vec<String>,
     fingerprints: &mut BTreeMap<String, String>,
 ) -> Result<(), Error> {
@@ -460,7 +471,11 @@ const PERMANENT_FAILURES: [&str; 4] = [
 const PERMANENT_FAILURE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Repeats the probes until all have passed. The step's timeout ends the wait; a persistent failure ends it earlier.
-fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::Transaction<'_>) -> Result<(), Error> {
+fn await_all(
+    awaited: &[Probe],
+    progress: &StepProgress,
+    transaction: &mut revert::Transaction<'_>,
+) -> Result<(), Error> {
     let mut pending: Vec<Probe> = awaited.to_vec();
     let mut failing_since: Option<Instant> = None;
     loop {
@@ -486,7 +501,7 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
         }
         let note = waiting.note.as_ref().map(ToString::to_string).unwrap_or_default();
         progress.set_activity(format!("{}/{}: {note}", waiting.component, waiting.name));
-        if progress.cancelled.load(Ordering::SeqCst) || progress.connection.ended.load(Ordering::SeqCst) {
+        if progress.cancelled.load(Ordering::SeqCst) || progress.connection.disconnected.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         thread::sleep(POLL_INTERVAL);

@@ -9,7 +9,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
 use host_system::Error;
-use host_system::command::Running;
+use host_system::command::ChildProcess;
 use serde_json::Value;
 use wire::Note;
 use wire::logs::{Direction, LogEntry, LogPage, LogRequest, MESSAGE_BYTES, PAGE_BYTES, PAGE_ENTRIES, PAGE_SECONDS};
@@ -24,7 +24,7 @@ pub fn read(request: &LogRequest) -> Result<LogPage, Error> {
     let arguments = arguments(request);
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     // Dropping `journalctl` kills the process, which ends the reader thread.
-    let mut journalctl = Running::start("journalctl", &arguments, &[], Stdio::null(), Stdio::piped())?;
+    let mut journalctl = ChildProcess::start("journalctl", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let (output, (sender, lines)) = (journalctl.stdout(), mpsc::sync_channel(16));
     std::thread::spawn(move || {
         let lines = output.into_iter().flat_map(|output| BufReader::new(output).split(b'\n'));
@@ -41,14 +41,14 @@ pub fn read(request: &LogRequest) -> Result<LogPage, Error> {
             }
             Err(RecvTimeoutError::Disconnected) => {
                 // The entries before a damaged part of the journal are returned, and the next page reports the error.
-                return match journalctl.end() {
+                return match journalctl.wait_checked() {
                     Ok(()) => Ok(builder.page),
-                    Err(error) => builder.interrupted().ok_or(error),
+                    Err(error) => builder.into_partial_page().ok_or(error),
                 };
             }
             Err(RecvTimeoutError::Timeout) => {
                 let note = Note::new("logs-timeout").with("seconds", PAGE_SECONDS);
-                return builder.interrupted().ok_or(Error::Noted(note));
+                return builder.into_partial_page().ok_or(Error::Noted(note));
             }
         }
     }
@@ -146,7 +146,7 @@ impl<'r> PageBuilder<'r> {
     }
 
     /// The page so far, unless the next one would start at the same position.
-    fn interrupted(self) -> Option<LogPage> {
+    fn into_partial_page(self) -> Option<LogPage> {
         self.page.next.is_some().then_some(LogPage { more: true, ..self.page })
     }
 }

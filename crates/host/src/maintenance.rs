@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use host_etcd::{Access, Client, EtcdError};
+use host_etcd::{Client, EtcdAccess, EtcdError};
 use host_system::Error;
 use host_system::store::{Store, replace};
 use wire::facts::EtcdMember;
@@ -30,11 +30,11 @@ pub fn record_list(store: &Store, host: &str, list: &Maintenance) -> Result<(), 
     Ok(())
 }
 
-fn transfer_etcd_leadership(access: &Access, list: &Maintenance) -> Result<(), EtcdError> {
+fn transfer_etcd_leadership(access: &EtcdAccess, list: &Maintenance) -> Result<(), EtcdError> {
     let Ok(client) = Client::new(access) else { return Ok(()) };
     let deadline = Instant::now() + TRANSFER_TIMEOUT;
     let status = client.status(deadline)?;
-    if status.leader != status.member() {
+    if status.leader != status.member_id() {
         return Ok(());
     }
     let candidate = candidates(client.members(deadline)?, list).find(|member| is_reachable(access, member));
@@ -47,9 +47,9 @@ fn candidates(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Ite
 }
 
 /// etcd accepts no writes while it tries to transfer leadership to an unreachable member.
-fn is_reachable(access: &Access, member: &EtcdMember) -> bool {
+fn is_reachable(access: &EtcdAccess, member: &EtcdMember) -> bool {
     let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
-    let client = Client::new(&Access { endpoints, ..access.clone() });
+    let client = Client::new(&EtcdAccess { endpoints, ..access.clone() });
     client.and_then(|client| client.status(Instant::now() + STATUS_TIMEOUT)).is_ok()
 }
 

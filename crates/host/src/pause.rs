@@ -17,24 +17,24 @@ use wire::{AGENT_PORT, Note};
 use crate::probes::haproxy::{self, Server, UNCHECKED};
 
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
-const MASTER: &str = "/run/haproxy-master.sock";
+const MASTER_SOCKET: &str = "/run/haproxy-master.sock";
 const BACKEND: &str = "database";
 /// `db pause` writes the markers before the replication record. Without that record, a marker is obsolete at the first
 /// age if its writer is still the primary, and otherwise at the second.
-const UNRECORDED: Duration = Duration::from_secs(60);
-const SUPERSEDED: Duration = Duration::from_secs(10);
+const MAX_AGE_SAME_WRITER: Duration = Duration::from_secs(60);
+const MAX_AGE_OTHER_WRITER: Duration = Duration::from_secs(10);
 
 pub fn begin(pause: &Pause) -> Result<(), Error> {
     if pause::current().as_ref() != Some(pause) {
         end()?;
         json_file::publish(pause::path(), pause)?;
     }
-    maintain()
+    ensure_pinned()
 }
 
 pub fn end() -> Result<(), Error> {
     let Some(_lock) = lock()? else { return Ok(()) };
-    release(&haproxy::servers(BACKEND, &statistics()?))
+    unpin(&haproxy::servers(BACKEND, &statistics()?))
 }
 
 /// With replication, removes the marker if this host was unreachable when the pause ended.
@@ -49,18 +49,18 @@ pub fn end_if_missed() -> Result<(), Error> {
 }
 
 fn is_obsolete(is_recorded: bool, has_same_writer: bool, age: Duration) -> bool {
-    !is_recorded && age >= if has_same_writer { UNRECORDED } else { SUPERSEDED }
+    !is_recorded && age >= if has_same_writer { MAX_AGE_SAME_WRITER } else { MAX_AGE_OTHER_WRITER }
 }
 
 /// Pins HAProxy if there is a marker.
-pub fn maintain() -> Result<(), Error> {
+pub fn ensure_pinned() -> Result<(), Error> {
     let (Some(_lock), Some(Pause { writer })) = (lock()?, pause::current()) else { return Ok(()) };
     let table = statistics()?;
     let servers = haproxy::servers(BACKEND, &table);
-    match pin(&writer, &servers) {
+    match pin_commands(&writer, &servers) {
         Ok(commands) => commands.iter().try_for_each(|command| execute(command)),
         Err(successor) => {
-            release(&servers)?;
+            unpin(&servers)?;
             history::record_repair(None, Note::new("pause-superseded").with("host", successor));
             Ok(())
         }
@@ -68,7 +68,7 @@ pub fn maintain() -> Result<(), Error> {
 }
 
 /// The commands that complete the pin, or the name of another server that has become the writer.
-fn pin<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>, &'t str> {
+fn pin_commands<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>, &'t str> {
     let (own, others): (Vec<_>, Vec<_>) = servers.iter().partition(|server| server.name == writer);
     if let Some(successor) = others.iter().find(|server| server.check.ends_with("L7OK")) {
         return Err(successor.name);
@@ -83,7 +83,7 @@ fn pin<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>, &'t str>
 }
 
 /// The marker is removed last, so that an interrupted call is repeated.
-fn release(servers: &[Server<'_>]) -> Result<(), Error> {
+fn unpin(servers: &[Server<'_>]) -> Result<(), Error> {
     // Mark a former writer down now. Failing its checks would take longer than the election of a successor, and both
     // would have sessions meanwhile.
     for server in servers.iter().filter(|server| server.state == UNCHECKED && !is_writer(server)) {
@@ -128,13 +128,13 @@ fn execute(command: &str) -> Result<(), Error> {
 
 fn send_to_master(command: &str) -> Result<String, Error> {
     // With an engine image, the unit has its own `/run`.
-    let pids = processes::ids(components::BALANCER_UNIT);
-    let mut sockets = pids.into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER}")));
+    let pids = processes::pids(components::BALANCER_UNIT);
+    let mut sockets = pids.into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER_SOCKET}")));
     haproxy::send_command(
-        &sockets.find(|socket| socket.exists()).unwrap_or_else(|| MASTER.into()),
+        &sockets.find(|socket| socket.exists()).unwrap_or_else(|| MASTER_SOCKET.into()),
         &format!("@1 {command}; quit"),
     )
-    .map_err(Error::file("cannot control HAProxy at", MASTER))
+    .map_err(Error::file("cannot control HAProxy at", MASTER_SOCKET))
 }
 
 fn rejection_error(command: &str, message: &str) -> Error {
@@ -170,7 +170,7 @@ mod tests {
             ("DOWN,L7STS", "UP,L7OK", Err("b")),
         ] {
             let table = format!("# pxname,svname,status,check_status\ndatabase,a,{writer}\ndatabase,b,{other}\n");
-            let commands = pin("a", &haproxy::servers(BACKEND, &table)).map(|commands| commands.join("; "));
+            let commands = pin_commands("a", &haproxy::servers(BACKEND, &table)).map(|commands| commands.join("; "));
             assert_eq!(commands, expected.map(str::to_owned), "{table}");
         }
     }

@@ -32,7 +32,7 @@ fn answer(query: &FactQuery) -> Fact {
             Fact::Packages(package::versions(names).into_iter().chain(host_system::image::versions(names)).collect())
         }
         FactQuery::Offered(names) => Fact::Packages(package::installed_or_candidate_versions(names)),
-        FactQuery::PackageLists => Fact::Printed(package::update()),
+        FactQuery::PackageLists => Fact::Printed(package::update_lists()),
         FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::pending_reason())),
         FactQuery::Platform(id) => Fact::Platform(host_platform::installed(id)),
@@ -47,7 +47,7 @@ fn answer(query: &FactQuery) -> Fact {
         }),
         FactQuery::Answers(address) => Fact::Answers(network::resolve_mac(*address)),
         FactQuery::External { server, schemas } => Fact::External(external::collect_facts(server, schemas)),
-        FactQuery::Firewall(openings) => Fact::Firewall(firewall::refusal(openings)),
+        FactQuery::Firewall(openings) => Fact::Firewall(firewall::blocked_traffic(openings)),
         FactQuery::Disk(directory) => Fact::Disk(disk::usage_of_directory(directory)),
         FactQuery::Printed { run, input } => Fact::Printed(command_output(run, input.as_deref())),
         FactQuery::ServerSettings { path, content } => {
@@ -66,8 +66,8 @@ fn answer(query: &FactQuery) -> Fact {
             Fact::Page(net::web::fetch_page_verified(url).map_err(|error| error.to_string()))
         }
         FactQuery::Page(url) => Fact::Page(net::web::fetch_page_unverified(url).map_err(|error| error.to_string())),
-        FactQuery::Vrids => Fact::Vrids(network::vrids(None).unwrap_or_default()),
-        FactQuery::VridsAt(address) => Fact::Vrids(network::vrids(Some(*address)).unwrap_or_default()),
+        FactQuery::Vrids => Fact::Vrids(network::listen_for_vrids(None).unwrap_or_default()),
+        FactQuery::VridsAt(address) => Fact::Vrids(network::listen_for_vrids(Some(*address)).unwrap_or_default()),
     }
 }
 

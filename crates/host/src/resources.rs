@@ -32,7 +32,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Release(install) => Ok(host_kubernetes::upstream::observe(install)),
         Resource::Platform(update) => host_platform::observe(update).map_err(Error::Noted),
         Resource::ContainerImage { reference, docker, .. } => Ok(container_image::observe(reference, *docker)),
-        Resource::ServiceUser { name, id, .. } => Ok(account::observe_numbered(name, *id)),
+        Resource::ServiceUser { name, id, .. } => Ok(account::observe_with_id(name, *id)),
         Resource::User { name } => Ok(account::observe(name)),
         Resource::Directory { path, owner, group, mode } => file::observe_directory(path, owner, group, *mode),
         Resource::File { path, content, owner, group, mode, .. } => file::observe(path, content, owner, group, *mode),
@@ -143,7 +143,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         return host_platform::apply(update).map_err(Error::Noted);
     }
     if resource.is_action() {
-        act(resource)?;
+        perform_action(resource)?;
         return Ok(true);
     }
     // One systemd query serves both the comparison and the change.
@@ -199,7 +199,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::ContainerImage { reference, archive, docker } => {
             container_image::apply(reference, archive.as_deref(), *docker)
         }
-        Resource::ServiceUser { name, id, touches } => account::apply_numbered(store, cluster, name, *id, touches),
+        Resource::ServiceUser { name, id, touches } => account::apply_with_id(store, cluster, name, *id, touches),
         Resource::User { name } => account::apply(store, cluster, name),
         Resource::Directory { path, owner, group, mode } => {
             file::apply_directory(store, cluster, path, owner, group, *mode)
@@ -238,7 +238,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::EtcdMember { .. }
         | Resource::Kubernetes(_)
         | Resource::Platform(_)
-        | Resource::TakeBack { .. } => act(resource),
+        | Resource::TakeBack { .. } => perform_action(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
             let value =
                 value.as_ref().ok_or_else(|| Error::Damaged(format!("the step is missing the secret {secret}")))?;
@@ -262,12 +262,19 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
             command::apply(
                 store,
                 cluster,
-                &command::CommandSetting { name, shows, wanted, sets, unsets, input: value.as_ref() },
+                &command::CommandSetting {
+                    name,
+                    get_command: shows,
+                    wanted,
+                    set_command: sets,
+                    unset_command: unsets,
+                    input: value.as_ref(),
+                },
             )
         }
     }?;
     if let (Resource::File { path, .. }, []) = (resource, triggers) {
-        unit::read_drop_in(store, cluster, path)?;
+        unit::reload_for_drop_in(store, cluster, path)?;
     }
     for trigger in triggers {
         // A stopped unit reads the change when it starts, so it needs no restart.
@@ -305,7 +312,7 @@ fn with_secret(around: Option<&str>, secret: &Secret) -> Secret {
 }
 
 /// Performs an action: a resource without state to compare or revert.
-fn act(resource: &Resource) -> Result<(), Error> {
+fn perform_action(resource: &Resource) -> Result<(), Error> {
     match resource {
         Resource::Flag { path, content } => file::write_flag(path, content),
         Resource::Kill { unit } => unit::kill(unit),
@@ -321,7 +328,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
             host_etcd::change(member, through, change)
         }
         Resource::EtcdMember { member, through, change, .. } => {
-            host_etcd::change_of_kubernetes(member, through, change)
+            host_etcd::change_kubernetes_etcd(member, through, change)
         }
         Resource::Kubernetes(work) => host_kubernetes::perform(work, host_etcd::purge_history),
         _ => Ok(()),

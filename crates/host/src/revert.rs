@@ -14,7 +14,7 @@ use host_system::resources::{file, unit};
 use host_system::store::{self, Store};
 use host_system::{Error, resources, systemd};
 use serde::{Deserialize, Serialize};
-use wire::kubernetes::Work;
+use wire::kubernetes::NodeOperation;
 use wire::{Note, Resource, StepRequest, UnitEffect, code};
 
 use crate::units;
@@ -33,11 +33,11 @@ static REMOVED: Mutex<Vec<SavedFile>> = Mutex::new(Vec::new());
 pub struct SavedFile {
     path: PathBuf,
     /// `None` if the file did not exist.
-    version: Option<Version>,
+    version: Option<FileSnapshot>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Version {
+struct FileSnapshot {
     content: Vec<u8>,
     owner: String,
     group: String,
@@ -49,7 +49,7 @@ impl SavedFile {
         let version = match fs::metadata(&path).and_then(|metadata| Ok((fs::read(&path)?, metadata))) {
             Ok((content, metadata)) => {
                 let (owner, group) = resources::owner_of(&metadata);
-                Some(Version { content, owner, group, mode: metadata.mode() & 0o7777 })
+                Some(FileSnapshot { content, owner, group, mode: metadata.mode() & 0o7777 })
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
             Err(error) => return Err(Error::file("cannot read", path)(error)),
@@ -59,7 +59,7 @@ impl SavedFile {
 
     pub fn restore(&self) -> Result<(), Error> {
         match &self.version {
-            Some(Version { content, owner, group, mode }) => {
+            Some(FileSnapshot { content, owner, group, mode }) => {
                 store::replace_with(&self.path, content, *mode, |file| resources::set_owner(file, owner, group))
             }
             None if self.path.exists() => fs::remove_file(&self.path).map_err(Error::file("cannot remove", &self.path)),
@@ -152,7 +152,7 @@ fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkp
             checkpoint.irreversible |= match resource {
                 Resource::Package { .. } => true,
                 Resource::File { path, .. } => {
-                    path.ends_with(wire::engines::SETTINGS) || (serves_data(name) && !path.exists())
+                    path.ends_with(wire::engines::DROP_IN_NAME) || (serves_data(name) && !path.exists())
                 }
                 _ => false,
             };
@@ -194,20 +194,20 @@ struct Activation<'a> {
 /// The part of a step that can be reverted.
 pub struct Transaction<'a> {
     store: &'a Store,
-    act: &'a StepRequest,
+    step: &'a StepRequest,
     units: Vec<Activation<'a>>,
 }
 
 impl<'a> Transaction<'a> {
     pub fn begin(store: &'a Store, act: &'a StepRequest) -> Result<Self, Error> {
-        let mut transaction = Self { store, act, units: Vec::new() };
+        let mut transaction = Self { store, step: act, units: Vec::new() };
         // Services are replaced one by one in `rollback`, possibly with a temporary instance.
         if act.rolls_back {
             return Ok(transaction);
         }
         let mut saved = save(store, &act.resources)?;
         // After a membership change the previous files no longer describe the group. A wait changes nothing.
-        let is_wait = |resource: &Resource| matches!(resource, Resource::Kubernetes(Work::AwaitControlPlane));
+        let is_wait = |resource: &Resource| matches!(resource, Resource::Kubernetes(NodeOperation::AwaitControlPlane));
         if act.resources.iter().any(|resource| resource.is_action() && !is_wait(resource)) {
             return Ok(transaction);
         }
@@ -230,7 +230,7 @@ impl<'a> Transaction<'a> {
             activation.invocations.extend(systemd::invocation(activation.name));
             if activation.invocations.len() >= CRASH_LOOP_STARTS {
                 let log = host_database::mariadb::failure_log(activation.name);
-                return Err(Error::Noted(unit::failure("restart", activation.name, &log)));
+                return Err(Error::Noted(unit::failure_note("restart", activation.name, &log)));
             }
         }
         Ok(())
@@ -244,13 +244,13 @@ impl<'a> Transaction<'a> {
             }
             other => other.map_err(|error| Error::Noted(self.revert(&error.note(), changed))),
         };
-        self.act.resources.iter().filter_map(Resource::running_unit).for_each(discard);
+        self.step.resources.iter().filter_map(Resource::running_unit).for_each(discard);
         outcome
     }
 
     fn revert(&self, why: &Note, changed: &[String]) -> Note {
         // If the lock was lost, the new lock holder decides which files the host has.
-        if host_system::lock::check_fencing_token(self.store, self.act.token).is_err() {
+        if host_system::lock::check_fencing_token(self.store, self.step.token).is_err() {
             return why.clone();
         }
         let errors: Vec<_> = self.units.iter().filter_map(|unit| self.revert_unit(unit, changed).err()).collect();
@@ -265,9 +265,9 @@ impl<'a> Transaction<'a> {
 
     fn revert_unit(&self, activation: &Activation<'_>, changed: &[String]) -> Result<(), Error> {
         let Activation { name, resource, checkpoint, .. } = activation;
-        let (store, cluster) = (self.store, self.act.cluster.as_str());
+        let (store, cluster) = (self.store, self.step.cluster.as_str());
         let restarted = systemd::invocation(name).as_ref() != Some(&checkpoint.invocation);
-        let running = unit::runs(&systemd::unit(name).active);
+        let running = unit::is_running_state(&systemd::unit(name).active);
         if running && !restarted && !changed.contains(&resource.key()) {
             return checkpoint.restore_unused(store, cluster, name);
         }

@@ -87,7 +87,7 @@ pub fn replace(
 
 /// Whether this is a running temporary instance whose main instance is down, so that it is the host's only one.
 fn is_only_instance(name: &str) -> bool {
-    let runs = |name: &str| unit::runs(&systemd::unit(name).active);
+    let runs = |name: &str| unit::is_running_state(&systemd::unit(name).active);
     wire::service::main_unit_of_spare(name).is_some_and(|server| runs(name) && !runs(&server))
 }
 
@@ -117,7 +117,7 @@ impl<'a> PreviousState<'a> {
             host_service::hooks::await_announced(name);
             match systemd::unit(name).active.as_str() {
                 "activating" | "deactivating" => mariadb::systemctl("stop", name)?,
-                state if unit::runs(state) => running.push(name),
+                state if unit::is_running_state(state) => running.push(name),
                 _ => {}
             }
         }
@@ -159,7 +159,7 @@ impl<'a> PreviousState<'a> {
     fn roll_back(&self, store: &Store, cluster: &str) -> Result<(), Error> {
         for name in &self.running {
             store.add_pending_effect(name, UnitEffect::Restart)?;
-            if !unit::runs(&systemd::unit(name).active) {
+            if !unit::is_running_state(&systemd::unit(name).active) {
                 mariadb::systemctl("stop", name)?;
             }
         }

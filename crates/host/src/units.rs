@@ -5,7 +5,7 @@ use std::time::Duration;
 use host_database::mariadb::failure_log;
 use host_database::{galera, mariadb};
 use host_storage::glusterfs;
-use host_system::resources::unit::{UnitProperties, enable, kill, prepare, runs, systemctl_with};
+use host_system::resources::unit::{UnitProperties, enable, is_running_state, kill, prepare, systemctl_with};
 use host_system::store::Store;
 use host_system::{Error, command, processes, validate};
 use retry::Retry;
@@ -24,7 +24,7 @@ pub fn apply(
 ) -> Result<(), Error> {
     let (properties, unit) = prepare(store, cluster, name, properties)?;
     let toggles_enabled = unit.enabled != enabled && unit.exists;
-    let start = active && !runs(&unit.active);
+    let start = active && !is_running_state(&unit.active);
     // A unit that must be started is enabled by the same command.
     if toggles_enabled && !(start && enabled) {
         enable(name, enabled)?;
@@ -50,19 +50,19 @@ pub fn apply(
             started => started?,
         }
     } else if let Some(effect) = store.pending_effects()?.get(name) {
-        load_changes(name, *effect)?;
+        reload_or_restart(name, *effect)?;
     }
     store.record_started(name)
 }
 
-fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
+fn reload_or_restart(name: &str, effect: UnitEffect) -> Result<(), Error> {
     let verb = if effect == UnitEffect::Restart { "restart" } else { "reload-or-restart" };
     let Some(validator) = components::validators::for_unit(name) else { return mariadb::systemctl(verb, name) };
-    validate::installed(validator)?;
-    let before = processes::ids(name);
+    validate::check_installed(validator)?;
+    let before = processes::pids(name);
     mariadb::systemctl(verb, name)?;
     // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
-    let has_new_workers = || !processes::ids(name).is_subset(&before);
+    let has_new_workers = || !processes::pids(name).is_subset(&before);
     if before.is_empty() || Retry::new(RELOAD_TIMEOUT, Duration::from_millis(20)).until_true(has_new_workers) {
         return Ok(());
     }
@@ -72,7 +72,7 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
 /// Whether a failed start can be ignored: the unit is a waiting brick, or Galera recovery has restarted it since.
 fn starts_by_itself(unit: &str) -> bool {
     // A brick that waits for its peers or for a refill needs the units that are started after it.
-    let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_pending();
+    let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_start_pending();
     is_waiting_brick || (galera::is_held(unit) && galera::wait_for_restart())
 }
 

@@ -42,7 +42,7 @@ impl Validation {
 }
 
 /// Checks all files of a step without applying it.
-pub fn step(resources: &[Resource]) -> Result<Vec<Note>, Error> {
+pub fn validate_step(resources: &[Resource]) -> Result<Vec<Note>, Error> {
     for resource in resources {
         if let Resource::Openings { openings } = resource {
             host_system::firewall::ensure_manageable(openings)?;

@@ -16,9 +16,9 @@ use crate::{faults, units};
 /// Reverts all of the cluster's resources. Returns the keys of the removed ones and of the kept ones.
 ///
 /// Resumable: an entry is removed from the manifest only after it was reverted.
-pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<String>, Vec<String>), Error> {
+pub fn uninstall(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<String>, Vec<String>), Error> {
     // The helper of a killed CLI may still be uninstalling. The state directory's own lock is taken per entry.
-    let _lock = fs::File::open(store.root().join(journal::NAME)).and_then(|file| file.lock().map(|()| file));
+    let _lock = fs::File::open(store.root().join(journal::FILE_NAME)).and_then(|file| file.lock().map(|()| file));
     let Some(manifest) = store.manifest()? else { return Ok((vec![], vec![])) };
     if manifest.cluster != cluster {
         let note = wire::Note::new("withdraw-other-cluster").with("cluster", &manifest.cluster).with("asked", cluster);
@@ -27,11 +27,11 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     managed_unit::adopt_unrecorded(store, cluster)?;
     let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
-    let shared_files = brick::data().into_iter().chain(host_storage::ganesha::server::data());
+    let shared_files = brick::data_directory().into_iter().chain(host_storage::ganesha::server::exported_directory());
     kept.extend(shared_files.map(|path| format!("data:{}", path.display())));
-    kept.extend(host_registry::data().map(|path| format!("data:{path}")));
+    kept.extend(host_registry::data_directory().map(|path| format!("data:{path}")));
     if manifest.entries.iter().any(|entry| entry.key.strip_prefix("unit:") == Some(mariadb::UNIT)) {
-        kept.push(format!("data:{}", mariadb::DATA));
+        kept.push(format!("data:{}", mariadb::DATA_DIR));
     }
     // Drill faults must end with the cluster, and their undo services need the state directory.
     faults::undo_all(store)?;
@@ -91,7 +91,7 @@ pub fn revert_leftover(store: &Store, key: &str) -> Result<bool, Error> {
     if key.strip_prefix("unit:") == Some(mariadb::UNIT) {
         host_import::uninstall_worker()?;
     }
-    if let Some(package) = components::installed::declared_by(key) {
+    if let Some(package) = components::installed::package_of_tmpfiles_key(key) {
         image::forget(store, package)?;
     }
     key.strip_prefix("file:").into_iter().for_each(crate::revert::save_leftover);
@@ -180,7 +180,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
         // Without the agent, the client port would stay closed.
         ("gate", OriginalState::Nothing) => Ok(command::run(
             "nft",
-            &["delete", "table", "inet", wire::database::replication::GATE],
+            &["delete", "table", "inet", wire::database::replication::NFTABLES_TABLE],
             command::DEFAULT_TIMEOUT,
         )?
         .success),

@@ -13,22 +13,22 @@ const MIB_PER_HOST: u64 = 32;
 struct Limit {
     key: &'static str,
     /// The minimum value to set, which leaves room for several labs.
-    floor: u64,
+    minimum: u64,
     per_host: u64,
 }
 
 const LIMITS: [Limit; 7] = [
     // Every systemd and journald has inotify instances.
-    Limit { key: "fs/inotify/max_user_instances", floor: 8192, per_host: 16 },
-    Limit { key: "fs/inotify/max_user_watches", floor: 524_288, per_host: 256 },
+    Limit { key: "fs/inotify/max_user_instances", minimum: 8192, per_host: 16 },
+    Limit { key: "fs/inotify/max_user_watches", minimum: 524_288, per_host: 256 },
     // For the few hosts with a database.
-    Limit { key: "fs/aio-max-nr", floor: 1_048_576, per_host: 0 },
+    Limit { key: "fs/aio-max-nr", minimum: 1_048_576, per_host: 0 },
     // All network namespaces share one neighbour table.
-    Limit { key: "net/ipv4/neigh/default/gc_thresh1", floor: 4096, per_host: 0 },
-    Limit { key: "net/ipv4/neigh/default/gc_thresh2", floor: 8192, per_host: 32 },
-    Limit { key: "net/ipv4/neigh/default/gc_thresh3", floor: 16_384, per_host: 64 },
+    Limit { key: "net/ipv4/neigh/default/gc_thresh1", minimum: 4096, per_host: 0 },
+    Limit { key: "net/ipv4/neigh/default/gc_thresh2", minimum: 8192, per_host: 32 },
+    Limit { key: "net/ipv4/neigh/default/gc_thresh3", minimum: 16_384, per_host: 64 },
     // The bridge queues a copy of each ARP request for every host, and the operator resolves all hosts at once.
-    Limit { key: "net/core/netdev_max_backlog", floor: 65_536, per_host: 16 },
+    Limit { key: "net/core/netdev_max_backlog", minimum: 65_536, per_host: 16 },
 ];
 
 /// Raises the kernel's limits, and refuses a lab that still does not fit.
@@ -52,7 +52,7 @@ impl Limit {
             return Ok(());
         };
         let needed = self.per_host.saturating_mul(hosts as u64);
-        let wanted = self.floor.max(needed);
+        let wanted = self.minimum.max(needed);
         if now >= wanted {
             return Ok(());
         }
@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn a_limit_is_raised_and_never_lowered() {
         let root = tempfile::tempdir().unwrap();
-        let limit = Limit { key: "limit", floor: 1000, per_host: 16 };
+        let limit = Limit { key: "limit", minimum: 1000, per_host: 16 };
         for (before, hosts, after) in [("128\n", 3, "1000"), ("128\n", 200, "3200"), ("9000\n", 200, "9000\n")] {
             fs::write(root.path().join("limit"), before).unwrap();
             limit.ensure(hosts, root.path()).unwrap();

@@ -22,10 +22,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// The cgroups of a lab, or of one host in it.
 #[derive(Clone, Debug)]
 pub struct Cgroup {
-    what: String,
+    description: String,
     unified: PathBuf,
     /// The cgroup's directory in each hierarchy that systemd-nspawn uses, including the unified one.
-    all: Vec<PathBuf>,
+    dirs: Vec<PathBuf>,
 }
 
 impl Cgroup {
@@ -34,19 +34,19 @@ impl Cgroup {
         let mounts = fs::read_to_string("/proc/self/mountinfo").doing("cannot read", "/proc/self/mountinfo")?;
         let (unified, named) = hierarchies(&mounts).ok_or(Error::NoCgroup)?;
         let all = std::iter::once(&unified).chain(&named).map(|h| h.join(names::PREFIX).join(bridge)).collect();
-        Ok(Self { what: format!("lab {bridge}"), unified: unified.join(names::PREFIX).join(bridge), all })
+        Ok(Self { description: format!("lab {bridge}"), unified: unified.join(names::PREFIX).join(bridge), dirs: all })
     }
 
     /// The bridges of all labs that have a cgroup on this machine.
-    pub fn labs() -> Vec<String> {
+    pub fn lab_bridges() -> Vec<String> {
         let Ok(lab) = Self::of_lab("") else { return Vec::new() };
-        let dirs = lab.all.iter().filter_map(|d| fs::read_dir(d).ok()).flatten().flatten();
+        let dirs = lab.dirs.iter().filter_map(|d| fs::read_dir(d).ok()).flatten().flatten();
         dirs.filter(|e| e.path().is_dir()).filter_map(|e| e.file_name().into_string().ok()).collect()
     }
 
     /// Adds the cgroup's directories in other hierarchies.
-    pub fn also_in(mut self, additional: Option<&[PathBuf]>) -> Self {
-        self.all.extend_from_slice(additional.unwrap_or_default());
+    pub fn with_extra_dirs(mut self, additional: Option<&[PathBuf]>) -> Self {
+        self.dirs.extend_from_slice(additional.unwrap_or_default());
         self
     }
 
@@ -54,21 +54,21 @@ impl Cgroup {
     pub fn host(&self, index: usize) -> Self {
         let name = format!("{index:03}");
         Self {
-            what: format!("host {index}"),
+            description: format!("host {index}"),
             unified: self.unified.join(&name),
-            all: self.all.iter().map(|d| d.join(&name)).collect(),
+            dirs: self.dirs.iter().map(|d| d.join(&name)).collect(),
         }
     }
 
     /// Creates the cgroup, and returns its directory in each hierarchy, which a process must join.
     pub fn create(&self) -> Result<&[PathBuf]> {
-        for dir in &self.all {
+        for dir in &self.dirs {
             if dir.iter().any(|name| name == "cpuset") {
                 nested::create_cpuset(dir)?;
             }
             fs::create_dir_all(dir).doing("cannot create the cgroup", dir)?;
         }
-        Ok(&self.all)
+        Ok(&self.dirs)
     }
 
     /// Creates the child cgroup for commands that are run in the host from outside.
@@ -79,17 +79,17 @@ impl Cgroup {
     }
 
     /// Creates the child cgroup for undo supervisors, which end with the lab.
-    pub fn supervisors(&self) -> Result<PathBuf> {
+    pub fn create_supervisor_group(&self) -> Result<PathBuf> {
         let dir = self.unified.join("supervisors");
         fs::create_dir_all(&dir).doing("cannot create the cgroup", &dir)?;
         Ok(dir)
     }
 
-    pub fn populated(&self) -> bool {
+    pub fn is_populated(&self) -> bool {
         self.event("populated") == Some(true)
     }
 
-    pub fn frozen(&self) -> bool {
+    pub fn is_frozen(&self) -> bool {
         self.event("frozen") == Some(true)
     }
 
@@ -106,19 +106,19 @@ impl Cgroup {
         }
         let file = self.unified.join("cgroup.kill");
         fs::write(&file, "1").doing("cannot kill through", &file)?;
-        self.wait(EXIT_TIMEOUT, |c| !c.populated())
+        self.wait(EXIT_TIMEOUT, |c| !c.is_populated())
     }
 
     /// Freezes or thaws all its processes, and waits for completion.
     pub fn freeze(&self, stop: bool) -> Result<()> {
         let file = self.unified.join("cgroup.freeze");
         fs::write(&file, if stop { "1" } else { "0" }).doing("cannot freeze through", &file)?;
-        self.wait(EXIT_TIMEOUT, |c| c.frozen() == stop)
+        self.wait(EXIT_TIMEOUT, |c| c.is_frozen() == stop)
     }
 
     /// Removes it recursively. Its processes must have exited.
     pub fn remove(&self) -> Result<()> {
-        for dir in &self.all {
+        for dir in &self.dirs {
             remove_tree(dir)?;
         }
         Ok(())
@@ -126,13 +126,13 @@ impl Cgroup {
 
     /// Removes the parent of all labs when no lab is left.
     pub fn remove_parent_if_empty(&self) {
-        for parent in self.all.iter().filter_map(|d| d.parent()) {
+        for parent in self.dirs.iter().filter_map(|d| d.parent()) {
             let _ = fs::remove_dir(parent);
         }
     }
 
     /// The PID of the host's init process in this machine's namespace.
-    pub fn leader(&self) -> Option<u32> {
+    pub fn init_pid(&self) -> Option<u32> {
         let payload = self.unified.join("payload");
         [payload.join("init.scope"), payload].iter().find_map(|dir| {
             let pids = fs::read_to_string(dir.join("cgroup.procs")).ok()?;
@@ -141,13 +141,13 @@ impl Cgroup {
     }
 
     /// The PID of an emulated host's QEMU process.
-    pub fn emulator(&self) -> Option<u32> {
+    pub fn qemu_pid(&self) -> Option<u32> {
         fs::read_to_string(self.unified.join("cgroup.procs")).ok()?.lines().next()?.parse().ok()
     }
 
     fn wait(&self, limit: Duration, done: impl Fn(&Self) -> bool) -> Result<()> {
         let in_time = Retry::new(limit, POLL_INTERVAL).until_true(|| done(self));
-        in_time.ok_or_else(|| Error::StillAlive { what: self.what.clone(), waited: limit })
+        in_time.ok_or_else(|| Error::StillAlive { what: self.description.clone(), waited: limit })
     }
 }
 

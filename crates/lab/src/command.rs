@@ -42,11 +42,11 @@ const PACKAGES: [(&str, &str); 10] = [
 pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
     let emulator = vms.map(Emulator::of).into_iter();
     let additional = emulator.flat_map(|emulator| [(emulator.program, emulator.package), ("ssh", "openssh-client")]);
-    PACKAGES.into_iter().chain(additional).try_for_each(|(tool, package)| check(tool, package))
+    PACKAGES.into_iter().chain(additional).try_for_each(|(tool, package)| check_tool(tool, package))
 }
 
 /// Fails if this tool is missing.
-pub(crate) fn check(tool: &'static str, package: &'static str) -> Result<()> {
+pub(crate) fn check_tool(tool: &'static str, package: &'static str) -> Result<()> {
     let is_installed = std::env::split_paths(&search_path()).any(|dir| dir.join(tool).is_file());
     if is_installed { Ok(()) } else { Err(Error::MissingTool { tool, package }) }
 }
@@ -59,7 +59,7 @@ fn search_path() -> OsString {
 }
 
 /// A command whose PATH includes the sbin directories.
-pub(crate) fn program(name: &str) -> Command {
+pub(crate) fn new_command(name: &str) -> Command {
     let mut command = Command::new(name);
     command.env("PATH", search_path());
     command
@@ -67,7 +67,7 @@ pub(crate) fn program(name: &str) -> Command {
 
 /// Runs a command to completion. A non-zero exit code is an error that mentions `operation`.
 pub(crate) fn run(operation: &str, name: &str, args: &[&str], stdin: &[u8]) -> Result<Output> {
-    let mut command = program(name);
+    let mut command = new_command(name);
     command.args(args);
     let output = capture(operation, &mut command, stdin)?;
     if output.ok() {
@@ -103,14 +103,14 @@ pub(crate) fn capture(operation: &str, command: &mut Command, stdin: &[u8]) -> R
     })
     .map_err(|e| failed(e, command))?;
     Ok(Output {
-        code: code(output.status),
+        code: exit_code(output.status),
         stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
     })
 }
 
 /// The exit code as a shell reports it.
-pub(crate) fn code(status: ExitStatus) -> i32 {
+pub(crate) fn exit_code(status: ExitStatus) -> i32 {
     use std::os::unix::process::ExitStatusExt;
     status.code().or_else(|| status.signal().map(|s| 128 + s)).unwrap_or(1)
 }

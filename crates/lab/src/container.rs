@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use std::thread;
 
 use crate::cgroup::Cgroup;
-use crate::command::program;
+use crate::command::new_command;
 use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::names::Names;
@@ -15,7 +15,7 @@ use crate::{Error, Result, links, nested, network};
 
 /// Joins the given cgroups, so that no process of the host is ever outside them. Then runs systemd-nspawn until the
 /// host powers off, in a mount namespace that hides the overlay and systemd-nspawn's files in /run from the machine.
-const LAUNCH: &str = r#"
+const LAUNCH_SCRIPT: &str = r#"
 set -eu
 while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done
 shift
@@ -62,7 +62,7 @@ const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 /// Starts a host, detached from this process. Does not wait for it to boot.
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
-    let cgroup = Cgroup::of_lab(&names.bridge())?.also_in(state.nested.as_deref()).host(host.index);
+    let cgroup = Cgroup::of_lab(&names.bridge())?.with_extra_dirs(state.nested.as_deref()).host(host.index);
     // A dead host leaves its services' cgroups behind.
     cgroup.remove()?;
     network::remove_link(&names.link(host.index))?;
@@ -80,8 +80,14 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     );
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
-    let mut command = program("sh");
-    command.args(["-c", LAUNCH, "launch"]).args(cgroup_dirs).arg("--").arg(overlay).arg(&disk.mount).arg(image_options);
+    let mut command = new_command("sh");
+    command
+        .args(["-c", LAUNCH_SCRIPT, "launch"])
+        .args(cgroup_dirs)
+        .arg("--")
+        .arg(overlay)
+        .arg(&disk.mount)
+        .arg(image_options);
     for (number, filesystem) in state.filesystems.iter().enumerate() {
         let (image, mount_point) = disk.filesystem(number);
         let inside = filesystem.path.strip_prefix("/").unwrap_or(&filesystem.path);
@@ -99,7 +105,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         command.arg(format!("--bind={FUSE}"));
     }
     if state.nested.is_some() {
-        nested::boot(&mut command);
+        nested::append_boot_args(&mut command);
     } else {
         command.arg("--boot");
     }
@@ -126,11 +132,11 @@ pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str
         state: state_name,
         hint,
     };
-    if cgroup.frozen() {
+    if cgroup.is_frozen() {
         return Err(wrong_state("paused", "resume it first"));
     }
-    let leader = cgroup.leader().ok_or_else(|| wrong_state("dead", "start it first"))?;
-    let mut command = program("sh");
+    let leader = cgroup.init_pid().ok_or_else(|| wrong_state("dead", "start it first"))?;
+    let mut command = new_command("sh");
     command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
     // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its
     // processes for a moment, and would then wait for that child forever. So `timeout` is the parent, without a limit.

@@ -11,7 +11,7 @@ use crate::{Architecture, Release, Result, Site, root};
 /// How an entry is built.
 pub(crate) struct Recipe {
     /// A description for the log and for errors.
-    pub(crate) doing: &'static str,
+    pub(crate) operation: &'static str,
     pub(crate) release: Release,
     /// The architecture of the packages that the script downloads.
     pub(crate) architecture: Architecture,
@@ -35,9 +35,9 @@ impl Recipe {
             fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
         }
         create_dir(&work, 0o755)?;
-        tracing::info!(entry = %entry.display(), "{} (first use only)", self.doing);
-        let sources = root::sources(&work, self.release)?;
-        let script = root::script(&work, "derive.sh", &self.script)?;
+        tracing::info!(entry = %entry.display(), "{} (first use only)", self.operation);
+        let sources = root::write_sources(&work, self.release)?;
+        let script = root::write_script(&work, "derive.sh", &self.script)?;
         let new_entry = work.join("entry");
         let [script, base, output] = [&script, &self.base, &new_entry].map(|path| format!("'{}'", path.display()));
         let mut args = vec![
@@ -52,7 +52,7 @@ impl Recipe {
         args.push(self.release.suite().to_owned());
         args.extend([work.join("tree"), sources].map(|path| path.display().to_string()));
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
-        run(self.doing, "mmdebstrap", &args, &[])?;
+        run(self.operation, "mmdebstrap", &args, &[])?;
         fs::rename(&new_entry, entry).doing("cannot move the result of the build to", entry)?;
         fs::remove_dir_all(&work).doing("cannot remove", &work)
     }

@@ -61,14 +61,14 @@ impl Disk {
 }
 
 /// The credentials that all hosts of a lab accept.
-pub struct Logins {
+pub struct Credentials {
     /// The content of every `authorized_keys`.
     public_keys: String,
     /// The password hash of the user `ops`.
-    hash: String,
+    password_hash: String,
 }
 
-impl Logins {
+impl Credentials {
     /// Generates the lab's key and password, and stores them in its directory, readable by root only. `additional` are
     /// public keys that may also log in.
     pub fn create(lab_dir: &Path, root: &Path, additional: &[String]) -> Result<Self> {
@@ -79,13 +79,13 @@ impl Logins {
         let root_path = root.to_string_lossy();
         let openssl = [&*root_path, "openssl", "passwd", "-6", "-stdin"];
         let hash = run("hashing the password of the lab's user", "chroot", &openssl, password.as_bytes())?.stdout;
-        Ok(Self { public_keys, hash: hash.trim().to_owned() })
+        Ok(Self { public_keys, password_hash: hash.trim().to_owned() })
     }
 
     /// The `/etc/shadow` of a root filesystem, with the lab's password for ops.
     fn shadow(&self, root: &Path) -> Result<String> {
         let path = root.join("etc/shadow");
-        Ok(with_password(&fs::read_to_string(&path).doing("cannot read", &path)?, OPS_USER, &self.hash))
+        Ok(with_password(&fs::read_to_string(&path).doing("cannot read", &path)?, OPS_USER, &self.password_hash))
     }
 }
 
@@ -102,7 +102,7 @@ fn with_password(shadow: &str, user: &str, hash: &str) -> String {
 }
 
 /// Writes the per-host files of a new host.
-pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, logins: &Logins) -> Result<()> {
+pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, logins: &Credentials) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
     disk.create()?;
     for (number, filesystem) in state.filesystems.iter().enumerate() {

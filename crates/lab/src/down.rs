@@ -22,16 +22,16 @@ pub fn down(site: &Site, name: &str) -> Result<bool> {
         other => Some(other?),
     };
     let names = Names::new(&site.state, name);
-    sweep(&names)?;
+    remove_resources(&names)?;
     if let Some(additional) = State::read(&dir, name).ok().and_then(|state| state.nested) {
-        Cgroup::of_lab(&names.bridge())?.also_in(Some(&additional)).remove()?;
+        Cgroup::of_lab(&names.bridge())?.with_extra_dirs(Some(&additional)).remove()?;
     }
     // Remove the directory last: while it exists, the removal can be retried by name.
-    remove(&dir)?;
+    remove_dir_if_exists(&dir)?;
     Ok(lock.is_some())
 }
 
-fn remove(dir: &Path) -> Result<()> {
+fn remove_dir_if_exists(dir: &Path) -> Result<()> {
     match fs::remove_dir_all(dir) {
         Err(e) if e.kind() == ErrorKind::NotFound => Ok(()),
         other => other.doing("cannot remove", dir),
@@ -53,13 +53,13 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
     // Checks again under the lock, because a bridge that is being created has no owner yet.
     let orphans = if leftovers().is_empty() { BTreeSet::new() } else { site.lock().map(|_site_lock| leftovers())? };
     for bridge in orphans {
-        if let Some(names) = Names::of_leftover(&bridge) {
-            record(bridge, sweep(&names));
+        if let Some(names) = Names::from_bridge_name(&bridge) {
+            record(bridge, remove_resources(&names));
         }
     }
     // A lab that could not be removed may still need the saved disks.
     if first_error.is_none() {
-        remove(&site.saved())?;
+        remove_dir_if_exists(&site.saved())?;
     }
     first_error.map_or(Ok(removed), Err)
 }
@@ -69,13 +69,13 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
 fn leftovers() -> BTreeSet<String> {
     let from_interfaces =
         network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());
-    let found = from_interfaces.chain(Cgroup::labs()).chain(faults::tables());
+    let found = from_interfaces.chain(Cgroup::lab_bridges()).chain(faults::tables());
     let alive = |bridge: &String| network::owner(bridge).is_some_and(|dir| Path::new(&dir).exists());
-    found.filter(|b| Names::of_leftover(b).is_some() && !alive(b)).collect()
+    found.filter(|b| Names::from_bridge_name(b).is_some() && !alive(b)).collect()
 }
 
 /// Removes a lab's resources outside its directory. The network is removed first, so that dying hosts send no packets.
-fn sweep(names: &Names) -> Result<()> {
+fn remove_resources(names: &Names) -> Result<()> {
     network::remove(names)?;
     let cgroup = Cgroup::of_lab(&names.bridge())?;
     cgroup.kill()?;

@@ -34,10 +34,10 @@ pub enum Error {
     NoSources { suite: &'static str },
 
     #[error("the lab has no Debian `{requested}`; its hosts can run {known}")]
-    NoRelease { requested: String, known: String },
+    UnknownRelease { requested: String, known: String },
 
     #[error("the lab has no profile `{requested}`; choose one of {known}")]
-    NoProfile { requested: String, known: String },
+    UnknownProfile { requested: String, known: String },
 
     #[error("emulated hosts need an x86-64 machine; omit `--vm` to use containers")]
     CannotEmulate,
@@ -76,7 +76,7 @@ pub enum Error {
     KernelLimit { hosts: usize, key: String, now: u64, needed: u64, source: io::Error },
 
     #[error("this cluster cannot be a lab: {0}; a lab has only IPv4 networks, and no routers")]
-    NotForLab(String),
+    UnsupportedCluster(String),
 
     #[error(
         "cannot add the lab network `{0}`: specify NAME or NAME=SUBNET, with at most nine distinct names other than `cluster`"
@@ -102,7 +102,7 @@ pub enum Error {
     #[error(
         "the disks of lab {0} cannot be saved: it has virtual machines or size-limited filesystems, or was itself started from saved disks"
     )]
-    NotToBeSaved(String),
+    CannotSave(String),
 
     #[error("no free subnet is left for a lab; see `quorate lab status` and take one down")]
     NoSubnetLeft,
@@ -125,7 +125,7 @@ pub enum Error {
     NotReady { host: String, address: Ipv4Addr, waited: Duration, why: String, output: String, console: PathBuf },
 
     #[error("the fault supervisor of lab {lab} did not start, so no fault was injected; its output: {output}")]
-    NotArmed { lab: String, output: String },
+    SupervisorNotStarted { lab: String, output: String },
 
     #[error("processes of {what} are still alive {waited:?} after they were killed; they may be blocked on disk I/O")]
     StillAlive { what: String, waited: Duration },

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use wire::fault::FLAP;
 
 use crate::Result;
-use crate::command::{program, run};
+use crate::command::{new_command, run};
 use crate::names::Names;
 use crate::state::{Cut, HostState, Power};
 
@@ -16,7 +16,7 @@ use crate::state::{Cut, HostState, Power};
 pub const OPERATOR: &str = "operator";
 
 /// Whether all the host's traffic is dropped, because it is cut off, paused or dead.
-pub fn isolated(host: &HostState, cuts: &[Cut]) -> bool {
+pub fn is_isolated(host: &HostState, cuts: &[Cut]) -> bool {
     host.power != Power::On || cuts.iter().any(|c| matches!(c, Cut::Host(name) if *name == host.name))
 }
 
@@ -26,7 +26,7 @@ pub fn is_link_cut(name: &str, number: usize, cuts: &[Cut]) -> bool {
 }
 
 /// The peers from which a [`Cut::Between`] separates a host.
-pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
+pub fn partitioned_peers(host: &str, cuts: &[Cut]) -> Vec<String> {
     let mut others = BTreeSet::new();
     for cut in cuts {
         let Cut::Between(a, b) = cut else { continue };
@@ -44,12 +44,12 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let table = names.bridge();
     let interface_of = |name: &str, network: usize| {
         let host = hosts.iter().find(|h| h.name == name && h.networks().any(|number| number == network))?;
-        Some(quoted(&names.cable(host.index, network)))
+        Some(quoted(&names.host_interface(host.index, network)))
     };
     let (mut isolated_interfaces, mut between, mut operator) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     for (host, network) in hosts.iter().flat_map(|host| host.networks().map(move |network| (host, network))) {
-        let own_interface = quoted(&names.cable(host.index, network));
-        for other in cut_from(&host.name, cuts) {
+        let own_interface = quoted(&names.host_interface(host.index, network));
+        for other in partitioned_peers(&host.name, cuts) {
             match interface_of(&other, network) {
                 Some(peer_interface) => _ = between.insert(format!("{own_interface} . {peer_interface}")),
                 None if other == OPERATOR => _ = operator.insert(own_interface.clone()),
@@ -59,7 +59,7 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
         if is_link_cut(OPERATOR, network, cuts) {
             operator.insert(own_interface.clone());
         }
-        if isolated(host, cuts) || is_link_cut(&host.name, network, cuts) {
+        if is_isolated(host, cuts) || is_link_cut(&host.name, network, cuts) {
             isolated_interfaces.insert(own_interface);
         }
     }
@@ -69,7 +69,7 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
         chain("between", "forward", "iifname . oifname", &between),
         chain("to_operator", "input", "iifname", &operator),
         chain("from_operator", "output", "oifname", &operator),
-        impairments(names, hosts, cuts),
+        impairment_chains(names, hosts, cuts),
     ]
     .concat();
     // Adding before deleting makes the deletion succeed whether or not the table exists.
@@ -77,11 +77,12 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     if chains.is_empty() { reset } else { format!("{reset}table bridge {table} {{\n{chains}}}\n") }
 }
 
-fn impairments(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
+fn impairment_chains(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let chains = |(number, cut): (usize, &Cut)| {
         let Cut::Impaired { host, impairment } = cut else { return None };
         let (host, name) = (hosts.iter().find(|it| it.name == *host)?, format!("impair{number}"));
-        let interfaces: Vec<_> = host.networks().map(|network| quoted(&names.cable(host.index, network))).collect();
+        let interfaces: Vec<_> =
+            host.networks().map(|network| quoted(&names.host_interface(host.index, network))).collect();
         let interfaces = interfaces.join(", ");
         let hook = |hook: &str, key: &str, action: &str| {
             format!(
@@ -91,14 +92,16 @@ fn impairments(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
         let jump = format!("jump {name}");
         Some(match impairment.selector() {
             Some(selector) => hook("forward", "oifname", &format!("{selector} drop")),
-            None => flapping(&name) + &hook("prerouting", "iifname", &jump) + &hook("postrouting", "oifname", &jump),
+            None => {
+                flapping_rules(&name) + &hook("prerouting", "iifname", &jump) + &hook("postrouting", "oifname", &jump)
+            }
         })
     };
     cuts.iter().enumerate().filter_map(chains).collect()
 }
 
 /// Two expiring set elements with a constant key are the timers, so no process has to switch the rules.
-fn flapping(name: &str) -> String {
+fn flapping_rules(name: &str) -> String {
     let (down, cycle) = (FLAP.0.as_secs(), (FLAP.0 + FLAP.1).as_secs());
     format!(
         "  set {name}_cycle {{ type mark; flags dynamic,timeout; timeout {cycle}s; }}
@@ -139,7 +142,7 @@ pub fn remove(names: &Names) -> Result<()> {
 
 /// The tables of all labs on this machine.
 pub fn tables() -> Vec<String> {
-    let Ok(output) = program("nft").args(["list", "tables", "bridge"]).output() else { return Vec::new() };
+    let Ok(output) = new_command("nft").args(["list", "tables", "bridge"]).output() else { return Vec::new() };
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     text.lines().filter_map(|l| l.strip_prefix("table bridge ").map(|t| t.trim().to_owned())).collect()
 }
@@ -149,7 +152,7 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use crate::state::Kind;
+    use crate::state::HostKind;
 
     fn hosts() -> Vec<HostState> {
         (1..=3)
@@ -158,8 +161,8 @@ mod tests {
                 address: [10, 88, 0, 10 + index as u8].into(),
                 links: [].into(),
                 index,
-                kind: Kind::Container,
-                size: crate::Size::default(),
+                kind: HostKind::Container,
+                size: crate::VmSize::default(),
                 power: Power::On,
             })
             .collect()

@@ -21,7 +21,7 @@ impl LabGuard {
         match Lab::up(options) {
             Ok(lab) => Ok(Self { lab }),
             Err(error) => {
-                if !keep() && site.lab_dir(&name).exists() {
+                if !should_keep_lab() && site.lab_dir(&name).exists() {
                     down::down(&site, &name)?;
                 }
                 Err(error)
@@ -35,7 +35,7 @@ impl LabGuard {
     }
 }
 
-fn keep() -> bool {
+fn should_keep_lab() -> bool {
     std::env::var_os("QUORATE_LAB_KEEP").is_some()
 }
 
@@ -55,7 +55,7 @@ impl DerefMut for LabGuard {
 
 impl Drop for LabGuard {
     fn drop(&mut self) {
-        if !keep()
+        if !should_keep_lab()
             && let Err(error) = down::down(&self.lab.site, &self.lab.state.name)
         {
             tracing::error!(%error, "the lab of a test could not be taken down");

@@ -6,10 +6,10 @@ use wire::fault::STALL;
 
 use crate::{Error, Lab, Result};
 
-const PREFIX: &str = "quorate-lab-fault-";
+const UNIT_PREFIX: &str = "quorate-lab-fault-";
 
 /// Refuses a container's root filesystem, because it is shared with this machine.
-const EXHAUST: &str = r#"
+const EXHAUST_INODES_SCRIPT: &str = r#"
 cd "$1"
 [ "$(stat -c %d .)" != "$(stat -c %d /)" ] && [ "$(stat -f -c %d .)" -lt 1000000 ] ||
   { echo "$1 needs a small filesystem of its own; see quorate lab up --filesystem" >&2; exit 1; }
@@ -32,18 +32,18 @@ impl Lab {
 
     /// Uses up the inodes of a directory's filesystem. If the host is killed meanwhile, the files stay.
     pub fn exhaust_inodes(&self, host: &str, directory: &str, duration: Duration) -> Result<()> {
-        self.run_checked(host, &["sh", "-ec", EXHAUST, "sh", directory])?;
+        self.run_checked(host, &["sh", "-ec", EXHAUST_INODES_SCRIPT, "sh", directory])?;
         self.start_fault(host, directory, duration, "sleep infinity", r#"rm -rf -- "$TARGET/.quorate-lab-inodes""#)
     }
 
     /// Ends a host's stalls and frees its inodes now.
     pub fn clear_faults(&self, host: &str) -> Result<()> {
-        self.run_checked(host, &["systemctl", "stop", &format!("{PREFIX}*")])
+        self.run_checked(host, &["systemctl", "stop", &format!("{UNIT_PREFIX}*")])
     }
 
     fn start_fault(&self, host: &str, target: &str, duration: Duration, script: &str, undo: &str) -> Result<()> {
         let options = [
-            format!("--unit={PREFIX}{:08x}", rand::random::<u32>()),
+            format!("--unit={UNIT_PREFIX}{:08x}", rand::random::<u32>()),
             format!("--setenv=TARGET={target}"),
             format!("--property=RuntimeMaxSec={}ms", duration.as_millis()),
             format!("--property=ExecStopPost=/bin/sh -c '{undo}'"),

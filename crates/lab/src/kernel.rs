@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use crate::derived::Recipe;
 use crate::{Architecture, Release, Result, Site, root};
 
-const UNPACK: &str = include_str!("kernel.sh");
+const UNPACK_SCRIPT: &str = include_str!("kernel.sh");
 
 /// A kernel, and its overlay layer.
 #[derive(Clone, Debug)]
@@ -20,8 +20,9 @@ pub struct Kernel {
 /// The kernel for this binary's recipe, fetched now if it is not in the cache. `root` is a root filesystem of this
 /// machine's architecture, and must be a bare one if the kernel's architecture differs.
 pub fn ensure(site: &Site, root: &Path, release: Release, architecture: Architecture) -> Result<Kernel> {
-    let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK)));
+    let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK_SCRIPT)));
     let doing = "fetching the kernel of emulated hosts";
-    Recipe { doing, release, architecture, base: root.to_owned(), script: UNPACK.to_owned() }.ensure(site, &entry)?;
+    Recipe { operation: doing, release, architecture, base: root.to_owned(), script: UNPACK_SCRIPT.to_owned() }
+        .ensure(site, &entry)?;
     Ok(Kernel { image: entry.join("vmlinuz"), layer: entry.join("layer") })
 }

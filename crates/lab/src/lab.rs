@@ -11,10 +11,10 @@ use ipnet::Ipv4Net;
 use serde::Serialize;
 
 use crate::cgroup::Cgroup;
-use crate::command::{Output, capture, code};
+use crate::command::{Output, capture, exit_code};
 use crate::faults::{self, OPERATOR};
 use crate::names::Names;
-use crate::state::{self, Cut, HostState, Kind, Power, State, lock_lab};
+use crate::state::{self, Cut, HostKind, HostState, Power, State, lock_lab};
 use crate::{Error, Result, Site, container, down, network, ready, vm};
 
 /// The boot timeout of a restarted host.
@@ -150,7 +150,7 @@ impl Lab {
             status: e.to_string(),
             stderr: String::new(),
         })?;
-        Ok(code(status))
+        Ok(exit_code(status))
     }
 
     /// Simulates a power loss: isolates the host, then kills all its processes. Its disk is kept, but a virtual machine
@@ -179,8 +179,8 @@ impl Lab {
         let (_lock, cgroups) = self.set_power(hosts, Power::On)?;
         let started: Vec<HostState> = hosts.iter().map(|h| self.host(h).cloned()).collect::<Result<_>>()?;
         for (host, cgroup) in started.iter().zip(&cgroups) {
-            if !cgroup.populated() {
-                self.switch_on(host)?;
+            if !cgroup.is_populated() {
+                self.power_on(host)?;
             }
         }
         ready::wait(&self.names, &self.dir, &self.state.cuts, &started, RESTART_TIMEOUT)
@@ -213,11 +213,11 @@ impl Lab {
 
     /// Adds a network fault. Cuts accumulate until [`Lab::heal`] or [`Lab::heal_cut`].
     pub fn cut(&mut self, cut: Cut) -> Result<()> {
-        let _lock = self.refresh()?;
+        let _lock = self.lock_and_reload()?;
         for name in cut.names().filter(|n| matches!(cut, Cut::Host(_) | Cut::Impaired { .. }) || *n != OPERATOR) {
             self.state.host(name)?;
         }
-        let unplugged = self.unplugged_cable(&cut)?;
+        let unplugged = self.unplugged_interface(&cut)?;
         if !self.state.cuts.contains(&cut) {
             self.state.cuts.push(cut);
         }
@@ -237,9 +237,9 @@ impl Lab {
     }
 
     fn retain_cuts(&mut self, should_keep: impl Fn(&Cut) -> bool) -> Result<()> {
-        let _lock = self.refresh()?;
+        let _lock = self.lock_and_reload()?;
         for cut in self.state.cuts.iter().filter(|cut| !should_keep(cut)) {
-            self.unplugged_cable(cut)?.iter().try_for_each(|name| network::set_carrier(name, true))?;
+            self.unplugged_interface(cut)?.iter().try_for_each(|name| network::set_carrier(name, true))?;
         }
         self.state.cuts.retain(should_keep);
         self.state.save(&self.site)?;
@@ -247,7 +247,7 @@ impl Lab {
     }
 
     /// The interface that loses its carrier through this cut, if any. Fails if the link cannot be cut in this way.
-    fn unplugged_cable(&self, cut: &Cut) -> Result<Option<String>> {
+    fn unplugged_interface(&self, cut: &Cut) -> Result<Option<String>> {
         let Cut::Link { host: name, network, unplugged } = cut else { return Ok(None) };
         let host = self.state.hosts.iter().find(|host| host.name == *name);
         match host {
@@ -255,7 +255,7 @@ impl Lab {
                 Err(self.wrong_state(name, "not on this network", "see `quorate lab status`"))
             }
             _ if !unplugged => Ok(None),
-            Some(host) if host.kind == Kind::Container => Ok(Some(self.names.cable(host.index, *network))),
+            Some(host) if host.kind == HostKind::Container => Ok(Some(self.names.host_interface(host.index, *network))),
             _ => Err(self.wrong_state(name, "not a container", "cut its link without `--unplug`")),
         }
     }
@@ -264,18 +264,18 @@ impl Lab {
     pub fn status(&self) -> Result<Vec<HostStatus>> {
         let state = State::load(&self.site, &self.state.name)?;
         let host_status = |host: &HostState| {
-            let cgroup = self.cgroup(host.index)?;
+            let cgroup = self.host_cgroup(host.index)?;
             let pid = match host.kind {
-                Kind::Container => cgroup.leader(),
-                Kind::Vm => cgroup.emulator(),
+                HostKind::Container => cgroup.init_pid(),
+                HostKind::Vm => cgroup.qemu_pid(),
             };
             let health = match (pid, host.power) {
                 (None, _) | (_, Power::Off) => Health::Dead,
                 (Some(_), Power::Paused) => Health::Paused,
-                (Some(_), Power::On) if faults::isolated(host, &state.cuts) => Health::Cut,
+                (Some(_), Power::On) if faults::is_isolated(host, &state.cuts) => Health::Cut,
                 (Some(_), Power::On) => Health::Running,
             };
-            let cut_from = faults::cut_from(&host.name, &state.cuts);
+            let cut_from = faults::partitioned_peers(&host.name, &state.cuts);
             let is_cut = |(number, _): &(usize, &str)| faults::is_link_cut(&host.name, *number, &state.cuts);
             let cut_links = state.network_names().enumerate().filter(is_cut).map(|(_, name)| name.to_owned()).collect();
             let addresses = state.addresses_of(host);
@@ -298,10 +298,10 @@ impl Lab {
     }
 
     /// Starts a host in the background.
-    pub(crate) fn switch_on(&self, host: &HostState) -> Result<()> {
+    pub(crate) fn power_on(&self, host: &HostState) -> Result<()> {
         match host.kind {
-            Kind::Container => container::start(&self.dir, &self.names, &self.state, host),
-            Kind::Vm => vm::start(&self.dir, &self.names, &self.state, host),
+            HostKind::Container => container::start(&self.dir, &self.names, &self.state, host),
+            HostKind::Vm => vm::start(&self.dir, &self.names, &self.state, host),
         }
     }
 
@@ -309,21 +309,21 @@ impl Lab {
     fn exec_command(&self, host: &str, argv: &[&str]) -> Result<Command> {
         let host = self.host(host)?;
         match host.kind {
-            Kind::Container => container::exec_command(&self.names, &self.state, host, argv),
-            Kind::Vm => vm::exec_command(&self.dir, &self.names, &self.state, host, argv),
+            HostKind::Container => container::exec_command(&self.names, &self.state, host, argv),
+            HostKind::Vm => vm::exec_command(&self.dir, &self.names, &self.state, host, argv),
         }
     }
 
-    fn cgroup(&self, index: usize) -> Result<Cgroup> {
-        Ok(self.cgroups()?.host(index))
+    fn host_cgroup(&self, index: usize) -> Result<Cgroup> {
+        Ok(self.lab_cgroup()?.host(index))
     }
 
-    pub(crate) fn cgroups(&self) -> Result<Cgroup> {
+    pub(crate) fn lab_cgroup(&self) -> Result<Cgroup> {
         Cgroup::of_lab(&self.names.bridge())
     }
 
     /// Takes the lab's lock and reads its state again: another process may have changed it.
-    pub(crate) fn refresh(&mut self) -> Result<File> {
+    pub(crate) fn lock_and_reload(&mut self) -> Result<File> {
         let lock = lock_lab(&self.site, &self.state.name)?;
         self.state = State::load(&self.site, &self.state.name)?;
         Ok(lock)
@@ -332,13 +332,13 @@ impl Lab {
     /// Records the hosts' power state and updates the nftables rules. Returns the lab's lock, and the hosts' cgroups in
     /// order.
     fn set_power(&mut self, hosts: &[&str], power: Power) -> Result<(File, Vec<Cgroup>)> {
-        let lock = self.refresh()?;
+        let lock = self.lock_and_reload()?;
         let mut cgroups = Vec::new();
         for name in hosts {
             let host = self.state.host_mut(name)?;
             host.power = power;
             let index = host.index;
-            cgroups.push(self.cgroup(index)?);
+            cgroups.push(self.host_cgroup(index)?);
         }
         self.state.save(&self.site)?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)?;
@@ -348,8 +348,8 @@ impl Lab {
     /// Fails if a host is dead. Returns the hosts' cgroups in order.
     fn require_alive(&self, hosts: &[&str], hint: &'static str) -> Result<Vec<Cgroup>> {
         let alive = |name: &&str| {
-            let cgroup = self.cgroup(self.host(name)?.index)?;
-            if cgroup.populated() { Ok(cgroup) } else { Err(self.wrong_state(name, "dead", hint)) }
+            let cgroup = self.host_cgroup(self.host(name)?.index)?;
+            if cgroup.is_populated() { Ok(cgroup) } else { Err(self.wrong_state(name, "dead", hint)) }
         };
         hosts.iter().map(alive).collect()
     }

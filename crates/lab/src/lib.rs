@@ -79,8 +79,8 @@ pub use options::{Filesystem, HostSpec, Hosts, Options};
 pub use profile::Profile;
 pub use release::Release;
 pub use site::Site;
-pub use state::{Cut, HostState, Kind, Network, Size};
-pub use undo::{Armed, Supervisor, Undo, supervise};
+pub use state::{Cut, HostKind, HostState, Network, VmSize};
+pub use undo::{Supervisor, Undo, UndoHandle, supervise};
 pub use wire::Architecture;
 pub use wire::fault::Impairment;
 

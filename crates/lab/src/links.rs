@@ -11,7 +11,7 @@ use ipnet::Ipv4Net;
 
 use crate::error::IoContext;
 use crate::names::{self, Names};
-use crate::options::{HostSpec, check_hosts, numbered, operator_address};
+use crate::options::{HostSpec, check_hosts, numbered_hosts, operator_address};
 use crate::site::create_dir;
 use crate::state::{HostState, Network, State};
 use crate::{Error, Lab, Result, network, subnets};
@@ -19,11 +19,11 @@ use crate::{Error, Lab, Result, network, subnets};
 /// The name of network number 0, which every lab has.
 pub const FIRST_NETWORK: &str = "cluster";
 /// Interface names have one digit for the network number.
-const MAX_NETWORKS: usize = 9;
+const MAX_ADDITIONAL_NETWORKS: usize = 9;
 
 /// systemd-nspawn creates the additional veth interfaces at each boot, but attaches them to no bridge. This script
 /// attaches each `INTERFACE=BRIDGE` of its first argument in the background, and executes the remaining arguments.
-const ATTACH: &str = r#"
+const ATTACH_SCRIPT: &str = r#"
 for pair in $1; do
   ( (
     tries=0
@@ -71,7 +71,10 @@ pub(crate) fn allocate(
     let mut networks: Vec<Network> = Vec::new();
     for (spec, number) in specs.iter().zip(1..) {
         names::check("network", &spec.name, 63)?;
-        if number > MAX_NETWORKS || spec.name == FIRST_NETWORK || networks.iter().any(|other| other.name == spec.name) {
+        if number > MAX_ADDITIONAL_NETWORKS
+            || spec.name == FIRST_NETWORK
+            || networks.iter().any(|other| other.name == spec.name)
+        {
             return Err(Error::BadNetwork(spec.name.clone()));
         }
         let subnet = subnets::choose(spec.subnet, &used)?;
@@ -79,7 +82,7 @@ pub(crate) fn allocate(
         let attached = match &spec.hosts {
             Some(listed) => listed.clone(),
             None => {
-                let all = numbered(hosts.len(), subnet)?.into_iter().zip(&*hosts);
+                let all = numbered_hosts(hosts.len(), subnet)?.into_iter().zip(&*hosts);
                 all.map(|(free, host)| HostSpec { name: host.name.clone(), ..free }).collect()
             }
         };
@@ -94,7 +97,7 @@ pub(crate) fn allocate(
 }
 
 /// The networks of a saved lab, whose addresses are on the hosts' disks.
-pub(crate) fn of_saved(state: &State) -> Vec<NetworkSpec> {
+pub(crate) fn saved_network_specs(state: &State) -> Vec<NetworkSpec> {
     let spec = |(network, number): (&Network, usize)| {
         let host = |host: &HostState| Some(HostSpec { name: host.name.clone(), address: *host.links.get(&number)? });
         let hosts = Some(state.hosts.iter().filter_map(host).collect());
@@ -128,11 +131,11 @@ pub(crate) fn configure(etc: &Path, state: &State, host: &HostState) -> Result<(
 
 /// Appends `systemd-nspawn` to a command line, with the host's additional veth interfaces.
 pub(crate) fn append_nspawn(command: &mut Command, names: &Names, host: &HostState) -> Result<()> {
-    let veth = |number: &usize| names.cable(host.index, *number);
+    let veth = |number: &usize| names.host_interface(host.index, *number);
     if !host.links.is_empty() {
         host.links.keys().try_for_each(|number| network::remove_link(&veth(number)))?;
         let pairs: Vec<_> = host.links.keys().map(|n| format!("{}={}", veth(n), names.bridge_of(*n))).collect();
-        command.args(["sh", "-c", ATTACH, "attach", &pairs.join(" ")]);
+        command.args(["sh", "-c", ATTACH_SCRIPT, "attach", &pairs.join(" ")]);
     }
     command.arg("systemd-nspawn");
     command.args(host.links.keys().map(|number| format!("--network-veth-extra={}:host{number}", veth(number))));
@@ -179,7 +182,7 @@ impl Lab {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::state::{Kind, Power, Size};
+    use crate::state::{HostKind, Power, VmSize};
 
     fn allocated(specs: &[&str]) -> Result<String> {
         let host = |index: usize| HostState {
@@ -187,8 +190,8 @@ mod tests {
             address: Ipv4Addr::UNSPECIFIED,
             links: BTreeMap::new(),
             index,
-            kind: Kind::Container,
-            size: Size::default(),
+            kind: HostKind::Container,
+            size: VmSize::default(),
             power: Power::On,
         };
         let (mut hosts, used) = ([host(1), host(2)], vec![(crate::options::FIRST_SUBNET, String::new())]);

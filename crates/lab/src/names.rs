@@ -30,7 +30,7 @@ impl Names {
     }
 
     /// Recovers the names from a bridge, cgroup or table found on the machine; `None` if it is not a lab's.
-    pub fn of_leftover(found: &str) -> Option<Self> {
+    pub fn from_bridge_name(found: &str) -> Option<Self> {
         let tag = found.strip_prefix(PREFIX)?;
         let is_lab_tag = tag.len() == 4 && tag.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b));
         is_lab_tag.then(|| Self { tag: tag.to_owned() })
@@ -63,7 +63,7 @@ impl Names {
     }
 
     /// The machine's end of the host's veth pair or TAP device on the network with this number.
-    pub fn cable(&self, index: usize, network: usize) -> String {
+    pub fn host_interface(&self, index: usize, network: usize) -> String {
         if network == 0 { self.link(index) } else { format!("v{network}-{}", self.machine(index)) }
     }
 
@@ -107,7 +107,7 @@ mod tests {
         let names = Names::new(Path::new("/var/lib/quorate-lab"), "a-lab-with-a-rather-long-name");
         assert_eq!(names.bridge().len(), 8);
         assert_eq!(names.link(250).len(), 15);
-        assert_eq!(names.cable(250, 9).len(), 15);
+        assert_eq!(names.host_interface(250, 9).len(), 15);
     }
 
     #[test]
@@ -119,12 +119,12 @@ mod tests {
     #[test]
     fn only_lab_bridges_and_interfaces_are_recognized() {
         let names = Names::new(Path::new("/a"), "default");
-        assert_eq!(Names::of_leftover(&names.bridge()), Some(names.clone()));
+        assert_eq!(Names::from_bridge_name(&names.bridge()), Some(names.clone()));
         for foreign in ["qlab", "qlabtest", "qlab12345", "docker0", "br0", "qlabABCD", "virbr0"] {
-            assert_eq!(Names::of_leftover(foreign), None, "{foreign}");
+            assert_eq!(Names::from_bridge_name(foreign), None, "{foreign}");
         }
         assert!(names.owns_link(&names.link(1)));
-        assert!(names.owns_link(&names.cable(1, 2)) && names.owns_link(&names.bridge_of(2)));
+        assert!(names.owns_link(&names.host_interface(1, 2)) && names.owns_link(&names.bridge_of(2)));
         assert!(!names.owns_link("vb-node1"));
         assert!(!names.owns_link(&names.bridge()));
     }

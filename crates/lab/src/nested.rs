@@ -11,7 +11,7 @@ use crate::{Result, names};
 
 /// The host's first process. It remounts the cgroup controllers read-write before systemd inspects them, which happens
 /// only once. The kubelet requires machine-wide sysctl values, so plain files are mounted over those.
-const INIT: &str = r#"
+const INIT_SCRIPT: &str = r#"
 set -eu
 for controller in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$controller" 2>/dev/null || true; done
 mount --make-rshared /
@@ -32,15 +32,15 @@ pub fn filesystems() -> [Filesystem; 2] {
 }
 
 /// Appends the final arguments of systemd-nspawn, which replace `--boot`.
-pub fn boot(command: &mut Command) {
+pub fn append_boot_args(command: &mut Command) {
     command.args(["--capability=all", "--system-call-filter=bpf perf_event_open @keyring"]);
     // The kubelet follows the kernel's log, which is this machine's.
-    command.args(["--bind=/dev/null:/dev/kmsg", "--", "/bin/sh", "-c", INIT]);
+    command.args(["--bind=/dev/null:/dev/kmsg", "--", "/bin/sh", "-c", INIT_SCRIPT]);
 }
 
 /// A lab's cgroup in each cgroup v1 controller. It is a child of this process's cgroup, whose limits therefore apply to
 /// the hosts.
-pub fn controllers(bridge: &str) -> Result<Vec<PathBuf>> {
+pub fn v1_cgroups(bridge: &str) -> Result<Vec<PathBuf>> {
     let own = fs::read_to_string("/proc/self/cgroup").doing("cannot read", "/proc/self/cgroup")?;
     Ok(lab_cgroups_below(&own, bridge))
 }

@@ -34,7 +34,7 @@ pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: I
 /// Creates the TAP device of an emulated host and attaches it to the bridge, before the host starts. For a container,
 /// systemd-nspawn creates the interface.
 pub fn create_tap(names: &Names, index: usize, network: usize) -> Result<()> {
-    let (link, bridge) = (names.cable(index, network), names.bridge_of(network));
+    let (link, bridge) = (names.host_interface(index, network), names.bridge_of(network));
     remove_link(&link)?;
     let script = format!("tuntap add dev {link} mode tap\nlink set dev {link} master {bridge} up\n");
     run("creating a network interface", "ip", &["-batch", "-"], script.as_bytes())?;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use ipnet::{IpNet, Ipv4Net};
 use serde::{Deserialize, Serialize};
 
-use crate::{Architecture, Error, NetworkSpec, Profile, Release, Result, Site, Size, names};
+use crate::{Architecture, Error, NetworkSpec, Profile, Release, Result, Site, VmSize, names};
 
 /// A host with a given name and address, for example from a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,13 +86,13 @@ pub struct Options {
     /// Networks in addition to that of [`Self::hosts`].
     pub networks: Vec<NetworkSpec>,
     /// Additional authorized SSH keys, one line each.
-    pub authorized: Vec<String>,
+    pub authorized_keys: Vec<String>,
     /// Directories of each host that get a filesystem of limited size.
     pub filesystems: Vec<Filesystem>,
     /// The hosts that are virtual machines. Killing one is a power loss, which discards its page cache.
     pub vms: Vec<String>,
     /// The size of each virtual machine.
-    pub vm_size: Size,
+    pub vm_size: VmSize,
     /// The architecture of the virtual machines. ARM hosts are always bare.
     pub vm_architecture: Architecture,
     /// The distribution that the hosts imitate.
@@ -109,7 +109,7 @@ pub struct Options {
     /// Hosts that can run containers, as Kubernetes does.
     pub nested: bool,
     /// The timeout for each host to answer on SSH.
-    pub deadline: Duration,
+    pub boot_timeout: Duration,
 }
 
 impl Hosts {
@@ -121,7 +121,7 @@ impl Hosts {
         };
         let listed = hosts.iter().map(|(name, address)| match v4(address) {
             Some(address) => Ok(HostSpec { name: name.clone(), address }),
-            None => Err(Error::NotForLab(format!("host {name} has the IPv6 address {address}"))),
+            None => Err(Error::UnsupportedCluster(format!("host {name} has the IPv6 address {address}"))),
         });
         let hosts: Vec<_> = listed.collect::<Result<_>>()?;
         let contains_all_hosts = |net: &IpNet| match net {
@@ -131,7 +131,7 @@ impl Hosts {
         let subnet = networks
             .iter()
             .find_map(contains_all_hosts)
-            .ok_or_else(|| Error::NotForLab("its hosts are not all in one of its IPv4 networks".to_owned()))?;
+            .ok_or_else(|| Error::UnsupportedCluster("its hosts are not all in one of its IPv4 networks".to_owned()))?;
         Ok(Self::Listed { subnet, hosts, reserved: reserved.iter().filter_map(v4).collect() })
     }
 }
@@ -144,10 +144,10 @@ impl Options {
             name: name.into(),
             hosts: Hosts::Count(count, None),
             networks: Vec::new(),
-            authorized: Vec::new(),
+            authorized_keys: Vec::new(),
             filesystems: Vec::new(),
             vms: Vec::new(),
-            vm_size: Size::default(),
+            vm_size: VmSize::default(),
             vm_architecture: Architecture::default(),
             profile: Profile::default(),
             release: Release::default(),
@@ -156,7 +156,7 @@ impl Options {
             layer: None,
             nested: false,
             // 30 hosts boot in 7 s on two busy cores, but a slow disk right after a root build takes much longer.
-            deadline: Duration::from_secs(120),
+            boot_timeout: Duration::from_secs(120),
         }
     }
 
@@ -180,7 +180,7 @@ pub fn candidate_subnets() -> impl Iterator<Item = Ipv4Net> {
 }
 
 /// node1 to nodeN on a subnet, at addresses .11, .12, …
-pub fn numbered(count: usize, subnet: Ipv4Net) -> Result<Vec<HostSpec>> {
+pub fn numbered_hosts(count: usize, subnet: Ipv4Net) -> Result<Vec<HostSpec>> {
     // The first ten addresses stay free for the operator's machine and for VIPs, the last for broadcast.
     let room = subnet.hosts().count().saturating_sub(10);
     if count == 0 || count > room {
@@ -229,12 +229,12 @@ mod tests {
 
     #[test]
     fn host_addresses_start_at_dot_11() {
-        let hosts = numbered(3, FIRST_SUBNET).unwrap();
+        let hosts = numbered_hosts(3, FIRST_SUBNET).unwrap();
         assert_eq!(hosts[0], host("node1", "10.88.0.11"));
         assert_eq!(hosts[2], host("node3", "10.88.0.13"));
-        assert!(numbered(0, FIRST_SUBNET).is_err());
-        assert!(numbered(245, FIRST_SUBNET).is_err());
-        assert_eq!(numbered(244, FIRST_SUBNET).unwrap()[243].address.to_string(), "10.88.0.254");
+        assert!(numbered_hosts(0, FIRST_SUBNET).is_err());
+        assert!(numbered_hosts(245, FIRST_SUBNET).is_err());
+        assert_eq!(numbered_hosts(244, FIRST_SUBNET).unwrap()[243].address.to_string(), "10.88.0.254");
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use crate::{Error, Result};
 
-const COMMON: &str = include_str!("profiles/common.sh");
+const COMMON_SCRIPT: &str = include_str!("profiles/common.sh");
 
 /// The kind of system that a lab's hosts imitate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -41,7 +41,7 @@ impl Profile {
             Self::Ubuntu => include_str!("profiles/ubuntu.sh"),
             Self::Selinux => include_str!("profiles/selinux.sh"),
         };
-        Some([COMMON, own].concat())
+        Some([COMMON_SCRIPT, own].concat())
     }
 }
 
@@ -49,9 +49,9 @@ impl FromStr for Profile {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|profile| profile.name() == text)
-            .ok_or_else(|| Error::NoProfile { requested: text.to_owned(), known: Self::ALL.map(Self::name).join(", ") })
+        Self::ALL.into_iter().find(|profile| profile.name() == text).ok_or_else(|| Error::UnknownProfile {
+            requested: text.to_owned(),
+            known: Self::ALL.map(Self::name).join(", "),
+        })
     }
 }

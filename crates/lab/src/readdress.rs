@@ -9,11 +9,11 @@ use crate::command::run;
 use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::options::{HostSpec, check_hosts};
-use crate::state::{Kind, State, lab_subnets};
+use crate::state::{HostKind, State, lab_subnets};
 use crate::{Error, Health, Lab, Result, containment, subnets};
 
 /// Arguments: the former and the new address, each with its prefix length, and the gateway.
-const READDRESS: &str = r#"set -eu
+const READDRESS_SCRIPT: &str = r#"set -eu
 device=$(ip -o -4 address show to "${1%/*}/32" | cut -d' ' -f2)
 sed -i -e "s|^ADDRESS=.*|ADDRESS=$2|" -e "s|^GATEWAY=.*|GATEWAY=$3|" /etc/lab-network
 ip address delete "$1" dev "$device"
@@ -29,7 +29,7 @@ fi
 impl Lab {
     /// Gives one host another address of the lab's subnet.
     pub fn readdress(&mut self, host: &str, address: Ipv4Addr) -> Result<()> {
-        let _lock = self.refresh()?;
+        let _lock = self.lock_and_reload()?;
         if address == self.state.operator {
             return Err(Error::DuplicateAddress(address));
         }
@@ -42,7 +42,7 @@ impl Lab {
     /// Moves all hosts and the operator's address to another subnet, by default a free one. Each keeps its host number.
     pub fn move_subnet(&mut self, subnet: Option<Ipv4Net>) -> Result<()> {
         let _site_lock = self.site.lock()?;
-        let _lock = self.refresh()?;
+        let _lock = self.lock_and_reload()?;
         let mut used = subnets::used_subnets();
         used.extend(lab_subnets(&self.site));
         let (former, subnet) = (self.state.subnet, subnets::choose(subnet, &used)?);
@@ -65,7 +65,7 @@ impl Lab {
         check_hosts(next.subnet, &hosts)?;
         for (status, host) in self.status()?.iter().zip(&next.hosts).filter(|(old, host)| old.address != host.address) {
             let (state, hint) = match (host.kind, status.health) {
-                (Kind::Vm, _) => ("a virtual machine", "only containers can change their address"),
+                (HostKind::Vm, _) => ("a virtual machine", "only containers can change their address"),
                 (_, Health::Paused) => ("paused", "resume it first"),
                 _ => continue,
             };
@@ -86,7 +86,8 @@ impl Lab {
                 fs::write(&path, format!("ADDRESS={address}\nGATEWAY={gateway}\n")).doing("cannot write", &path)?;
                 continue;
             }
-            let output = self.exec(&host.name, &["sh", "-c", READDRESS, "readdress", &former, &address, &gateway])?;
+            let output =
+                self.exec(&host.name, &["sh", "-c", READDRESS_SCRIPT, "readdress", &former, &address, &gateway])?;
             if output.code != 0 {
                 return Err(Error::Command {
                     doing: format!("changing the address of host {}", host.name),

@@ -14,7 +14,7 @@ use crate::cgroup::Cgroup;
 use crate::command::tail;
 use crate::disk::Disk;
 use crate::names::Names;
-use crate::state::{Cut, HostState, Kind};
+use crate::state::{Cut, HostKind, HostState};
 use crate::{Error, Result, faults, vm};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -46,16 +46,16 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
     let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
     while !waiting.is_empty() {
         for (host, cgroup, stage) in &mut waiting {
-            let limit = if host.kind == Kind::Vm { deadline.max(vm::BOOT_TIMEOUT) } else { deadline };
+            let limit = if host.kind == HostKind::Vm { deadline.max(vm::BOOT_TIMEOUT) } else { deadline };
             let is_cut = |name: &str| faults::is_link_cut(name, 0, cuts);
-            let reachable = !(faults::isolated(host, cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
-            *stage = observe(host, cgroup, reachable, *stage, start.elapsed() < launch);
+            let reachable = !(faults::is_isolated(host, cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
+            *stage = boot_stage(host, cgroup, reachable, *stage, start.elapsed() < launch);
             let why = match stage {
                 Stage::Ready => continue,
                 Stage::Dead => "it exited",
                 _ if start.elapsed() < limit => continue,
                 Stage::Launching => "its systemd did not start",
-                Stage::Booting if host.kind == Kind::Vm => "it accepts no connection on port 22",
+                Stage::Booting if host.kind == HostKind::Vm => "it accepts no connection on port 22",
                 Stage::Booting => "its sshd does not listen yet",
                 Stage::Listening => "its sshd listens but sends no banner",
             };
@@ -80,22 +80,22 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
 
 /// Connects only once a container's socket table shows that sshd listens. A packet to an address that is not yet
 /// configured would only be retried after a full second.
-fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
-    if !cgroup.populated() {
+fn boot_stage(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
+    if !cgroup.is_populated() {
         return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
     }
-    if host.kind != Kind::Vm && !cgroup.leader().is_some_and(|leader| listens(leader, 22)) {
+    if host.kind != HostKind::Vm && !cgroup.init_pid().is_some_and(|leader| is_listening(leader, 22)) {
         return Stage::Booting;
     }
     match reachable.then(|| probe_ssh(SocketAddr::from((host.address, 22)))) {
         None => Stage::Ready,
-        Some(Stage::Booting) if host.kind != Kind::Vm => Stage::Listening,
+        Some(Stage::Booting) if host.kind != HostKind::Vm => Stage::Listening,
         Some(stage) => stage,
     }
 }
 
 /// Whether a socket listens on a TCP port in the network namespace of a process.
-fn listens(pid: u32, port: u16) -> bool {
+fn is_listening(pid: u32, port: u16) -> bool {
     let Ok(process) = Process::new(pid.cast_signed()) else { return false };
     [process.tcp(), process.tcp6()].iter().flatten().any(|table| has_listener(table, port))
 }

@@ -21,7 +21,7 @@ impl Release {
     pub const ALL: [Self; 2] = [Self::Bookworm, Self::Trixie];
 
     /// Parses the name of any release that hosts can run, including those without engines.
-    pub fn of_hosts(text: &str) -> Result<Self> {
+    pub fn parse_any(text: &str) -> Result<Self> {
         if text == Self::Bullseye.suite() { Ok(Self::Bullseye) } else { text.parse() }
     }
 
@@ -39,7 +39,7 @@ impl FromStr for Release {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self> {
-        Self::ALL.into_iter().find(|r| r.suite() == text).ok_or_else(|| Error::NoRelease {
+        Self::ALL.into_iter().find(|r| r.suite() == text).ok_or_else(|| Error::UnknownRelease {
             requested: text.to_owned(),
             known: Self::ALL.map(Self::suite).join(", "),
         })

@@ -12,24 +12,24 @@ use std::time::{Duration, SystemTime};
 
 use sha2::{Digest, Sha256};
 
-use crate::command::{self, program, run};
+use crate::command::{self, new_command, run};
 use crate::error::IoContext;
 use crate::site::{create_dir, lock_dir};
 use crate::{Error, Release, Result, Site, state};
 
-const CUSTOMIZE: &str = include_str!("customize.sh");
+const CUSTOMIZE_SCRIPT: &str = include_str!("customize.sh");
 /// The packages of every host.
 const SYSTEM_PACKAGES: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
     iputils-ping procps ca-certificates less";
 /// The tools that tests use on hosts with engines.
 const TOOLS: &str = "openssl rsync zstd python3 bind9 bind9-dnsutils skopeo";
-const BARE: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
+const REMOVE_APT_SCRIPT: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
 /// Increment it when a change to the build affects the result but not the recipe.
 const BUILD_VERSION: &str = "1";
 /// The number of most recently used roots to keep, so that switching the branch, release or profile needs no rebuild.
 const MAX_CACHED_ROOTS: usize = 8;
 /// Unused paths, excluded to keep the root small.
-const EXCLUDED: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
+const EXCLUDED_PATHS: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
 
 pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String {
     let mut hash = Sha256::new();
@@ -37,7 +37,7 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
         hash.update((part.len() as u64).to_be_bytes());
         hash.update(part);
     }
-    for part in EXCLUDED {
+    for part in EXCLUDED_PATHS {
         hash.update(part);
     }
     hash.finalize().iter().take(6).map(|b| format!("{b:02x}")).collect()
@@ -55,9 +55,9 @@ pub fn packages() -> Vec<&'static str> {
 /// The package list and the customization script.
 fn recipe(bare: bool) -> (String, String) {
     if bare {
-        (format!("{SYSTEM_PACKAGES} kmod"), CUSTOMIZE.to_owned() + BARE)
+        (format!("{SYSTEM_PACKAGES} kmod"), CUSTOMIZE_SCRIPT.to_owned() + REMOVE_APT_SCRIPT)
     } else {
-        (packages().join(" "), CUSTOMIZE.to_owned())
+        (packages().join(" "), CUSTOMIZE_SCRIPT.to_owned())
     }
 }
 
@@ -89,9 +89,9 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     create_dir(&work, 0o755)?;
     tracing::info!(root = %root.display(), "building the lab's root filesystem (about a minute, first use only)");
 
-    let sources = sources(&work, release)?;
+    let sources = write_sources(&work, release)?;
     let (packages, customize) = recipe(bare);
-    let customize = script(&work, "customize.sh", &customize)?;
+    let customize = write_script(&work, "customize.sh", &customize)?;
     let tree = work.join("tree");
     let packages = packages.split_whitespace().collect::<Vec<_>>().join(",");
     // An interrupted mmdebstrap leaves /proc and /sys mounted, which would block the next build.
@@ -100,7 +100,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     args.push(format!("--include={packages}"));
     // The result is renamed when it is complete; until then nothing needs to survive a power cut.
     args.push("--dpkgopt=force-unsafe-io".to_owned());
-    args.extend(EXCLUDED.map(|path| format!("--dpkgopt=path-exclude={path}")));
+    args.extend(EXCLUDED_PATHS.map(|path| format!("--dpkgopt=path-exclude={path}")));
     args.extend(acquire_options().into_iter().map(|o| format!("--aptopt={o}")));
     args.push(format!("--customize-hook={}", customize.display()));
     args.extend([release.suite().to_owned(), tree.display().to_string(), sources.display().to_string()]);
@@ -126,12 +126,12 @@ pub fn extract(
     text: &str,
     tree: &Path,
 ) -> Result<()> {
-    command::check("mmdebstrap", "mmdebstrap")?;
+    command::check_tool("mmdebstrap", "mmdebstrap")?;
     let sources = match list {
         Some(list) => fs::canonicalize(list).doing("cannot read", list)?,
-        None => sources(work, release)?,
+        None => write_sources(work, release)?,
     };
-    let customize = script(work, "customize.sh", text)?;
+    let customize = write_script(work, "customize.sh", text)?;
     let mut args = vec!["--variant=extract".to_owned(), format!("--include={}", packages.join(","))];
     // No binary from the tree is run, so another architecture needs no emulator.
     args.extend([format!("--architectures={}", architecture.debian()), "--skip=check/qemu".to_owned()]);
@@ -143,13 +143,13 @@ pub fn extract(
     run("unpacking Debian's packages", "mmdebstrap", &args, &[]).map(|_| ())
 }
 
-pub(crate) fn sources(work: &Path, release: Release) -> Result<PathBuf> {
+pub(crate) fn write_sources(work: &Path, release: Release) -> Result<PathBuf> {
     let sources = work.join("lab.sources");
     fs::write(&sources, debian_sources(release)?).doing("cannot write", &sources)?;
     Ok(sources)
 }
 
-pub(crate) fn script(work: &Path, name: &str, text: &str) -> Result<PathBuf> {
+pub(crate) fn write_script(work: &Path, name: &str, text: &str) -> Result<PathBuf> {
     let path = work.join(name);
     let file = File::options().write(true).create_new(true).mode(0o755).open(&path);
     file.and_then(|mut f| f.write_all(text.as_bytes())).doing("cannot write", &path)?;
@@ -158,7 +158,7 @@ pub(crate) fn script(work: &Path, name: &str, text: &str) -> Result<PathBuf> {
 
 /// This machine's apt options for proxies and verification, to be used in the build.
 pub(crate) fn acquire_options() -> Vec<String> {
-    let Ok(output) = program("apt-config").arg("dump").output() else { return Vec::new() };
+    let Ok(output) = new_command("apt-config").arg("dump").output() else { return Vec::new() };
     let wanted = |l: &&str| {
         let key = l.split(' ').next().unwrap_or_default();
         key.starts_with("Acquire::")
@@ -252,12 +252,12 @@ fn one_line_sources(text: &str, installed: Release, wanted: Release) -> String {
     found
 }
 
-fn marker(root: &Path) -> PathBuf {
+fn usage_marker(root: &Path) -> PathBuf {
     root.with_extension("used")
 }
 
 pub(crate) fn mark_used(root: &Path) -> Result<()> {
-    let marker = marker(root);
+    let marker = usage_marker(root);
     fs::write(&marker, "").doing("cannot write", &marker)
 }
 
@@ -280,14 +280,14 @@ fn prune(site: &Site, current: &Path) {
         |p: &PathBuf| p.is_dir() && p.file_name().and_then(|n| n.to_str()).is_some_and(|n| n.starts_with("root-"));
     let mut roots: Vec<PathBuf> = entries.flatten().map(|e| e.path()).filter(is_root).collect();
     let last_used =
-        |root: &PathBuf| fs::metadata(marker(root)).and_then(|m| m.modified()).unwrap_or(SystemTime::UNIX_EPOCH);
+        |root: &PathBuf| fs::metadata(usage_marker(root)).and_then(|m| m.modified()).unwrap_or(SystemTime::UNIX_EPOCH);
     roots.sort_by_key(|r| std::cmp::Reverse(last_used(r)));
     let in_use = state::roots_in_use(site);
     let is_recent = |root: &PathBuf| last_used(root).elapsed().is_ok_and(|age| age < RECENT_USE);
     let needed =
         |root: &PathBuf| root == current || in_use.contains(root) || is_recent(root) || is_used_by_process(root);
     for root in roots.into_iter().skip(MAX_CACHED_ROOTS).filter(|root| !needed(root)) {
-        let _ = fs::remove_file(marker(&root));
+        let _ = fs::remove_file(usage_marker(&root));
         if let Err(error) = fs::remove_dir_all(&root) {
             tracing::warn!(root = %root.display(), %error, "cannot remove an old lab root filesystem");
         }

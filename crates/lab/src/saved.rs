@@ -11,7 +11,7 @@ use crate::command::run;
 use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::site::create_dir;
-use crate::state::{Kind, State, key_file, password_file};
+use crate::state::{HostKind, State, key_file, password_file};
 use crate::{Error, Lab, Result};
 
 impl Lab {
@@ -21,13 +21,13 @@ impl Lab {
         let names: Vec<String> = self.hosts().iter().map(|h| h.name.clone()).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let is_saveable = self.state.filesystems.is_empty() && self.state.saved.is_none();
-        if !is_saveable || self.hosts().iter().any(|h| h.kind == Kind::Vm) {
-            return Err(Error::NotToBeSaved(self.name().to_owned()));
+        if !is_saveable || self.hosts().iter().any(|h| h.kind == HostKind::Vm) {
+            return Err(Error::CannotSave(self.name().to_owned()));
         }
         self.kill_all(&names)?;
-        let lock = self.refresh()?;
+        let lock = self.lock_and_reload()?;
         create_dir(to, 0o700)?;
-        copy_logins(&self.dir, to)?;
+        copy_credentials(&self.dir, to)?;
         for host in &self.state.hosts {
             let (own, snapshot) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
             create_dir(snapshot.upper.parent().unwrap_or(to), 0o755)?;
@@ -35,7 +35,7 @@ impl Lab {
             fs::remove_dir_all(&own.work).doing("cannot remove", &own.work)?;
             own.create()?;
         }
-        shrink(to)?;
+        make_sparse(to)?;
         self.state.write(to)?;
         self.state.saved = Some(to.to_owned());
         self.state.save(&self.site)?;
@@ -46,20 +46,20 @@ impl Lab {
 
 /// Prepares the disks of a new lab that starts from a snapshot.
 pub(crate) fn prepare_from_saved(lab_dir: &Path, state: &State, saved: &Path) -> Result<()> {
-    copy_logins(saved, lab_dir)?;
+    copy_credentials(saved, lab_dir)?;
     state.hosts.iter().try_for_each(|host| Disk::of(lab_dir, host.index).create())
 }
 
 /// Makes large files sparse. Two thirds of the data are zeros preallocated by engines, which each lab that starts from
 /// the snapshot would have to copy.
-fn shrink(saved: &Path) -> Result<()> {
+fn make_sparse(saved: &Path) -> Result<()> {
     let path = saved.to_string_lossy();
     let args = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];
     run("shrinking the saved disks", "find", &args, &[]).map(drop)
 }
 
 /// Copies the key and the password that the hosts accept.
-fn copy_logins(from: &Path, to: &Path) -> Result<()> {
+fn copy_credentials(from: &Path, to: &Path) -> Result<()> {
     let key = [key_file(from), key_file(to)];
     let public = key.each_ref().map(|k| k.with_extension("pub"));
     for [from, to] in [key, public, [password_file(from), password_file(to)]] {

@@ -9,7 +9,7 @@ use crate::error::IoContext;
 
 pub(crate) const STATE_FILE: &str = "lab.json";
 /// Not a valid lab name, so it cannot collide with a lab's directory.
-const SAVED: &str = ".saved";
+const SAVED_DIR: &str = ".saved";
 const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
 
 /// The state and cache directories. Tests use their own, to avoid conflicts with other labs.
@@ -49,7 +49,7 @@ impl Site {
 
     /// The directory of saved labs. It is removed when all labs are taken down.
     pub fn saved(&self) -> PathBuf {
-        self.state.join(SAVED)
+        self.state.join(SAVED_DIR)
     }
 
     /// The sorted names of this site's labs, including those whose state is unreadable. Directories without a state
@@ -61,7 +61,7 @@ impl Site {
             .filter(|e| e.path().join(STATE_FILE).exists())
             .filter_map(|e| e.file_name().into_string().ok())
             .collect();
-        names.retain(|name| name != SAVED);
+        names.retain(|name| name != SAVED_DIR);
         names.sort();
         names
     }

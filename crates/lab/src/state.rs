@@ -26,7 +26,7 @@ pub enum Power {
 /// The virtualization type of a host.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Kind {
+pub enum HostKind {
     /// A systemd-nspawn container: quick, but with this machine's kernel, clock and page cache.
     #[default]
     Container,
@@ -36,12 +36,12 @@ pub enum Kind {
 
 /// The resources of an emulated host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Size {
+pub struct VmSize {
     pub processors: u32,
     pub mib: u32,
 }
 
-impl Default for Size {
+impl Default for VmSize {
     fn default() -> Self {
         Self { processors: 2, mib: 1024 }
     }
@@ -66,9 +66,9 @@ pub struct HostState {
     /// Counted from 1, in the order in which the hosts were given.
     pub index: usize,
     #[serde(default)]
-    pub kind: Kind,
+    pub kind: HostKind,
     #[serde(default)]
-    pub size: Size,
+    pub size: VmSize,
     pub power: Power,
 }
 

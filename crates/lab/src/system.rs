@@ -6,7 +6,7 @@ use crate::derived::Recipe;
 use crate::kernel::{self, Kernel};
 use crate::{Architecture, Error, Options, Profile, Release, Result, Site, root};
 
-const FOREIGN: &str = include_str!("foreign.sh");
+const FOREIGN_ARCH_SCRIPT: &str = include_str!("foreign.sh");
 
 /// The operating system of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,10 +41,11 @@ impl System {
     /// The recipe and the cache entry, unless this is Debian's own root filesystem.
     fn derived(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
         let Self { release, architecture, .. } = self;
-        let script = if architecture == Architecture::NATIVE { self.profile.script()? } else { FOREIGN.to_owned() };
+        let script =
+            if architecture == Architecture::NATIVE { self.profile.script()? } else { FOREIGN_ARCH_SCRIPT.to_owned() };
         let hash = root::recipe_hash(release, &base.file_name().unwrap_or_default().to_string_lossy(), &script);
         let doing = "adapting the lab's root filesystem";
-        let recipe = Recipe { doing, release, architecture, base: base.to_owned(), script };
+        let recipe = Recipe { operation: doing, release, architecture, base: base.to_owned(), script };
         Some((recipe, site.cache.join(format!("root-{hash}"))))
     }
 }

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use crate::command::{program, tail};
+use crate::command::{new_command, tail};
 use crate::error::IoContext;
 use crate::lab::Lab;
 use crate::state::Cut;
@@ -32,7 +32,7 @@ pub enum Undo {
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Order {
+struct UndoJob {
     what: Undo,
     after_ms: u64,
 }
@@ -46,7 +46,7 @@ pub struct Supervisor {
 }
 
 /// The environment variable with a supervisor's lab and job ID: `LAB/ID`.
-pub const ORDER: &str = "QUORATE_LAB_UNDO";
+pub const UNDO_JOB_ENV: &str = "QUORATE_LAB_UNDO";
 
 /// The timeout for a supervisor to lock its job file.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -55,25 +55,25 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const MAX_ATTEMPTS: usize = 60;
 
 /// Joins the cgroup in the first argument, and forks the command into a new session. The shell then exits.
-const LAUNCH: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec setsid --fork "$@""#;
+const LAUNCH_SCRIPT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec setsid --fork "$@""#;
 
 /// The handle of a waiting supervisor. Dropping it does not cancel the job, and neither does the death of this
 /// process.
 #[derive(Debug)]
 #[must_use = "the fault is undone when the time has come, unless the order is taken back"]
-pub struct Armed {
+pub struct UndoHandle {
     path: PathBuf,
-    order: File,
+    job_file: File,
 }
 
-impl Armed {
+impl UndoHandle {
     /// Cancels the job after the caller has reverted the fault. Waits for the supervisor to exit, so that an undo in
     /// progress completes first.
     pub fn disarm(self) -> Result<()> {
         remove(&self.path)?;
         // The supervisor holds the lock for as long as it lives.
-        self.order.lock().doing("cannot lock", &self.path)?;
-        remove(&log_of(&self.path))
+        self.job_file.lock().doing("cannot lock", &self.path)?;
+        remove(&log_path(&self.path))
     }
 }
 
@@ -88,62 +88,63 @@ impl Supervisor {
 impl Lab {
     /// Starts a supervisor that reverts a fault after this delay, and waits until it is ready. Call it before injecting
     /// the fault. Binaries other than `quorate` must use [`Lab::arm_undo_with`].
-    pub fn arm_undo(&self, after: Duration, action: Undo) -> Result<Armed> {
-        self.arm_undo_by(&Supervisor::current_binary(self.name())?, after, action)
+    pub fn arm_undo(&self, after: Duration, action: Undo) -> Result<UndoHandle> {
+        self.arm_undo_with(&Supervisor::current_binary(self.name())?, after, action)
     }
 
     /// Like [`Lab::arm_undo`], with a custom supervisor command.
     ///
     /// # Errors
     /// If the supervisor does not start. The job is then removed.
-    pub fn arm_undo_by(&self, supervisor: &Supervisor, after: Duration, what: Undo) -> Result<Armed> {
+    pub fn arm_undo_with(&self, supervisor: &Supervisor, after: Duration, what: Undo) -> Result<UndoHandle> {
         match &what {
             Undo::Start(hosts) | Undo::Resume(hosts) => hosts.iter().try_for_each(|h| self.host(h).map(drop))?,
             Undo::Heal(_) => {}
         }
         let id: String = rand::random::<[u8; 4]>().iter().map(|b| format!("{b:02x}")).collect();
-        let path = path_of(&self.dir, &id);
+        let path = job_path(&self.dir, &id);
         let after_ms = u64::try_from(after.as_millis()).unwrap_or(u64::MAX);
-        write(&path, &Order { what, after_ms })?;
-        let armed = Armed { order: File::open(&path).doing("cannot open", &path)?, path };
+        write(&path, &UndoJob { what, after_ms })?;
+        let armed = UndoHandle { job_file: File::open(&path).doing("cannot open", &path)?, path };
         match self.launch(supervisor, &id, &armed) {
             Ok(()) => Ok(armed),
             Err(error) => {
                 let _ = remove(&armed.path);
-                let _ = remove(&log_of(&armed.path));
+                let _ = remove(&log_path(&armed.path));
                 Err(error)
             }
         }
     }
 
-    fn launch(&self, supervisor: &Supervisor, id: &str, armed: &Armed) -> Result<()> {
-        let log = log_of(&armed.path);
+    fn launch(&self, supervisor: &Supervisor, id: &str, armed: &UndoHandle) -> Result<()> {
+        let log = log_path(&armed.path);
         let output = File::create(&log).doing("cannot write", &log)?;
         let errors = output.try_clone().doing("cannot write", &log)?;
-        let mut command = program("sh");
-        command.args(["-c", LAUNCH, "launch"]).arg(self.cgroups()?.supervisors()?);
+        let mut command = new_command("sh");
+        command.args(["-c", LAUNCH_SCRIPT, "launch"]).arg(self.lab_cgroup()?.create_supervisor_group()?);
         command.arg(&supervisor.program).args(&supervisor.args);
-        command.env(ORDER, format!("{}/{id}", self.name()));
+        command.env(UNDO_JOB_ENV, format!("{}/{id}", self.name()));
         command.env("QUORATE_LAB_STATE", &self.site.state).env("QUORATE_LAB_CACHE", &self.site.cache);
         command.current_dir("/").stdin(Stdio::null()).stdout(output).stderr(errors);
-        let status =
-            command.status().map_err(|e| Error::NotArmed { lab: self.name().to_owned(), output: e.to_string() });
+        let status = command
+            .status()
+            .map_err(|e| Error::SupervisorNotStarted { lab: self.name().to_owned(), output: e.to_string() });
         let start = Instant::now();
         while status.as_ref().is_ok_and(std::process::ExitStatus::success) && start.elapsed() < STARTUP_TIMEOUT {
-            match armed.order.try_lock_shared() {
+            match armed.job_file.try_lock_shared() {
                 Err(TryLockError::WouldBlock) => return Ok(()),
                 Err(TryLockError::Error(e)) => return Err(e).doing("cannot lock", &armed.path),
-                Ok(()) => armed.order.unlock().doing("cannot unlock", &armed.path)?,
+                Ok(()) => armed.job_file.unlock().doing("cannot unlock", &armed.path)?,
             }
             thread::sleep(POLL_INTERVAL / 4);
         }
         status?;
         let output = tail(&fs::read_to_string(&log).unwrap_or_default(), 3);
-        Err(Error::NotArmed { lab: self.name().to_owned(), output })
+        Err(Error::SupervisorNotStarted { lab: self.name().to_owned(), output })
     }
 
     /// The IDs of the jobs that were neither cancelled nor executed, for residue checks.
-    pub fn undo_orders(&self) -> Vec<String> {
+    pub fn pending_undo_jobs(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
         let ids = entries
             .filter_map(|e| Some(e.file_name().to_str()?.strip_prefix("undo-")?.strip_suffix(".json")?.to_owned()));
@@ -154,10 +155,10 @@ impl Lab {
 
     /// Cancels the scheduled heals of impairments. After a manual heal, they would end the next impairment early.
     pub fn cancel_heals(&self) -> Result<()> {
-        for path in self.undo_orders().iter().map(|id| path_of(&self.dir, id)) {
+        for path in self.pending_undo_jobs().iter().map(|id| job_path(&self.dir, id)) {
             let Ok(order) = File::open(&path) else { continue };
-            if let Ok(Order { what: Undo::Heal(Cut::Impaired { .. }), .. }) = serde_json::from_reader(&order) {
-                Armed { path, order }.disarm()?;
+            if let Ok(UndoJob { what: Undo::Heal(Cut::Impaired { .. }), .. }) = serde_json::from_reader(&order) {
+                UndoHandle { path, job_file: order }.disarm()?;
             }
         }
         Ok(())
@@ -181,13 +182,13 @@ impl Lab {
 /// # Errors
 /// If the job does not exist, or all attempts fail.
 pub fn supervise(site: &Site) -> Result<()> {
-    let lab_and_id = std::env::var(ORDER).unwrap_or_default();
+    let lab_and_id = std::env::var(UNDO_JOB_ENV).unwrap_or_default();
     let (lab, id) = lab_and_id.split_once('/').unwrap_or((&lab_and_id, ""));
-    let path = path_of(&site.lab_dir(lab), id);
+    let path = job_path(&site.lab_dir(lab), id);
     let file = File::open(&path).doing("cannot open the fault's undo record", &path)?;
     file.lock().doing("cannot lock", &path)?;
     let start = Instant::now();
-    let job: Order = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;
+    let job: UndoJob = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;
     while start.elapsed() < Duration::from_millis(job.after_ms) {
         if !path.exists() {
             return Ok(());
@@ -199,7 +200,7 @@ pub fn supervise(site: &Site) -> Result<()> {
         attempts_left -= 1;
         match Lab::open(site, lab).and_then(|mut lab| lab.undo(&job.what)) {
             Ok(()) => {
-                remove(&log_of(&path))?;
+                remove(&log_path(&path))?;
                 return remove(&path);
             }
             Err(error) if attempts_left == 0 => return Err(error),
@@ -212,15 +213,15 @@ pub fn supervise(site: &Site) -> Result<()> {
     Ok(())
 }
 
-fn path_of(lab_dir: &Path, id: &str) -> PathBuf {
+fn job_path(lab_dir: &Path, id: &str) -> PathBuf {
     lab_dir.join(format!("undo-{id}.json"))
 }
 
-fn log_of(job: &Path) -> PathBuf {
+fn log_path(job: &Path) -> PathBuf {
     job.with_extension("log")
 }
 
-fn write(path: &Path, job: &Order) -> Result<()> {
+fn write(path: &Path, job: &UndoJob) -> Result<()> {
     let bytes = serde_json::to_vec(job).map_err(std::io::Error::from).doing("cannot write", path)?;
     let file = File::create_new(path);
     file.and_then(|mut f| f.write_all(&bytes)).doing("cannot write", path)

@@ -2,9 +2,9 @@
 
 use crate::lab::Lab;
 use crate::names::Names;
-use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered, operator_address};
+use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered_hosts, operator_address};
 use crate::site::create_dir;
-use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_lab};
+use crate::state::{Emulation, HostKind, HostState, Power, State, lab_subnets, lock_lab};
 use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, subnets, vm};
 
 impl Lab {
@@ -25,9 +25,9 @@ impl Lab {
         if let Some(saved) = &lab.state.saved {
             saved::prepare_from_saved(&lab.dir, &lab.state, saved)?;
         } else {
-            let logins = disk::Logins::create(&lab.dir, &lab.state.root, &options.authorized)?;
+            let logins = disk::Credentials::create(&lab.dir, &lab.state.root, &options.authorized_keys)?;
             for host in &lab.state.hosts {
-                let emulated = emulated.as_ref().filter(|_| host.kind == Kind::Vm);
+                let emulated = emulated.as_ref().filter(|_| host.kind == HostKind::Vm);
                 let root = emulated.map_or(&lab.state.root, |(root, _)| root);
                 disk::prepare(&lab.dir, &lab.state, host, root, &logins)?;
                 if let Some((root, kernel)) = emulated {
@@ -35,8 +35,8 @@ impl Lab {
                 }
             }
         }
-        lab.state.hosts.iter().try_for_each(|host| lab.switch_on(host))?;
-        ready::wait(&lab.names, &lab.dir, &lab.state.cuts, &lab.state.hosts, options.deadline)?;
+        lab.state.hosts.iter().try_for_each(|host| lab.power_on(host))?;
+        ready::wait(&lab.names, &lab.dir, &lab.state.cuts, &lab.state.hosts, options.boot_timeout)?;
         drop(lock);
         Ok(lab)
     }
@@ -55,7 +55,7 @@ impl Lab {
         let (subnet, hosts, reserved) = match &options.hosts {
             Hosts::Count(count, requested) => {
                 let subnet = subnets::choose(*requested, &used)?;
-                (subnet, numbered(*count, subnet)?, Vec::new())
+                (subnet, numbered_hosts(*count, subnet)?, Vec::new())
             }
             Hosts::Listed { subnet, hosts, reserved } => {
                 (subnets::choose(Some(*subnet), &used)?, hosts.clone(), reserved.clone())
@@ -78,7 +78,7 @@ impl Lab {
             None => operator_address(subnet, &hosts, &reserved)?,
         };
         let hosts = hosts.into_iter().zip(1..).map(|(h, index)| HostState {
-            kind: if options.vms.contains(&h.name) { Kind::Vm } else { Kind::Container },
+            kind: if options.vms.contains(&h.name) { HostKind::Vm } else { HostKind::Container },
             size: options.vm_size,
             name: h.name,
             address: h.address,
@@ -88,7 +88,7 @@ impl Lab {
         });
         let mut hosts: Vec<_> = hosts.collect();
         used.push((subnet, format!("{subnet} of the lab's first network")));
-        let specs = saved_state.as_ref().map_or_else(|| options.networks.clone(), links::of_saved);
+        let specs = saved_state.as_ref().map_or_else(|| options.networks.clone(), links::saved_network_specs);
         let networks = links::allocate(&specs, &mut hosts, used)?;
         let names = Names::new(&site.state, &options.name);
         let state = State {
@@ -115,7 +115,7 @@ impl Lab {
                 _ => None,
             },
             volatile: options.volatile,
-            nested: options.nested.then(|| crate::nested::controllers(&names.bridge())).transpose()?,
+            nested: options.nested.then(|| crate::nested::v1_cgroups(&names.bridge())).transpose()?,
         };
         create_dir(&dir, 0o700)?;
         let lock = lock_lab(site, &options.name)?;

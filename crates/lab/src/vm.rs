@@ -14,7 +14,7 @@ use std::thread;
 use std::time::Duration;
 
 use crate::cgroup::Cgroup;
-use crate::command::{program, run};
+use crate::command::{new_command, run};
 use crate::disk::Disk;
 use crate::emulator::Emulator;
 use crate::error::IoContext;
@@ -35,7 +35,7 @@ const KERNEL_CMDLINE: &str = "root=/dev/nvme0n1 rw net.ifnames=0 loglevel=4 miti
 /// Builds a sparse disk image from the layers that a container would see. It runs in its own mount namespace, so a
 /// crash leaks no mount. With SELinux, the root is already labelled, but the host's own files and the kernel's layer
 /// are not.
-const MAKE_DISK: &str = r#"
+const MAKE_DISK_SCRIPT: &str = r#"
 set -eu
 mount -t overlay overlay -o "$1" "$2"
 if [ -e "$2/etc/selinux/config" ]; then
@@ -50,7 +50,7 @@ exec mke2fs -q -F -t ext4 -i 131072 -J size=64 -d "$2" "$3" 32G
 /// Joins the given cgroups, so that no process of the host is ever outside them, and executes QEMU with the given
 /// niceness, if permitted. It also sets the autogroup's niceness, because with autogrouping that of a process counts
 /// only within its session.
-const LAUNCH: &str = r#"
+const LAUNCH_SCRIPT: &str = r#"
 set -eu
 while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done
 shift
@@ -99,7 +99,8 @@ pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -
         disk.work.display()
     );
     let (mount, image) = (disk.mount.to_string_lossy(), files.disk.to_string_lossy());
-    let args = ["--mount", "--propagation", "private", "sh", "-c", MAKE_DISK, "make-disk", &layers, &mount, &image];
+    let args =
+        ["--mount", "--propagation", "private", "sh", "-c", MAKE_DISK_SCRIPT, "make-disk", &layers, &mount, &image];
     run("creating the disk of an emulated host", "unshare", &args, &[]).map(drop)
 }
 
@@ -112,8 +113,12 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
     let Emulator { program: emulator, hardware, threads, console, .. } = Emulator::of(state.emulation.architecture);
-    let mut command = program("sh");
-    command.args(["-c", LAUNCH, "launch"]).args(cgroup.create()?).args(["--", &niceness(state.hosts.len()), emulator]);
+    let mut command = new_command("sh");
+    command.args(["-c", LAUNCH_SCRIPT, "launch"]).args(cgroup.create()?).args([
+        "--",
+        &niceness(state.hosts.len()),
+        emulator,
+    ]);
     command.args(["-name", &names.machine(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
     command.args(hardware).args(["-accel", &format!("tcg,thread={threads},tb-size=512")]);
     command
@@ -121,13 +126,14 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         .arg(&files.kernel);
     let security = if state.emulation.selinux { " security=selinux" } else { "" };
     command.args(["-append", &format!("{KERNEL_CMDLINE} console={console}{security}")]);
-    command.args(["-chardev", &format!("file,id=console,append=on,path={}", option(&disk.console))]);
+    command.args(["-chardev", &format!("file,id=console,append=on,path={}", escape_qemu_path(&disk.console))]);
     command.args(["-serial", "chardev:console"]);
     // The guest sees a disk with a cache that it must flush; a flush becomes an fsync on this machine.
-    let drive = format!("if=none,id=disk,format=raw,cache=writeback,file={}", option(&files.disk));
+    let drive = format!("if=none,id=disk,format=raw,cache=writeback,file={}", escape_qemu_path(&files.disk));
     command.args(["-drive", &drive, "-device", "nvme,serial=disk,drive=disk"]);
     for number in host.networks() {
-        let netdev = format!("tap,id=cable{number},script=no,downscript=no,ifname={}", names.cable(host.index, number));
+        let netdev =
+            format!("tap,id=cable{number},script=no,downscript=no,ifname={}", names.host_interface(host.index, number));
         let nic = format!("virtio-net-pci,netdev=cable{number},mac={}", names.mac(host.index, number));
         command.args(["-netdev", &netdev, "-device", &nic]);
     }
@@ -144,18 +150,18 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
 }
 
 /// Escapes the commas of a path for use in a QEMU option.
-fn option(path: &Path) -> String {
+fn escape_qemu_path(path: &Path) -> String {
     path.to_string_lossy().replace(',', ",,")
 }
 
 /// The command that runs `argv` in the host as root. It uses SSH, because the network is the only access.
 pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
-    let obstacle = if cgroup.frozen() {
+    let obstacle = if cgroup.is_frozen() {
         Some(("paused", "resume it first"))
-    } else if !cgroup.populated() {
+    } else if !cgroup.is_populated() {
         Some(("dead", "start it first"))
-    } else if faults::isolated(host, &state.cuts) {
+    } else if faults::is_isolated(host, &state.cuts) {
         Some(("cut off", "an emulated host is reached through the lab's network only: heal it first"))
     } else {
         None
@@ -163,7 +169,7 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
     if let Some((state_name, hint)) = obstacle {
         return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: state_name, hint });
     }
-    let mut command = program("sh");
+    let mut command = new_command("sh");
     command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
     let known = Files::of(lab_dir, host).known_hosts;
     command.arg("ssh").arg("-i").arg(key_file(lab_dir)).args([
@@ -200,6 +206,6 @@ mod tests {
 
     #[test]
     fn commas_in_paths_are_escaped() {
-        assert_eq!(option(Path::new("/a,b/disk")), "/a,,b/disk");
+        assert_eq!(escape_qemu_path(Path::new("/a,b/disk")), "/a,,b/disk");
     }
 }

@@ -28,7 +28,7 @@ fn options(site: &Site, name: &str, count: usize) -> Options {
     Options { site: site.clone(), ..Options::new(name, count) }
 }
 
-fn banner(lab: &Lab, host: &str) -> bool {
+fn has_ssh_banner(lab: &Lab, host: &str) -> bool {
     let address = SocketAddr::from((lab.host(host).unwrap().address, 22));
     let Ok(mut stream) = TcpStream::connect_timeout(&address, Duration::from_secs(1)) else { return false };
     stream.set_read_timeout(Some(Duration::from_secs(1))).unwrap();
@@ -42,17 +42,17 @@ fn ping(lab: &Lab, from: &str, to: &str) -> bool {
 }
 
 /// ARP retries once per second, so the first ping after a cut may time out.
-fn reaches(lab: &Lab, from: &str, to: &str) -> bool {
+fn ping_with_retries(lab: &Lab, from: &str, to: &str) -> bool {
     (0..3).any(|_| ping(lab, from, to))
 }
 
-fn greets(lab: &Lab, host: &str) -> bool {
-    (0..3).any(|_| banner(lab, host))
+fn ssh_with_retries(lab: &Lab, host: &str) -> bool {
+    (0..3).any(|_| has_ssh_banner(lab, host))
 }
 
 /// Serializes the tests that `down_all` affects. It also removes other tests' leftovers, and one test must find its
 /// own.
-fn sweeping() -> fs::File {
+fn lock_down_all() -> fs::File {
     let binary = fs::File::open(std::env::current_exe().unwrap()).unwrap();
     binary.lock().unwrap();
     binary
@@ -63,7 +63,7 @@ fn health(lab: &Lab) -> Vec<Health> {
 }
 
 /// All remnants of a lab on the machine, found by its names.
-fn traces(names: &Names, site: &Site) -> Vec<String> {
+fn leftovers(names: &Names, site: &Site) -> Vec<String> {
     let output = |program: &str, args: &[&str]| {
         String::from_utf8(Command::new(program).args(args).output().unwrap().stdout).unwrap()
     };
@@ -94,7 +94,7 @@ fn a_lab_supports_commands_faults_and_removal() {
 
     // Every host answers, has its own identity, and runs no engine.
     for host in ["node1", "node2", "node3"] {
-        assert!(banner(&lab, host), "{host}");
+        assert!(has_ssh_banner(&lab, host), "{host}");
         assert_eq!(lab.exec(host, &["hostname"]).unwrap().stdout.trim(), host);
         let running = lab.exec(host, &["systemctl", "is-system-running", "--wait"]).unwrap();
         assert_eq!(running.stdout.trim(), "running", "{host}");
@@ -145,7 +145,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     lab.start("node2").unwrap();
     assert_eq!(lab.exec("node2", &["cat", "/root/kept"]).unwrap().stdout, "kept\n");
     assert!(lab.exec("node2", &["test", "-f", "/var/lib/elsewhere/ibdata1"]).unwrap().ok());
-    assert!(reaches(&lab, "node1", "node2"));
+    assert!(ping_with_retries(&lab, "node1", "node2"));
 
     // A shutdown stops and continues every process, including a command that the lab is running.
     let stopped = "(until grep -q '^State:.T' /proc/$$/status; do sleep 0.1; done; kill -CONT $$) & kill -STOP $$";
@@ -158,7 +158,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     let has_rebooted = || {
         lab.status().unwrap()[1].pid.is_some_and(|p| Some(p) != before)
             && !boot(&lab).is_empty()
-            && banner(&lab, "node2")
+            && has_ssh_banner(&lab, "node2")
     };
     let retry = Retry::new(Duration::from_secs(30), Duration::from_millis(100));
     assert!(retry.until_true(has_rebooted), "node2 did not reboot");
@@ -172,7 +172,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     assert!(!lab.exec("node1", &["arping", "-c1", "-w1", "-I", "host0", &target]).unwrap().ok());
     assert!(matches!(lab.exec("node3", &["true"]), Err(Error::WrongState { .. })));
     lab.resume("node3").unwrap();
-    assert!(reaches(&lab, "node1", "node3"));
+    assert!(ping_with_retries(&lab, "node1", "node3"));
     let ticks = "rm -f /run/tick; until test -f /run/tick; do sleep 0.05; done";
     assert!(lab.exec("node3", &["timeout", "10", "sh", "-c", ticks]).unwrap().ok());
 
@@ -180,41 +180,45 @@ fn a_lab_supports_commands_faults_and_removal() {
     let one = |name: &str| vec![name.to_owned()];
     lab.cut(Cut::Between(one("node1"), one("node2"))).unwrap();
     assert!(!ping(&lab, "node1", "node2") && !ping(&lab, "node2", "node1"));
-    assert!(reaches(&lab, "node1", "node3") && reaches(&lab, "node2", "node3") && greets(&lab, "node1"));
+    assert!(
+        ping_with_retries(&lab, "node1", "node3")
+            && ping_with_retries(&lab, "node2", "node3")
+            && ssh_with_retries(&lab, "node1")
+    );
     lab.kill("node1").unwrap();
     lab.start("node1").unwrap();
     assert!(!ping(&lab, "node1", "node2"));
     assert_eq!(lab.status().unwrap()[0].cut_from, ["node2"]);
     lab.heal().unwrap();
-    assert!(reaches(&lab, "node1", "node2"));
+    assert!(ping_with_retries(&lab, "node1", "node2"));
     lab.cut(Cut::Between(vec!["node1".into(), OPERATOR.into()], one("node3"))).unwrap();
-    assert!(!ping(&lab, "node1", "node3") && !banner(&lab, "node3") && !ping(&lab, "node3", OPERATOR));
-    assert!(reaches(&lab, "node2", "node3"));
+    assert!(!ping(&lab, "node1", "node3") && !has_ssh_banner(&lab, "node3") && !ping(&lab, "node3", OPERATOR));
+    assert!(ping_with_retries(&lab, "node2", "node3"));
     lab.heal().unwrap();
     lab.cut(Cut::Host("node1".into())).unwrap();
     assert_eq!(health(&lab)[0], Health::Cut);
-    assert!(!banner(&lab, "node1") && !ping(&lab, "node2", "node1"));
+    assert!(!has_ssh_banner(&lab, "node1") && !ping(&lab, "node2", "node1"));
     lab.pause("node1").unwrap();
     lab.resume("node1").unwrap();
     assert_eq!(health(&lab)[0], Health::Cut);
     lab.heal().unwrap();
-    assert!(greets(&lab, "node1"));
+    assert!(ssh_with_retries(&lab, "node1"));
     assert!(matches!(lab.cut(Cut::Host("nobody".into())), Err(Error::NoSuchHost { .. })));
 
     // Removal leaves nothing behind, even with a paused host, a cut and a command still running.
     lab.cut(Cut::Host("node2".into())).unwrap();
     lab.exec("node1", &["sh", "-c", "sleep 1000 >/dev/null 2>&1 &"]).unwrap();
     lab.pause("node3").unwrap();
-    assert!(!traces(&names, &site).is_empty());
+    assert!(!leftovers(&names, &site).is_empty());
     drop(lab);
-    assert_eq!(traces(&names, &site), [] as [String; 0]);
+    assert_eq!(leftovers(&names, &site), [] as [String; 0]);
 }
 
 /// Runs in its own network namespace and only looks up routes, so that a failure sends no packets.
 #[test]
 fn traffic_stays_on_the_machine_after_the_lab_is_removed() {
     // `down_all` in the machine's namespace would treat this lab as a leftover, because it cannot see its bridge.
-    let _lock = sweeping();
+    let _lock = lock_down_all();
     let (_dir, site) = site();
     // Building the hosts' root needs the machine's network.
     drop(LabGuard::up(options(&site, "confined", 1)).unwrap());
@@ -240,7 +244,7 @@ fn checks_the_routes_of_a_lab() {
         let hosts = Hosts::Count(1, subnet.parse().ok());
         let lab = LabGuard::up(Options { hosts, ..options(&site, "confined", 1) }).unwrap();
         let host = lab.hosts()[0].address.to_string();
-        assert!(greets(&lab, "node1") && !uses_uplink(&format!("203.0.113.1 from {host} iif {bridge}")));
+        assert!(ssh_with_retries(&lab, "node1") && !uses_uplink(&format!("203.0.113.1 from {host} iif {bridge}")));
         drop(lab);
         assert_eq!(uses_uplink(&host), !is_blocked, "{subnet}");
     }
@@ -258,7 +262,7 @@ fn concurrent_labs_are_independent() {
         (first.join().unwrap(), second.join().unwrap())
     });
     assert_ne!(first.subnet(), second.subnet());
-    assert!(banner(&first, "node1") && banner(&second, "node1"));
+    assert!(has_ssh_banner(&first, "node1") && has_ssh_banner(&second, "node1"));
     // The machine does not route between the labs.
     let other = second.host("node1").unwrap().address.to_string();
     if fs::read_to_string("/proc/sys/net/ipv4/ip_forward").unwrap().trim() == "0" {
@@ -269,7 +273,7 @@ fn concurrent_labs_are_independent() {
     assert!(matches!(Lab::up(taken), Err(Error::SubnetTaken { .. })));
     assert!(!site.lab_dir("third").exists());
     drop(first);
-    assert!(banner(&second, "node2"));
+    assert!(has_ssh_banner(&second, "node2"));
     assert!(lab::down(&other_site, "second").unwrap());
     assert!(!lab::down(&other_site, "second").unwrap());
 }
@@ -293,7 +297,7 @@ fn a_lab_starts_from_saved_disks() {
     let inspect = "cat /root/word; ls /etc/motd /srv; cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub";
     let saved_content = sh(&first, inspect);
     assert_eq!(saved_content, format!("kept\n/srv:\nmoved\n{identity}"));
-    assert!(matches!(first.save(&site.saved().join("two")), Err(Error::NotToBeSaved(_))));
+    assert!(matches!(first.save(&site.saved().join("two")), Err(Error::CannotSave(_))));
 
     let from_saved = || Options { hosts: Hosts::Saved(saved.clone()), ..options(&site, "second", 0) };
     assert!(matches!(Lab::up(from_saved()), Err(Error::SubnetTaken { .. })), "its addresses are in use");
@@ -307,7 +311,7 @@ fn a_lab_starts_from_saved_disks() {
     assert_eq!(fs::read_to_string(layer.path().join("changed")).unwrap(), "of the layer\n");
     assert_eq!([second.key_file(), second.password_file()].map(|f| fs::read(f).unwrap()), [key, password]);
     assert_eq!(site.lab_names(), ["second"]);
-    let _lock = sweeping();
+    let _lock = lock_down_all();
     assert_eq!(lab::down_all(&site).unwrap(), ["second"]);
     assert!(!site.saved().exists());
 }
@@ -328,7 +332,7 @@ fn a_killed_volatile_host_keeps_its_files() {
 
 #[test]
 fn leftovers_of_a_killed_process_are_removed() {
-    let _lock = sweeping();
+    let _lock = lock_down_all();
     let (_dir, site) = site();
     // A child process creates the lab, and is killed halfway through.
     let binary = std::env::current_exe().unwrap();
@@ -347,9 +351,9 @@ fn leftovers_of_a_killed_process_are_removed() {
     );
     child.kill().unwrap();
     child.wait().unwrap();
-    assert!(!traces(&names, &site).is_empty());
+    assert!(!leftovers(&names, &site).is_empty());
     assert!(lab::down_all(&site).unwrap().contains(&"orphan".to_owned()));
-    assert_eq!(traces(&names, &site), [] as [String; 0]);
+    assert_eq!(leftovers(&names, &site), [] as [String; 0]);
 
     // A lab without a directory is still found by its names. A lab of another site is not removed.
     let (_other_dir, other_site) = self::site();
@@ -357,8 +361,8 @@ fn leftovers_of_a_killed_process_are_removed() {
     std::mem::forget(LabGuard::up(options(&site, "orphan", 1)).unwrap());
     fs::remove_dir_all(site.lab_dir("orphan")).unwrap();
     assert!(lab::down_all(&site).unwrap().contains(&names.bridge()));
-    assert_eq!(traces(&names, &site), [] as [String; 0]);
-    assert!(banner(&neighbour, "node1"));
+    assert_eq!(leftovers(&names, &site), [] as [String; 0]);
+    assert!(has_ssh_banner(&neighbour, "node1"));
 }
 
 #[test]

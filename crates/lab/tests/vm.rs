@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use lab::names::Names;
-use lab::{Architecture, Cut, Error, Health, Kind, Lab, LabGuard, Options, Profile, Site};
+use lab::{Architecture, Cut, Error, Health, HostKind, Lab, LabGuard, Options, Profile, Site};
 
 fn private_site() -> (tempfile::TempDir, Site) {
     // Not in /tmp, which may be a tmpfs, which cannot hold an overlay.
@@ -16,12 +16,12 @@ fn private_site() -> (tempfile::TempDir, Site) {
 
 #[test]
 fn a_killed_emulated_host_loses_unflushed_writes() {
-    behaves_like_a_machine(Architecture::X86_64);
+    check_vm_commands_and_faults(Architecture::X86_64);
 }
 
 #[test]
 fn a_killed_arm_host_loses_unflushed_writes() {
-    behaves_like_a_machine(Architecture::Aarch64);
+    check_vm_commands_and_faults(Architecture::Aarch64);
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn selinux_is_enforced_from_boot_and_denials_are_logged() {
     assert_eq!(sh(&lab, denied), "denied\nlogged\n");
 }
 
-fn behaves_like_a_machine(vm_architecture: Architecture) {
+fn check_vm_commands_and_faults(vm_architecture: Architecture) {
     let (_dir, site) = private_site();
     let options = |vm: &str| Options {
         site: site.clone(),
@@ -56,7 +56,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     assert!(matches!(Lab::up(Options { filesystems, ..options("node1") }), Err(Error::VmFilesystem(_))));
 
     let mut lab = LabGuard::up(options("node1")).unwrap();
-    assert_eq!(lab.hosts().iter().map(|h| h.kind).collect::<Vec<_>>(), [Kind::Vm, Kind::Container]);
+    assert_eq!(lab.hosts().iter().map(|h| h.kind).collect::<Vec<_>>(), [HostKind::Vm, HostKind::Container]);
     let sh = |lab: &Lab, host: &str, script: &str| lab.exec(host, &["sh", "-c", script]).unwrap();
     let health = |lab: &Lab| lab.status().unwrap()[0].health;
 

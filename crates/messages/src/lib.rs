@@ -42,7 +42,7 @@ impl Language {
     }
 
     /// The Fluent bundle with this crate's messages and those of all components.
-    fn texts(self) -> &'static Bundle {
+    fn bundle(self) -> &'static Bundle {
         static ENGLISH: LazyLock<Bundle> = LazyLock::new(|| Language::English.build_bundle());
         static CHINESE: LazyLock<Bundle> = LazyLock::new(|| Language::Chinese.build_bundle());
         match self {
@@ -83,7 +83,7 @@ fn look_up(language: Language, id: &str, values: &Values<'_>) -> Option<String> 
     let (message, attribute) = id.split_once('.').map_or((id, None), |(message, attribute)| (message, Some(attribute)));
     let arguments: FluentArgs<'_> = values.iter().map(|(k, v)| (k.clone(), v.clone())).collect();
     [language, Language::English].into_iter().find_map(|language| {
-        let bundle = language.texts();
+        let bundle = language.bundle();
         let message = bundle.get_message(message)?;
         let pattern = match attribute {
             Some(attribute) => message.get_attribute(attribute)?.value(),
@@ -95,7 +95,7 @@ fn look_up(language: Language, id: &str, values: &Values<'_>) -> Option<String> 
 
 /// Converts digits to a number, so that a message can select a plural form. Values that would not round-trip, such as
 /// `007` or a transaction ID, remain strings.
-fn value(text: &str) -> FluentValue<'_> {
+fn fluent_value(text: &str) -> FluentValue<'_> {
     let number =
         text.len() <= 15 && text.bytes().all(|b| b.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
     match text.parse::<u64>() {
@@ -105,7 +105,7 @@ fn value(text: &str) -> FluentValue<'_> {
 }
 
 /// Formats milliseconds since 1970 as a UTC date and time.
-pub fn clock(ms: i64) -> String {
+pub fn format_utc(ms: i64) -> String {
     time::OffsetDateTime::from_unix_timestamp(ms / 1000)
         .map(|t| {
             format!(
@@ -122,15 +122,15 @@ pub fn clock(ms: i64) -> String {
 }
 
 /// A rewrite that is applied to every message before it is shown.
-type Revise = Arc<dyn Fn(&str) -> String + Send + Sync>;
+type RewriteFn = Arc<dyn Fn(&str) -> String + Send + Sync>;
 
 /// Formats messages in one language.
 #[derive(Clone)]
 pub struct Texts {
     language: Language,
-    revise: Option<Revise>,
+    rewrite: Option<RewriteFn>,
     /// The subjects that make up the capability `control`, if the cluster file has services in it.
-    control: Arc<OnceLock<Vec<String>>>,
+    control_subjects: Arc<OnceLock<Vec<String>>>,
 }
 
 impl Texts {
@@ -142,11 +142,11 @@ impl Texts {
             .unwrap_or_default();
         let wanted = requested.map_or(from_environment, str::to_owned).to_lowercase();
         let language = if wanted.starts_with("zh") { Language::Chinese } else { Language::English };
-        Self { language, revise: None, control: Arc::default() }
+        Self { language, rewrite: None, control_subjects: Arc::default() }
     }
 
     /// Makes later messages refer to the capability `control` by the names of this cluster's services.
-    pub fn name_services_of(&self, cluster: &model::Cluster) {
+    pub fn set_service_names(&self, cluster: &model::Cluster) {
         let control = model::Capability::Control;
         // The services of a platform are parts of its control plane, unless Quorate runs them.
         let is_control_service =
@@ -157,7 +157,7 @@ impl Texts {
             subjects.insert(0, control.id().to_owned());
         }
         // Only the first call has an effect, because a command works on one cluster.
-        let _ = self.control.set(subjects);
+        let _ = self.control_subjects.set(subjects);
     }
 
     /// The name of a service (`service/NAME`), or of a capability without its services.
@@ -171,7 +171,7 @@ impl Texts {
 
     /// The name of a whole capability.
     pub fn capability(&self, id: &str) -> String {
-        match self.control.get().filter(|_| id == model::Capability::Control.id()) {
+        match self.control_subjects.get().filter(|_| id == model::Capability::Control.id()) {
             Some(subjects) => subjects.iter().map(|id| self.subject(id)).collect::<Vec<_>>().join(" + "),
             None => self.subject(id),
         }
@@ -189,19 +189,19 @@ impl Texts {
 
     /// Sets a rewrite that is applied to every message.
     #[must_use]
-    pub fn revised(self, revise: impl Fn(&str) -> String + Send + Sync + 'static) -> Self {
-        Self { revise: Some(Arc::new(revise)), ..self }
+    pub fn with_rewrite(self, revise: impl Fn(&str) -> String + Send + Sync + 'static) -> Self {
+        Self { rewrite: Some(Arc::new(revise)), ..self }
     }
 
     /// Texts with the same rewrite in another language, and without the service names of a cluster.
     #[must_use]
     pub fn in_language(&self, language: &str) -> Self {
-        Self { revise: self.revise.clone(), ..Self::choose(Some(language)) }
+        Self { rewrite: self.rewrite.clone(), ..Self::choose(Some(language)) }
     }
 
     /// Applies the rewrite to text that was formatted without it.
-    pub fn revise(&self, text: &str) -> String {
-        self.revise.as_ref().map_or_else(|| text.to_owned(), |revise| revise(text))
+    pub fn apply_rewrite(&self, text: &str) -> String {
+        self.rewrite.as_ref().map_or_else(|| text.to_owned(), |revise| revise(text))
     }
 
     /// Applies the rewrite to a command line, as if it were quoted in a message.
@@ -209,7 +209,7 @@ impl Texts {
         if !line.starts_with("quorate ") || line.contains(['`', '\\']) {
             return line.to_owned();
         }
-        self.revise(&format!("`{line}`")).trim_matches('`').to_owned()
+        self.apply_rewrite(&format!("`{line}`")).trim_matches('`').to_owned()
     }
 
     /// The commands that a note asks the operator to run.
@@ -229,13 +229,13 @@ impl Texts {
 
     /// Like [`Self::get`], but `None` if the message is missing.
     pub fn find(&self, id: &str, arguments: &[(&'static str, String)]) -> Option<String> {
-        let values: Values<'_> = arguments.iter().map(|(k, v)| (Cow::Borrowed(*k), value(v))).collect();
+        let values: Values<'_> = arguments.iter().map(|(k, v)| (Cow::Borrowed(*k), fluent_value(v))).collect();
         self.look_up(id, &values)
     }
 
     fn look_up(&self, id: &str, values: &Values<'_>) -> Option<String> {
         let text = look_up(self.language, id, values)?;
-        Some(match &self.revise {
+        Some(match &self.rewrite {
             Some(revise) => revise(&text),
             None => text,
         })
@@ -249,12 +249,12 @@ impl Texts {
             None if name == "lines" && str::contains(text, "quorate ") => {
                 FluentValue::from(self.commands(note).join("\n"))
             }
-            None => self.translate_code(name, text).map_or_else(|| value(text), FluentValue::from),
+            None => self.translate_code(name, text).map_or_else(|| fluent_value(text), FluentValue::from),
         };
         let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), translate(k, v))).collect();
         for (milliseconds, name) in [("at_ms", "at"), ("since_ms", "since")] {
             if let Some(at) = note.args.get(milliseconds).and_then(|ms| ms.parse().ok()) {
-                values.insert(Cow::Borrowed(name), FluentValue::from(clock(at)));
+                values.insert(Cow::Borrowed(name), FluentValue::from(format_utc(at)));
             }
         }
         if let Some(affected) = note.args.get(components::AFFECTED) {
@@ -265,7 +265,7 @@ impl Texts {
         }
         let mut text = self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string());
         if let Some(command) = note.args.get(INSTEAD_OF_APPLY) {
-            text = text.replace(&self.revise("`quorate apply`"), &self.revise(&format!("`{command}`")));
+            text = text.replace(&self.apply_rewrite("`quorate apply`"), &self.apply_rewrite(&format!("`{command}`")));
         }
         let key = note.args.get(FILE_KEY).map(|key| format!("{key}: "));
         let causes =
@@ -279,7 +279,8 @@ impl Texts {
             let items = code.split(", ").map(|item| self.translate_code(kind, item).unwrap_or_else(|| item.to_owned()));
             Some(items.collect::<Vec<_>>().join(", "))
         };
-        let services_only = self.control.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
+        let services_only =
+            self.control_subjects.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
         let kind = match argument {
             "capabilities" => return list("capability"),
             "componentList" => return list("component"),
@@ -392,7 +393,7 @@ mod tests {
             let texts = Texts::choose(Some(language));
             let refusal = Note::new("stop-loses").with("capabilities", "control").with("down", "none");
             let guarded = texts.note(&refusal.clone().with(components::AFFECTED, "service/wiki"));
-            texts.name_services_of(&cluster);
+            texts.set_service_names(&cluster);
             for text in [guarded, texts.note(&refusal), texts.capability("control")] {
                 assert!(text.contains("wiki") && !text.contains(&texts.plain("capability-control")), "{text}");
             }
@@ -433,8 +434,9 @@ mod tests {
     fn a_note_can_suggest_a_command_other_than_apply() {
         let note = Note::new("database-silent").with("error", "-").with(INSTEAD_OF_APPLY, "quorate node readdress");
         for language in ["en", "zh"] {
-            let texts = Texts::choose(Some(language))
-                .revised(|text| text.replace("apply`", "apply a.yaml`").replace("readdress`", "readdress a.yaml`"));
+            let texts = Texts::choose(Some(language)).with_rewrite(|text| {
+                text.replace("apply`", "apply a.yaml`").replace("readdress`", "readdress a.yaml`")
+            });
             let text = texts.note(&note);
             assert!(text.contains("`quorate node readdress a.yaml`") && !text.contains("apply"), "{text}");
         }

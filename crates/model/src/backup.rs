@@ -116,10 +116,10 @@ impl Schedule {
                 (1..=12).contains(&hours).then_some(())?;
                 24u8.is_multiple_of(hours).then_some(Self::Every { hours })
             }
-            ["daily", at] => time(at).map(|(hour, minute)| Self::Daily { hour, minute }),
+            ["daily", at] => parse_time(at).map(|(hour, minute)| Self::Daily { hour, minute }),
             ["weekly", day, at] => {
                 let day = DAYS.iter().position(|d| *d == day.to_lowercase())?;
-                time(at).map(|(hour, minute)| Self::Weekly { day: day.try_into().unwrap_or(0), hour, minute })
+                parse_time(at).map(|(hour, minute)| Self::Weekly { day: day.try_into().unwrap_or(0), hour, minute })
             }
             _ => None,
         }
@@ -148,7 +148,7 @@ impl Schedule {
     }
 }
 
-fn time(text: &str) -> Option<(u8, u8)> {
+fn parse_time(text: &str) -> Option<(u8, u8)> {
     let (hour, minute) = text.split_once(':')?;
     let number = |t: &str| (t.len() == 2 && t.bytes().all(|b| b.is_ascii_digit())).then(|| t.parse::<u8>().ok())?;
     let (hour, minute) = (number(hour)?, number(minute)?);

@@ -31,7 +31,7 @@ pub enum Capability {
 
 impl Capability {
     /// The capabilities that a service in the cluster file may declare.
-    pub const OF_SERVICES: [Self; 9] = [
+    pub const FOR_SERVICES: [Self; 9] = [
         Self::Control,
         Self::Coordination,
         Self::Database,
@@ -60,6 +60,6 @@ impl Capability {
     }
 
     pub fn from_id(id: &str) -> Option<Self> {
-        Self::OF_SERVICES.into_iter().chain([Self::Platform]).find(|c| c.id() == id)
+        Self::FOR_SERVICES.into_iter().chain([Self::Platform]).find(|c| c.id() == id)
     }
 }

@@ -20,7 +20,7 @@ impl Charset {
     pub const ALL: [Self; 5] = [Self::Utf8mb4, Self::Utf8, Self::Latin1, Self::Gbk, Self::Ascii];
 
     /// The name in the cluster file and in SQL.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Utf8mb4 => "utf8mb4",
             Self::Utf8 => "utf8",
@@ -30,15 +30,15 @@ impl Charset {
         }
     }
 
-    pub fn from_word(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|c| c.word() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|c| c.as_str() == name)
     }
 
     /// Whether a collation belongs to this character set, based on the prefix of its name.
     pub fn has_collation(self, collation: &str) -> bool {
         let rest = match self {
             Self::Utf8 => collation.strip_prefix("utf8mb3").or_else(|| collation.strip_prefix("utf8")),
-            _ => collation.strip_prefix(self.word()),
+            _ => collation.strip_prefix(self.as_str()),
         };
         rest.is_some_and(|r| {
             r.len() > 1 && r.starts_with('_') && r.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')

@@ -27,7 +27,7 @@ pub enum DatabaseTlsMode {
 impl DatabaseTlsMode {
     pub const ALL: [Self; 5] = [Self::Preferred, Self::Required, Self::VerifyCa, Self::VerifyIdentity, Self::Disabled];
 
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Preferred => "preferred",
             Self::Required => "required",

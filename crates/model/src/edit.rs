@@ -17,10 +17,13 @@ use crate::{raw, yaml};
 
 /// Removes hosts from the file. Returns `None` if the file must be edited manually.
 pub fn without_hosts(text: &str, leaving: &[&str]) -> Option<String> {
-    let hosts = names(text)?;
+    let hosts = host_names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
-    let entries: Option<Vec<_>> =
-        hosts.iter().filter(|(name, _)| leaving.contains(&name.as_str())).map(|(_, at)| entry(&lines, *at)).collect();
+    let entries: Option<Vec<_>> = hosts
+        .iter()
+        .filter(|(name, _)| leaving.contains(&name.as_str()))
+        .map(|(_, at)| entry_lines(&lines, *at))
+        .collect();
     let entries = entries?;
     let should_keep = |line: &usize| !entries.iter().any(|e| e.contains(line));
     let mut changed: String = (0..lines.len()).filter(should_keep).map(|line| lines[line]).collect();
@@ -53,15 +56,18 @@ fn range_with_separator(list: &[At<String>], at: usize) -> Option<Range<usize>> 
 
 /// Appends a host to the list. Returns `None` if the file must be edited manually.
 pub fn with_host(text: &str, name: &str, address: IpAddr, roles: &[Role]) -> Option<String> {
-    let hosts = names(text)?;
+    let hosts = host_names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
-    let last = entry(&lines, hosts.last()?.1)?;
+    let last = entry_lines(&lines, hosts.last()?.1)?;
     let first_line = lines.get(last.start)?;
     let indent = first_line.get(..indent(first_line))?;
     let newline = if first_line.ends_with("\r\n") { "\r\n" } else { "\n" };
-    let roles: Vec<_> = roles.iter().map(|role| role.word()).collect();
-    let new =
-        format!("{indent}- {{ name: {}, address: {address}, roles: [{}] }}{newline}", scalar(name), roles.join(", "));
+    let roles: Vec<_> = roles.iter().map(|role| role.as_str()).collect();
+    let new = format!(
+        "{indent}- {{ name: {}, address: {address}, roles: [{}] }}{newline}",
+        yaml_scalar(name),
+        roles.join(", ")
+    );
     let (before, after) = (lines.get(..last.end)?.concat(), lines.get(last.end..)?.concat());
     let gap = if before.ends_with('\n') { "" } else { newline };
     let changed = format!("{before}{gap}{new}{after}");
@@ -74,7 +80,7 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
     let source = Source::new(text);
     let file: raw::File = yaml::read(&source.text).ok()?;
     let host = file.spec.hosts.value.iter().find(|h| h.name.value == former)?;
-    let mut edits = [(host.name.span, scalar(name)), (host.address.span, address.to_string())];
+    let mut edits = [(host.name.span, yaml_scalar(name)), (host.address.span, address.to_string())];
     edits.sort_by_key(|(span, _)| std::cmp::Reverse(span.offset));
     let mut changed = source.text.to_string();
     for (span, new) in edits {
@@ -90,7 +96,7 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
         };
         problems.0.into_iter().map(|problem| problem.span).find(is_former_name).filter(|_| former != name)
     }) {
-        changed.replace_range(span.offset..span.offset + span.len, &scalar(name));
+        changed.replace_range(span.offset..span.offset + span.len, &yaml_scalar(name));
     }
     let names = file.spec.hosts.value.iter().map(|h| if h.name.value == former { name } else { h.name.value.as_str() });
     has_hosts(&changed, names).then_some(changed)
@@ -105,12 +111,12 @@ pub fn with_pending_successor(
     without: Option<Role>,
 ) -> Option<String> {
     let next = with_replaces_key(next, former, successor, without)?;
-    let (hosts, next_hosts) = (names(text)?, names(&next)?);
+    let (hosts, next_hosts) = (host_names(text)?, host_names(&next)?);
     let index_of = |hosts: &[(String, Span)], host: &str| hosts.iter().position(|(name, _)| name == host);
     let (lines, next_lines): (Vec<&str>, Vec<&str>) = (text.split_inclusive('\n').collect(), next.lines().collect());
     let at = index_of(&hosts, former)?;
-    let former_entry = entry(&lines, hosts.get(at)?.1)?;
-    let new = next_lines.get(entry(&next_lines, next_hosts.get(index_of(&next_hosts, successor)?)?.1)?)?;
+    let former_entry = entry_lines(&lines, hosts.get(at)?.1)?;
+    let new = next_lines.get(entry_lines(&next_lines, next_hosts.get(index_of(&next_hosts, successor)?)?.1)?)?;
     let (outer, next_indent) = (" ".repeat(indent(lines.get(former_entry.start)?)), indent(new.first()?));
     let reindent = |line: &&str| format!("{outer}{}\n", line.get(next_indent.min(indent(line))..).unwrap_or_default());
     let before = lines.get(..former_entry.end)?.concat();
@@ -132,14 +138,14 @@ fn with_replaces_key(text: &str, former: &str, successor: &str, without: Option<
     let host = file.spec.hosts.value.iter().find(|h| h.name.value == successor)?;
     let mut edits = Vec::new();
     if let Some(earlier) = &host.replaces {
-        edits.push((earlier.span.offset..earlier.span.offset + earlier.span.len, scalar(former)));
+        edits.push((earlier.span.offset..earlier.span.offset + earlier.span.len, yaml_scalar(former)));
     } else {
         let name = host.name.span;
         let (offset, separator) = addresses::insertion_after(&text, name.offset..name.offset + name.len)?;
-        edits.push((offset..offset, format!("{separator}replaces: {}", scalar(former))));
+        edits.push((offset..offset, format!("{separator}replaces: {}", yaml_scalar(former))));
     }
     let roles = &host.roles.value;
-    if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_word(&role.value) == without) {
+    if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_name(&role.value) == without) {
         edits.push((range_with_separator(roles, at)?, String::new()));
     }
     edits.sort_by_key(|(range, _)| std::cmp::Reverse(range.start));
@@ -161,7 +167,7 @@ pub fn with_signer(text: &str, signer: &str) -> Option<String> {
 }
 
 /// Quotes a name if other YAML parsers could read it as a number, a boolean or null.
-fn scalar(name: &str) -> String {
+fn yaml_scalar(name: &str) -> String {
     let is_number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))
         && name.bytes().any(|b| b.is_ascii_digit());
     let is_keyword =
@@ -170,14 +176,14 @@ fn scalar(name: &str) -> String {
 }
 
 /// The host names with their positions.
-fn names(text: &str) -> Option<Vec<(String, Span)>> {
+fn host_names(text: &str) -> Option<Vec<(String, Span)>> {
     let file: raw::File = yaml::read(&Source::new(text).text).ok()?;
     Some(file.spec.hosts.value.into_iter().map(|h| (h.name.value, h.name.span)).collect())
 }
 
 fn has_hosts<'n>(text: &str, expected: impl Iterator<Item = impl AsRef<str> + 'n>) -> bool {
     let expected: Vec<String> = expected.map(|name| name.as_ref().to_owned()).collect();
-    names(text).is_some_and(|now| now.into_iter().map(|(name, _)| name).eq(expected))
+    host_names(text).is_some_and(|now| now.into_iter().map(|(name, _)| name).eq(expected))
 }
 
 fn indent(line: &str) -> usize {
@@ -185,7 +191,7 @@ fn indent(line: &str) -> usize {
 }
 
 /// The lines of the list entry that contains the host name at this position.
-fn entry(lines: &[&str], name: Span) -> Option<Range<usize>> {
+fn entry_lines(lines: &[&str], name: Span) -> Option<Range<usize>> {
     let at = usize::try_from(name.line).ok()?.checked_sub(1)?;
     let name_line = lines.get(at)?;
     let starts_entry = |line: &str| line.trim_start().starts_with("- ");

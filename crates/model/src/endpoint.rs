@@ -59,7 +59,7 @@ impl Owner {
 
     pub const ALL: [Self; 2] = [Self::Quorate, Self::Platform];
 
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Quorate => "quorate",
             Self::Platform => "platform",
@@ -107,7 +107,7 @@ pub enum BalancerKind {
 impl BalancerKind {
     pub const ALL: [Self; 3] = [Self::Lvs, Self::Maxscale, Self::Haproxy];
 
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Lvs => "lvs",
             Self::Maxscale => "maxscale",
@@ -120,8 +120,8 @@ impl BalancerKind {
         matches!(self, Self::Haproxy)
     }
 
-    pub fn from_word(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|t| t.word() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|t| t.as_str() == name)
     }
 }
 

@@ -52,7 +52,7 @@ pub enum SourceEntry {
 
 impl Listing {
     /// Each entry with its path in a copy at `root`. A directory precedes its contents.
-    pub fn under<'a>(&'a self, root: &'a Path) -> impl DoubleEndedIterator<Item = (PathBuf, &'a SourceEntry)> {
+    pub fn entries_under<'a>(&'a self, root: &'a Path) -> impl DoubleEndedIterator<Item = (PathBuf, &'a SourceEntry)> {
         // Joining the empty path would append a slash.
         self.0.iter().map(|(path, entry)| (if path.is_empty() { root.to_owned() } else { root.join(path) }, entry))
     }

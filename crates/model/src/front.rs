@@ -46,7 +46,7 @@ impl Scheduler {
     pub const ALL: [Self; 5] = [Self::Rr, Self::Wrr, Self::Lc, Self::Wlc, Self::Sh];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Rr => "rr",
             Self::Wrr => "wrr",

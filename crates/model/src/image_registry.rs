@@ -19,25 +19,25 @@ pub struct ImageRegistry {
 
 impl ImageRegistry {
     /// The name prefix of registry secrets.
-    pub const SECRETS: &str = "image-registry/";
+    pub const SECRET_PREFIX: &str = "image-registry/";
 
     pub fn password_secret(&self) -> String {
-        format!("{}{}/password", Self::SECRETS, self.address)
+        format!("{}{}/password", Self::SECRET_PREFIX, self.address)
     }
 
     /// The CA is stored with the secrets so that operators who lack the file can still apply.
     pub fn ca_secret(&self) -> String {
-        format!("{}{}/ca", Self::SECRETS, self.address)
+        format!("{}{}/ca", Self::SECRET_PREFIX, self.address)
     }
 
     /// The names of this registry's secrets.
-    pub fn secrets(&self) -> impl Iterator<Item = String> + use<> {
+    pub fn secret_names(&self) -> impl Iterator<Item = String> + use<> {
         let password = self.account.as_ref().map(|_| self.password_secret());
         password.into_iter().chain(self.ca_file.as_ref().map(|_| self.ca_secret()))
     }
 
     /// Whether containerd needs settings other than its default, HTTPS with the host's CAs.
-    pub fn has_own_transport(&self) -> bool {
+    pub fn has_custom_transport(&self) -> bool {
         self.plain_http || self.ca_file.is_some()
     }
 

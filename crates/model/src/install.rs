@@ -31,7 +31,7 @@ pub struct Install {
 
 impl Install {
     /// The default version of Helm. Quorate needs the post-renderers of version 4, which also receive hooks.
-    pub const HELM: Version = Version(4, 2, 0);
+    pub const DEFAULT_HELM_VERSION: Version = Version(4, 2, 0);
     pub const TIMEOUT_S: u64 = 1800;
 }
 
@@ -72,7 +72,7 @@ impl fmt::Debug for InstallInputs {
 }
 
 /// Parses a Helm or Kubernetes document as YAML 1.1. An empty document is `null`. The error is a line number.
-pub fn parse_foreign_yaml(text: &str) -> Result<Value, usize> {
+pub fn parse_kubernetes_yaml(text: &str) -> Result<Value, usize> {
     if crate::yaml::is_blank(text) { Ok(Value::Null) } else { crate::yaml::read_foreign(text) }
 }
 

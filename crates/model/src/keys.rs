@@ -21,7 +21,7 @@ use crate::yaml::{self, At};
 static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
 /// All unknown keys in file order, up to the first syntax error. `first` is the key at which the parser stopped.
-pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
+pub(crate) fn unknown_keys(text: &str, first: &Problem) -> Vec<Problem> {
     let mut found = KeyFindings::in_file(text).unknown;
     found.sort_by_key(|problem| problem.span);
     // The schema lists the expected keys alphabetically. Use the parser's order, which is that of the documentation.
@@ -38,16 +38,16 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 }
 
 /// Warnings for keys that are present but have no value.
-pub fn without_value(text: &str) -> Vec<FileWarning> {
+pub fn empty_key_warnings(text: &str) -> Vec<FileWarning> {
     let mut found = KeyFindings::default();
     // Use no schema, so that this also works for a bundle recipe.
     let source = Source::new(text);
-    let _ = yaml::read_with(&source.text, Keys { root: &Value::Null, here: None, found: &mut found });
+    let _ = yaml::read_with(&source.text, KeyVisitor { root: &Value::Null, schema: None, found: &mut found });
     let to_warning = |(parents, key): (Vec<String>, At<String>)| {
         let parents: Vec<&str> = parents.iter().map(String::as_str).collect();
         let misread =
             |kind: &'static str| FileWarning::Misread { kind, args: vec![("line", key.span.line.to_string())] };
-        if values::INLINE.iter().any(|root| parents.starts_with(root)) {
+        if values::INLINE_VALUE_PATHS.iter().any(|root| parents.starts_with(root)) {
             // Here a null removes a setting, which is intended if it is spelled out.
             let rest = source.text.get(key.span.offset + key.span.len..).unwrap_or_default();
             let value = rest.trim_start_matches(['"', '\'', ':', ' ', '\t']);
@@ -76,7 +76,7 @@ impl KeyFindings {
     fn in_file(text: &str) -> Self {
         let (schema, mut found): (&Value, _) = (&SCHEMA, Self::default());
         // Errors are ignored, because the main parse reports them.
-        let _ = yaml::read_with(text, Keys { root: schema, here: Some(schema), found: &mut found });
+        let _ = yaml::read_with(text, KeyVisitor { root: schema, schema: Some(schema), found: &mut found });
         found
     }
 }
@@ -84,22 +84,23 @@ impl KeyFindings {
 /// Whether this key belongs directly under `spec`.
 pub(crate) fn is_spec_key(key: &str) -> bool {
     let spec =
-        Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut KeyFindings::default() }.resolved();
+        KeyVisitor { root: &SCHEMA, schema: SCHEMA.pointer("/properties/spec"), found: &mut KeyFindings::default() }
+            .resolved();
     spec.and_then(|spec| spec.get("properties")?.get(key)).is_some()
 }
 
 /// A visitor that compares one value of the file with its part of the schema.
-struct Keys<'s, 'f> {
+struct KeyVisitor<'s, 'f> {
     root: &'s Value,
     /// `None` allows any value.
-    here: Option<&'s Value>,
+    schema: Option<&'s Value>,
     found: &'f mut KeyFindings,
 }
 
-impl<'s> Keys<'s, '_> {
+impl<'s> KeyVisitor<'s, '_> {
     /// The part of the schema that lists the keys or items, after resolving references and nullable wrappers.
     fn resolved(&self) -> Option<&'s Value> {
-        let mut schema = self.here?;
+        let mut schema = self.schema?;
         loop {
             schema = if let Some(name) = schema.get("$ref").and_then(Value::as_str) {
                 self.root.pointer(name.strip_prefix('#')?)?
@@ -112,7 +113,7 @@ impl<'s> Keys<'s, '_> {
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
+impl<'de> DeserializeSeed<'de> for KeyVisitor<'_, '_> {
     /// Whether the value is not null.
     type Value = bool;
 
@@ -131,7 +132,7 @@ impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
     }
 }
 
-impl<'de> Visitor<'de> for Keys<'_, '_> {
+impl<'de> Visitor<'de> for KeyVisitor<'_, '_> {
     type Value = bool;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -155,7 +156,7 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
                 .or(additional.filter(|additional| additional.is_object()))
                 .or(here.and_then(|here| here.get("items")));
             self.found.path.push(key.value.clone());
-            let has_value = map.next_value_seed(Keys { root: self.root, here, found: self.found })?;
+            let has_value = map.next_value_seed(KeyVisitor { root: self.root, schema: here, found: self.found })?;
             self.found.path.pop();
             if !has_value {
                 self.found.empty.push((self.found.path.clone(), key));
@@ -166,7 +167,7 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<bool, A::Error> {
         let here = self.resolved().and_then(|here| here.get("items"));
-        while list.next_element_seed(Keys { root: self.root, here, found: self.found })?.is_some() {}
+        while list.next_element_seed(KeyVisitor { root: self.root, schema: here, found: self.found })?.is_some() {}
         Ok(true)
     }
 
@@ -205,17 +206,17 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{FileWarning, Preset, parse, preset, without_value};
+    use crate::{FileWarning, Preset, empty_key_warnings, parse, preset};
 
     #[test]
     fn keys_without_a_value_are_reported() {
         let text = preset(Preset::ThreeNode);
-        assert_eq!(without_value(text), []);
+        assert_eq!(empty_key_warnings(text), []);
         let more = "  notify:\n  services:\n    - { name: a, role: control, run: { once: , command: [/a], files: { a: \"b:\\n\" } } }\n";
         let empty = |key: &str, line: usize| {
-            FileWarning::NoValue(key.to_owned(), crate::yaml::number(text.lines().count() + line))
+            FileWarning::NoValue(key.to_owned(), crate::yaml::saturating_u32(text.lines().count() + line))
         };
-        assert_eq!(without_value(&format!("{text}{more}")), [empty("notify", 1), empty("once", 3)]);
+        assert_eq!(empty_key_warnings(&format!("{text}{more}")), [empty("notify", 1), empty("once", 3)]);
     }
 
     #[test]

@@ -98,7 +98,7 @@ impl Kubernetes {
     /// The pod failover time of new clusters, which is also the minimum.
     pub const FAILOVER_S: u64 = 60;
     /// The official sources of the Kubernetes binaries and images.
-    pub const PROGRAMS: &str = "https://dl.k8s.io/release";
+    pub const BINARIES_URL: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";
 
     /// The roles of the hosts that run pods. Rainbond's gateways and builders are pods too.
@@ -129,7 +129,7 @@ impl Kubernetes {
     }
 
     /// The service IP at a fixed offset in the service network: 1 is the Kubernetes API, 10 is DNS.
-    pub fn service(&self, offset: u32) -> Ipv4Addr {
+    pub fn service_ip(&self, offset: u32) -> Ipv4Addr {
         Ipv4Addr::from_bits(self.services.network().to_bits() + offset)
     }
 }

@@ -58,13 +58,13 @@ pub use database_tls::{DatabaseTls, DatabaseTlsMode};
 pub use file_source::{FileSource, Listing, SourceContents, SourceEntry};
 pub use front::{Lvs, Scheduler, Tls};
 pub use image_registry::ImageRegistry;
-pub use install::{ChartLocation, Install, InstallInputs, ObjectPatch, parse_foreign_yaml};
-pub use keys::without_value;
+pub use install::{ChartLocation, Install, InstallInputs, ObjectPatch, parse_kubernetes_yaml};
+pub use keys::empty_key_warnings;
 pub use kubernetes::{Kubernetes, NetworkPlugin, Taint, is_label_value};
 pub use manifest::{Manifest, ManifestContents, ManifestObject};
 pub use mask::mask_secrets;
-pub use notify::{Channel, Email, Hook, MailTls, Notify};
-pub use platform::{Offline, Platform, PlatformKind, bootstrap_ports};
+pub use notify::{Channel, Email, MailTls, Notify, WebhookKind};
+pub use platform::{InstallationMedia, Platform, PlatformKind, bootstrap_ports};
 pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
 pub use raw::one_or_more;
@@ -72,7 +72,7 @@ pub use registry::{Bootstrap, BootstrapDns, DnsServer};
 pub use schema::schema;
 pub use service::{
     ACCOUNT_SECRET, BackendTls, BackendTrust, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount,
-    ServicePlace,
+    ServicePlacement,
 };
 pub use service_network::ServiceLink;
 pub use site_certificate::SiteCertificate;
@@ -82,7 +82,7 @@ pub use time::Time;
 pub use types::*;
 use typos::source::Source;
 pub use upstream::{RuntimeVersions, Upstream, Version};
-pub use values::{parse_values, values_mistakes};
+pub use values::{lint_values, parse_values};
 
 /// Largest cluster file that is read, in bytes.
 pub const MAX_BYTES: usize = yaml::MAX_BYTES;
@@ -119,7 +119,7 @@ pub fn read<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Problems> {
 
 /// Replaces problems with their root causes, maps their positions to the original text, and masks secrets.
 fn explain_problems(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
-    let causes = typos::cause::Causes::new(&source.text);
+    let causes = typos::cause::RootCauseFinder::new(&source.text);
     let explain = |problem: Problem| {
         let mut problem = causes.root_cause(problem);
         problem.span = source.span(problem.span);
@@ -138,7 +138,7 @@ fn explain_parse_error(problem: Problem, text: &str) -> Vec<Problem> {
     if yaml::is_blank(text) {
         return vec![codes::YAML_EMPTY.at(problem.span)];
     }
-    if let Some(other) = typos::other_tool::problem(text) {
+    if let Some(other) = typos::other_tool::detect(text) {
         return vec![other];
     }
     let header = check::header_problems(text);
@@ -146,6 +146,6 @@ fn explain_parse_error(problem: Problem, text: &str) -> Vec<Problem> {
         return header;
     }
     let is_key_error = [codes::UNKNOWN_KEY.id, codes::COMPOSE_KEY.id].contains(&problem.code);
-    let unknown = if is_key_error { keys::unknown(text, &problem) } else { Vec::new() };
+    let unknown = if is_key_error { keys::unknown_keys(text, &problem) } else { Vec::new() };
     if unknown.is_empty() { vec![problem] } else { unknown }
 }

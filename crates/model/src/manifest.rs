@@ -46,7 +46,7 @@ struct Header {
 }
 
 #[derive(Deserialize)]
-struct Named {
+struct NamedObject {
     metadata: Metadata,
 }
 
@@ -82,7 +82,8 @@ impl ManifestObject {
 
     /// Whether server-side apply can address it: it has a literal name, or is a list of objects.
     pub fn is_applicable(&self) -> bool {
-        let has_name = crate::yaml::read_foreign::<Named>(&self.text).is_ok_and(|it| !it.metadata.name.is_empty());
+        let has_name =
+            crate::yaml::read_foreign::<NamedObject>(&self.text).is_ok_and(|it| !it.metadata.name.is_empty());
         // Flux has a real resource of the kind `Kustomization`, in another group.
         let is_kustomization = crate::yaml::read_foreign::<Header>(&self.text)
             .is_ok_and(|header| header.api_version.starts_with("kustomize.config.k8s.io/"));
@@ -109,7 +110,7 @@ mod tests {
     fn a_quoted_scalar_may_continue_without_indentation() {
         let text = "apiVersion: v1\nkind: A\nspec:\n  description: 'one\n  two'\n";
         let objects = ManifestObject::split("a.yaml", text).unwrap();
-        assert_eq!(crate::parse_foreign_yaml(&objects[0].text).unwrap()["spec"]["description"], "one two");
+        assert_eq!(crate::parse_kubernetes_yaml(&objects[0].text).unwrap()["spec"]["description"], "one two");
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub struct Notify {
 pub enum Channel {
     /// The URL contains a token, so it is also a secret. `secret` signs the messages.
     Hook {
-        kind: Hook,
+        kind: WebhookKind,
         url: SecretSource,
         secret: Option<SecretSource>,
     },
@@ -31,7 +31,7 @@ pub enum Channel {
 /// The kind of an HTTP destination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Hook {
+pub enum WebhookKind {
     Webhook,
     Dingtalk,
     Feishu,
@@ -68,7 +68,7 @@ impl MailTls {
     pub const ALL: [Self; 3] = [Self::Starttls, Self::Implicit, Self::None];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Starttls => "starttls",
             Self::Implicit => "implicit",
@@ -79,27 +79,27 @@ impl MailTls {
 
 impl Channel {
     /// The name prefix of channel secrets.
-    pub const SECRETS: &str = "notify/";
+    pub const SECRET_PREFIX: &str = "notify/";
 
     /// The channel's key in the cluster file.
-    pub const fn word(&self) -> &'static str {
+    pub const fn name(&self) -> &'static str {
         match self {
-            Self::Hook { kind: Hook::Webhook, .. } => "webhook",
-            Self::Hook { kind: Hook::Dingtalk, .. } => "dingtalk",
-            Self::Hook { kind: Hook::Feishu, .. } => "feishu",
-            Self::Hook { kind: Hook::Wecom, .. } => "wecom",
+            Self::Hook { kind: WebhookKind::Webhook, .. } => "webhook",
+            Self::Hook { kind: WebhookKind::Dingtalk, .. } => "dingtalk",
+            Self::Hook { kind: WebhookKind::Feishu, .. } => "feishu",
+            Self::Hook { kind: WebhookKind::Wecom, .. } => "wecom",
             Self::Email(_) => "email",
         }
     }
 
     /// The name of its URL among the cluster's secrets. It cannot collide with an account name.
-    pub fn url_name(&self) -> String {
-        format!("{}{}-url", Self::SECRETS, self.word())
+    pub fn url_secret_name(&self) -> String {
+        format!("{}{}-url", Self::SECRET_PREFIX, self.name())
     }
 
     /// The name of its password or signing secret among the cluster's secrets.
     pub fn secret_name(&self) -> String {
-        format!("{}{}-secret", Self::SECRETS, self.word())
+        format!("{}{}-secret", Self::SECRET_PREFIX, self.name())
     }
 
     /// The names and sources of its secrets.
@@ -108,7 +108,7 @@ impl Channel {
             Self::Hook { url, secret, .. } => (Some(url), secret.as_ref()),
             Self::Email(email) => (None, email.login.as_ref().map(|(_, password)| password)),
         };
-        let named = [(self.url_name(), url), (self.secret_name(), secret)];
+        let named = [(self.url_secret_name(), url), (self.secret_name(), secret)];
         named.into_iter().filter_map(|(name, source)| Some((name, source?))).collect()
     }
 }

@@ -69,14 +69,14 @@ impl Platform {
     }
 
     /// Whether its installer is grctl (Rainbond 5.1).
-    pub fn by_grctl(self) -> bool {
+    pub fn is_installed_by_grctl(self) -> bool {
         self.kind == PlatformKind::Rainbond && self.version == Some((5, 1))
     }
 }
 
 /// Paths of DCE's installation media on each bootstrap host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Offline {
+pub struct InstallationMedia {
     pub directory: String,
     pub iso: String,
     pub packages: String,
@@ -102,7 +102,7 @@ impl PlatformKind {
     pub const ALL: [Self; 5] = [Self::Cloudpods, Self::Rainbond, Self::Rancher, Self::Kubernetes, Self::Dce];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Cloudpods => "cloudpods",
             Self::Rainbond => "rainbond",
@@ -112,8 +112,8 @@ impl PlatformKind {
         }
     }
 
-    pub fn from_word(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|k| k.word() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|k| k.as_str() == name)
     }
 
     /// Whether its control plane keeps its state in etcd.

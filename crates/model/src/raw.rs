@@ -30,7 +30,7 @@ pub(crate) use control_plane::{Audit, KubeComponent, Oidc};
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
 pub use engines::one_or_more;
-pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};
+pub(crate) use forms::{CommandLine, Entries, FileEntry, FileValue, OrText};
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use install::Install;
 pub(crate) use node_sources::{ImageRegistry, Upstream};
@@ -46,7 +46,7 @@ pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;
 
 use crate::types::{BalancerKind, Firewall, Owner, Role};
-use crate::yaml::{At, Written};
+use crate::yaml::{At, OptionalKey};
 
 /// A Quorate cluster file.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -204,11 +204,11 @@ pub(crate) struct Ssh {
     /// Example: `{ address: jump.example.com }`
     pub bastion: Option<Bastion>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub passphrase: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub passphrase: Option<At<DiscardedSecret>>,
 }
 
 /// Privilege escalation with sudo.
@@ -220,8 +220,8 @@ pub(crate) struct Sudo {
     /// Default: no password (NOPASSWD)
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
 }
 
 /// An SSH jump host.
@@ -248,11 +248,11 @@ pub(crate) struct Bastion {
     /// Source of the login password, used instead of a key.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub passphrase: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub passphrase: Option<At<DiscardedSecret>>,
 }
 
 /// A network.
@@ -409,9 +409,9 @@ pub(crate) struct Endpoint {
     ///
     /// Default: none
     /// Example: `{}`
-    #[serde(default, deserialize_with = "crate::yaml::written")]
+    #[serde(default, deserialize_with = "crate::yaml::optional_key")]
     #[schemars(with = "Option<Tls>")]
-    pub tls: Written<At<Tls>>,
+    pub tls: OptionalKey<At<Tls>>,
     /// With `through: lvs`: settings of the directors.
     ///
     /// Example: `{ scheduler: rr }`
@@ -485,16 +485,16 @@ enum Scalar {
 
 /// A value that must not be stored, such as a password. Only its presence and position are kept.
 #[derive(Debug)]
-pub(crate) struct Hidden;
+pub(crate) struct DiscardedSecret;
 
-impl Hidden {
+impl DiscardedSecret {
     /// Records the key even if YAML sees no value, as with a password that begins with `!`, `&` or `#`.
     fn deserialize_present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<At<Self>>, D::Error> {
         At::deserialize(deserializer).map(Some)
     }
 }
 
-impl<'de> Deserialize<'de> for Hidden {
+impl<'de> Deserialize<'de> for DiscardedSecret {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         IgnoredAny::deserialize(deserializer).map(|_| Self)
     }

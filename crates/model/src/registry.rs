@@ -49,7 +49,7 @@ pub struct DnsServer {
 
 impl Bootstrap {
     /// The name of the TSIG key among the cluster's secrets.
-    pub const DNS_KEY: &str = "bootstrap/dns-key";
+    pub const DNS_KEY_SECRET: &str = "bootstrap/dns-key";
     /// The name of the upload password among the cluster's secrets.
     pub const UPLOAD_PASSWORD_SECRET: &str = "bootstrap/upload";
 
@@ -65,7 +65,7 @@ impl Cluster {
     }
 
     /// The endpoint in front of the pair.
-    pub fn pair_endpoint(&self) -> Option<&Endpoint> {
+    pub fn bootstrap_pair_endpoint(&self) -> Option<&Endpoint> {
         self.endpoints.iter().find(|endpoint| endpoint.pair && !endpoint.former)
     }
 }

@@ -2,7 +2,7 @@
 
 use granit_parser::ErrorKind;
 
-pub(crate) fn detail(kind: &ErrorKind) -> &'static str {
+pub(crate) fn error_keyword(kind: &ErrorKind) -> &'static str {
     match kind {
         ErrorKind::UnclosedFlowCollection { .. }
         | ErrorKind::UnexpectedEofFlowSequence

@@ -19,7 +19,7 @@ pub(crate) const DEFAULT_START_S: u32 = 60;
 pub struct Service {
     /// Unique in the file; a DNS label.
     pub name: String,
-    pub place: ServicePlace,
+    pub place: ServicePlacement,
     /// The capability that depends on the service.
     pub capability: Capability,
     /// `None` if the service is managed externally.
@@ -52,7 +52,7 @@ pub struct ServiceAccount {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum ServicePlace {
+pub enum ServicePlacement {
     /// On these hosts, of which at least `needs` must work; 1 ≤ `needs` ≤ their number.
     Hosts { hosts: Vec<HostName>, needs: usize },
     /// Outside the cluster's hosts.
@@ -125,7 +125,7 @@ impl Runtime {
     pub const ALL: [Self; 2] = [Self::Podman, Self::Docker];
 
     /// The name in the cluster file, which is also the name of the binary.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Podman => "podman",
             Self::Docker => "docker",
@@ -219,7 +219,7 @@ impl Protocol {
     pub const ALL: [Self; 4] = [Self::Http, Self::Websocket, Self::Grpc, Self::Tcp];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Http => "http",
             Self::Websocket => "websocket",
@@ -233,13 +233,13 @@ impl Service {
     /// The hosts that run it; empty for an external service.
     pub fn hosts(&self) -> &[HostName] {
         match &self.place {
-            ServicePlace::Hosts { hosts, .. } => hosts,
-            ServicePlace::External { .. } => &[],
+            ServicePlacement::Hosts { hosts, .. } => hosts,
+            ServicePlacement::External { .. } => &[],
         }
     }
 
     /// The name of one of its secrets among the cluster's secrets. It cannot collide with an account name.
-    pub fn secret(&self, name: &str) -> String {
+    pub fn secret_name(&self, name: &str) -> String {
         format!("service/{}/{name}", self.name)
     }
 
@@ -303,8 +303,8 @@ impl Cluster {
         self.services.iter().flat_map(|service| {
             let secrets = service.run.iter().flat_map(|run| &run.secrets);
             let account =
-                service.account.iter().map(|account| (service.secret(ACCOUNT_SECRET), Some(&account.password)));
-            secrets.map(|(name, source)| (service.secret(name), source.as_ref())).chain(account)
+                service.account.iter().map(|account| (service.secret_name(ACCOUNT_SECRET), Some(&account.password)));
+            secrets.map(|(name, source)| (service.secret_name(name), source.as_ref())).chain(account)
         })
     }
 

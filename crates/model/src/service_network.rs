@@ -53,7 +53,7 @@ impl Cluster {
     }
 
     /// The host's own address on the interface that a virtual IP belongs on.
-    pub fn address_alongside(&self, host: &Host, vip: IpAddr) -> IpAddr {
+    pub fn address_on_vip_interface(&self, host: &Host, vip: IpAddr) -> IpAddr {
         self.service_link(host, vip).map_or(host.address, |link| link.address)
     }
 }

@@ -15,21 +15,21 @@ pub struct SiteCertificate<'c> {
 
 impl<'c> SiteCertificate<'c> {
     /// The name prefix of certificate secrets.
-    pub const SECRETS: &'static str = "tls/";
+    pub const SECRET_PREFIX: &'static str = "tls/";
 
     fn new(endpoint: Option<&'c Endpoint>, (certificate, key): &'c (PathBuf, PathBuf)) -> Self {
         Self { endpoint, certificate, key }
     }
 
     /// The names of the certificate and of the key among the cluster's secrets.
-    pub fn secrets(&self) -> [String; 2] {
+    pub fn secret_names(&self) -> [String; 2] {
         // An endpoint may be called `console`, but its name has no dot.
         let owner = self.endpoint.map_or("spec.console", |endpoint| endpoint.name.as_str());
-        ["certificate", "key"].map(|part| format!("{}{owner}/{part}", Self::SECRETS))
+        ["certificate", "key"].map(|part| format!("{}{owner}/{part}", Self::SECRET_PREFIX))
     }
 
     /// The key of the cluster file that refers to it.
-    pub fn file_key(&self) -> String {
+    pub fn cluster_file_key(&self) -> String {
         self.endpoint.map_or_else(|| "console.tls".to_owned(), |endpoint| format!("endpoints[{}].tls", endpoint.name))
     }
 }

@@ -64,7 +64,7 @@ impl NfsVersion {
     pub const ALL: [Self; 5] = [Self::V3, Self::V4, Self::V40, Self::V41, Self::V42];
 
     /// The version as in the cluster file and in mount options.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::V3 => "3",
             Self::V4 => "4",

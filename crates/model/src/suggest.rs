@@ -30,7 +30,7 @@ const SYNONYMS: [(&str, &[&str]); 22] = [
 ];
 
 /// Compose keys and `docker run` options without an equivalent, grouped by the keyword of their hint.
-const COMPOSE: [(&str, &[&str]); 11] = [
+const UNSUPPORTED_COMPOSE_KEYS: [(&str, &[&str]); 11] = [
     ("build", &["build", "pull_policy", "pull", "platform"]),
     ("order", &["depends_on", "links", "link"]),
     ("env", &["env_file", "secrets"]),
@@ -60,7 +60,7 @@ const COMPOSE: [(&str, &[&str]); 11] = [
 ];
 
 pub(crate) fn compose_advice(key: &str) -> Option<&'static str> {
-    COMPOSE.iter().find(|(_, keys)| keys.contains(&key)).map(|(advice, _)| *advice)
+    UNSUPPORTED_COMPOSE_KEYS.iter().find(|(_, keys)| keys.contains(&key)).map(|(advice, _)| *advice)
 }
 
 /// The candidate that other tools call `word`.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::types::{Cluster, Host, Role};
 
 /// With five sources, clients tolerate two wrong ones. More would only add traffic.
-const SOURCES: usize = 5;
+const MAX_SOURCES: usize = 5;
 
 /// Settings of time synchronisation that Quorate manages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,6 @@ impl Cluster {
         let has_control_hosts = self.hosts.iter().any(|host| host.roles.contains(&Role::Control));
         let is_eligible =
             |host: &&Host| self.time.is_some() && (!has_control_hosts || host.roles.contains(&Role::Control));
-        self.hosts.iter().filter(is_eligible).take(SOURCES).collect()
+        self.hosts.iter().filter(is_eligible).take(MAX_SOURCES).collect()
     }
 }

@@ -42,7 +42,7 @@ impl Version {
     }
 
     /// The upstream part of a package's version, such as `1.6.20~ds1-1`.
-    pub fn of_package(text: &str) -> Option<Self> {
+    pub fn from_package_version(text: &str) -> Option<Self> {
         let text = text.split_once(':').map_or(text, |(_epoch, rest)| rest);
         Self::parse(text.split(|c: char| !c.is_ascii_digit() && c != '.').next()?)
     }

@@ -7,11 +7,11 @@ use serde_json::Value;
 
 use crate::codes;
 use crate::problem::Problem;
-use crate::typos::character::is_odd_space;
+use crate::typos::character::is_non_ascii_space;
 use crate::yaml::{self, At};
 
 /// The key paths of the cluster file's inline maps for Helm and Kubernetes.
-pub(crate) const INLINE: [&[&str]; 2] =
+pub(crate) const INLINE_VALUE_PATHS: [&[&str]; 2] =
     [&["spec", "platform", "install", "values"], &["spec", "platform", "install", "patches", "merge"]];
 
 /// Parses the documents of a values file as Helm does, except that a repeated key is refused.
@@ -25,7 +25,7 @@ pub fn parse_values(text: &str) -> Result<Vec<BTreeMap<String, Value>>, Problem>
 
 /// Likely errors in the map at the key path `root`, up to the first syntax error. Each has a line and a kind, whose
 /// message is `misread-<kind>`.
-pub fn values_mistakes(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> {
+pub fn lint_values(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> {
     // One entry for each open collection. A map has its latest key, and whether that key's value comes next.
     let mut open: Vec<Option<(String, bool)>> = Vec::new();
     let mut mistakes = Vec::new();
@@ -50,7 +50,7 @@ pub fn values_mistakes(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> 
         }
         let path: Vec<&str> = open.iter().flatten().map(|(key, _)| key.as_str()).collect();
         if path.starts_with(root) {
-            if is_plain && scalar.starts_with(is_odd_space) {
+            if is_plain && scalar.starts_with(is_non_ascii_space) {
                 mistakes.push(("values-space", span.start.line()));
             } else if is_plain && is_key && path.len() == root.len() + 1 && scalar.contains('.') {
                 mistakes.push(("values-dots", span.start.line()));
@@ -98,7 +98,7 @@ mod tests {
     fn likely_errors_in_values_are_reported_with_their_line() {
         let text = "a.b: 1\nc:\n\u{3000}d: 2\ne: [!secret f]\ng: { h.i: !!str 3 }\n'j.k': l.m\nn.o: 4\n";
         let expected = [("values-dots", 1), ("values-space", 3), ("values-tag", 4), ("values-dots", 7)];
-        assert_eq!(values_mistakes(text, &[]), expected);
-        assert_eq!(values_mistakes(text, &["g"]), [("values-dots", 5)]);
+        assert_eq!(lint_values(text, &[]), expected);
+        assert_eq!(lint_values(text, &["g"]), [("values-dots", 5)]);
     }
 }

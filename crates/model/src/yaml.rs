@@ -17,7 +17,7 @@ use crate::{codes, scanner, suggest};
 pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
 
 /// A key that is parsed only so that it can be refused with a specific message. It is never suggested.
-const NOT_OFFERED: &str = "password";
+const UNSUGGESTED_KEY: &str = "password";
 
 /// The `expected` text that identifies an empty list of engine images among the library's errors.
 pub(crate) const AT_LEAST_ONE_IMAGE: &str = "at least one engine image";
@@ -64,19 +64,21 @@ impl<T: schemars::JsonSchema> schemars::JsonSchema for At<T> {
 
 /// An optional key that also records whether it was present without a value, which causes a warning.
 #[derive(Debug)]
-pub(crate) struct Written<T> {
+pub(crate) struct OptionalKey<T> {
     pub value: Option<T>,
     pub empty: bool,
 }
 
-impl<T> Default for Written<T> {
+impl<T> Default for OptionalKey<T> {
     fn default() -> Self {
         Self { value: None, empty: false }
     }
 }
 
-pub(crate) fn written<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Written<T>, D::Error> {
-    Option::deserialize(deserializer).map(|value| Written { empty: value.is_none(), value })
+pub(crate) fn optional_key<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<OptionalKey<T>, D::Error> {
+    Option::deserialize(deserializer).map(|value| OptionalKey { empty: value.is_none(), value })
 }
 
 /// The problem for a file of `size` bytes that exceeds the limit.
@@ -164,12 +166,12 @@ fn span(location: &Location) -> Span {
 }
 
 /// Converts a line or column number for a `Span`, saturating on overflow.
-pub(crate) fn number(count: usize) -> u32 {
+pub(crate) fn saturating_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
 /// The position of an error. Scanner errors have only a line and a column, so their offset is computed.
-fn place(location: &Location, text: &str) -> Span {
+fn error_span(location: &Location, text: &str) -> Span {
     let position = span(location);
     if *location == Location::UNKNOWN || location.span().byte_offset().is_some() {
         return position;
@@ -183,7 +185,7 @@ fn place(location: &Location, text: &str) -> Span {
 
 fn problem(error: &Error, text: &str) -> Problem {
     // Report an error in an aliased value at the alias, because the anchored value may be valid elsewhere.
-    let place = error.location().map_or(Span::START, |l| self::place(&l, text));
+    let place = error.location().map_or(Span::START, |l| self::error_span(&l, text));
     let error = match error.without_snippet() {
         Error::AliasError { error, .. } => error,
         other => other,
@@ -213,7 +215,7 @@ fn problem(error: &Error, text: &str) -> Problem {
         Error::UnknownAnchor { .. } => codes::YAML_ALIAS.at(place),
         Error::ExternalMessage { source, .. } => {
             let detail = match source.as_ref() {
-                ExternalMessageSource::Parser(error) => scanner::detail(error.kind()),
+                ExternalMessageSource::Parser(error) => scanner::error_keyword(error.kind()),
                 _ => "other",
             };
             codes::YAML_SYNTAX.at(place).arg("detail", detail)
@@ -228,7 +230,7 @@ pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>
     if ["password", "passwd", "pass", "pwd", "passphrase"].contains(&key.to_ascii_lowercase().as_str()) {
         return codes::PLAIN_PASSWORD.at(span).arg("key", key);
     }
-    let valid_keys: Vec<&str> = expected.filter(|e| *e != NOT_OFFERED).collect();
+    let valid_keys: Vec<&str> = expected.filter(|e| *e != UNSUGGESTED_KEY).collect();
     let in_service = valid_keys.contains(&"healthcheck") || valid_keys.contains(&"start_period");
     if let Some(advice) = suggest::compose_advice(key).filter(|_| in_service) {
         return codes::COMPOSE_KEY.at(span).arg("key", key).arg("advice", advice);

@@ -2,7 +2,7 @@
 
 use model::{
     Availability, BalancerKind, Capability, DatabaseMode, EndpointKind, PlatformKind, Preset, SecretSource,
-    ServicePlace, SshAuth, Storage, mask_secrets, parse, preset, preset_in_chinese,
+    ServicePlacement, SshAuth, Storage, mask_secrets, parse, preset, preset_in_chinese,
 };
 
 fn cluster(text: &str) -> model::Cluster {
@@ -138,9 +138,9 @@ spec:
     assert_eq!(five.through, Some(BalancerKind::Lvs));
     assert!(matches!(&c.storage, Some(Storage::Nfs(server)) if server.host.as_str() == "c"));
     assert_eq!(c.platform.map(|p| p.kind), Some(PlatformKind::Rancher));
-    let placement = ServicePlace::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };
+    let placement = ServicePlacement::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };
     assert_eq!((&c.services[0].place, c.services[0].capability), (&placement, Capability::Artifacts));
-    assert_eq!(c.services[1].place, ServicePlace::External { address: "mail.example.com".into() });
+    assert_eq!(c.services[1].place, ServicePlacement::External { address: "mail.example.com".into() });
     let availability = |mtbf_hours, mttr_hours| Some(Availability { mtbf_hours, mttr_hours });
     assert_eq!(cc.availability, availability(4380.0, 0.5));
     assert_eq!((c.availability.cut, c.availability.host), (availability(1e4, 1.0), None));

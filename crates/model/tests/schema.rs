@@ -37,14 +37,14 @@ fn the_schema_lists_all_alternatives_and_enum_values() {
     assert_eq!(schema["$defs"]["SecretSource"]["maxProperties"], 1);
     let roles = schema["$defs"]["Role"].to_string();
     for role in model::Role::ALL {
-        assert!(roles.contains(role.word()), "{roles} lacks {}", role.word());
+        assert!(roles.contains(role.as_str()), "{roles} lacks {}", role.as_str());
     }
     let assert_lists = |values: &[&str], type_name: &str| {
         let schema = schema["$defs"][type_name].to_string();
         values.iter().for_each(|w| assert!(schema.contains(&format!("\"{w}\"")), "{schema} lacks {w}"));
     };
-    assert_lists(&model::PlatformKind::ALL.map(model::PlatformKind::word), "PlatformKind");
-    assert_lists(&model::Capability::OF_SERVICES.map(model::Capability::id), "Capability");
-    assert_lists(&model::Charset::ALL.map(model::Charset::word), "Charset");
-    assert_lists(&model::BalancerKind::ALL.map(model::BalancerKind::word), "Through");
+    assert_lists(&model::PlatformKind::ALL.map(model::PlatformKind::as_str), "PlatformKind");
+    assert_lists(&model::Capability::FOR_SERVICES.map(model::Capability::id), "Capability");
+    assert_lists(&model::Charset::ALL.map(model::Charset::as_str), "Charset");
+    assert_lists(&model::BalancerKind::ALL.map(model::BalancerKind::as_str), "Through");
 }

@@ -25,7 +25,7 @@ const LANGUAGES: [(&str, &str); 2] = [
 ];
 
 /// The arguments of each text, by its identifier (`problem-x`, `problem-x.reason`).
-fn texts(source: &str) -> BTreeMap<String, BTreeSet<String>> {
+fn message_arguments(source: &str) -> BTreeMap<String, BTreeSet<String>> {
     let resource = fluent_syntax::parser::parse(source).map_err(|(_, errors)| errors).expect("valid Fluent");
     let mut texts = BTreeMap::new();
     for entry in &resource.body {
@@ -70,7 +70,7 @@ fn variable(expression: &InlineExpression<&str>, arguments: &mut BTreeSet<String
 #[test]
 fn every_problem_is_explained_in_every_language() {
     for (language, source) in LANGUAGES {
-        let mut texts = texts(source);
+        let mut texts = message_arguments(source);
         for code in CODES {
             for part in ["", ".reason", ".hint"] {
                 let id = format!("problem-{}{part}", code.id);
@@ -87,5 +87,5 @@ fn every_problem_is_explained_in_every_language() {
 #[test]
 fn both_languages_use_the_same_arguments() {
     let [(_, en), (_, zh)] = LANGUAGES;
-    assert_eq!(texts(en), texts(zh));
+    assert_eq!(message_arguments(en), message_arguments(zh));
 }

@@ -34,7 +34,7 @@ pub fn resolves(servers: &[SocketAddr], name: &str, timeout: Duration) -> bool {
 /// Reverse lookup. Uses UDP, like the C library.
 pub fn reverse_lookup(servers: &[SocketAddr], address: IpAddr, timeout: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
-    query_all(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, timeout, pointer).map(|(name, _)| name)
+    query_all(servers, (&wire::registry::ptr_name(address), TYPE::PTR), udp, timeout, pointer).map(|(name, _)| name)
 }
 
 /// Queries all servers in parallel, so that an unreachable one adds no delay. Returns the first record that `read`

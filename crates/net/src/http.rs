@@ -15,7 +15,7 @@ const BUFFER_BYTES: usize = 16 * 1024;
 
 /// A plain HTTP `GET` request on a connection of its own.
 #[derive(Clone, Copy, Debug)]
-pub struct Get<'a> {
+pub struct GetRequest<'a> {
     pub address: SocketAddr,
     /// The `Host` header.
     pub host: &'a str,
@@ -34,7 +34,7 @@ pub struct Response {
     pub truncated: bool,
 }
 
-impl Get<'_> {
+impl GetRequest<'_> {
     /// Needs no TLS provider, thread or runtime, so it is cheap in a process that sends one request.
     ///
     /// # Errors
@@ -141,7 +141,8 @@ mod tests {
             head
         });
         let max_body = if trickles { 1 << 20 } else { 8 };
-        let response = Get { address, host: "demo", path: "/a", timeout: Duration::from_secs(1), max_body }.send();
+        let response =
+            GetRequest { address, host: "demo", path: "/a", timeout: Duration::from_secs(1), max_body }.send();
         let head = server.join().unwrap();
         assert!(head[0] == "GET /a HTTP/1.1" && head.iter().any(|line| line == "host: demo"), "{head:?}");
         response.map_err(|error| error.kind())

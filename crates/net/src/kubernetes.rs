@@ -99,11 +99,11 @@ impl Api {
     }
 
     pub fn list(&self, path: &str) -> Result<Vec<Value>, Note> {
-        self.list_as(path, |item| item)
+        self.list_reduced(path, |item| item)
     }
 
     /// Lists objects page by page, and passes each one through `reduce`.
-    pub fn list_as(&self, path: &str, reduce: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+    pub fn list_reduced(&self, path: &str, reduce: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
         self.list_in_pages(path, PAGE_ITEMS, reduce)
     }
 
@@ -129,7 +129,7 @@ impl Api {
         self.request("GET", "/readyz", None, &[]).map(drop)
     }
 
-    pub fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
+    pub fn merge_patch(&self, path: &str, patch: &Value) -> Result<(), Note> {
         self.request("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
     }
 

@@ -9,10 +9,10 @@ use wire::{Architecture, Note, code};
 pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
 pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
 /// The config media type of the manifest whose layers are a bundle's files.
-pub const FILES: &str = "application/vnd.quorate.files.v1+json";
+pub const FILES_MEDIA_TYPE: &str = "application/vnd.quorate.files.v1+json";
 /// Annotations: an image's name in a layout, and a file's path.
-pub const NAME: &str = "org.opencontainers.image.ref.name";
-pub const TITLE: &str = "org.opencontainers.image.title";
+pub const NAME_ANNOTATION: &str = "org.opencontainers.image.ref.name";
+pub const TITLE_ANNOTATION: &str = "org.opencontainers.image.title";
 /// Annotations of a bundle's index.
 pub const CREATED: &str = "dev.quorate.created";
 pub const PLATFORMS: &str = "dev.quorate.platforms";
@@ -75,12 +75,12 @@ impl Descriptor {
     }
 
     fn is_for(&self, platforms: &[String]) -> bool {
-        self.platform.as_ref().is_none_or(|platform| platforms.iter().any(|name| platform.is(name)))
+        self.platform.as_ref().is_none_or(|platform| platforms.iter().any(|name| platform.has_name(name)))
     }
 }
 
 impl Platform {
-    pub fn is(&self, name: &str) -> bool {
+    pub fn has_name(&self, name: &str) -> bool {
         name == self.to_string() || name == format!("{self}/{}", self.variant)
     }
 }
@@ -92,7 +92,7 @@ impl std::fmt::Display for Platform {
 }
 
 /// Normalizes a platform to its OCI name. Also accepts the architecture names of `uname`.
-pub fn platform(written: &str) -> String {
+pub fn normalize_platform(written: &str) -> String {
     let written = written.trim().to_ascii_lowercase();
     let name = Architecture::ALL.into_iter().fold(written, |name, known| name.replace(known.name(), known.debian()));
     if name.contains('/') { name } else { format!("linux/{name}") }
@@ -134,7 +134,7 @@ impl Manifest {
     }
 
     /// The media type, which is inferred if the field is missing.
-    pub fn kind(&self) -> &str {
+    pub fn effective_media_type(&self) -> &str {
         match (self.media_type.as_str(), &self.manifests) {
             ("", Some(_)) => INDEX,
             ("", None) => MANIFEST,

@@ -17,7 +17,7 @@ use crate::web;
 /// The note code for an unresponsive host.
 pub const UNREACHABLE_CODE: &str = "bootstrap-silent";
 /// The endpoint at which a host offers its clients' uploads to its peer.
-pub const OFFER: &str = "/quorate/offer";
+pub const OFFER_PATH: &str = "/quorate/offer";
 const MANIFEST_MEDIA_TYPES: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
@@ -96,7 +96,7 @@ impl Client {
 
     pub fn query_state(&self) -> Result<PeerFacts, Note> {
         // The status is read first, so that it is never newer than the active generation.
-        let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))?;
+        let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_DAEMON))?;
         Ok(PeerFacts { status, generation: self.json(GENERATION)? })
     }
 
@@ -150,9 +150,9 @@ impl Client {
 
     /// Asks the peer to copy uploads from this host. Returns the response's status and body.
     pub fn offer(&self, uploads: &Uploads, token: &str) -> Result<(u16, String), Note> {
-        let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
+        let request = self.agent.post(format!("https://{}{}", self.service, OFFER_PATH));
         let request = request.header("authorization", format!("Bearer {token}"));
-        let mut response = request.send_json(uploads).map_err(|error| self.request_error(&OFFER[1..], error))?;
+        let mut response = request.send_json(uploads).map_err(|error| self.request_error(&OFFER_PATH[1..], error))?;
         Ok((response.status().as_u16(), response.body_mut().read_to_string().unwrap_or_default()))
     }
 

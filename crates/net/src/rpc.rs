@@ -9,7 +9,7 @@ const MAX_RECORD: u32 = 1 << 16;
 /// The words after a reply's XID: `REPLY`, `MSG_ACCEPTED`, an empty verifier and `SUCCESS`.
 const SUCCESS_REPLY: [u32; 5] = [1, 0, 0, 0, 0];
 
-pub fn words(words: &[u32]) -> Vec<u8> {
+pub fn encode_words(words: &[u32]) -> Vec<u8> {
     words.iter().flat_map(|word| word.to_be_bytes()).collect()
 }
 
@@ -40,7 +40,7 @@ fn receive(stream: &mut impl Read) -> io::Result<[u32; 6]> {
 
 /// Calls a procedure of a version of a program.
 pub fn call(stream: &mut (impl Read + Write), [program, version, procedure]: [u32; 3]) -> io::Result<()> {
-    send(stream, &words(&[1, 0, 2, program, version, procedure, 0, 0, 0, 0]))?;
+    send(stream, &encode_words(&[1, 0, 2, program, version, procedure, 0, 0, 0, 0]))?;
     let [_, reply @ ..] = receive(stream)?;
     if reply == SUCCESS_REPLY { Ok(()) } else { Err(io::Error::other("the call was refused")) }
 }
@@ -48,7 +48,7 @@ pub fn call(stream: &mut (impl Read + Write), [program, version, procedure]: [u3
 /// Answers the next call with `result(program, procedure)`.
 pub fn answer(stream: &mut (impl Read + Write), result: impl Fn(u32, u32) -> Vec<u8>) -> io::Result<()> {
     let [id, _, _, program, _, procedure] = receive(stream)?;
-    send(stream, &[words(&[id]), words(&SUCCESS_REPLY), result(program, procedure)].concat())
+    send(stream, &[encode_words(&[id]), encode_words(&SUCCESS_REPLY), result(program, procedure)].concat())
 }
 
 #[cfg(test)]
@@ -61,7 +61,7 @@ mod tests {
     fn only_a_valid_reply_is_accepted() {
         let (mut client, mut server) = UnixStream::pair().unwrap();
         let serving = std::thread::spawn(move || {
-            answer(&mut server, |program, procedure| words(&[program, procedure])).unwrap();
+            answer(&mut server, |program, procedure| encode_words(&[program, procedure])).unwrap();
             receive(&mut server).unwrap();
             server.write_all(b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n").unwrap();
         });

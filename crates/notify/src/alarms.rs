@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::Published;
+use components::PublishedPort;
 use model::{Cluster, HostName, Owner};
 use survival::alerts::{Alert, Level, ReadingAlert, alerts};
 use wire::{Note, code};
@@ -12,9 +12,9 @@ use crate::promql::{INSTANCE, Metrics, Vector};
 use crate::rules::{Rule, RuleSet};
 
 /// Seconds before an outage is reported: longer than a failover, during which no member counts as working.
-const OUTAGE_S: u64 = 15;
+const OUTAGE_HOLD_S: u64 = 15;
 /// Seconds before a less severe alarm is reported: longer than a reboot.
-const REBOOT_S: u64 = 60;
+const REBOOT_HOLD_S: u64 = 60;
 /// The maximum number of hosts that one line lists.
 const MAX_LISTED_HOSTS: usize = 20;
 const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
@@ -79,7 +79,7 @@ impl<'c> Evaluator<'c> {
     }
 
     /// Silences the members and ports that `next` removes. They can stop long before `apply` restarts this notifier.
-    pub fn prepare_for(&mut self, next: &Cluster) {
+    pub fn silence_removed(&mut self, next: &Cluster) {
         let names = |cluster: &Cluster| -> BTreeSet<String> {
             let ports = components::published(cluster);
             alerts(cluster).iter().map(Alert::name).chain(ports.iter().map(port_alarm_name)).collect()
@@ -106,7 +106,7 @@ impl<'c> Evaluator<'c> {
                 Rule::Reading(alert) => readings.push((alert, firing)),
             }
         }
-        round.count_members(&members);
+        round.check_members(&members);
         round.check_ports();
         for (alert, firing) in &readings {
             round.check_reading(alert, firing);
@@ -117,7 +117,7 @@ impl<'c> Evaluator<'c> {
     }
 }
 
-fn port_alarm_name(port: &Published<'_>) -> String {
+fn port_alarm_name(port: &PublishedPort<'_>) -> String {
     format!("QuorateUnreached:{}", port.address)
 }
 
@@ -138,7 +138,7 @@ impl Round<'_> {
         !self.metrics.values("quorate_maintenance", &[("host", host)]).is_empty()
     }
 
-    fn works(&self, component: &str, host: &HostName) -> bool {
+    fn is_healthy(&self, component: &str, host: &HostName) -> bool {
         let probes = self.metrics.values(PROBE_OK, &[("component", component), (INSTANCE, host.as_str())]);
         !probes.is_empty() && probes.iter().all(|ok| *ok > 0.0)
     }
@@ -154,7 +154,7 @@ impl Round<'_> {
         if deploying {
             // Use another name, so that the outage is still reported if it outlasts the change.
             let note = Some(Note::new("event-deploying"));
-            let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_S), note, listed: None };
+            let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_HOLD_S), note, listed: None };
             self.alarms.insert("QuorateDeploying".to_owned(), alarm);
         } else {
             self.alarms.insert(name, alarm);
@@ -168,7 +168,7 @@ impl Round<'_> {
         self.alarms.insert(format!("{IN_MAINTENANCE}:{host}"), alarm);
     }
 
-    fn count_members(&mut self, members: &[(&Alert, bool)]) {
+    fn check_members(&mut self, members: &[(&Alert, bool)]) {
         // The alerts are in ascending order of severity, so the most severe one overwrites the others.
         let mut most_severe = BTreeMap::new();
         for &(alert, fires) in members {
@@ -177,7 +177,7 @@ impl Round<'_> {
         }
         for &(alert, deploying) in most_severe.values() {
             self.down.extend((alert.level == Level::Lost).then(|| alert.component.clone()));
-            let failed = alert.hosts.iter().filter(|host| !self.works(&alert.component, host));
+            let failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
             let (planned, unplanned): (Vec<&HostName>, Vec<&HostName>) =
                 failed.partition(|host| self.in_maintenance(host.as_str()));
             for host in planned {
@@ -195,7 +195,7 @@ impl Round<'_> {
             }
             let holds =
                 most_severe.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
-            let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_S));
+            let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_HOLD_S));
             let note = Note::new(code::EVENT_SILENT);
             let listed = Some(("hosts", host.to_string()));
             self.raise(
@@ -207,14 +207,14 @@ impl Round<'_> {
     }
 
     fn member_alarm(&self, alert: &Alert) -> Alarm {
-        let mut failed = alert.hosts.iter().filter(|host| !self.works(&alert.component, host));
+        let mut failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
         let explained = failed.all(|host| !self.metrics.responds(host) || self.in_maintenance(host.as_str()));
         let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), listed: None };
         match alert.level {
             _ if alert.outage => {
-                Alarm { severity: Severity::Outage, hold_s: Some(alert.hold_s.max(OUTAGE_S)), ..alarm }
+                Alarm { severity: Severity::Outage, hold_s: Some(alert.hold_s.max(OUTAGE_HOLD_S)), ..alarm }
             }
-            _ if !explained => Alarm { hold_s: Some(alert.hold_s.max(REBOOT_S)), ..alarm },
+            _ if !explained => Alarm { hold_s: Some(alert.hold_s.max(REBOOT_HOLD_S)), ..alarm },
             Level::Lost => alarm,
             Level::NoMargin => Alarm {
                 note: Some(Note::new("event-no-margin")),
@@ -228,9 +228,9 @@ impl Round<'_> {
     fn check_ports(&mut self) {
         let metrics = self.metrics;
         // The platform counts as installed once most of its ports work: an unrelated process may listen on one of them.
-        let expected = |Published { endpoint, address, .. }: &Published<'_>| {
+        let expected = |PublishedPort { endpoint, address, .. }: &PublishedPort<'_>| {
             let worked = |port: &&u16| {
-                let name = components::listener(endpoint, **port);
+                let name = components::listener_probe_name(endpoint, **port);
                 let count = |metric| metrics.values(metric, &[("name", name.as_str())]).len();
                 count(PROBE_OK) > count("quorate_probe_awaited")
             };
@@ -246,14 +246,14 @@ impl Round<'_> {
                     .with("endpoint", &published.endpoint.name)
                     .with("address", &published.address);
                 let alarm =
-                    Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_S), note: Some(note), listed: None };
+                    Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_HOLD_S), note: Some(note), listed: None };
                 self.raise(name, alarm, deploying);
             }
         }
     }
 
     fn check_reading(&mut self, alert: &ReadingAlert, firing: &Vector) {
-        let (id, watch) = (alert.id(), &alert.watch);
+        let (id, watch) = (alert.id(), &alert.rule);
         let severity = if OUTAGES.contains(&id.as_str()) {
             Severity::Outage
         } else if ADVISORIES.contains(&watch.name) {
@@ -262,7 +262,11 @@ impl Round<'_> {
             Severity::Degraded
         };
         let deploying = severity == Severity::Outage && self.track(alert.name(), !firing.is_empty());
-        let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage { OUTAGE_S } else { REBOOT_S });
+        let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage {
+            OUTAGE_HOLD_S
+        } else {
+            REBOOT_HOLD_S
+        });
         // A daemon that leaves a host can stop long before the agent there stops probing it.
         let hold_s = (!(self.changing && AUXILIARY.contains(&id.as_str()))).then_some(hold_s);
         let without_line = Alarm { severity, hold_s: None, note: None, listed: None };
@@ -290,21 +294,21 @@ impl Round<'_> {
     }
 
     fn is_symptom(&self, alert: &ReadingAlert, component: &str, host: Option<&str>) -> bool {
-        let failed_here = host.is_some_and(|host| !self.works(component, &host.into()));
+        let failed_here = host.is_some_and(|host| !self.is_healthy(component, &host.into()));
         let member_missing =
-            || components::hosts_of(self.cluster, component).iter().any(|host| !self.works(component, &host.name));
+            || components::hosts_of(self.cluster, component).iter().any(|host| !self.is_healthy(component, &host.name));
         let host_missing = || {
             components::hosts_with_data(self.cluster)
                 .chain(self.cluster.arbitrator())
                 .any(|host| !self.metrics.responds(&host.name))
         };
         (alert.is_symptom_of_missing_member() && (member_missing() || host_missing()))
-            || (OUTAGE_SYMPTOMS.contains(&alert.watch.name) && (failed_here || self.down.contains(component)))
+            || (OUTAGE_SYMPTOMS.contains(&alert.rule.name) && (failed_here || self.down.contains(component)))
     }
 }
 
 /// The lines of a message: unreachable hosts first, as the likely cause, then by severity.
-pub fn lines(alarms: &Alarms) -> Vec<Note> {
+pub fn message_lines(alarms: &Alarms) -> Vec<Note> {
     let mut groups: BTreeMap<_, Vec<&(&str, String)>> = BTreeMap::new();
     for alarm in alarms.values() {
         let Some(note) = &alarm.note else { continue };

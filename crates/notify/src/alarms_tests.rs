@@ -34,7 +34,7 @@ fn with_responding(responding: usize, more: &str) -> Alarms {
     evaluate(&cluster(""), &vec![text.as_str(); responding])
 }
 
-fn worst(alarms: &Alarms) -> Option<Severity> {
+fn max_severity(alarms: &Alarms) -> Option<Severity> {
     alarms.values().map(|alarm| alarm.severity).max()
 }
 
@@ -72,8 +72,9 @@ fn a_failure_and_its_recovery_each_notify_once() {
 
 #[test]
 fn a_dead_host_is_reported_once_without_its_symptoms() {
-    let codes =
-        |responding| lines(&with_responding(responding, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
+    let codes = |responding| {
+        message_lines(&with_responding(responding, "")).into_iter().map(|note| note.code).collect::<Vec<_>>()
+    };
     assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-advice"]);
     assert_eq!(codes(1), ["event-silent", "alert-lost", "alert-lost", "event-no-margin", "event-advice"]);
     assert_eq!(codes(3), [""; 0]);
@@ -83,7 +84,7 @@ fn a_dead_host_is_reported_once_without_its_symptoms() {
 #[test]
 fn a_stopped_member_is_reported_in_one_line() {
     let stopped = probe("galera", false) + "quorate_galera_ready 0\n";
-    let lines = lines(&evaluate(&cluster(""), &["", "", &stopped]));
+    let lines = message_lines(&evaluate(&cluster(""), &["", "", &stopped]));
     assert_eq!(lines.into_iter().map(|note| note.code).collect::<Vec<_>>(), ["alert-no-margin", "event-advice"]);
 }
 
@@ -93,7 +94,7 @@ fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
         let text = probe("etcd", false) + &format!("quorate_etcd_{alarm}{{component=\"etcd\"}} 1\n");
         let alarms = evaluate(&cluster(""), &[text.as_str(); 3]);
         let cause = format!("event-reading component=etcd watch=etcd-{alarm}");
-        assert!(lines(&alarms).iter().any(|line| line.to_string() == cause), "{alarms:?}");
+        assert!(message_lines(&alarms).iter().any(|line| line.to_string() == cause), "{alarms:?}");
         assert_eq!(notification_times(&[(100, &alarms)]), [115]);
     }
 }
@@ -102,7 +103,7 @@ fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
 fn maintenance_silences_all_but_outages_and_stays_degraded() {
     let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
     assert_eq!(notification_times(&[(100, &with_responding(2, maintenance))]), [0; 0]);
-    assert_eq!(worst(&with_responding(2, maintenance)), Some(Severity::Degraded));
+    assert_eq!(max_severity(&with_responding(2, maintenance)), Some(Severity::Degraded));
     assert_eq!(notification_times(&[(100, &with_responding(1, maintenance))]), [115]);
 }
 
@@ -135,20 +136,23 @@ fn each_filling_disk_is_reported_also_during_an_outage() {
     let disk = "quorate_disk_free_bytes{component=\"etcd\"} 1e9\nquorate_disk_size_bytes{component=\"etcd\"} 1e10\n";
     let [one, two] = &[["", disk, ""], ["", disk, disk]].map(|hosts| evaluate(&cluster(""), &hosts));
     assert_eq!(notification_times(&[(0, one), (400, two)]), [300, 700]);
-    assert_eq!(lines(two)[0].to_string(), "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling");
+    assert_eq!(
+        message_lines(two)[0].to_string(),
+        "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling"
+    );
     assert_eq!(notification_times(&[(0, &with_responding(1, "")), (100, &with_responding(1, disk))]), [15, 400]);
 }
 
 #[test]
 fn an_expiring_certificate_is_an_advisory() {
     let expiring = with_responding(3, "quorate_certificate_seconds_left{component=\"identity\"} 86400\n");
-    assert_eq!((worst(&expiring), notification_times(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
+    assert_eq!((max_severity(&expiring), notification_times(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
 }
 
 #[test]
 fn a_healing_brick_or_a_probe_warning_keeps_the_cluster_degraded() {
     for text in ["quorate_storage_unhealed_files 377", "quorate_probe_warning{component=\"backup\",code=\"x\"} 1"] {
-        assert_eq!(worst(&evaluate(&cluster(STORAGE), &[text, "", ""])), Some(Severity::Degraded), "{text}");
+        assert_eq!(max_severity(&evaluate(&cluster(STORAGE), &[text, "", ""])), Some(Severity::Degraded), "{text}");
     }
     assert_eq!(evaluate(&cluster(STORAGE), &[""; 3]), Alarms::new());
 }
@@ -156,7 +160,7 @@ fn a_healing_brick_or_a_probe_warning_keeps_the_cluster_degraded() {
 #[test]
 fn a_group_that_serves_with_one_member_is_not_down() {
     let joining = probe("galera", false) + &probe("etcd", false);
-    let severity = |first| worst(&evaluate(&cluster(""), &[first, &joining, &joining]));
+    let severity = |first| max_severity(&evaluate(&cluster(""), &[first, &joining, &joining]));
     assert_eq!(severity("quorate_verdict{name=\"database\"} 1"), Some(Severity::Degraded));
     assert_eq!(severity("quorate_verdict{name=\"database\"} 0"), Some(Severity::Outage));
 }
@@ -165,7 +169,7 @@ fn a_group_that_serves_with_one_member_is_not_down() {
 fn a_component_is_not_down_while_it_is_first_deployed() {
     let (cluster, failing) = (cluster(STORAGE), probe("glusterfs", false));
     let mut evaluator = Evaluator::new(&cluster, BTreeSet::new()).unwrap();
-    let mut severity = |text: &str, changing| worst(&evaluator.alarms(&scrape(&cluster, &[text; 3]), changing));
+    let mut severity = |text: &str, changing| max_severity(&evaluator.alarms(&scrape(&cluster, &[text; 3]), changing));
     assert_eq!(severity(&failing, true), Some(Severity::Degraded));
     assert_eq!(severity(&failing, false), Some(Severity::Outage));
     assert_eq!(severity("", true), None);
@@ -213,9 +217,9 @@ fn a_recovery_during_maintenance_lists_the_host_in_maintenance() {
     let during = |first: &str| evaluate(&cluster(""), &[first, "", &maintenance]);
     let (broken, repaired) = (during(&probe("etcd", false)), during(""));
     assert_eq!(repaired.keys().map(String::as_str).collect::<Vec<_>>(), ["QuorateHostInMaintenance:node3"]);
-    let text: Vec<_> = lines(&repaired).iter().map(Note::to_string).collect();
+    let text: Vec<_> = message_lines(&repaired).iter().map(Note::to_string).collect();
     assert_eq!(text, ["event-maintenance hosts=node3", "event-only-maintenance", "event-advice"]);
-    assert!(lines(&broken).iter().all(|note| note.code != "event-only-maintenance"));
+    assert!(message_lines(&broken).iter().all(|note| note.code != "event-only-maintenance"));
     assert_eq!(notification_times(&[(0, &repaired)]), [0; 0]);
     assert_eq!(notification_times(&[(0, &broken), (100, &repaired), (200, &with_responding(3, ""))]), [60, 130, 230]);
     let ended = evaluate(&cluster(""), &[&probe("etcd", false), "", ""]);
@@ -226,7 +230,7 @@ fn a_recovery_during_maintenance_lists_the_host_in_maintenance() {
 fn a_symptom_without_a_cause_is_listed_by_its_alert_name() {
     let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, listed: None };
     let alarms = Alarms::from([("QuorateVipUnreached".to_owned(), symptom)]);
-    assert_eq!(lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
+    assert_eq!(message_lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
 }
 
 #[test]
@@ -270,7 +274,7 @@ fn removing_a_service_silences_only_its_own_alerts() {
     let metrics = scrape(&before, &[failing.as_str(); 3]);
     let mut evaluator = Evaluator::new(&before, BTreeSet::new()).unwrap();
     let mut names = |next: &Cluster| {
-        evaluator.prepare_for(next);
+        evaluator.silence_removed(next);
         evaluator.alarms(&metrics, false).into_keys().collect::<Vec<_>>()
     };
     assert_eq!(names(&cluster(kept)), ["QuorateService_kept_Lost"]);
@@ -284,7 +288,7 @@ fn removing_a_port_silences_its_alert() {
     let metrics = scrape(&before, &["quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n"; 3]);
     let mut evaluator = Evaluator::new(&before, BTreeSet::new()).unwrap();
     assert_eq!(notification_times(&[(0, &evaluator.alarms(&metrics, false))]), [15]);
-    evaluator.prepare_for(&next);
+    evaluator.silence_removed(&next);
     assert_eq!(notification_times(&[(0, &evaluator.alarms(&metrics, false))]), [0; 0]);
 }
 
@@ -315,7 +319,7 @@ fn a_duplicate_vip_is_reported_but_a_brief_handover_is_not() {
     let [one, two] = &[0, 1].map(|second| evaluate(&cluster(""), &[&held(100, 1), &held(100, second), &held(101, 1)]));
     assert_eq!(one, &Alarms::new());
     assert_eq!(
-        lines(two)[0].to_string(),
+        message_lines(two)[0].to_string(),
         "event-reading-on component=vip hosts=node1, node2 watch=vip-several-holders"
     );
     assert_eq!(notification_times(&[(100, two), (300, one)]), [160, 330]);

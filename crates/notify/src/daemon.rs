@@ -9,13 +9,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
-use components::notify::{Config, DELIVERY_ERROR, ESTABLISHED, LEDGER, notifiers, secret_file};
+use components::notify::{Config, DELIVERY_ERROR_FILE, ESTABLISHED_ALERTS_FILE, LEDGER, notifiers, secret_file};
 use model::{Cluster, HostName};
 use secret::Secret;
 use serde::Serialize;
 use wire::{AGENT_PORT, Note};
 
-use crate::alarms::{Alarms, Evaluator, Severity, lines};
+use crate::alarms::{Alarms, Evaluator, Severity, message_lines};
 use crate::debounce::Debouncer;
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::message::Translator;
@@ -55,7 +55,7 @@ pub fn run(
     let secrets: BTreeMap<_, _> = cluster.notify_secrets().into_iter().map(secret).collect::<Result<_, Error>>()?;
     let secrets_changed_s = secrets.keys().filter_map(|name| Some(fs::metadata(secret_file(name)).ok()?.mtime())).max();
     let all: Vec<_> = notifiers(cluster).into_iter().map(|(host, address)| (host.name.clone(), address)).collect();
-    let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
+    let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::HostNotConfigured)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
     // A lost or damaged ledger is restored from the other notifiers.
     let ledger: Ledger = load(LEDGER);
@@ -64,10 +64,10 @@ pub fn run(
     std::thread::spawn(move || peers::serve(&listener, &served));
     let mut notifier = Notifier {
         host: &config.host,
-        all,
-        evaluator: Evaluator::new(cluster, load(ESTABLISHED))?,
+        notifiers: all,
+        evaluator: Evaluator::new(cluster, load(ESTABLISHED_ALERTS_FILE))?,
         metrics: Metrics::default(),
-        sender: Sender { cluster, secrets: &secrets, words: translate },
+        sender: Sender { cluster, secrets: &secrets, translate },
         started: Instant::now(),
         secrets_changed_s,
         debouncer: Debouncer::default(),
@@ -83,10 +83,10 @@ pub fn run(
         if modified != last_modified
             && let Ok(next) = read_config(path)
         {
-            notifier.evaluator.prepare_for(&next.cluster);
+            notifier.evaluator.silence_removed(&next.cluster);
             last_modified = modified;
         }
-        notifier.round(unfinished_run_age);
+        notifier.run_round(unfinished_run_age);
         std::thread::sleep(POLL_INTERVAL.saturating_sub(round_start.elapsed()));
     }
 }
@@ -94,7 +94,7 @@ pub fn run(
 struct Notifier<'a> {
     host: &'a HostName,
     /// All notifiers, including this one.
-    all: Vec<(HostName, SocketAddr)>,
+    notifiers: Vec<(HostName, SocketAddr)>,
     evaluator: Evaluator<'a>,
     metrics: Metrics,
     sender: Sender<'a>,
@@ -112,10 +112,11 @@ struct Notifier<'a> {
 }
 
 impl Notifier<'_> {
-    fn round(&mut self, unfinished_run_age: fn() -> Option<Duration>) {
+    fn run_round(&mut self, unfinished_run_age: fn() -> Option<Duration>) {
         let cluster = self.sender.cluster;
-        let scrape =
-            |host: &model::Host| Some((host.name.clone(), peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?));
+        let scrape = |host: &model::Host| {
+            Some((host.name.clone(), peers::scrape_metrics(SocketAddr::new(host.address, AGENT_PORT))?))
+        };
         self.metrics
             .record(parallel_map(&cluster.hosts, scrape).into_iter().flatten(), self.started.elapsed().as_secs());
         // Merge after the scrape, so that the peers' latest deliveries are known.
@@ -123,8 +124,8 @@ impl Notifier<'_> {
         let changing = unfinished_run_age().is_some_and(|age| age < MAX_RUN_AGE);
         let mut alarms = self.evaluator.alarms(&self.metrics, changing);
         feedback::suppress(&mut alarms, cluster, &self.ledger);
-        save(ESTABLISHED, &self.evaluator.established);
-        if let Some(event) = self.event(&alarms, changing).filter(|_| index == 0) {
+        save(ESTABLISHED_ALERTS_FILE, &self.evaluator.established);
+        if let Some(event) = self.due_event(&alarms, changing).filter(|_| index == 0) {
             self.ledger.add(event);
             self.publish_ledger();
         }
@@ -132,7 +133,7 @@ impl Notifier<'_> {
         if has_turn(index, count, now_s) && self.last_turn != now_s / TURN_S {
             self.last_turn = now_s / TURN_S;
             // During a backoff, the notifier that was rejected keeps showing the server's full error.
-            let in_backoff = self.ledger.mail.backoff(crate::now_s()).is_some();
+            let in_backoff = self.ledger.mail.backoff_reason(crate::now_s()).is_some();
             let mail_error = self.delivery_errors.remove_entry("email").filter(|_| in_backoff);
             self.delivery_errors = self.sender.deliver(&mut self.ledger);
             self.delivery_errors.extend(mail_error);
@@ -141,13 +142,13 @@ impl Notifier<'_> {
         self.delivery_errors.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
         if self.delivery_errors.is_empty() {
             match self.sender.skipped_recipients(&self.ledger) {
-                Some(note) => save(DELIVERY_ERROR, &note),
-                None => drop(fs::remove_file(DELIVERY_ERROR)),
+                Some(note) => save(DELIVERY_ERROR_FILE, &note),
+                None => drop(fs::remove_file(DELIVERY_ERROR_FILE)),
             }
         } else {
             let channels = self.delivery_errors.keys().copied().collect::<Vec<_>>().join(", ");
             let errors = self.delivery_errors.values().map(String::as_str).collect::<Vec<_>>().join("; ");
-            save(DELIVERY_ERROR, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
+            save(DELIVERY_ERROR_FILE, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
         }
     }
 
@@ -155,11 +156,11 @@ impl Notifier<'_> {
     fn merge_peer_ledgers(&mut self) -> (usize, usize) {
         let own_host = self.host;
         let fetch = |(host, address): &(HostName, SocketAddr)| {
-            if host == own_host { Some(Ledger::default()) } else { peers::ledger(*address) }
+            if host == own_host { Some(Ledger::default()) } else { peers::fetch_ledger(*address) }
         };
-        let ledgers = parallel_map(&self.all, fetch);
+        let ledgers = parallel_map(&self.notifiers, fetch);
         let index = self
-            .all
+            .notifiers
             .iter()
             .zip(&ledgers)
             .take_while(|((host, _), _)| host != own_host)
@@ -171,9 +172,9 @@ impl Notifier<'_> {
     }
 
     /// The event to record, if a notification is due.
-    fn event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
+    fn due_event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
         let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
-        let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
+        let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.name().to_owned()).collect();
         let alarms_changed = self.debouncer.should_notify(
             alarms,
             &last.map(|event| event.alerts.clone()).unwrap_or_default(),
@@ -206,7 +207,7 @@ impl Notifier<'_> {
             _ => subject(cluster, state),
         }];
         notes.extend(needs_test_message.then(|| Note::new("event-first")));
-        notes.extend(lines(alarms));
+        notes.extend(message_lines(alarms));
         due.then(|| Event {
             mail_settings_hash,
             ..Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels)

@@ -34,7 +34,7 @@ pub enum Error {
     #[error("cannot listen at {address}: {source}")]
     Listen { address: std::net::SocketAddr, source: std::io::Error },
     #[error("no notifier is configured for this host; run `quorate apply` to rewrite its configuration")]
-    NotHere,
+    HostNotConfigured,
     #[error("cannot evaluate the alert `{0}`; this is a bug in Quorate")]
     Expression(String),
 }

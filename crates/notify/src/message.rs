@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use model::Hook;
+use model::WebhookKind;
 use ring::hmac;
 use secret::Secret;
 use serde_json::{Value, json};
@@ -42,14 +42,14 @@ impl<'a> Message<'a> {
     }
 
     /// Returns the query parameters to append to the hook's URL, and the body.
-    pub fn request(&self, kind: Hook, secret: Option<&Secret>, now_ms: i64) -> (String, Value) {
+    pub fn request(&self, kind: WebhookKind, secret: Option<&Secret>, now_ms: i64) -> (String, Value) {
         let truncated = &self.text[..self.text.floor_char_boundary(MAX_TEXT_BYTES)];
         let sign = |key: &str, text: &str| {
             STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), text.as_bytes()))
         };
         let bot_payload = json!({ "msgtype": "text", "text": { "content": truncated } });
         match (kind, secret.map(Secret::expose)) {
-            (Hook::Webhook, _) => {
+            (WebhookKind::Webhook, _) => {
                 let Event { at_s, seen_from, state, alerts, .. } = self.event;
                 let body = json!({
                     "id": self.id(), "cluster": self.cluster, "atS": at_s, "seenFrom": seen_from, "state": state,
@@ -57,13 +57,13 @@ impl<'a> Message<'a> {
                 });
                 (String::new(), body)
             }
-            (Hook::Dingtalk, Some(secret)) => {
+            (WebhookKind::Dingtalk, Some(secret)) => {
                 let signature = sign(secret, &format!("{now_ms}\n{secret}"));
                 let signature = signature.replace('+', "%2B").replace('/', "%2F").replace('=', "%3D");
                 (format!("timestamp={now_ms}&sign={signature}"), bot_payload)
             }
-            (Hook::Dingtalk | Hook::Wecom, _) => (String::new(), bot_payload),
-            (Hook::Feishu, secret) => {
+            (WebhookKind::Dingtalk | WebhookKind::Wecom, _) => (String::new(), bot_payload),
+            (WebhookKind::Feishu, secret) => {
                 let mut body = json!({ "msg_type": "text", "content": { "text": truncated } });
                 if let Some(secret) = secret {
                     let now_s = now_ms / 1000;
@@ -86,14 +86,14 @@ pub fn is_retryable(status: u16, body: &str) -> bool {
 }
 
 /// The error, if the hook rejected the message. Chat bots always return status 200 and report errors in the body.
-pub fn refusal(kind: Hook, status: u16, body: &str) -> Option<String> {
+pub fn rejection_error(kind: WebhookKind, status: u16, body: &str) -> Option<String> {
     if !(200..300).contains(&status) {
         return Some(format!("HTTP {status}"));
     }
     let (code, text) = match kind {
-        Hook::Webhook => return None,
-        Hook::Dingtalk | Hook::Wecom => ("errcode", "errmsg"),
-        Hook::Feishu => ("code", "msg"),
+        WebhookKind::Webhook => return None,
+        WebhookKind::Dingtalk | WebhookKind::Wecom => ("errcode", "errmsg"),
+        WebhookKind::Feishu => ("code", "msg"),
     };
     let response: Value = serde_json::from_str(body).unwrap_or_default();
     let reason: String =
@@ -132,13 +132,13 @@ mod tests {
         let request = |kind| message.request(kind, Some(&secret), 1_700_000_000_123);
         // Calculated with `openssl dgst -sha256 -hmac`, according to the vendors' documentation.
         assert_eq!(
-            request(Hook::Dingtalk).0,
+            request(WebhookKind::Dingtalk).0,
             "timestamp=1700000000123&sign=IqXBU%2FaLfwMA3S%2FtDcfRmHx5vWHw9Y1aOgFLBr1Ti9w%3D"
         );
-        assert_eq!(request(Hook::Feishu).1["sign"], "XprR1de+0SSBnwWyU/4k6x2TL+Q2SJlM5NNEdAv7MWg=");
-        let content = request(Hook::Wecom).1["text"]["content"].as_str().unwrap().to_owned();
+        assert_eq!(request(WebhookKind::Feishu).1["sign"], "XprR1de+0SSBnwWyU/4k6x2TL+Q2SJlM5NNEdAv7MWg=");
+        let content = request(WebhookKind::Wecom).1["text"]["content"].as_str().unwrap().to_owned();
         assert!(content.starts_with("subject\n库") && content.len() <= MAX_TEXT_BYTES);
-        assert_eq!(request(Hook::Webhook).1["id"], "1.0.a.demo");
+        assert_eq!(request(WebhookKind::Webhook).1["id"], "1.0.a.demo");
     }
 
     #[test]
@@ -148,14 +148,14 @@ mod tests {
 
     #[test]
     fn chat_bot_errors_are_read_from_the_response_body() {
-        assert_eq!(refusal(Hook::Dingtalk, 200, r#"{"errcode":0,"errmsg":"ok"}"#), None);
+        assert_eq!(rejection_error(WebhookKind::Dingtalk, 200, r#"{"errcode":0,"errmsg":"ok"}"#), None);
         assert_eq!(
-            refusal(Hook::Feishu, 200, r#"{"code":19021,"msg":"sign match fail"}"#).unwrap(),
+            rejection_error(WebhookKind::Feishu, 200, r#"{"code":19021,"msg":"sign match fail"}"#).unwrap(),
             "19021 sign match fail"
         );
-        assert!(refusal(Hook::Wecom, 200, "<html>a portal</html>").is_some());
+        assert!(rejection_error(WebhookKind::Wecom, 200, "<html>a portal</html>").is_some());
         assert_eq!(
-            (refusal(Hook::Webhook, 204, ""), refusal(Hook::Webhook, 302, "")),
+            (rejection_error(WebhookKind::Webhook, 204, ""), rejection_error(WebhookKind::Webhook, 302, "")),
             (None, Some("HTTP 302".to_owned()))
         );
     }

@@ -5,7 +5,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use net::http::Get;
+use net::http::GetRequest;
 
 use crate::ledger::Ledger;
 
@@ -42,14 +42,19 @@ fn read_all(address: SocketAddr) -> Option<String> {
     None
 }
 
-pub fn metrics(agent: SocketAddr) -> Option<String> {
-    let request =
-        Get { address: agent, host: "localhost", path: "/metrics", timeout: TIMEOUT, max_body: MAX_RESPONSE_BYTES };
+pub fn scrape_metrics(agent: SocketAddr) -> Option<String> {
+    let request = GetRequest {
+        address: agent,
+        host: "localhost",
+        path: "/metrics",
+        timeout: TIMEOUT,
+        max_body: MAX_RESPONSE_BYTES,
+    };
     let response = request.send().ok().filter(|response| !response.truncated)?;
     Some(response.body).filter(|body| body.contains("quorate_agent_info"))
 }
 
-pub fn ledger(notifier: SocketAddr) -> Option<Ledger> {
+pub fn fetch_ledger(notifier: SocketAddr) -> Option<Ledger> {
     serde_json::from_str(&read_all(notifier)?).ok()
 }
 

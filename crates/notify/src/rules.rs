@@ -41,14 +41,14 @@ impl Rule {
     pub fn condition(&self) -> String {
         match self {
             Self::Members(alert) => alert.condition(),
-            Self::Reading(alert) => alert.watch.expression.clone(),
+            Self::Reading(alert) => alert.rule.expression.clone(),
         }
     }
 
     pub fn hold_s(&self) -> u64 {
         match self {
             Self::Members(alert) => alert.hold_s,
-            Self::Reading(alert) => alert.watch.hold_s,
+            Self::Reading(alert) => alert.rule.hold_s,
         }
     }
 }

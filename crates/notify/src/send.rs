@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use lettre::message::header::ContentType;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
-use model::{Channel, Cluster, Email, Hook};
+use model::{Channel, Cluster, Email, WebhookKind};
 use net::web;
 use secret::Secret;
 
 use crate::ledger::{Event, Ledger};
-use crate::message::{Message, Translator, is_retryable, refusal};
-use crate::smtp::{self, ContentRejected, MailState, Skipped};
+use crate::message::{Message, Translator, is_retryable, rejection_error};
+use crate::smtp::{self, ContentRejected, MailState, SkippedRecipients};
 
 /// The timeout for one message, which must be sent within its notifier's turn.
 const SEND_TIMEOUT: Duration = Duration::from_secs(6);
@@ -47,7 +47,7 @@ impl<T: ToString> From<T> for DeliveryError {
 pub struct Sender<'a> {
     pub cluster: &'a Cluster,
     pub secrets: &'a BTreeMap<String, Secret>,
-    pub words: Translator<'a>,
+    pub translate: Translator<'a>,
 }
 
 impl Sender<'_> {
@@ -60,7 +60,7 @@ impl Sender<'_> {
         let mut hasher = DefaultHasher::new();
         for channel in self.channels() {
             if let Channel::Email(email) = channel {
-                (&email.server, email.port, email.tls.word(), &email.from, &email.to).hash(&mut hasher);
+                (&email.server, email.port, email.tls.as_str(), &email.from, &email.to).hash(&mut hasher);
             }
         }
         hasher.finish()
@@ -72,34 +72,34 @@ impl Sender<'_> {
         let deliver_to = |channel: &Channel| {
             let mut own = before.clone();
             let send = |event: &Event, state: &mut MailState| {
-                self.send(channel, &Message::new(&self.cluster.name, event, self.words), state)
+                self.send(channel, &Message::new(&self.cluster.name, event, self.translate), state)
             };
             if let Channel::Email(email) = channel {
-                match (own.mail.backoff(crate::now_s()), own.oldest_pending(channel.word()).is_some()) {
-                    (Some(why), true) if own.mail.blocks_channel() => return (own, Some((channel.word(), why))),
+                match (own.mail.backoff_reason(crate::now_s()), own.oldest_pending(channel.name()).is_some()) {
+                    (Some(why), true) if own.mail.blocks_channel() => return (own, Some((channel.name(), why))),
                     (None, false) => self.retry_skipped(email, self.secrets.get(&channel.secret_name()), &mut own),
                     _ => {}
                 }
             }
             while let Some(event) =
-                own.oldest_pending(channel.word()).filter(|_| start.elapsed() < BACKLOG_WINDOW).cloned()
+                own.oldest_pending(channel.name()).filter(|_| start.elapsed() < BACKLOG_WINDOW).cloned()
             {
                 if let Err(DeliveryError { why: error, refused }) = send(&event, &mut own.mail) {
                     // A permanently rejected event must not hide an outage. The latest event lists all firing alerts.
                     let latest =
-                        own.substitute(channel.word()).filter(|_| refused && start.elapsed() < SUBSTITUTE_WINDOW);
+                        own.substitute(channel.name()).filter(|_| refused && start.elapsed() < SUBSTITUTE_WINDOW);
                     if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
-                        tracing::warn!(channel = channel.word(), %error, "a notification was rejected; delivered the latest one instead");
-                        while own.oldest_pending(channel.word()).is_some() {
-                            own.mark_delivered(channel.word());
+                        tracing::warn!(channel = channel.name(), %error, "a notification was rejected; delivered the latest one instead");
+                        while own.oldest_pending(channel.name()).is_some() {
+                            own.mark_delivered(channel.name());
                         }
                         break;
                     }
-                    tracing::warn!(channel = channel.word(), %error, "cannot deliver a notification; retrying");
-                    return (own, Some((channel.word(), error)));
+                    tracing::warn!(channel = channel.name(), %error, "cannot deliver a notification; retrying");
+                    return (own, Some((channel.name(), error)));
                 }
-                tracing::info!(channel = channel.word(), event = event.number, "delivered a notification");
-                own.mark_delivered(channel.word());
+                tracing::info!(channel = channel.name(), event = event.number, "delivered a notification");
+                own.mark_delivered(channel.name());
             }
             (own, None)
         };
@@ -121,8 +121,8 @@ impl Sender<'_> {
         else {
             return;
         };
-        let message = Message::new(&self.cluster.name, event, self.words);
-        match mail(email, password, &message, Some(&ledger.mail.skipped)) {
+        let message = Message::new(&self.cluster.name, event, self.translate);
+        match send_mail(email, password, &message, Some(&ledger.mail.skipped)) {
             Ok(skipped) => ledger.mail.record_success(skipped, crate::now_s()),
             Err(_) => ledger.mail.record_failure(String::new(), crate::now_s()),
         }
@@ -150,14 +150,14 @@ impl Sender<'_> {
                 post(
                     *kind,
                     proxy,
-                    self.secrets.get(&channel.url_name()).ok_or("the channel's URL is missing")?,
+                    self.secrets.get(&channel.url_secret_name()).ok_or("the channel's URL is missing")?,
                     secret,
                     message,
                 )
             }
             Channel::Email(email) => {
                 let now_s = crate::now_s();
-                mail(email, secret, message, None).map(|skipped| state.record_success(skipped, now_s)).map_err(
+                send_mail(email, secret, message, None).map(|skipped| state.record_success(skipped, now_s)).map_err(
                     |error| {
                         if let Some(code) = smtp::permanent_code(&*error) {
                             state.record_failure(code, now_s);
@@ -174,7 +174,7 @@ impl Sender<'_> {
 }
 
 fn post(
-    kind: Hook,
+    kind: WebhookKind,
     proxy: Option<&str>,
     url: &Secret,
     secret: Option<&Secret>,
@@ -191,18 +191,20 @@ fn post(
     };
     let client = web::client(SEND_TIMEOUT, SEND_TIMEOUT, proxy)?;
     let request = client.post(format!("{url}{separator}{query}")).content_type("application/json; charset=utf-8");
-    let mut response = request.send(body.to_string()).map_err(|error| web::explain(error, client.config().proxy()))?;
+    let mut response =
+        request.send(body.to_string()).map_err(|error| web::redact_error_with_proxy(error, client.config().proxy()))?;
     let text = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().unwrap_or_default();
     let status = response.status().as_u16();
-    refusal(kind, status, &text).map_or(Ok(()), |why| Err(DeliveryError { why, refused: !is_retryable(status, &text) }))
+    rejection_error(kind, status, &text)
+        .map_or(Ok(()), |why| Err(DeliveryError { why, refused: !is_retryable(status, &text) }))
 }
 
-fn mail(
+fn send_mail(
     email: &Email,
     password: Option<&Secret>,
     message: &Message<'_>,
-    only: Option<&Skipped>,
-) -> Result<Skipped, Box<dyn std::error::Error>> {
+    only: Option<&SkippedRecipients>,
+) -> Result<SkippedRecipients, Box<dyn std::error::Error>> {
     let mut mime_message = lettre::Message::builder().from(email.from.parse()?).subject(&message.subject);
     for to in &email.to {
         mime_message = mime_message.to(to.parse()?);
@@ -252,7 +254,7 @@ mod tests {
         for host in ["first", "second", "third"] {
             ledger.add(Event::now(host, State::Lost, [].into(), vec![], ["webhook".to_owned()].into()));
         }
-        Sender { cluster: &cluster, secrets: &secrets, words: &wire::Note::to_string }.deliver(&mut ledger);
+        Sender { cluster: &cluster, secrets: &secrets, translate: &wire::Note::to_string }.deliver(&mut ledger);
         ledger.oldest_pending("webhook").map(|event| event.number)
     }
 

@@ -12,7 +12,7 @@ const FIRST_BACKOFF_S: i64 = 300;
 const LONGEST_BACKOFF_S: i64 = 3600;
 
 /// SMTP reply codes by the recipient's position in the cluster file: any host can read the ledger, so it has no addresses.
-pub type Skipped = BTreeMap<usize, String>;
+pub type SkippedRecipients = BTreeMap<usize, String>;
 
 /// Shared by all notifiers through the ledger: their failed logins count towards the same account lockout.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -26,12 +26,12 @@ pub struct MailState {
     /// The reply code of the last permanent failure.
     code: String,
     /// The recipients that did not get the last mail.
-    pub skipped: Skipped,
+    pub skipped: SkippedRecipients,
 }
 
 impl MailState {
     /// The reason for waiting, while the backoff lasts. A clock that was set back does not prolong it.
-    pub fn backoff(&self, now_s: i64) -> Option<String> {
+    pub fn backoff_reason(&self, now_s: i64) -> Option<String> {
         (1..=2 * self.backoff_s).contains(&self.retry_at_s.saturating_sub(now_s)).then(|| {
             format!(
                 "SMTP {}, retrying within {} min; see `journalctl -u quorate-notify`",
@@ -50,7 +50,7 @@ impl MailState {
         (self.revision, self.retry_at_s, self.code) = (self.revision.saturating_add(1), now_s + self.backoff_s, code);
     }
 
-    pub fn record_success(&mut self, skipped: Skipped, now_s: i64) {
+    pub fn record_success(&mut self, skipped: SkippedRecipients, now_s: i64) {
         *self = Self { revision: self.revision.saturating_add(1), skipped, ..Self::default() };
         if !self.skipped.is_empty() {
             self.record_failure(String::new(), now_s);
@@ -72,15 +72,15 @@ pub struct ContentRejected(pub Error);
 pub fn transmit(
     server: &mut SmtpConnection,
     message: &lettre::Message,
-    only: Option<&Skipped>,
-) -> Result<Skipped, Box<dyn std::error::Error>> {
+    only: Option<&SkippedRecipients>,
+) -> Result<SkippedRecipients, Box<dyn std::error::Error>> {
     let (from, to) = (message.envelope().from(), message.envelope().to());
     let international = to.iter().chain(from).any(|address| !address.to_string().is_ascii());
     server.command(Mail::new(
         from.cloned(),
         international.then_some(MailParameter::SmtpUtfEight).into_iter().collect(),
     ))?;
-    let (mut skipped, mut accepted, mut rejection) = (Skipped::new(), false, None);
+    let (mut skipped, mut accepted, mut rejection) = (SkippedRecipients::new(), false, None);
     for (index, address) in to.iter().enumerate().filter(|(index, _)| only.is_none_or(|only| only.contains_key(index)))
     {
         match server.command(Rcpt::new(address.clone(), vec![])) {
@@ -171,7 +171,7 @@ mod tests {
 
         fn add_event(&mut self) {
             let mail_settings_hash =
-                Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }
+                Sender { cluster: &self.cluster, secrets: &[].into(), translate: &wire::Note::to_string }
                     .mail_settings_hash();
             self.ledger.add(Event {
                 mail_settings_hash,
@@ -181,7 +181,7 @@ mod tests {
 
         /// Takes one turn. Returns how often the server has received each command so far.
         fn deliver<const N: usize>(&mut self, commands: [&str; N]) -> [usize; N] {
-            Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }
+            Sender { cluster: &self.cluster, secrets: &[].into(), translate: &wire::Note::to_string }
                 .deliver(&mut self.ledger);
             commands.map(|command| self.commands.lock().unwrap().iter().filter(|line| line.contains(command)).count())
         }

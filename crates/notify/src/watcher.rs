@@ -30,7 +30,7 @@ pub fn watch(
 ) -> Result<(), Note> {
     let (hosts, addresses): (Vec<_>, Vec<SocketAddr>) = notifiers(cluster).into_iter().unzip();
     let names = hosts.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
-    let any_responds = || parallel_map(&addresses, |address| peers::ledger(*address)).iter().any(Option::is_some);
+    let any_responds = || parallel_map(&addresses, |address| peers::fetch_ledger(*address)).iter().any(Option::is_some);
     if hosts.is_empty() {
         return Err(Note::new("notify-nobody"));
     }
@@ -39,11 +39,11 @@ pub fn watch(
         return Err(Note::new("notify-unreached").with("hosts", address_list.join(", ")));
     }
     on_start(&names);
-    let sender = Sender { cluster, secrets, words: translate };
+    let sender = Sender { cluster, secrets, translate };
     let (mut ledger, mut reachable, mut last_confirmed, mut last_attempt) =
         (Ledger::default(), true, Instant::now(), Instant::now());
     // Send a greeting, so that blocked outbound connections are noticed before an outage.
-    let channels = || sender.channels().map(|c| c.word().to_owned()).collect();
+    let channels = || sender.channels().map(|c| c.name().to_owned()).collect();
     let greeting = vec![Note::new("event-watched").with("cluster", &cluster.name)];
     ledger.add(Event::now(own_name, State::Healthy, [].into(), greeting, channels()));
     sender.deliver(&mut ledger);

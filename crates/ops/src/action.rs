@@ -7,7 +7,7 @@ use model::Cluster;
 use runner::Fleet;
 use runner::connection::audit::{Audit, RECORD_TIMEOUT};
 use runner::connection::call;
-use runner::connection::fleet::Connected;
+use runner::connection::fleet::ConnectOutcome;
 use ssh::{HostBinaries, OnUnknownKey, Target, Trust};
 use wire::history::{Event, Outcome};
 
@@ -20,11 +20,11 @@ const MAX_COMMAND_CHARS: usize = 500;
 #[derive(Clone)]
 pub struct Action {
     audit: Arc<Audit>,
-    route: Arc<Mutex<Option<Route>>>,
+    connection_info: Arc<Mutex<Option<ConnectionInfo>>>,
 }
 
 /// The data to reconnect after a workflow. Its own connections are closed when it ends, to release the run lock.
-pub(crate) struct Route {
+pub(crate) struct ConnectionInfo {
     pub targets: Vec<Target>,
     pub directory: PathBuf,
     pub binaries: HostBinaries,
@@ -39,12 +39,12 @@ impl Action {
             address: None,
             command: command.chars().take(MAX_COMMAND_CHARS).collect(),
         };
-        Self { audit: Audit::new(action), route: Arc::default() }
+        Self { audit: Audit::new(action), connection_info: Arc::default() }
     }
 
-    pub(crate) fn attach(&self, cluster: &Cluster, fleet: &Fleet, route: Route) {
+    pub(crate) fn attach(&self, cluster: &Cluster, fleet: &Fleet, route: ConnectionInfo) {
         self.audit.attach(cluster, &fleet.links);
-        *self.route.lock().unwrap_or_else(PoisonError::into_inner) = Some(route);
+        *self.connection_info.lock().unwrap_or_else(PoisonError::into_inner) = Some(route);
     }
 
     pub fn has_changed_cluster(&self) -> bool {
@@ -53,13 +53,13 @@ impl Action {
 
     /// Records the result on the first host that accepts it. If none does, the history shows only the start.
     pub async fn finish(&self, outcome: Outcome) {
-        let route = self.route.lock().unwrap_or_else(PoisonError::into_inner).take();
-        let Some(Route { targets, directory, binaries }) = route else { return };
+        let route = self.connection_info.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let Some(ConnectionInfo { targets, directory, binaries }) = route else { return };
         let Ok(trust) = Trust::open(directory.join("known_hosts"), OnUnknownKey::Refuse).map(Arc::new) else { return };
         let event = Event::ActionEnded { action: self.audit.action.clone(), outcome };
         for host in self.audit.hosts_for_result() {
             let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();
-            if let Connected::Fleet(fleet) =
+            if let ConnectOutcome::Fleet(fleet) =
                 runner::connection::fleet::connect(target, Arc::clone(&trust), QUICK_LIMITS, &binaries).await
                 && let Some(link) = fleet.links.get(&host)
                 && link.call(call::history_append(event.clone()), RECORD_TIMEOUT).await.is_ok()

@@ -28,8 +28,8 @@ pub enum Outcome {
 
 /// Applies the file. A file that drops hosts is refused; see [`apply_removing_hosts`].
 pub async fn apply(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Outcome, Failure> {
-    let report = run::run(session, file, options, Mode { releases: true, ..Mode::default() }).await?;
-    report.iter().for_each(|report| crate::platform::announce(session, &file.cluster, report));
+    let report = run::run(session, file, options, Mode { includes_release: true, ..Mode::default() }).await?;
+    report.iter().for_each(|report| crate::platform::report_login(session, &file.cluster, report));
     Ok(report.map_or(Outcome::Cancelled, |report| Outcome::Applied(Box::new(report))))
 }
 
@@ -75,13 +75,15 @@ pub async fn apply_from_bundle(
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
     first.steps.except.extend(components::needing_bundle(&file.cluster).into_iter().map(str::to_owned));
     let first_part = file.cluster.kubernetes.is_some();
-    let report = run::run(session, file, &first, Mode { first_part, push_follows: true, ..Mode::default() }).await;
+    let report =
+        run::run(session, file, &first, Mode { defers_kubernetes: first_part, push_follows: true, ..Mode::default() })
+            .await;
     for path in &first.engines {
         let _ = std::fs::remove_file(path);
     }
     let report = match report? {
         None => return Ok(Outcome::Cancelled),
-        Some(report) if !report.complete() => return Ok(Outcome::Applied(Box::new(report))),
+        Some(report) if !report.is_complete() => return Ok(Outcome::Applied(Box::new(report))),
         Some(report) => report,
     };
     let survey = registry::activate(session, file, PushRequest::Bundle { bundle: &bundle, older: false }, None).await?;

@@ -26,9 +26,9 @@ pub struct ClusterFile {
 
 impl ClusterFile {
     pub fn load(path: &Path, settings: &Settings) -> Result<Self, Failure> {
-        let text = files::cluster(path)?;
+        let text = files::read_cluster_file(path)?;
         let mut cluster = parse(path, &text, false)?;
-        cluster.warnings.extend(model::without_value(&text));
+        cluster.warnings.extend(model::empty_key_warnings(&text));
         let directory = settings.state_directory.join(&cluster.name);
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }
@@ -39,26 +39,26 @@ impl ClusterFile {
     }
 
     /// Another version of the same file, which may have other hosts.
-    pub(crate) fn version(&self, cluster: Cluster, text: String) -> Self {
+    pub(crate) fn with_version(&self, cluster: Cluster, text: String) -> Self {
         Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }
     }
 
     /// Validates the result of a `model::edit` function, which is `None` if the layout cannot be edited. Saves nothing.
     pub(crate) fn edited(&self, text: Option<String>) -> Result<Self, Failure> {
         let text = text.ok_or_else(|| Failure::input(Note::new("node-by-hand").with("path", self.path.display())))?;
-        Ok(self.version(parse(&self.path, &text, true)?, text))
+        Ok(self.with_version(parse(&self.path, &text, true)?, text))
     }
 
     /// Saves `next` over this version. `done` selects the hint if the file was modified concurrently.
     pub(crate) fn replace_with(&self, session: &Session, next: &Self, done: &str) -> Result<(), Failure> {
         if !files::replace(&self.path, &self.text, &next.text)? {
-            return Err(self.changed_meanwhile(done));
+            return Err(self.concurrent_edit_error(done));
         }
         session.changes.record();
         Ok(())
     }
 
-    pub(crate) fn changed_meanwhile(&self, done: &str) -> Failure {
+    pub(crate) fn concurrent_edit_error(&self, done: &str) -> Failure {
         Failure::failed(Note::new("node-file-changed").with("path", self.path.display()).with("done", done))
     }
 

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use model::Cluster;
 use runner::Fleet;
-use runner::connection::fleet::Connected;
-use ssh::{HostBinaries, Limits, OnUnknownKey, Program, Trust};
+use runner::connection::fleet::ConnectOutcome;
+use ssh::{Binary, HostBinaries, Limits, OnUnknownKey, Trust};
 use wire::{ClusterState, Note};
 
-use crate::action::Route;
+use crate::action::ConnectionInfo;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Question};
@@ -23,7 +23,7 @@ const STATE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Which hosts must accept the login and present their pinned key. An unreachable host is never an error here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Required {
+pub enum RequiredHosts {
     /// For changes: a host that refuses the connection must be examined before any host is changed.
     AllHosts,
     /// For reading, or when a lost host is removed.
@@ -33,10 +33,15 @@ pub enum Required {
 impl Session {
     /// Connects for a change, with the default time limits.
     pub async fn connect(&self, file: &ClusterFile) -> Result<Fleet, Failure> {
-        self.connect_with(file, Required::AllHosts, Limits::default()).await
+        self.connect_with(file, RequiredHosts::AllHosts, Limits::default()).await
     }
 
-    pub async fn connect_with(&self, file: &ClusterFile, required: Required, limits: Limits) -> Result<Fleet, Failure> {
+    pub async fn connect_with(
+        &self,
+        file: &ClusterFile,
+        required: RequiredHosts,
+        limits: Limits,
+    ) -> Result<Fleet, Failure> {
         let targets = match file.targets.get() {
             Some(targets) => targets,
             None => {
@@ -46,7 +51,7 @@ impl Session {
         };
         let fleet = self.connect_targets(targets, &file.directory, &file.cluster.name, required, limits).await?;
         if let Some(action) = &self.action {
-            let route = Route {
+            let route = ConnectionInfo {
                 targets: targets.clone(),
                 directory: file.directory.clone(),
                 binaries: self.host_binaries(&file.directory)?,
@@ -64,7 +69,7 @@ impl Session {
     pub(crate) fn host_binaries(&self, directory: &Path) -> Result<HostBinaries, Failure> {
         let own = match &self.settings.binary {
             Some(binary) => Some(binary.clone()),
-            None => Program::current(&directory.join("program")).map_err(|error| Failure::failed(error.to_string()))?,
+            None => Binary::current(&directory.join("program")).map_err(|error| Failure::failed(error.to_string()))?,
         };
         Ok(HostBinaries::new(own, self.settings.host_binaries.clone(), directory))
     }
@@ -75,7 +80,7 @@ impl Session {
         targets: &[ssh::Target],
         directory: &Path,
         cluster: &str,
-        required: Required,
+        required: RequiredHosts,
         limits: Limits,
     ) -> Result<Fleet, Failure> {
         let binaries = self.host_binaries(directory)?;
@@ -91,20 +96,20 @@ impl Session {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy)?);
             trust.warnings().iter().for_each(|note| self.warn_once(note.clone()));
             match runner::connection::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
-                Connected::Fleet(fleet) => return Ok(self.track_changes(fleet)),
-                Connected::Refused(fleet, _)
-                    if required == Required::AnyHost && !fleet.links.is_empty() && !fleet.lacks_host_binary() =>
+                ConnectOutcome::Fleet(fleet) => return Ok(self.track_changes(fleet)),
+                ConnectOutcome::Refused(fleet, _)
+                    if required == RequiredHosts::AnyHost && !fleet.links.is_empty() && !fleet.lacks_host_binary() =>
                 {
                     return Ok(self.track_changes(fleet));
                 }
-                Connected::Refused(_, error) => return Err(error.into()),
-                Connected::UnknownKeys(keys) if questions > 0 => {
+                ConnectOutcome::Refused(_, error) => return Err(error.into()),
+                ConnectOutcome::UnknownKeys(keys) if questions > 0 => {
                     questions -= 1;
                     let question = Question::TrustHostKeys(keys.clone());
                     self.confirm(&Preview::default(), question, Note::new("host-keys-declined")).await?;
                     trust.pin(&keys)?;
                 }
-                Connected::UnknownKeys(keys) => {
+                ConnectOutcome::UnknownKeys(keys) => {
                     let listed: Vec<_> =
                         keys.iter().map(|key| format!("{} {} {}", key.host, key.algorithm, key.fingerprint)).collect();
                     let note = match was_destroyed(directory) {
@@ -121,7 +126,7 @@ impl Session {
     pub async fn connect_applied(
         &self,
         file: &ClusterFile,
-        required: Required,
+        required: RequiredHosts,
         limits: Limits,
     ) -> Result<(ClusterFile, Fleet), Failure> {
         self.find_applied(file, required, limits, true).await
@@ -132,7 +137,7 @@ impl Session {
     pub(crate) async fn connect_applied_quietly(
         &self,
         file: &ClusterFile,
-        required: Required,
+        required: RequiredHosts,
     ) -> Result<(ClusterFile, Fleet), Failure> {
         self.find_applied(file, required, Limits::default(), false).await
     }
@@ -140,7 +145,7 @@ impl Session {
     pub(crate) async fn find_applied(
         &self,
         file: &ClusterFile,
-        required: Required,
+        required: RequiredHosts,
         limits: Limits,
         report_difference: bool,
     ) -> Result<(ClusterFile, Fleet), Failure> {
@@ -149,7 +154,7 @@ impl Session {
             return Ok((file.clone(), fleet));
         };
         let base = runner::base_generation(&file.directory);
-        if report_difference && let Some(note) = difference(&file.text, base, &state.file, state.generation) {
+        if report_difference && let Some(note) = difference_note(&file.text, base, &state.file, state.generation) {
             self.report(Level::Notice, note);
         }
         if report_difference
@@ -158,7 +163,7 @@ impl Session {
             self.report(Level::Notice, note);
         }
         let same_hosts = hosts(&cluster).eq(hosts(&file.cluster));
-        let mut applied = file.version(with_logins_of(cluster, &file.cluster), state.file);
+        let mut applied = file.with_version(with_logins_of(cluster, &file.cluster), state.file);
         if same_hosts {
             applied.targets = Arc::clone(&file.targets);
         } else {
@@ -190,7 +195,7 @@ impl Session {
 
 /// A notice if `text` differs from the applied file. Each operator has their own SSH settings, so those are ignored.
 /// `base` is the revision that `text` is based on.
-pub(crate) fn difference(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
+pub(crate) fn difference_note(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
     let base = match base {
         Some(base) if base == generation => "current",
         Some(base) if base < generation => "older",
@@ -280,14 +285,14 @@ mod tests {
             document.to_string()
         };
         assert_ne!(model::parse(&with_login("li")).unwrap(), model::parse(&with_login("wang")).unwrap());
-        assert_eq!(difference(&with_login("li"), None, &with_login("wang"), 1), None);
-        assert!(difference(model::preset(model::Preset::Single), None, preset, 1).is_some());
+        assert_eq!(difference_note(&with_login("li"), None, &with_login("wang"), 1), None);
+        assert!(difference_note(model::preset(model::Preset::Single), None, preset, 1).is_some());
     }
 
     #[test]
     fn the_difference_note_reports_whether_the_base_revision_is_current() {
         for (base, expected) in [(Some(1), "older"), (Some(2), "current"), (Some(3), "unknown"), (None, "unknown")] {
-            assert_eq!(difference("mine", base, "theirs", 2).unwrap().args["base"], expected);
+            assert_eq!(difference_note("mine", base, "theirs", 2).unwrap().args["base"], expected);
         }
     }
 }

@@ -20,7 +20,7 @@ use wire::Note;
 use wire::database::replication::{AgentRequest, MemberState, Status};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::Event;
 use crate::preview::{Level, Preview, Question};
@@ -36,7 +36,7 @@ const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
 /// Long enough for a copy of all data.
 const REINIT_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// An agent starts no clone attempt after the command has expired, which takes a minute.
-const CLONE_RETRIES: Duration = Duration::from_secs(65);
+const CLONE_RETRY_PERIOD: Duration = Duration::from_secs(65);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 type Statuses = BTreeMap<HostName, Status>;
@@ -49,7 +49,7 @@ pub struct RoleChange {
 }
 
 impl RoleChange {
-    fn reported(self, session: &Session, note: Note) -> Self {
+    fn report(self, session: &Session, note: Note) -> Self {
         let seconds = format!("{:.1}", self.took.as_secs_f64());
         session.report(Level::Info, note.with("host", &self.host).with("seconds", seconds));
         self
@@ -58,7 +58,7 @@ impl RoleChange {
 
 /// Connects to the cluster as it was applied last, whatever its kind of database.
 pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
-    let (applied, fleet) = session.connect_applied(file, Required::AllHosts, LIMITS).await?;
+    let (applied, fleet) = session.connect_applied(file, RequiredHosts::AllHosts, LIMITS).await?;
     Ok((applied.cluster, fleet))
 }
 
@@ -89,7 +89,7 @@ async fn switch_primary(
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_TIMEOUT.as_secs()));
     let change =
-        await_primary(cluster, fleet, &to, SWITCHOVER_TIMEOUT).await?.reported(session, Note::new("db-switched"));
+        await_primary(cluster, fleet, &to, SWITCHOVER_TIMEOUT).await?.report(session, Note::new("db-switched"));
     warn_unless_synchronous(session, cluster, fleet, &to).await;
     Ok(change)
 }
@@ -100,7 +100,7 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
     require_lost_primary(&cluster, &fleet).await?;
     let (members, unreachable) = statuses(&cluster, &fleet).await;
     let replicas = Replicas::new(&cluster, &members);
-    let (to, record) = (replicas.force(to)?, replicas.record());
+    let (to, record) = (replicas.forced_promotion_target(to)?, replicas.record());
     let or_dash = |hosts: String| if hosts.is_empty() { "-".to_owned() } else { hosts };
     let warning = Note::new("db-failover-warning")
         .with("host", &to)
@@ -114,8 +114,7 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
     confirm(session, warning).await?;
     require_lost_primary(&cluster, &fleet).await?;
     send_command(&fleet, &to, AgentRequest::Force {}).await?;
-    let change =
-        await_primary(&cluster, &fleet, &to, FAILOVER_TIMEOUT).await?.reported(session, Note::new("db-forced"));
+    let change = await_primary(&cluster, &fleet, &to, FAILOVER_TIMEOUT).await?.report(session, Note::new("db-forced"));
     if record.is_some_and(|record| record.paused) {
         pause::finish_resume(session, &cluster, &fleet).await;
     }
@@ -146,17 +145,18 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
 pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> Result<RoleChange, Failure> {
     let (cluster, fleet) = connect_replicated(session, file).await?;
     let (before, _) = statuses(&cluster, &fleet).await;
-    let host = Replicas::new(&cluster, &before).reinit(host)?;
+    let host = Replicas::new(&cluster, &before).check_reinit(host)?;
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
     let _ = session.cancellable(runner::actions::database::move_sync_replica(&cluster, &fleet, &host)).await?;
     send_command(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
-    let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
+    let copied =
+        |now: &Statuses| Replicas::new(&cluster, now).is_connected(&host) && instance(now) != instance(&before);
     let (requested_at, is_abandoned) = (Instant::now(), AtomicBool::new(false));
     let has_ended = |now: &Statuses| {
         let is_idle = now.get(&host).is_some_and(|status| status.server.up && !is_being_cloned(status));
-        let has_given_up = is_idle && instance(now) == instance(&before) && requested_at.elapsed() > CLONE_RETRIES;
+        let has_given_up = is_idle && instance(now) == instance(&before) && requested_at.elapsed() > CLONE_RETRY_PERIOD;
         is_abandoned.store(has_given_up, Ordering::Relaxed);
         has_given_up || copied(now)
     };
@@ -167,7 +167,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     if is_abandoned.into_inner() {
         return Err(Note::new("db-reinit-abandoned").with("host", &host).into());
     }
-    let change = change.reported(session, Note::new("db-reinitialised"));
+    let change = change.report(session, Note::new("db-reinitialised"));
     if let Some(record) = Replicas::new(&cluster, &before).record() {
         warn_unless_synchronous(session, &cluster, &fleet, &HostName::from(record.primary.as_str())).await;
     }
@@ -192,7 +192,7 @@ async fn confirm(session: &Session, warning: Note) -> Result<(), Failure> {
 }
 
 /// Requests a switchover. Returns the current and the next primary once the command is accepted.
-pub(crate) async fn order_switchover(
+pub(crate) async fn request_switchover(
     cluster: &Cluster,
     fleet: &Fleet,
     to: Option<&str>,

@@ -10,7 +10,7 @@ use ssh::Limits;
 use wire::Note;
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::node::NewHost;
 use crate::preview::{Level, Preview};
@@ -61,7 +61,7 @@ pub async fn clean(
     let NewHost { name, address, .. } = host;
     refuse_member(&file.cluster, host)?;
     // The file may lack a host that the cluster still depends on.
-    let (applied, fleet) = session.connect_applied(file, Required::AnyHost, Limits::default()).await?;
+    let (applied, fleet) = session.connect_applied(file, RequiredHosts::AnyHost, Limits::default()).await?;
     refuse_member(&applied.cluster, host)?;
     // A single control host may have missed that the host was added.
     let control = runner::state::revision::state_hosts(&applied.cluster);
@@ -79,7 +79,7 @@ pub async fn clean(
         ..other.clone()
     };
     let hosts = file.cluster.hosts.first().map(from_template).into_iter().collect();
-    let single_host = file.version(Cluster { hosts, ..file.cluster.clone() }, applied.text);
+    let single_host = file.with_version(Cluster { hosts, ..file.cluster.clone() }, applied.text);
     let mut fleet = session.connect(&single_host).await?;
     if !fleet.absent.is_empty() {
         let note = Note::new("node-successor-silent").with("host", name).with("address", address);

@@ -25,9 +25,9 @@ const EVALUATION_WINDOW_MS: u64 = 5000;
 /// The default duration of a partial fault, which is detected only after it has recurred.
 const PARTIAL_HOLD_S: u64 = 30;
 /// The time for the cluster to recover, which may include a state transfer of the database.
-const RECOVERY_LIMIT_MS: u64 = 180_000;
+const RECOVERY_TIMEOUT_MS: u64 = 180_000;
 /// The time after the end of a fault at which hosts and supervisors revert it automatically.
-const SLACK_MS: u64 = 30_000;
+const AUTO_REVERT_DELAY_MS: u64 = 30_000;
 
 /// The faults to inject.
 #[derive(Clone, Debug)]
@@ -102,7 +102,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     let (hold_ms, output_directory) = (hold_s * 1000, directory.clone());
     // The conductor times faults against client threads, and blocks meanwhile.
     let conduct = move || {
-        let (evaluation_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
+        let (evaluation_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + AUTO_REVERT_DELAY_MS);
         let conductor = Conductor {
             cluster: &hosts.file.cluster,
             hosts: &hosts,
@@ -112,7 +112,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
                 rounds: options.rounds,
                 hold_ms,
                 window_ms: evaluation_ms,
-                recovery_timeout_ms: RECOVERY_LIMIT_MS,
+                recovery_timeout_ms: RECOVERY_TIMEOUT_MS,
                 undo_after_ms,
             },
             pace: Pace::at_most_every(options.interval),

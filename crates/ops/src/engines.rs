@@ -7,7 +7,7 @@ use model::{Cluster, Engines};
 use planner::preflight::{incompatible_images, signer_refusal};
 use runner::connection::targets::expand_home;
 use runner::images::engines::Source;
-pub use runner::images::engines::{files, missing};
+pub use runner::images::engines::{files, missing_files};
 use wire::Note;
 use wire::engines::ImageSet;
 
@@ -35,10 +35,10 @@ pub fn source(
         }
         let (present, absent): (Vec<_>, Vec<_>) = configured.into_iter().partition(|path| path.exists());
         let missing = absent.iter().map(|path| Note::new("engines-elsewhere").with("path", path.display())).collect();
-        return Ok(Some(Source::Images { files: trusted(&present, cluster)?, missing }));
+        return Ok(Some(Source::Images { files: open_verified(&present, cluster)?, missing }));
     }
     let uses_packages = matches!(option, [value] if value.as_os_str() == "packages");
-    let files = if uses_packages { vec![] } else { trusted(option, cluster)? };
+    let files = if uses_packages { vec![] } else { open_verified(option, cluster)? };
     let differs = match &cluster.engines {
         Some(Engines::Packages) => !uses_packages,
         Some(Engines::Image { .. }) => uses_packages || files.iter().any(|given| is_overridden(given, &configured)),
@@ -60,7 +60,7 @@ fn is_overridden(given: &ImageFile, configured: &[PathBuf]) -> bool {
 }
 
 /// Opens the images, and checks them against each other and against the cluster file's signer.
-fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<ImageFile>, Failure> {
+fn open_verified(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<ImageFile>, Failure> {
     let files = engine_image::open_all(paths).map_err(|e| Failure::input(e.note()))?;
     let untrusted = files.iter().find_map(|file| signer_refusal(None, cluster.signer(), &file.image));
     let conflict = || incompatible_images(cluster, &ImageSet::new(files.iter().map(|file| &file.image))?);

@@ -96,7 +96,7 @@ impl Failure {
         Self::new(if cancelled { Kind::Cancelled } else { Kind::Failed }, note)
     }
 
-    pub(crate) fn after(self, cause: Self) -> Self {
+    pub(crate) fn caused_by(self, cause: Self) -> Self {
         Self { cause: Some(Box::new(cause)), ..self }
     }
 
@@ -142,11 +142,11 @@ impl From<runner::Error> for Failure {
             runner::Error::AtHost { host, note } => Self::failed(Reason::Host(host, note)),
             runner::Error::NotReady(findings) => Self::failed(Reason::Findings(findings)),
             runner::Error::Ssh(error) => match error.host() {
-                Some(host) => Self::new(kind(is_input(&error)), Reason::Host(host.into(), error.note())),
-                None => Self::new(kind(is_input(&error)), error.note()),
+                Some(host) => Self::new(kind(is_input_error(&error)), Reason::Host(host.into(), error.note())),
+                None => Self::new(kind(is_input_error(&error)), error.note()),
             },
             runner::Error::Hosts(errors) => {
-                Self::new(kind(errors.iter().any(is_input)), Reason::Hosts(group_by_error(&errors)))
+                Self::new(kind(errors.iter().any(is_input_error)), Reason::Hosts(group_by_error(&errors)))
             }
             other => Self::failed(other.to_string()),
         }
@@ -167,7 +167,7 @@ fn group_by_error(errors: &[ssh::Error]) -> Vec<(String, Note)> {
 }
 
 /// Whether the operator's credentials are at fault, rather than a host or the network.
-fn is_input(error: &ssh::Error) -> bool {
+fn is_input_error(error: &ssh::Error) -> bool {
     use ssh::Error;
     match error {
         Error::KeyFile { .. }
@@ -175,7 +175,7 @@ fn is_input(error: &ssh::Error) -> bool {
         | Error::NotRoot { .. }
         | Error::Sudo { .. }
         | Error::Input(_) => true,
-        Error::Bastion { source, .. } | Error::Configured { source, .. } => is_input(source),
+        Error::Bastion { source, .. } | Error::WithSshConfig { source, .. } => is_input_error(source),
         _ => false,
     }
 }

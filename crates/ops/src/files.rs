@@ -9,7 +9,7 @@ use std::path::Path;
 use atomic_file::Replacement;
 pub use runner::connection::targets::expand_home;
 pub use runner::state::journal::write_private;
-use textfile::NotText;
+use textfile::DecodeError;
 use wire::Note;
 
 use crate::failure::Failure;
@@ -19,39 +19,39 @@ const MAX_JSON_BYTES: usize = 64 << 20;
 /// A key is a few lines.
 const MAX_KEY_BYTES: usize = 1 << 20;
 
-pub fn cluster(path: &Path) -> Result<String, Failure> {
-    text(path, model::MAX_BYTES, "file-unreadable", textfile::decode)
+pub fn read_cluster_file(path: &Path) -> Result<String, Failure> {
+    read_text(path, model::MAX_BYTES, "file-unreadable", textfile::decode)
 }
 
-pub fn recipe(path: &Path) -> Result<String, Failure> {
-    text(path, model::MAX_BYTES, "recipe-unreadable", textfile::decode)
+pub fn read_recipe(path: &Path) -> Result<String, Failure> {
+    read_text(path, model::MAX_BYTES, "recipe-unreadable", textfile::decode)
 }
 
 /// The text of an Open-PSA fault tree, which may declare its encoding.
-pub fn open_psa(path: &Path) -> Result<String, Failure> {
-    text(path, survival::open_psa::MAX_BYTES, "model-unreadable", textfile::decode_xml)
+pub fn read_open_psa(path: &Path) -> Result<String, Failure> {
+    read_text(path, survival::open_psa::MAX_BYTES, "model-unreadable", textfile::decode_xml)
 }
 
 /// The text of a file that Quorate saved. `unreadable` is the code of the note for a read error.
-pub fn saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
-    text(path, MAX_JSON_BYTES, unreadable, textfile::decode)
+pub fn read_saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
+    read_text(path, MAX_JSON_BYTES, unreadable, textfile::decode)
 }
 
 /// The text of a PEM file. MySQL's PEM files end with a NUL byte.
-pub fn pem(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
-    text(path, MAX_JSON_BYTES, unreadable, |bytes| {
+pub fn read_pem(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
+    read_text(path, MAX_JSON_BYTES, unreadable, |bytes| {
         textfile::decode(bytes.strip_suffix(b"\0").filter(|rest| !rest.contains(&0)).unwrap_or(bytes))
     })
 }
 
 /// A value that Quorate saved as JSON.
-pub fn json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static str) -> Result<T, Failure> {
-    let parsed = serde_json::from_str(&saved(path, unreadable)?);
+pub fn read_json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static str) -> Result<T, Failure> {
+    let parsed = serde_json::from_str(&read_saved(path, unreadable)?);
     parsed.map_err(|error| Failure::input(Note::new(unreadable).with("path", path.display()).with("error", error)))
 }
 
-pub fn key(path: &Path) -> Result<String, Failure> {
-    text(path, MAX_KEY_BYTES, "key-unreadable", textfile::decode)
+pub fn read_key(path: &Path) -> Result<String, Failure> {
+    read_text(path, MAX_KEY_BYTES, "key-unreadable", textfile::decode)
 }
 
 /// Fails if [`replace`] could not create its temporary file next to `path`.
@@ -80,7 +80,7 @@ pub fn replace(path: &Path, expected: &str, text: &str) -> Result<bool, Failure>
         let path = path.canonicalize()?;
         // Lock the directory, because the file gets a new inode. If that is unsupported, rely on the comparison.
         let _lock = path.parent().and_then(|folder| File::open(folder).ok()).filter(|folder| folder.lock().is_ok());
-        let present = bytes(&path, model::MAX_BYTES)?
+        let present = read_bytes(&path, model::MAX_BYTES)?
             .filter(|content| textfile::decode(content).is_ok_and(|content| content == expected));
         let Some(present) = present else { return Ok(false) };
         let metadata = std::fs::metadata(&path)?;
@@ -111,14 +111,14 @@ pub fn write_html(path: &Path, page: &str) -> Result<(), Failure> {
     std::fs::write(path, page).map_err(|e| Failure::failed(unwritable(e)))
 }
 
-fn text(
+fn read_text(
     path: &Path,
     max_bytes: usize,
     unreadable: &'static str,
-    decode: fn(&[u8]) -> Result<String, NotText>,
+    decode: fn(&[u8]) -> Result<String, DecodeError>,
 ) -> Result<String, Failure> {
     let path_note = |code: &'static str| Note::new(code).with("path", path.display());
-    let bytes = bytes(path, max_bytes).map_err(|e| Failure::input(path_note(unreadable).with("error", e)))?;
+    let bytes = read_bytes(path, max_bytes).map_err(|e| Failure::input(path_note(unreadable).with("error", e)))?;
     let bytes =
         bytes.ok_or_else(|| Failure::input(path_note("file-too-large").with("mib", max_bytes.div_ceil(1 << 20))))?;
     let not_text = |why: &str, line: usize, encoding: &str| {
@@ -126,13 +126,13 @@ fn text(
         Failure::input(note)
     };
     let text = decode(&bytes).map_err(|e| match e {
-        NotText::OtherEncoding { line, encoding } => not_text("other", line, encoding),
-        NotText::Mixed { line, encoding } => not_text("mixed", line, encoding),
-        NotText::WrongEncoding { line, encoding } => not_text("wrong", line, encoding),
-        NotText::UnknownEncoding { encoding } => not_text("unknown", 1, &encoding),
-        NotText::DamagedUtf16 => not_text("damaged", 1, "UTF-16"),
-        NotText::CutOff { line } => not_text("cut", line, ""),
-        NotText::Binary => not_text("binary", 1, ""),
+        DecodeError::OtherEncoding { line, encoding } => not_text("other", line, encoding),
+        DecodeError::Mixed { line, encoding } => not_text("mixed", line, encoding),
+        DecodeError::WrongEncoding { line, encoding } => not_text("wrong", line, encoding),
+        DecodeError::UnknownEncoding { encoding } => not_text("unknown", 1, &encoding),
+        DecodeError::DamagedUtf16 => not_text("damaged", 1, "UTF-16"),
+        DecodeError::Truncated { line } => not_text("cut", line, ""),
+        DecodeError::Binary => not_text("binary", 1, ""),
     })?;
     match text.split_once('\0') {
         Some((before, _)) => Err(not_text("zeroes", before.matches('\n').count() + 1, "")),
@@ -141,7 +141,7 @@ fn text(
 }
 
 /// Reads a file. `None` if it has more than `max_bytes` bytes.
-fn bytes(path: &Path, max_bytes: usize) -> std::io::Result<Option<Vec<u8>>> {
+fn read_bytes(path: &Path, max_bytes: usize) -> std::io::Result<Option<Vec<u8>>> {
     // By convention, `-` is standard input.
     let file = File::open(if path == Path::new("-") { Path::new("/dev/stdin") } else { path })?;
     let metadata = file.metadata()?;
@@ -157,7 +157,7 @@ fn bytes(path: &Path, max_bytes: usize) -> std::io::Result<Option<Vec<u8>>> {
 mod tests {
     use std::os::unix::fs::{MetadataExt, chown};
 
-    use super::{bytes, replace, write_html};
+    use super::{read_bytes, replace, write_html};
 
     #[test]
     fn replace_preserves_encoding_and_owner_and_refuses_a_changed_file() {
@@ -190,10 +190,10 @@ mod tests {
         let path = folder.path().join("file");
         // A sparse file: reading a terabyte would be noticed.
         std::fs::File::create(&path).unwrap().set_len(1 << 40).unwrap();
-        assert_eq!(bytes(&path, 10).unwrap(), None);
-        assert_eq!(bytes("/dev/zero".as_ref(), 10).unwrap(), None);
+        assert_eq!(read_bytes(&path, 10).unwrap(), None);
+        assert_eq!(read_bytes("/dev/zero".as_ref(), 10).unwrap(), None);
         std::fs::write(&path, "0123456789").unwrap();
-        assert_eq!(bytes(&path, 10).unwrap().as_deref(), Some(b"0123456789".as_slice()));
-        assert!(bytes(folder.path(), 10).is_err());
+        assert_eq!(read_bytes(&path, 10).unwrap().as_deref(), Some(b"0123456789".as_slice()));
+        assert!(read_bytes(folder.path(), 10).is_err());
     }
 }

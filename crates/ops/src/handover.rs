@@ -25,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Not serializable, because the files contain passwords.
 #[derive(Debug)]
-pub struct Prepared {
+pub struct PreparedHandover {
     pub handover: Handover,
     /// The warnings of preflight.
     pub findings: Vec<Finding>,
@@ -38,7 +38,7 @@ pub fn require_platform(cluster: &Cluster) -> Result<(), Failure> {
 }
 
 /// Generates the installer's files and the operator's steps. Changes and writes nothing.
-pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, Failure> {
+pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<PreparedHandover, Failure> {
     let (cluster, mut fleet) = (&file.cluster, connect_healthy(session, file).await?);
     let passwords = runner::observe::health::stored_secrets(&mut fleet).await?.passwords;
     let changed = secrets::changed_passwords(session, cluster, &passwords);
@@ -58,7 +58,7 @@ pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, 
     if findings.iter().any(|finding| finding.severity == Severity::Error) {
         return Err(runner::Error::NotReady(findings).into());
     }
-    Ok(Prepared { handover, findings })
+    Ok(PreparedHandover { handover, findings })
 }
 
 /// Changes the platform's region records that point to a single host to the endpoints. Returns their number.

@@ -28,7 +28,7 @@ pub(crate) async fn load(
 }
 
 /// Like [`load`], for a file whose hosts have not all joined yet. The deployed versions come from `current_fleet`.
-pub(crate) async fn load_ahead(
+pub(crate) async fn load_for_later_phase(
     session: &Session,
     file: &ClusterFile,
     options: &RunOptions,
@@ -49,7 +49,7 @@ async fn load_from(
     let secrets = LocalSecrets::read(session, &file.cluster)?;
     let sources = LocalSources::read(session, &file.path, &mut inputs.cluster)?;
     let missing =
-        mode.releases.then(|| platform::inputs::read(session, &file.path, &mut inputs.cluster)).transpose()?;
+        mode.includes_release.then(|| platform::inputs::read(session, &file.path, &mut inputs.cluster)).transpose()?;
     let mut fleet = session.connect(file).await?;
     let deployed = current_fleet.as_mut().unwrap_or(&mut fleet);
     inputs.passwords.extend(secrets.complete(deployed).await?);
@@ -68,7 +68,7 @@ fn validate(session: &Session, file: &ClusterFile, options: &RunOptions, mode: &
     }
     let mut cluster = file.cluster.clone();
     let engines = engines::source(session, &options.engines, &file.path, &mut cluster)?;
-    let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret(KEYRING), keys.text()));
+    let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret_name(KEYRING), keys.text()));
     Ok(ApplyOptions {
         cluster,
         text: file.text.clone(),
@@ -80,7 +80,7 @@ fn validate(session: &Session, file: &ClusterFile, options: &RunOptions, mode: &
         engines,
         upgrade: mode.upgrade,
         rotation: mode.rotation.clone(),
-        passwords: mode.authorities.iter().flat_map(Authorities::given).chain(keys).collect(),
+        passwords: mode.authorities.iter().flat_map(Authorities::to_secrets).chain(keys).collect(),
         holder: session.settings.lock_holder(),
         changes: session.changes.clone(),
         hold: options.hold.clone(),

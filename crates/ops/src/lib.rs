@@ -56,7 +56,7 @@ pub mod watch;
 
 pub use action::Action;
 pub use cluster_file::{ClusterFile, comma_separated};
-pub use connect::Required;
+pub use connect::RequiredHosts;
 pub use failure::{Failure, InvalidFile, Kind, Reason};
 pub use frontend::{Answer, Event, Frontend, Phase, SecretOrigin, SecretPrompt};
 pub use preview::{Level, Message, Preview, Question, Section, Tolerance};

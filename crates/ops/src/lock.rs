@@ -62,7 +62,7 @@ impl Session {
         {
             Ok(lock) => Ok(Some(lock)),
             Err(refusal) => {
-                self.report(Level::Warning, bypass(cluster, &responsive.absent, refusal, self.if_locked)?);
+                self.report(Level::Warning, check_lock_bypass(cluster, &responsive.absent, refusal, self.if_locked)?);
                 Ok(None)
             }
         }
@@ -70,7 +70,7 @@ impl Session {
 }
 
 /// Returns a warning if the workflow may continue although it did not get the lock.
-fn bypass(
+fn check_lock_bypass(
     cluster: &Cluster,
     absent: &BTreeMap<HostName, Note>,
     refusal: Note,
@@ -89,7 +89,7 @@ fn bypass(
         _ if !is_held && 2 * online <= state_hosts.len() => Ok(warning),
         IfLocked::Proceed => Ok(warning),
         IfLocked::Refuse => Err(refusal.into()),
-        IfLocked::SuggestOverride => Err(Failure::failed(hint).after(refusal.into())),
+        IfLocked::SuggestOverride => Err(Failure::failed(hint).caused_by(refusal.into())),
     }
 }
 
@@ -124,7 +124,7 @@ mod tests {
         ] {
             let absent: BTreeMap<_, _> =
                 cluster.hosts.iter().map(|host| host.name.clone()).zip(reasons.into_iter().cloned()).collect();
-            let outcome = bypass(&cluster, &absent, Note::new(refusal), if_locked);
+            let outcome = check_lock_bypass(&cluster, &absent, Note::new(refusal), if_locked);
             let codes = outcome.as_ref().map(|it| it.code.as_str()).map_err(|it| it.note().unwrap().code.as_str());
             assert_eq!(codes, expected, "{absent:?}");
         }

@@ -13,7 +13,7 @@ use wire::Note;
 use wire::maintenance::MaintenanceEntry;
 
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Kind};
 use crate::pod_network;
 use crate::preview::{Level, Preview, Question};
@@ -73,14 +73,14 @@ async fn check_and_hand_over(
 }
 
 #[derive(Debug, Serialize)]
-pub struct Forced {
+pub struct ForcedEntry {
     /// The capabilities and services (`service/NAME`) that are down while the hosts are stopped.
     pub outage: Vec<String>,
 }
 
 /// Like [`enter`] for [`Purpose::Stop`], but an outage is previewed and confirmed instead of refused. A stop that puts
 /// replicated data at risk is still refused; see [`planner::outage`].
-pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Forced, Failure> {
+pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<ForcedEntry, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
@@ -95,7 +95,7 @@ async fn confirm_and_hand_over(
     cluster: &Cluster,
     fleet: &mut Fleet,
     hosts: &[HostName],
-) -> Result<Forced, Failure> {
+) -> Result<ForcedEntry, Failure> {
     let mut outage = acceptable_outage(session, cluster, hosts, fleet).await?;
     warn_of_pods(session, cluster, hosts, fleet).await;
     if outage.subjects.is_empty() {
@@ -111,7 +111,7 @@ async fn confirm_and_hand_over(
         }
     }
     hand_over(session, cluster, fleet, hosts, Purpose::Stop, &outage).await?;
-    Ok(Forced { outage: outage.subjects.iter().map(components::Subject::id).collect() })
+    Ok(ForcedEntry { outage: outage.subjects.iter().map(components::Subject::id).collect() })
 }
 
 /// The quorum guard and the pod network check.
@@ -151,17 +151,18 @@ fn explain(Refusal { note, cause }: Refusal, hosts: &[HostName]) -> Failure {
 
 fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
     let with_subjects = |note: Note, subjects| describe(note.with("hosts", comma_separated(hosts)), subjects);
-    let only_copies = outage.only_copies();
+    let only_copies = outage.unreplicated_subjects();
     let mut preview = Preview::of(Level::Caution, with_subjects(Note::new("maintenance-outage"), &outage.subjects));
     if !only_copies.is_empty() {
         preview.add(Level::Caution, with_subjects(Note::new("maintenance-only-copy"), &only_copies));
     }
     // The service restarts because its lease controller first releases the lease, in case another host can take it.
-    let is_stranded =
-        |s: &&Service| s.is_singleton() && outage.strands(cluster, &wire::singleton::leader_role(&s.name));
+    let is_stranded = |s: &&Service| {
+        s.is_singleton() && outage.has_no_failover_target(cluster, &wire::singleton::leader_role(&s.name))
+    };
     let singletons = cluster.services.iter().filter(is_stranded);
     preview.add_cautions(singletons.map(|s| Note::new("maintenance-singleton-restarts").with("service", &s.name)));
-    preview.add_cautions(backups_stop(cluster, hosts));
+    preview.add_cautions(backup_interruption_note(cluster, hosts));
     preview
 }
 
@@ -177,7 +178,7 @@ async fn hand_over(
 ) -> Result<(), Failure> {
     let quiet = purpose == Purpose::Stop;
     let previous = maintenance::entries(fleet).await;
-    let (mut list, since_ms) = (without(&previous, hosts), runner::observe::facts::now_ms());
+    let (mut list, since_ms) = (without_hosts(&previous, hosts), runner::observe::facts::now_ms());
     let operator = &session.settings.operator;
     list.extend(hosts.iter().map(|host| MaintenanceEntry {
         host: host.to_string(),
@@ -207,7 +208,7 @@ async fn hand_over(
         return Err(Failure::failed(note.with("hosts", as_argument(hosts))));
     }
     if let Some((host, why)) = hosts.iter().find_map(|host| fleet.absent.get_key_value(host)) {
-        let note = Note::new("maintenance-unseen").with("host", host).with_note("why", &cause(why));
+        let note = Note::new("maintenance-unseen").with("host", host).with_note("why", &inner_error(why));
         return Err(Failure::new(Kind::Degraded, note));
     }
     if purpose == Purpose::Drain {
@@ -254,7 +255,7 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
     applied.require_hosts(&hosts.iter().filter(|host| !is_listed(&previous, host)).cloned().collect::<Vec<_>>())?;
     require_any_host(&fleet)?;
     session.checkpoint()?;
-    maintenance::store(&mut fleet, &without(&previous, hosts)).await?;
+    maintenance::store(&mut fleet, &without_hosts(&previous, hosts)).await?;
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }
 
@@ -295,12 +296,12 @@ async fn warn_of_pods(session: &Session, cluster: &Cluster, hosts: &[HostName], 
 }
 
 pub(crate) async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
-    session.connect_applied(file, Required::AllHosts, Limits::default()).await
+    session.connect_applied(file, RequiredHosts::AllHosts, Limits::default()).await
 }
 
 fn require_any_host(fleet: &Fleet) -> Result<(), Failure> {
     match fleet.absent.values().next().filter(|_| fleet.links.is_empty()) {
-        Some(why) => Err(Failure::failed(Note::new("maintenance-nobody").with_note("why", &cause(why)))),
+        Some(why) => Err(Failure::failed(Note::new("maintenance-nobody").with_note("why", &inner_error(why)))),
         None => Ok(()),
     }
 }
@@ -309,23 +310,23 @@ fn is_listed(list: &[MaintenanceEntry], host: &HostName) -> bool {
     list.iter().any(|entry| entry.host == host.0)
 }
 
-fn without(list: &[MaintenanceEntry], hosts: &[HostName]) -> Vec<MaintenanceEntry> {
+fn without_hosts(list: &[MaintenanceEntry], hosts: &[HostName]) -> Vec<MaintenanceEntry> {
     list.iter().filter(|entry| hosts.iter().all(|host| host.0 != entry.host)).cloned().collect()
 }
 
 fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
-    if let Some(note) = backups_stop(cluster, stopped) {
+    if let Some(note) = backup_interruption_note(cluster, stopped) {
         session.report(Level::Progress, note);
     }
 }
 
 /// No capability depends on backups, so the quorum guard does not report that they stop.
-fn backups_stop(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
+fn backup_interruption_note(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
     let Some(BackupDestination::Directory { host, .. }) = cluster.backup_destination() else { return None };
     stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))
 }
 
 /// Why a host is unreachable, without the advice that accompanies it elsewhere.
-fn cause(absent: &Note) -> Note {
+fn inner_error(absent: &Note) -> Note {
     absent.inner("error").unwrap_or_else(|| absent.clone())
 }

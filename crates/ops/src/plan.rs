@@ -21,9 +21,9 @@ pub struct Planned {
 /// Observes the hosts and plans. Changes nothing.
 pub async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Planned, Failure> {
     // Report this before connecting, because it applies even if the hosts are unreachable.
-    if let Some(note) = run::undeployable(&file.cluster) {
+    if let Some(note) = run::undeployable_reason(&file.cluster) {
         session.report(Level::Notice, note);
     }
-    let planned = run::plan(session, file, options, &Mode { releases: true, ..Mode::default() }).await?;
+    let planned = run::plan(session, file, options, &Mode { includes_release: true, ..Mode::default() }).await?;
     Ok(Planned { applied: planner::preflight::applied(planned.facts.values()), plan: planned.plan })
 }

@@ -12,7 +12,7 @@ use ssh::Limits;
 use wire::Note;
 
 use crate::cluster_file::{ClusterFile, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::session::{Session, boxed};
 
@@ -78,7 +78,7 @@ pub(crate) async fn await_recovery(session: &Session, file: &ClusterFile, next: 
     if file.cluster.kubernetes.is_none() {
         return Ok(());
     }
-    let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
+    let (applied, mut fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Limits::default()).await?;
     let (hosts, retry) = (std::slice::from_ref(next), Retry::new(RECOVERY_TIMEOUT, POLL_INTERVAL));
     while !session.is_cancelled()
         && boxed(|| runner::actions::platform::stop_refusal(&applied.cluster, hosts, &mut fleet)).await.is_some()

@@ -9,7 +9,7 @@ use tokio::time::sleep;
 use wire::Note;
 
 use crate::cluster_file::{ClusterFile, as_argument};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::maintenance::{self, Purpose};
@@ -31,7 +31,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 pub async fn reboot(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Health, Failure> {
     let preview = check(session, file, hosts).await?;
     session.confirm(&preview, Question::Reboot(hosts.to_vec()), Note::new("reboot-declined")).await?;
-    session.phase(Phase::Reboot, one_at_a_time(session, file, hosts)).await
+    session.phase(Phase::Reboot, reboot_each(session, file, hosts)).await
 }
 
 /// Fails unless each of these hosts can be rebooted in sequence.
@@ -75,11 +75,7 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     Ok(preview)
 }
 
-pub(crate) async fn one_at_a_time(
-    session: &Session,
-    file: &ClusterFile,
-    hosts: &[HostName],
-) -> Result<Health, Failure> {
+pub(crate) async fn reboot_each(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Health, Failure> {
     let mut health = status::health(session, file).await?;
     for (done, host) in hosts.iter().enumerate() {
         let with_hint = |failure| with_remaining(failure, hosts, done);
@@ -96,7 +92,7 @@ pub(crate) async fn one_at_a_time(
         maintenance::enter(&uninterruptible, file, std::slice::from_ref(host), Purpose::Stop)
             .await
             .map_err(with_hint)?;
-        restart(session, file, host).await?;
+        reboot_and_wait(session, file, host).await?;
         maintenance::exit(&uninterruptible, file, std::slice::from_ref(host)).await?;
         health = await_recovery(session, file, &health, host).await?;
         let note =
@@ -112,15 +108,15 @@ fn with_remaining(failure: Failure, hosts: &[HostName], done: usize) -> Failure 
         return failure;
     }
     let note = Note::new("reboot-remaining").with("hosts", as_argument(hosts.iter().skip(done)));
-    Failure::new(failure.kind, note).after(failure)
+    Failure::new(failure.kind, note).caused_by(failure)
 }
 
 /// Requests the reboot, and waits until the host has a new boot ID.
-async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
+async fn reboot_and_wait(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
     let (mut former_boot, mut failing_since) = (None, None);
     let started = Instant::now();
     loop {
-        let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, QUICK_LIMITS).await {
+        let (applied, mut fleet) = match session.connect_applied(file, RequiredHosts::AllHosts, QUICK_LIMITS).await {
             Ok(connected) => connected,
             Err(_) if former_boot.is_some() && failing_since.get_or_insert_with(Instant::now).elapsed() < SSH_GRACE => {
                 sleep(POLL_INTERVAL).await;

@@ -7,14 +7,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bundle::Bundle;
 use model::Cluster;
 use runner::Fleet;
-use runner::actions::registry::{self as pair, Prepared, PushRequest};
+use runner::actions::registry::{self as pair, PreparedPush, PushRequest};
 pub use runner::actions::registry::{Member, Step, Survey};
 use ssh::Limits;
 use wire::registry::{Uploads, abbreviated_list, engine_image};
 use wire::{Architecture, Note};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question, Section};
@@ -43,7 +43,7 @@ pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) 
 
 /// Activates the previous bundle again.
 pub async fn roll_back(session: &Session, file: &ClusterFile, only: Option<&str>) -> Result<Survey, Failure> {
-    activate(session, file, PushRequest::Back, only).await
+    activate(session, file, PushRequest::Rollback, only).await
 }
 
 /// Moves the endpoint to the standby, or back to the primary.
@@ -80,7 +80,7 @@ pub async fn uploads(session: &Session, file: &ClusterFile) -> Result<(Cluster, 
 /// Connects to the last applied cluster. Fails unless the file has a bootstrap pair.
 async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Result<(Cluster, Fleet), Failure> {
     pair::pair(&file.cluster).map_err(Failure::input)?;
-    let (applied, fleet) = session.connect_applied(file, Required::AnyHost, limits).await?;
+    let (applied, fleet) = session.connect_applied(file, RequiredHosts::AnyHost, limits).await?;
     Ok((applied.cluster, fleet))
 }
 
@@ -132,7 +132,7 @@ pub(crate) async fn activate(
             session.emit(Event::Pushed(&survey));
             Ok(survey)
         }
-        Some(Err(error)) => Err(Failure::failed(state).after(error.into())),
+        Some(Err(error)) => Err(Failure::failed(state).caused_by(error.into())),
         None => Err(Failure::cancelled(state)),
     }
 }
@@ -150,7 +150,7 @@ pub(crate) async fn check_architectures(
     Ok(())
 }
 
-fn preview(push: &Prepared<'_>) -> Preview {
+fn preview(push: &PreparedPush<'_>) -> Preview {
     let note = if push.is_new { Note::new("bootstrap-pushing") } else { Note::new("bootstrap-again") };
     let note = note.with("number", push.generation.number).with("bundle", &push.generation.content.bundle);
     let mut preview = Preview::of(Level::Info, note);
@@ -183,7 +183,7 @@ fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathB
         copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;
     if found != *digest {
         let _ = std::fs::remove_file(&path);
-        bundle.report_damaged(&[digest.clone()].into()).map_err(Failure::input)?;
+        bundle.fail_if_damaged(&[digest.clone()].into()).map_err(Failure::input)?;
     }
     Ok(Some(path))
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use planner::Plan;
 use runner::execution::apply::Planned;
-pub use runner::execution::context::{HoldAt, HoldPoint};
+pub use runner::execution::context::{PauseLocation, PausePoint};
 use runner::{ApplyOptions, Fleet};
 pub use runner::{Event as StepEvent, Report, StepOutcome};
 use ssh::Limits;
@@ -14,7 +14,7 @@ use wire::backup::SetReason;
 use wire::{Note, code};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
@@ -31,7 +31,7 @@ pub(crate) async fn run(
     options: &RunOptions,
     mode: Mode,
 ) -> Result<Option<Report>, Failure> {
-    if let Some(note) = undeployable(&file.cluster) {
+    if let Some(note) = undeployable_reason(&file.cluster) {
         return Err(Failure::failed(note));
     }
     let (mut inputs, fleet) = inputs::load(session, file, options, &mode).await?;
@@ -40,7 +40,7 @@ pub(crate) async fn run(
     let mut announced = Vec::new();
     let locked = async {
         // A slow front end must not delay the steps or the renewal of the lock.
-        let forwarding = tokio::spawn(forward(session.clone(), receiver, mode.rotation_follows));
+        let forwarding = tokio::spawn(forward_events(session.clone(), receiver, mode.rotation_follows));
         let report = boxed(|| run_locked(session, file, (inputs, fleet), (options, &mode), &mut announced)).await;
         let _ = tokio::time::timeout(Duration::from_secs(1), forwarding).await;
         report
@@ -56,14 +56,14 @@ pub(crate) async fn run(
     if report.declined {
         return Err(Failure::input(Note::new(code::APPLY_DECLINED)));
     }
-    if mode.first_part && report.complete() {
+    if mode.defers_kubernetes && report.is_complete() {
         return Ok(Some(report));
     }
     fail_back_registry(session, file, &mut report).await;
-    if mode.push_follows && report.complete() {
+    if mode.push_follows && report.is_complete() {
         report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_EMPTY);
     }
-    let deferred = if mode.first_part { components::needing_bundle(&file.cluster) } else { vec![] };
+    let deferred = if mode.defers_kubernetes { components::needing_bundle(&file.cluster) } else { vec![] };
     session.emit(Event::RunEnded { report: &report, announced: &announced, deferred: &deferred, explains_resumption });
     Ok(Some(report))
 }
@@ -84,7 +84,7 @@ async fn run_locked(
         return boxed(|| prepared.execute()).await.map_err(failure);
     }
     announced.extend(plan.absent.keys().cloned());
-    let upgrade = upgrade.filter(|_| !options.no_backup && platform::releases(plan));
+    let upgrade = upgrade.filter(|_| !options.no_backup && platform::has_release_step(plan));
     let announcement = match upgrade.as_ref().map(|upgrade| upgrade.announcement(&file.cluster)).transpose() {
         Ok(announcement) => announcement,
         Err(refusal) => {
@@ -114,10 +114,10 @@ async fn back_up(session: &Session, file: &ClusterFile, plan: &Plan, upgrades_pl
     if upgrades_platform {
         let taken =
             session.phase(Phase::SafetyBackup, platform::sets::take_for(session, file, SetReason::Upgrade)).await;
-        taken.map_err(|why| Failure::new(why.kind, Note::new("platform-upgrade-set-failed")).after(why))?;
+        taken.map_err(|why| Failure::new(why.kind, Note::new("platform-upgrade-set-failed")).caused_by(why))?;
     } else if needs_snapshot(&file.cluster, plan) {
         let taken = session.phase(Phase::SafetyBackup, backup::request_snapshots(session, file)).await;
-        taken.map_err(|why| Failure::failed(Note::new("apply-no-snapshot")).after(why))?;
+        taken.map_err(|why| Failure::failed(Note::new("apply-no-snapshot")).caused_by(why))?;
         session.report(Level::Progress, Note::new("snapshot-before-upgrade"));
     }
     Ok(())
@@ -130,7 +130,7 @@ async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, remark: Opt
     let (mut preview, mut plan) = (Preview::default(), plan.clone());
     plan.remarks.extend(remark);
     preview.add_plan(&file.cluster, plan);
-    if mode.first_part {
+    if mode.defers_kubernetes {
         preview.add(Level::Info, Note::new("apply-first-part"));
     }
     if mode.approval == Approval::ShowOnly {
@@ -158,7 +158,11 @@ fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
     announcements.into_iter().any(upgrades) && !components::backup_control_plane_nodes(cluster).is_empty()
 }
 
-pub(crate) async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {
+pub(crate) async fn forward_events(
+    session: Session,
+    mut events: UnboundedReceiver<runner::Event>,
+    rotation_follows: bool,
+) {
     while let Some(event) = events.recv().await {
         match event {
             runner::Event::Noted { note } if rotation_follows && note.code == code::CA_ROTATION_PENDING => {}
@@ -175,10 +179,10 @@ async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut 
         let seconds = note.args.get("seconds").and_then(|seconds| seconds.parse::<u64>().ok());
         note.code == code::BOOTSTRAP_ON_STANDBY && seconds.unwrap_or(0) <= run_s
     };
-    if report.complete()
+    if report.is_complete()
         && !report.outcomes.is_empty()
         && report.health.remarks.iter().any(moved_in_run)
-        && let Ok(mut fleet) = session.connect_with(file, Required::AnyHost, Limits::default()).await
+        && let Ok(mut fleet) = session.connect_with(file, RequiredHosts::AnyHost, Limits::default()).await
         && runner::actions::registry::fail_back(&file.cluster, &mut fleet).await
     {
         report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_ON_STANDBY);
@@ -191,11 +195,11 @@ async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut 
 
 /// Whether every step of a run was done on every host.
 pub(crate) fn reached_all_hosts(report: &Report) -> bool {
-    report.complete() && !report.was_cut_short && report.absent.is_empty()
+    report.is_complete() && !report.was_cut_short && report.absent.is_empty()
 }
 
 /// Why this version cannot deploy the file, if it cannot. A partially deployed cluster would be useless.
-pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
+pub(crate) fn undeployable_reason(cluster: &Cluster) -> Option<Note> {
     if let Some(why) = &cluster.kubernetes_lacks {
         return Some(Note::new("kubernetes-lacks").with("why", why));
     }
@@ -219,8 +223,8 @@ pub(crate) async fn plan(
     let (inputs, mut fleet) = inputs::load(session, file, options, mode).await?;
     let mut planned =
         runner::execution::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
-    if let Some(upgrade) =
-        platform::Upgrade::of(&inputs.cluster).filter(|_| !options.no_backup && platform::releases(&planned.plan))
+    if let Some(upgrade) = platform::Upgrade::of(&inputs.cluster)
+        .filter(|_| !options.no_backup && platform::has_release_step(&planned.plan))
     {
         // The set is taken before the file is applied.
         let applied = planner::preflight::applied(planned.facts.values());

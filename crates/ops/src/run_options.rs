@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use planner::Plan;
 use planner::select::{Selection, parse_numbers};
 use runner::credentials::rotation::Rotation;
-use runner::execution::context::HoldAt;
+use runner::execution::context::PausePoint;
 use wire::Note;
 use wire::encryption::Keyring;
 
@@ -70,7 +70,7 @@ pub struct RunOptions {
     /// Omit the backup set before an upgrade of the platform, and the etcd snapshot before one of Kubernetes.
     pub no_backup: bool,
     /// Where to pause, for tests that kill the process.
-    pub hold: Option<HoldAt>,
+    pub hold: Option<PausePoint>,
 }
 
 /// Whether a run's plan needs confirmation.
@@ -88,7 +88,7 @@ pub(crate) enum Approval {
 pub(crate) struct Mode {
     pub approval: Approval,
     /// Include the platform's release. Other workflows omit it, so that a failing release cannot block a repair.
-    pub releases: bool,
+    pub includes_release: bool,
     /// Install the newest packages.
     pub upgrade: bool,
     pub rotation: Rotation,
@@ -97,7 +97,7 @@ pub(crate) struct Mode {
     /// The encryption keys of a snapshot, which are added to those of Kubernetes.
     pub encryption_keys: Option<Keyring>,
     /// Kubernetes is deployed by a second run, so its absence is not reported.
-    pub first_part: bool,
+    pub defers_kubernetes: bool,
     /// The workflow pushes a bundle if this run completes.
     pub push_follows: bool,
     /// The workflow rotates the CAs after this run, or explains why it cannot.

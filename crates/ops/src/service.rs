@@ -17,7 +17,7 @@ use wire::text::printable;
 use wire::{Note, code};
 
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
@@ -61,20 +61,20 @@ pub async fn restart(
     name: &str,
     hosts: &[HostName],
 ) -> Result<Restarted, Failure> {
-    let (applied, fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let service = find(&applied.cluster, name, hosts).map_err(Failure::input)?;
+    let (applied, fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Limits::default()).await?;
+    let service = find_service(&applied.cluster, name, hosts).map_err(Failure::input)?;
     let request = Request { session, applied: &applied, service, hosts };
     session.phase(Phase::Run, request.run(fleet)).await
 }
 
-fn find<'c>(cluster: &'c Cluster, name: &str, hosts: &[HostName]) -> Result<&'c Service, Note> {
+fn find_service<'c>(cluster: &'c Cluster, name: &str, hosts: &[HostName]) -> Result<&'c Service, Note> {
     let Some(service) = cluster.services.iter().find(|service| service.name == name) else {
         let names: Vec<_> = cluster.services.iter().map(|service| service.name.as_str()).collect();
         let note = if names.is_empty() { Note::new("restart-no-services") } else { Note::new("restart-unknown") };
         return Err(note.with("service", printable(name)).with("services", names.join(", ")));
     };
     if service.run.is_none() {
-        return Err(restart::unmanaged(service));
+        return Err(restart::unmanaged_error(service));
     }
     match hosts.iter().find(|host| !service.hosts().contains(host)) {
         Some(host) => Err(Note::new("restart-other-host")
@@ -92,7 +92,7 @@ struct Request<'a> {
     hosts: &'a [HostName],
 }
 
-struct Planned {
+struct PlannedRestart {
     restart: Restart,
     preview: Preview,
     secrets: ClusterSecrets,
@@ -102,7 +102,7 @@ impl Request<'_> {
     async fn run(&self, fleet: Fleet) -> Result<Restarted, Failure> {
         let (session, cluster) = (self.session, &self.applied.cluster);
         let mut run = LockedRun::begin(cluster, fleet, &self.applied.directory, session.settings.lock_holder()).await?;
-        let Planned { restart, secrets, .. } = match self.confirmed_plan(&mut run.fleet).await {
+        let PlannedRestart { restart, secrets, .. } = match self.confirmed_plan(&mut run.fleet).await {
             Ok(planned) => planned,
             Err(failure) => {
                 run.release().await;
@@ -111,7 +111,7 @@ impl Request<'_> {
         };
         let (sender, receiver) = unbounded_channel();
         let execution = run.execute(cluster, &restart.plan, secrets, sender, session.cancellation.clone());
-        let execution = async { tokio::join!(execution, forward(session, receiver)).0 };
+        let execution = async { tokio::join!(execution, forward_events(session, receiver)).0 };
         let (outcomes, mut fleet) = session.phase(Phase::Execute { steps: restart.plan.steps.len() }, execution).await;
         self.require_complete(&restart, &outcomes)?;
         let mut instances = listing(cluster, &mut fleet).await.instances;
@@ -120,7 +120,7 @@ impl Request<'_> {
         Ok(Restarted { restarted: restart.hosts(), skipped, instances })
     }
 
-    async fn confirmed_plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
+    async fn confirmed_plan(&self, fleet: &mut Fleet) -> Result<PlannedRestart, Failure> {
         let shown = self.plan(fleet).await?;
         let question = match shown.restart.outage {
             Some(_) => Question::AcceptOutage,
@@ -140,7 +140,7 @@ impl Request<'_> {
         Ok(current)
     }
 
-    async fn plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
+    async fn plan(&self, fleet: &mut Fleet) -> Result<PlannedRestart, Failure> {
         let cluster = &self.applied.cluster;
         let observed = observe(cluster, fleet, FACTS_TIMEOUT).await;
         let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.missing_state_error())?;
@@ -149,7 +149,7 @@ impl Request<'_> {
         {
             return Err(Failure::failed(Note::new("restart-outdated")));
         }
-        let reports = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, moving: None };
+        let reports = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, overlap: None };
         let restart = restart::plan(reports, self.service, &observed.instances, self.hosts)?;
 
         let hosts = restart.hosts();
@@ -165,7 +165,7 @@ impl Request<'_> {
         let behind = hosts.iter().filter(|host| revision(host).is_some_and(|revision| revision < state.generation));
         preview.add_cautions(behind.map(|host| Note::new("restart-older-files").with("host", host)));
         preview.add_cautions(restart.outage.clone());
-        Ok(Planned { restart, preview, secrets: state.secrets.clone() })
+        Ok(PlannedRestart { restart, preview, secrets: state.secrets.clone() })
     }
 
     /// The reason for a failed or refused step is in its event.
@@ -187,11 +187,11 @@ fn order_change(shown: &[HostName], current: &[HostName]) -> Option<Note> {
     (shown != current).then(|| Note::new("restart-order-changed").with("hosts", comma_separated(current)))
 }
 
-async fn forward(session: &Session, mut events: UnboundedReceiver<runner::Event>) {
+async fn forward_events(session: &Session, mut events: UnboundedReceiver<runner::Event>) {
     while let Some(mut event) = events.recv().await {
         if let runner::Event::Ended { outcome: StepOutcome::Failed(note) | StepOutcome::Blocked(note), .. } = &mut event
         {
-            *note = restart::explain(note);
+            *note = restart::reword_for_restart(note);
         }
         session.emit(Event::Step(event));
     }
@@ -216,10 +216,10 @@ mod tests {
             ("wbe", "node1", Some("restart-unknown")),
             ("theirs", "node1", Some("restart-unmanaged")),
         ] {
-            let refusal = find(&cluster, name, &[host.into()]).err().map(|note| note.code);
+            let refusal = find_service(&cluster, name, &[host.into()]).err().map(|note| note.code);
             assert_eq!(refusal.as_deref(), expected, "{name} on {host}");
         }
-        assert_eq!(find(&model::parse(plain).unwrap(), "web", &[]).unwrap_err().code, "restart-no-services");
+        assert_eq!(find_service(&model::parse(plain).unwrap(), "web", &[]).unwrap_err().code, "restart-no-services");
     }
 
     #[test]

@@ -61,13 +61,13 @@ impl Session {
 
     /// Records this session's changes in the cluster's history. Call [`Action::finish`] when the workflow has ended.
     #[must_use]
-    pub fn recording(self, action: Action) -> Self {
+    pub fn with_action(self, action: Action) -> Self {
         Self { action: Some(action), ..self }
     }
 
     /// Records in `changes` whether this session attempts any change.
     #[must_use]
-    pub fn tracking(self, changes: Changes) -> Self {
+    pub fn with_changes(self, changes: Changes) -> Self {
         Self { changes, ..self }
     }
 
@@ -148,9 +148,9 @@ pub(crate) mod tests {
     use super::*;
     use crate::frontend::{Answer, SecretPrompt};
 
-    struct Absent;
+    struct UnattendedFrontend;
 
-    impl Frontend for Absent {
+    impl Frontend for UnattendedFrontend {
         fn event(&self, _: Event<'_>) {}
 
         fn confirm<'a>(&'a self, _: &'a Preview, _: &'a Question) -> Answer<'a> {
@@ -164,6 +164,6 @@ pub(crate) mod tests {
 
     /// A session in which no question is answered.
     pub fn unattended() -> Session {
-        Session::new(Settings::from_environment(), Arc::new(Absent), CancellationToken::new())
+        Session::new(Settings::from_environment(), Arc::new(UnattendedFrontend), CancellationToken::new())
     }
 }

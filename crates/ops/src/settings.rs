@@ -38,7 +38,7 @@ pub struct Settings {
     pub ssh_agent: Option<PathBuf>,
     pub unknown_host_keys: UnknownHostKeys,
     /// The `quorate` binary to send to hosts, if it is not the running executable.
-    pub binary: Option<ssh::Program>,
+    pub binary: Option<ssh::Binary>,
     /// Finds the binaries for hosts of other architectures. Without it, such hosts are refused.
     pub host_binaries: Option<ssh::HostBinarySearch>,
 }

@@ -8,7 +8,7 @@ pub use runner::maintenance_remarks;
 pub use runner::observe::health::NOT_DEPLOYED;
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
@@ -18,12 +18,12 @@ pub const PROBE_TIMEOUT: Duration = Duration::from_millis(3000);
 
 /// Connects to those hosts of the applied cluster that respond quickly.
 pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
-    session.connect_applied(file, Required::AnyHost, QUICK_LIMITS).await
+    session.connect_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS).await
 }
 
 /// Like [`connect`], but does not report that the file differs from the applied one.
 pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
-    session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await
+    session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await
 }
 
 /// The health of everything that Quorate deploys.

@@ -45,7 +45,7 @@ pub struct Upgraded {
 }
 
 pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<Upgraded, Failure> {
-    let Checked { preview, run, outdated_hosts, unchecked } = check(session, file, options).await?;
+    let CheckedUpgrade { preview, run, outdated_hosts, unchecked } = check(session, file, options).await?;
     let reboots = options.reboot && !outdated_hosts.is_empty();
     if run.is_some() || reboots {
         session.confirm_workflow(&preview).await?;
@@ -57,14 +57,14 @@ pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOpt
     if let Some((run, mode)) = run {
         if takes_backup(file, options) {
             session.report(Level::Info, Note::new("upgrade-backup"));
-            session.phase(Phase::SafetyBackup, backup::database_and_etcd(session, file)).await?;
+            session.phase(Phase::SafetyBackup, backup::back_up_database_and_etcd(session, file)).await?;
         }
         session.checkpoint()?;
         let ended = session.phase(Phase::UpgradeEngines, run::run(session, file, &run, mode)).await?;
-        report = Some(ended.filter(Report::complete).ok_or_else(|| Note::new("upgrade-unfinished"))?);
+        report = Some(ended.filter(Report::is_complete).ok_or_else(|| Note::new("upgrade-unfinished"))?);
     }
     if reboots {
-        session.phase(Phase::Reboot, reboot::one_at_a_time(session, file, &outdated_hosts)).await?;
+        session.phase(Phase::Reboot, reboot::reboot_each(session, file, &outdated_hosts)).await?;
     } else if !outdated_hosts.is_empty() {
         session.report(Level::Info, Note::new("upgrade-then-reboot").with("hosts", as_argument(&outdated_hosts)));
     } else if unchecked.is_none() {
@@ -78,7 +78,7 @@ fn takes_backup(file: &ClusterFile, options: &UpgradeOptions) -> bool {
 }
 
 /// An upgrade whose phases have all been checked.
-struct Checked {
+struct CheckedUpgrade {
     preview: Preview,
     /// `None` if the engines are up to date.
     run: Option<(RunOptions, Mode)>,
@@ -87,13 +87,13 @@ struct Checked {
     unchecked: Option<Note>,
 }
 
-async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<Checked, Failure> {
+async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<CheckedUpgrade, Failure> {
     file.require_hosts(options.hosts.as_deref().unwrap_or_default())?;
     let is_excluded = |name: &&HostName| options.hosts.as_ref().is_some_and(|hosts| !hosts.contains(name));
     let excluded: Vec<_> = file.cluster.hosts.iter().map(|host| &host.name).filter(is_excluded).cloned().collect();
     session.require_applied_except_engines(file).await?;
     let has_image = !options.engines.is_empty() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
-    let Survey { from_image, outdated, unchecked } = survey(session, file, has_image, &excluded).await?;
+    let HostInspection { from_image, outdated, unchecked } = inspect_hosts(session, file, has_image, &excluded).await?;
     if from_image && !has_image && !options.reboot {
         return Err(Failure::input(Note::new("upgrade-of-image")));
     }
@@ -103,7 +103,7 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     }
     if has_image && !options.reboot && options.engines.is_empty() {
         let source = engines::source(session, &[], &file.path, &mut file.cluster.clone())?;
-        if let Some(note) = runner::images::engines::missing(source.as_ref()).first() {
+        if let Some(note) = runner::images::engines::missing_files(source.as_ref()).first() {
             return Err(note.clone().into());
         }
     }
@@ -129,10 +129,10 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     if reboots {
         preview.add(Level::Info, Note::new("upgrade-plan-reboots").with("hosts", comma_separated(&outdated_hosts)));
     }
-    Ok(Checked { preview, run, outdated_hosts, unchecked })
+    Ok(CheckedUpgrade { preview, run, outdated_hosts, unchecked })
 }
 
-struct Survey {
+struct HostInspection {
     /// Whether the engines come from an image.
     from_image: bool,
     /// The hosts that need a reboot, with the reason.
@@ -141,12 +141,12 @@ struct Survey {
 }
 
 /// Refreshes the package lists, unless the engines come from an image, and finds the hosts that need a reboot.
-async fn survey(
+async fn inspect_hosts(
     session: &Session,
     file: &ClusterFile,
     has_image: bool,
     excluded: &[HostName],
-) -> Result<Survey, Failure> {
+) -> Result<HostInspection, Failure> {
     let mut fleet = session.connect(file).await?;
     let state = runner::observe::health::stored_state_and_progress(&mut fleet, PACKAGE_LISTS_TIMEOUT)
         .await
@@ -168,17 +168,17 @@ async fn survey(
     for host in fleet.links.keys() {
         let answer = |query| host_facts.get(host)?.get(&query);
         if !from_image {
-            output(host, answer(query::package_lists()), Note::new("upgrade-no-source"))?;
+            require_output(host, answer(query::package_lists()), Note::new("upgrade-no-source"))?;
         }
-        let why = output(host, answer(query::reboot()), Note::new("upgrade-reboot-unknown"))?;
+        let why = require_output(host, answer(query::reboot()), Note::new("upgrade-reboot-unknown"))?;
         outdated.extend((!why.is_empty()).then(|| (host.clone(), why.to_owned())));
     }
     let unchecked = (!fleet.absent.is_empty()).then(|| fleet.explain(Note::new("upgrade-hosts-unchecked")));
-    Ok(Survey { from_image, outdated, unchecked })
+    Ok(HostInspection { from_image, outdated, unchecked })
 }
 
 /// A missing answer is an error, not empty output.
-fn output<'f>(host: &HostName, answer: Option<&'f Output>, failed: Note) -> Result<&'f str, Note> {
+fn require_output<'f>(host: &HostName, answer: Option<&'f Output>, failed: Note) -> Result<&'f str, Note> {
     let answer = answer.ok_or_else(|| Note::new("host-answer").with("host", host))?;
     answer.as_deref().map_err(|error| failed.with("host", host).with("error", error))
 }
@@ -259,7 +259,7 @@ mod tests {
         let read = |answer: Option<wire::Fact>| {
             let answers = answer.map(|fact| (wire::FactQuery::Reboot.key(), fact)).into_iter().collect();
             let facts = wire::Facts { answers, ..Default::default() };
-            output(&"node1".into(), facts.get(&query::reboot()), Note::new("failed"))
+            require_output(&"node1".into(), facts.get(&query::reboot()), Note::new("failed"))
                 .map(str::len)
                 .map_err(|note| note.code)
         };

@@ -31,10 +31,11 @@ pub struct Intermediate {
 /// # Errors
 /// When the cluster's name is not a DNS label, or key generation fails.
 pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
-    let params = ca_params(&format!("{} root", name::cluster(cluster)?), now, template::ROOT_DAYS, None, 1)?;
-    let key = template::key()?;
+    let params =
+        ca_params(&format!("{} root", name::validate_cluster_name(cluster)?), now, template::ROOT_DAYS, None, 1)?;
+    let key = template::generate_key()?;
     let certificate =
-        params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
+        params.self_signed(&key).map_err(|e| Error::Generation { what: "root certificate", reason: e.to_string() })?;
     Ok(Root { certificate: certificate.pem(), key: Secret::new(key.serialize_pem()) })
 }
 
@@ -43,7 +44,7 @@ pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
 /// # Errors
 /// When the root is unreadable, has expired, or its key does not match its certificate.
 pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    issue_intermediate(&template::key()?, cluster, root, now)
+    issue_intermediate(&template::generate_key()?, cluster, root, now)
 }
 
 /// Renews an intermediate CA for five years. It keeps its key, so its [`trust_anchor`] stays valid.
@@ -61,7 +62,7 @@ pub fn renew_intermediate(
 
 fn issue_intermediate(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
     let signer = Signer::load("root", &root.certificate, &root.key, now)?;
-    let params = ca_params(&intermediate_name(cluster)?, now, template::INTERMEDIATE_DAYS, Some(signer.until), 0)?;
+    let params = ca_params(&intermediate_name(cluster)?, now, template::INTERMEDIATE_DAYS, Some(signer.expires_at), 0)?;
     Ok(Intermediate {
         certificate: signer.sign("intermediate certificate", &params, key)?,
         key: Secret::new(key.serialize_pem()),
@@ -74,18 +75,18 @@ fn issue_intermediate(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDate
 ///
 /// # Errors
 /// When the key cannot be read.
-pub fn anchor(cluster: &str, intermediate: &Intermediate, now: OffsetDateTime) -> Result<String, Error> {
+pub fn trust_anchor(cluster: &str, intermediate: &Intermediate, now: OffsetDateTime) -> Result<String, Error> {
     let params = ca_params(&intermediate_name(cluster)?, now, template::ROOT_DAYS, None, 0)?;
     let certificate = params.self_signed(&parse_key(&intermediate.key)?);
-    Ok(certificate.map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?.pem())
+    Ok(certificate.map_err(|e| Error::Generation { what: "root certificate", reason: e.to_string() })?.pem())
 }
 
 fn intermediate_name(cluster: &str) -> Result<String, Error> {
-    Ok(format!("{} intermediate", name::cluster(cluster)?))
+    Ok(format!("{} intermediate", name::validate_cluster_name(cluster)?))
 }
 
 fn parse_key(intermediate: &Secret) -> Result<KeyPair, Error> {
-    KeyPair::from_pem(intermediate.expose()).map_err(|_| Error::Authority {
+    KeyPair::from_pem(intermediate.expose()).map_err(|_| Error::UnusableCa {
         authority: "intermediate",
         reason: "its key is not in PKCS#8 PEM format".to_owned(),
     })
@@ -109,17 +110,18 @@ pub(crate) fn ca_params(
 pub(crate) struct Signer {
     issuer: Issuer<'static, KeyPair>,
     /// The CA's expiry. Certificates that it signs must not outlive it.
-    pub until: OffsetDateTime,
+    pub expires_at: OffsetDateTime,
 }
 
 impl Signer {
     /// Loads a CA, and verifies that it can sign now.
     pub fn load(authority: &'static str, pem: &str, key: &Secret, now: OffsetDateTime) -> Result<Self, Error> {
-        let unusable = |reason: String| Error::Authority { authority, reason };
-        let blocks = read::blocks(pem).ok_or_else(|| unusable("its certificate is not in PEM format".to_owned()))?;
+        let unusable = |reason: String| Error::UnusableCa { authority, reason };
+        let blocks =
+            read::parse_blocks(pem).ok_or_else(|| unusable("its certificate is not in PEM format".to_owned()))?;
         let certificate = blocks
             .first()
-            .and_then(read::certificate)
+            .and_then(read::parse_certificate)
             .ok_or_else(|| unusable("its certificate is damaged".to_owned()))?;
         let (from, until) = read::validity(&certificate);
         if now < from || now > until {
@@ -133,13 +135,13 @@ impl Signer {
             return Err(unusable("its key does not match its certificate".to_owned()));
         }
         let issuer = Issuer::from_ca_cert_pem(pem, key).map_err(|e| unusable(e.to_string()))?;
-        Ok(Self { issuer, until })
+        Ok(Self { issuer, expires_at: until })
     }
 
     /// Signs a certificate for a key, and returns it as PEM.
     pub fn sign(&self, what: &'static str, params: &CertificateParams, key: &KeyPair) -> Result<String, Error> {
         let certificate =
-            params.signed_by(key, &self.issuer).map_err(|e| Error::Make { what, reason: e.to_string() })?;
+            params.signed_by(key, &self.issuer).map_err(|e| Error::Generation { what, reason: e.to_string() })?;
         Ok(certificate.pem())
     }
 }

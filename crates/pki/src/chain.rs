@@ -19,8 +19,8 @@ const WEAK_SIGNATURES: [(&str, &str); 5] = [
 
 /// Why clients may reject a PEM chain, which begins with the server's certificate.
 pub fn client_problems(pem: &str, now: OffsetDateTime) -> Vec<Note> {
-    let blocks = read::blocks(pem).unwrap_or_default();
-    let chain: Vec<_> = blocks.iter().filter_map(read::certificate).collect();
+    let blocks = read::parse_blocks(pem).unwrap_or_default();
+    let chain: Vec<_> = blocks.iter().filter_map(read::parse_certificate).collect();
     let path = certification_path(&chain);
     let (Some(leaf), Some(top)) = (path.first(), path.last()) else { return vec![] };
     let mut problems = leaf_problems(leaf);
@@ -57,8 +57,8 @@ pub fn client_problems(pem: &str, now: OffsetDateTime) -> Vec<Note> {
 
 /// When the first certificate of a PEM text, or one of its issuers in that text, expires.
 pub fn valid_until(pem: &str) -> Option<OffsetDateTime> {
-    let blocks = read::blocks(pem)?;
-    let chain: Vec<_> = blocks.iter().filter_map(read::certificate).collect();
+    let blocks = read::parse_blocks(pem)?;
+    let chain: Vec<_> = blocks.iter().filter_map(read::parse_certificate).collect();
     certification_path(&chain).into_iter().map(|certificate| read::validity(certificate).1).min()
 }
 

@@ -12,7 +12,7 @@ pub enum Error {
         "the {authority} CA cannot sign: {reason}; \
          restore its certificate and key from a backup, or create a new {authority} CA"
     )]
-    Authority { authority: &'static str, reason: String },
+    UnusableCa { authority: &'static str, reason: String },
     /// The signing CA has expired, or is not yet valid.
     #[error(
         "the {authority} CA is valid from {from} to {until}, and this machine's clock says {now}: \
@@ -21,5 +21,5 @@ pub enum Error {
     NotValid { authority: &'static str, from: String, until: String, now: String },
     /// Key generation or signing failed.
     #[error("cannot create the {what}: {reason}")]
-    Make { what: &'static str, reason: String },
+    Generation { what: &'static str, reason: String },
 }

@@ -14,7 +14,7 @@ use crate::error::Error;
 use crate::{name, template};
 
 /// The validity of leaf certificates in days.
-pub const DAYS: i64 = template::LEAF_DAYS;
+pub const LEAF_DAYS: i64 = template::LEAF_DAYS;
 pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
 
 /// The subject of a certificate.
@@ -23,13 +23,13 @@ pub struct Subject<'a> {
     pub user: &'a str,
     pub group: Option<&'a str>,
     /// The names and addresses of a server; none for a client.
-    pub subjects: &'a [String],
+    pub alt_names: &'a [String],
     pub days: i64,
 }
 
 impl<'a> Subject<'a> {
     pub const fn client(user: &'a str, group: Option<&'a str>) -> Self {
-        Self { user, group, subjects: &[], days: DAYS }
+        Self { user, group, alt_names: &[], days: LEAF_DAYS }
     }
 }
 
@@ -38,9 +38,10 @@ impl<'a> Subject<'a> {
 /// # Errors
 /// When key generation fails.
 pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let (params, key) = (ca_params(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
+    let (params, key) =
+        (ca_params(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::generate_key()?);
     let certificate =
-        params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
+        params.self_signed(&key).map_err(|e| Error::Generation { what: "root certificate", reason: e.to_string() })?;
     Ok(Intermediate { certificate: certificate.pem(), key: Secret::new(key.serialize_pem()) })
 }
 
@@ -49,7 +50,7 @@ pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermedi
 /// # Errors
 /// When key generation fails.
 pub fn new_signing_key() -> Result<(Secret, String), Error> {
-    template::key().map(|key| (Secret::new(key.serialize_pem()), key.public_key_pem()))
+    template::generate_key().map(|key| (Secret::new(key.serialize_pem()), key.public_key_pem()))
 }
 
 /// The public key of an existing signing key.
@@ -75,7 +76,7 @@ pub fn issue(
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let mut usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    usages.extend((!subject.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+    usages.extend((!subject.alt_names.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
     issue_with_usages(issuer, subject, usages, key, now)
 }
 
@@ -99,7 +100,7 @@ fn issue_with_usages(
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("Kubernetes", &issuer.certificate, &issuer.key, now)?;
-    let mut params = template::params(subject.user, now, subject.days, Some(signer.until))?;
+    let mut params = template::params(subject.user, now, subject.days, Some(signer.expires_at))?;
     // Reset the subject, because Kubernetes treats each organisation in it as a group with permissions.
     params.distinguished_name = DistinguishedName::new();
     if let Some(group) = subject.group {
@@ -107,11 +108,11 @@ fn issue_with_usages(
     }
     params.distinguished_name.push(DnType::CommonName, subject.user);
     params.subject_alt_names =
-        subject.subjects.iter().map(|alt_name| name::subject(alt_name)).collect::<Result<_, _>>()?;
+        subject.alt_names.iter().map(|alt_name| name::parse_alt_name(alt_name)).collect::<Result<_, _>>()?;
     params.extended_key_usages = usages;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-    let key = key.and_then(|key| KeyPair::from_pem(key.expose()).ok()).map_or_else(template::key, Ok)?;
+    let key = key.and_then(|key| KeyPair::from_pem(key.expose()).ok()).map_or_else(template::generate_key, Ok)?;
     Ok(IssuedCertificate {
         chain: signer.sign("leaf certificate", &params, &key)?,
         key: Secret::new(key.serialize_pem()),
@@ -122,13 +123,14 @@ fn issue_with_usages(
 ///
 /// # Errors
 /// As [`issue`].
-pub fn issue_member(
+pub fn issue_etcd_member(
     issuer: &Intermediate,
     (common_name, subjects): (&str, &[String]),
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
-    let issued = issue(issuer, Subject { subjects, ..Subject::client(name::truncate(common_name), None) }, key, now)?;
+    let issued =
+        issue(issuer, Subject { alt_names: subjects, ..Subject::client(name::truncate(common_name), None) }, key, now)?;
     Ok(IssuedCertificate { chain: issued.chain + crate::first_certificate(&issuer.certificate), ..issued })
 }
 
@@ -141,8 +143,9 @@ pub fn find_ca_by_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
 /// The expiry of the first certificate in a text, if this CA has signed it. The text may also contain keys.
 pub fn valid_until(text: &str, authority: &str) -> Option<OffsetDateTime> {
     let first = crate::first_certificate(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
-    let (leaf, issuer) = (crate::read::blocks(first)?, crate::read::blocks(authority)?);
-    let (leaf, issuer) = (crate::read::certificate(leaf.first()?)?, crate::read::certificate(issuer.first()?)?);
+    let (leaf, issuer) = (crate::read::parse_blocks(first)?, crate::read::parse_blocks(authority)?);
+    let (leaf, issuer) =
+        (crate::read::parse_certificate(leaf.first()?)?, crate::read::parse_certificate(issuer.first()?)?);
     crate::read::is_signed_by(&leaf, &issuer).then(|| crate::read::validity(&leaf).1)
 }
 
@@ -163,15 +166,15 @@ mod tests {
         };
         assert_eq!((until(&second).unwrap() - until(&first).unwrap()).whole_days(), 358);
         assert_eq!(valid_until(&first.chain, &other.certificate), None);
-        let blocks = crate::read::blocks(&first.chain).unwrap();
+        let blocks = crate::read::parse_blocks(&first.chain).unwrap();
         assert_eq!(
-            crate::read::certificate(&blocks[0]).unwrap().subject().to_string(),
+            crate::read::parse_certificate(&blocks[0]).unwrap().subject().to_string(),
             "O=system:nodes, CN=system:node:a"
         );
 
         let subjects = ["a.demo".to_owned(), "127.0.0.1".to_owned()];
         for name in ["a.demo", ""] {
-            let member = issue_member(&ca, (name, &subjects), None, now).unwrap();
+            let member = issue_etcd_member(&ca, (name, &subjects), None, now).unwrap();
             assert_eq!(crate::needs_renewal(&member.chain, true, &ca.certificate, name, &subjects, now), None);
         }
     }

@@ -53,9 +53,10 @@ fn issue_for(
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
-    let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(signer.until))?;
+    let mut params =
+        template::params(name::validate_common_name(common_name)?, now, template::LEAF_DAYS, Some(signer.expires_at))?;
     for subject in subjects {
-        let subject = name::subject(subject)?;
+        let subject = name::parse_alt_name(subject)?;
         if !params.subject_alt_names.contains(&subject) {
             params.subject_alt_names.push(subject);
         }
@@ -79,9 +80,9 @@ pub fn issue_client(
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
-    let until = now.checked_add(lifetime).map_or(signer.until, |u| u.min(signer.until));
-    let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(until))?;
-    params.subject_alt_names.push(name::subject(common_name)?);
+    let until = now.checked_add(lifetime).map_or(signer.expires_at, |u| u.min(signer.expires_at));
+    let mut params = template::params(name::validate_common_name(common_name)?, now, template::LEAF_DAYS, Some(until))?;
+    params.subject_alt_names.push(name::parse_alt_name(common_name)?);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
     sign_with_new_key(&signer, intermediate, params)
 }
@@ -94,7 +95,7 @@ fn sign_with_new_key(
 ) -> Result<IssuedCertificate, Error> {
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-    let key = template::key()?;
+    let key = template::generate_key()?;
     let leaf = signer.sign("leaf certificate", &params, &key)?;
     Ok(IssuedCertificate { chain: leaf + &intermediate.certificate, key: Secret::new(key.serialize_pem()) })
 }

@@ -18,10 +18,10 @@ mod renewal;
 mod supplied;
 mod template;
 
-pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, renew_intermediate};
+pub use authority::{Intermediate, Root, new_intermediate, new_root, renew_intermediate, trust_anchor};
 pub use chain::{client_problems, valid_until};
 pub use error::Error;
 pub use leaf::{distinguished_name, issue, issue_client, issue_server};
 pub use read::{first_certificate, split_certificates};
 pub use renewal::{Reason, intermediate_needs_renewal, key_matches, needs_renewal};
-pub use supplied::{covers, parse_supplied};
+pub use supplied::{is_valid_for_name, parse_supplied};

@@ -28,7 +28,7 @@ fn is_dns_name(text: &str) -> bool {
 }
 
 /// Validates the cluster's name for use in a CA's name.
-pub(crate) fn cluster(name: &str) -> Result<&str, Error> {
+pub(crate) fn validate_cluster_name(name: &str) -> Result<&str, Error> {
     if is_label(name) {
         Ok(name)
     } else {
@@ -37,7 +37,7 @@ pub(crate) fn cluster(name: &str) -> Result<&str, Error> {
 }
 
 /// Validates the common name, and truncates it to fit. It need not be unique, because the subjects identify a peer.
-pub(crate) fn common_name(name: &str) -> Result<&str, Error> {
+pub(crate) fn validate_common_name(name: &str) -> Result<&str, Error> {
     if !is_dns_name(name) {
         return Err(Error::Name { what: "the common name", name: name.to_owned(), expected: EXPECTED_DNS });
     }
@@ -50,7 +50,7 @@ pub(crate) fn truncate(name: &str) -> &str {
 }
 
 /// Validates a DNS name or IP address as a subject alternative name.
-pub(crate) fn subject(text: &str) -> Result<SanType, Error> {
+pub(crate) fn parse_alt_name(text: &str) -> Result<SanType, Error> {
     if let Ok(address) = text.parse::<IpAddr>() {
         return Ok(SanType::IpAddress(address));
     }
@@ -68,20 +68,24 @@ mod tests {
     #[test]
     fn only_unambiguous_names_are_allowed() {
         for valid in ["node1", "node1.demo", "localhost", "a-b.c", "10.88.0.11", "fd00::1", "1", "1.2.3"] {
-            assert!(subject(valid).is_ok(), "{valid}");
+            assert!(parse_alt_name(valid).is_ok(), "{valid}");
         }
         for invalid in
             ["", ".", "a.", ".a", "a..b", "-a", "a-", "A", "a_b", "*.demo", "a b", "a\0.demo", "ä", "10.88.0.256"]
         {
-            assert!(subject(invalid).is_err(), "{invalid}");
+            assert!(parse_alt_name(invalid).is_err(), "{invalid}");
         }
-        assert!(cluster("demo").is_ok() && cluster("demo.example").is_err() && cluster("").is_err());
+        assert!(
+            validate_cluster_name("demo").is_ok()
+                && validate_cluster_name("demo.example").is_err()
+                && validate_cluster_name("").is_err()
+        );
     }
 
     #[test]
     fn a_long_common_name_is_truncated_to_a_valid_name() {
         let long = format!("{}.{}", "a".repeat(63), "b".repeat(63));
-        assert_eq!(common_name(&long).unwrap(), "a".repeat(63));
-        assert_eq!(common_name("node1.demo").unwrap(), "node1.demo");
+        assert_eq!(validate_common_name(&long).unwrap(), "a".repeat(63));
+        assert_eq!(validate_common_name("node1.demo").unwrap(), "node1.demo");
     }
 }

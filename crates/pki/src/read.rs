@@ -8,7 +8,7 @@ use x509_parser::prelude::X509Certificate;
 const END: &str = "-----END CERTIFICATE-----\n";
 
 /// The certificates of a PEM text, in its order; `None` when it holds anything else or nothing.
-pub(crate) fn blocks(pem: &str) -> Option<Vec<Pem>> {
+pub(crate) fn parse_blocks(pem: &str) -> Option<Vec<Pem>> {
     let blocks: Vec<Pem> = Pem::iter_from_buffer(pem.as_bytes()).collect::<Result<_, _>>().ok()?;
     (!blocks.is_empty() && blocks.iter().all(|b| b.label == "CERTIFICATE")).then_some(blocks)
 }
@@ -24,7 +24,7 @@ pub fn split_certificates(pem: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The certificate in a block, if it is one and nothing follows it.
-pub(crate) fn certificate(block: &Pem) -> Option<X509Certificate<'_>> {
+pub(crate) fn parse_certificate(block: &Pem) -> Option<X509Certificate<'_>> {
     let (rest, certificate) = x509_parser::parse_x509_certificate(&block.contents).ok()?;
     rest.is_empty().then_some(certificate)
 }

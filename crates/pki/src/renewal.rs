@@ -59,14 +59,14 @@ pub fn needs_renewal(
     if chain_pem.trim().is_empty() || !key_pem_present {
         return Some(Reason::Missing);
     }
-    let Some(blocks) = read::blocks(chain_pem) else { return Some(Reason::Damaged) };
-    let chain: Option<Vec<_>> = blocks.iter().map(read::certificate).collect();
+    let Some(blocks) = read::parse_blocks(chain_pem) else { return Some(Reason::Damaged) };
+    let chain: Option<Vec<_>> = blocks.iter().map(read::parse_certificate).collect();
     let Some([leaf, intermediate]) = chain.as_deref() else { return Some(Reason::Damaged) };
     if leaf.is_ca() || !read::is_signed_by(leaf, intermediate) {
         return Some(Reason::Damaged);
     }
-    let root_blocks = read::blocks(root_pem).unwrap_or_default();
-    let Some(root) = root_blocks.first().and_then(read::certificate) else { return Some(Reason::OtherRoot) };
+    let root_blocks = read::parse_blocks(root_pem).unwrap_or_default();
+    let Some(root) = root_blocks.first().and_then(read::parse_certificate) else { return Some(Reason::OtherRoot) };
     let is_its_anchor = root.public_key().raw == intermediate.public_key().raw;
     if !is_its_anchor && !read::is_signed_by(intermediate, &root) {
         return Some(Reason::OtherRoot);
@@ -74,28 +74,28 @@ pub fn needs_renewal(
     if !has_exact_names(leaf, common_name, subjects) {
         return Some(Reason::OtherSubjects);
     }
-    lifetime(&[leaf, intermediate, &root], now)
+    check_validity(&[leaf, intermediate, &root], now)
 }
 
 /// Why the intermediate must be recreated, if it must. That requires the root's key. Until then, its expiry shortens no
 /// leaf's lifetime.
 pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, now: OffsetDateTime) -> Option<Reason> {
-    let blocks = read::blocks(&intermediate.certificate).unwrap_or_default();
-    let Some(certificate) = blocks.first().and_then(read::certificate) else { return Some(Reason::Damaged) };
+    let blocks = read::parse_blocks(&intermediate.certificate).unwrap_or_default();
+    let Some(certificate) = blocks.first().and_then(read::parse_certificate) else { return Some(Reason::Damaged) };
     if !key_matches(&intermediate.certificate, &intermediate.key) {
         return Some(Reason::Damaged);
     }
-    let root_blocks = read::blocks(root_pem).unwrap_or_default();
-    match root_blocks.first().and_then(read::certificate) {
-        Some(root) if read::is_signed_by(&certificate, &root) => lifetime(&[&certificate, &root], now),
+    let root_blocks = read::parse_blocks(root_pem).unwrap_or_default();
+    match root_blocks.first().and_then(read::parse_certificate) {
+        Some(root) if read::is_signed_by(&certificate, &root) => check_validity(&[&certificate, &root], now),
         _ => Some(Reason::OtherRoot),
     }
 }
 
 /// Whether a private key matches the chain's first certificate. A crash between writing the two leaves a mismatch.
 pub fn key_matches(chain_pem: &str, key_pem: &Secret) -> bool {
-    let blocks = read::blocks(chain_pem).unwrap_or_default();
-    let (Some(leaf), Ok(key)) = (blocks.first().and_then(read::certificate), KeyPair::from_pem(key_pem.expose()))
+    let blocks = read::parse_blocks(chain_pem).unwrap_or_default();
+    let (Some(leaf), Ok(key)) = (blocks.first().and_then(read::parse_certificate), KeyPair::from_pem(key_pem.expose()))
     else {
         return false;
     };
@@ -105,17 +105,16 @@ pub fn key_matches(chain_pem: &str, key_pem: &Secret) -> bool {
 /// Whether a certificate has exactly these subjects, ignoring their order and the notation of addresses.
 fn has_exact_names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> bool {
     let mut common_names = leaf.subject().iter_common_name().filter_map(|a| a.as_str().ok());
-    let found = leaf
-        .subject_alternative_name()
-        .ok()
-        .flatten()
-        .and_then(|extension| extension.value.general_names.iter().map(subject).collect::<Option<BTreeSet<_>>>());
+    let found =
+        leaf.subject_alternative_name().ok().flatten().and_then(|extension| {
+            extension.value.general_names.iter().map(alt_name_text).collect::<Option<BTreeSet<_>>>()
+        });
     let wanted = subjects.iter().map(|s| s.parse::<IpAddr>().map_or_else(|_| s.clone(), |a| a.to_string())).collect();
     common_names.next() == Some(name::truncate(common_name)) && found == Some(wanted)
 }
 
 /// A subject as text; `None` for a kind that Quorate never issues.
-fn subject(name: &GeneralName<'_>) -> Option<String> {
+fn alt_name_text(name: &GeneralName<'_>) -> Option<String> {
     match name {
         GeneralName::DNSName(name) => Some((*name).to_owned()),
         GeneralName::IPAddress(bytes) => match bytes.len() {
@@ -128,7 +127,7 @@ fn subject(name: &GeneralName<'_>) -> Option<String> {
 }
 
 /// Checks a chain's validity period. The time that remains is compared with the first certificate's lifetime.
-fn lifetime(chain: &[&X509Certificate<'_>], now: OffsetDateTime) -> Option<Reason> {
+fn check_validity(chain: &[&X509Certificate<'_>], now: OffsetDateTime) -> Option<Reason> {
     let periods: Vec<_> = chain.iter().map(|c| read::validity(c)).collect();
     if periods.iter().any(|(from, _)| now < *from) {
         return Some(Reason::NotYetValid);

@@ -16,11 +16,11 @@ use crate::read;
 /// # Errors
 /// When they cannot be used to serve clients now.
 pub fn parse_supplied(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(String, Secret), Note> {
-    let certificates = blocks(certificates, "CERTIFICATE");
+    let certificates = normalized_blocks(certificates, "CERTIFICATE");
     if let Some(index) = certificates.iter().position(|block| validity(block).is_none()).filter(|index| *index > 0) {
         return Err(Note::new("tls-damaged").with("number", index + 1));
     }
-    let (chain, key) = (certificates.concat(), Secret::new(blocks(key.expose(), "PRIVATE KEY").concat()));
+    let (chain, key) = (certificates.concat(), Secret::new(normalized_blocks(key.expose(), "PRIVATE KEY").concat()));
     let (from, until) = validity(&chain).ok_or_else(|| Note::new("tls-no-certificate"))?;
     if now < from || until < now {
         return Err(Note::new(code::TLS_NOT_VALID).with("from", from.date()).with("until", until.date()));
@@ -37,7 +37,7 @@ pub fn parse_supplied(certificates: &str, key: &Secret, now: OffsetDateTime) -> 
 }
 
 /// Whether the first certificate of a PEM text is valid for this name.
-pub fn covers(pem: &str, name: &str) -> bool {
+pub fn is_valid_for_name(pem: &str, name: &str) -> bool {
     let Some(Ok(der)) = CertificateDer::pem_slice_iter(pem.as_bytes()).next() else { return false };
     let server_name = ServerName::try_from(name.replace('*', "any"));
     ParsedCertificate::try_from(&der)
@@ -47,12 +47,12 @@ pub fn covers(pem: &str, name: &str) -> bool {
 }
 
 fn validity(pem: &str) -> Option<(OffsetDateTime, OffsetDateTime)> {
-    Some(read::validity(&read::certificate(read::blocks(pem)?.first()?)?))
+    Some(read::validity(&read::parse_certificate(read::parse_blocks(pem)?.first()?)?))
 }
 
 /// The blocks whose label ends with `suffix`, in the strict form of RFC 7468. Line breaks in the text do not matter:
 /// files get joined without one, and pasting turns them into spaces.
-fn blocks(text: &str, suffix: &str) -> Vec<String> {
+fn normalized_blocks(text: &str, suffix: &str) -> Vec<String> {
     const LINE_LENGTH: usize = 64;
     let text: String = text.split_inclusive(['\n', '\r']).filter(|line| !line.trim_start().starts_with('#')).collect();
     let block = |text: &str| {
@@ -90,7 +90,7 @@ mod tests {
                 Ok((one.chain.clone(), one.key.clone()))
             );
         }
-        assert!(covers(&one.chain, "a.example.com") && !covers(&one.chain, "b.example.com"));
+        assert!(is_valid_for_name(&one.chain, "a.example.com") && !is_valid_for_name(&one.chain, "b.example.com"));
         let refused = |chain: &str, key: &Secret, now| parse_supplied(chain, key, now).unwrap_err().code;
         assert_eq!(refused(&one.chain[..one.chain.len() - 100], &one.key, now), "tls-damaged");
         assert_eq!(refused(&one.chain, &other.key, now), "tls-other-key");

@@ -15,9 +15,9 @@ pub(crate) const LEAF_DAYS: i64 = 365;
 const MAX_CLOCK_SKEW: Duration = Duration::minutes(5);
 
 /// Generates a key. All engines and libraries in use verify P-256 quickly and without configuration.
-pub(crate) fn key() -> Result<KeyPair, Error> {
+pub(crate) fn generate_key() -> Result<KeyPair, Error> {
     KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
-        .map_err(|e| Error::Make { what: "private key", reason: e.to_string() })
+        .map_err(|e| Error::Generation { what: "private key", reason: e.to_string() })
 }
 
 /// A certificate's parameters. It is valid from now for `days`, but not beyond `until`, the expiry of its CA.
@@ -27,8 +27,10 @@ pub(crate) fn params(
     days: i64,
     until: Option<OffsetDateTime>,
 ) -> Result<CertificateParams, Error> {
-    let out_of_range =
-        || Error::Make { what: "certificate", reason: format!("{now} is outside the date range of a certificate") };
+    let out_of_range = || Error::Generation {
+        what: "certificate",
+        reason: format!("{now} is outside the date range of a certificate"),
+    };
     let not_before = now.checked_sub(MAX_CLOCK_SKEW).ok_or_else(out_of_range)?;
     let not_after = now.checked_add(Duration::days(days)).ok_or_else(out_of_range)?;
     let mut params = CertificateParams::default();

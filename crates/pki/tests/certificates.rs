@@ -176,7 +176,10 @@ fn a_ca_that_cannot_sign_reports_the_reason() {
     let error = new_intermediate("demo", &mixed, now).unwrap_err().to_string();
     assert!(error.contains("the root CA cannot sign: its key does not match its certificate"), "{error}");
     let damaged = Intermediate { certificate: "x".to_owned(), key: intermediate.key.clone() };
-    assert!(matches!(issue(&damaged, NAME, &subjects(), now), Err(Error::Authority { authority: "intermediate", .. })));
+    assert!(matches!(
+        issue(&damaged, NAME, &subjects(), now),
+        Err(Error::UnusableCa { authority: "intermediate", .. })
+    ));
     let late = now + Duration::days(1827);
     assert!(matches!(issue(&intermediate, NAME, &subjects(), late), Err(Error::NotValid { .. })));
     assert!(matches!(issue(&intermediate, NAME, &[], now), Err(Error::NoSubjects { .. })));

@@ -8,20 +8,20 @@ use crate::plan::{Plan, Stage, Step};
 
 /// A violated invariant, caused by a bug in the planner or by a damaged plan file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Flaw {
+pub enum Violation {
     #[error("two steps are called {0}")]
     Duplicate(String),
     #[error("step {step} needs {needs}, which does not come before it")]
     Order { step: String, needs: String },
     #[error("steps {0} and {1} would disrupt the same component at the same time")]
-    TwoAtOnce(String, String),
+    ConcurrentDisruptions(String, String),
     #[error("{0} and {1} would both bootstrap the cluster")]
     TwoBootstraps(String, String),
     #[error("step {0} carries a secret")]
     Secret(String),
 }
 
-pub fn check(plan: &Plan) -> Vec<Flaw> {
+pub fn check(plan: &Plan) -> Vec<Violation> {
     let mut flaws = Vec::new();
     let mut seen: BTreeSet<&str> = BTreeSet::new();
     let by_id: BTreeMap<&str, &Step> = plan.steps.iter().map(|step| (step.id.as_str(), step)).collect();
@@ -29,14 +29,14 @@ pub fn check(plan: &Plan) -> Vec<Flaw> {
         for needs in &step.needs {
             let known = by_id.contains_key(needs.as_str());
             if known && !seen.contains(needs.as_str()) {
-                flaws.push(Flaw::Order { step: step.id.clone(), needs: needs.clone() });
+                flaws.push(Violation::Order { step: step.id.clone(), needs: needs.clone() });
             }
         }
         if !seen.insert(&step.id) {
-            flaws.push(Flaw::Duplicate(step.id.clone()));
+            flaws.push(Violation::Duplicate(step.id.clone()));
         }
         if step.resources.iter().any(Resource::carries_secret) || step.awaits.iter().any(Probe::carries_secret) {
-            flaws.push(Flaw::Secret(step.id.clone()));
+            flaws.push(Violation::Secret(step.id.clone()));
         }
     }
     flaws.extend(concurrent_disruptions(plan, &by_id));
@@ -45,14 +45,14 @@ pub fn check(plan: &Plan) -> Vec<Flaw> {
 }
 
 /// Disruptive steps of one component must form a chain: each waits for the previous one.
-fn concurrent_disruptions(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Flaw> {
+fn concurrent_disruptions(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Violation> {
     let mut flaws = Vec::new();
     let mut latest: BTreeMap<&str, &Step> = BTreeMap::new();
     for later in plan.steps.iter().filter(|s| s.disturbs && s.stage == Stage::Run) {
         if let Some(earlier) = latest.insert(&later.component, later)
             && !waits_for(by_id, later, &earlier.id)
         {
-            flaws.push(Flaw::TwoAtOnce(earlier.id.clone(), later.id.clone()));
+            flaws.push(Violation::ConcurrentDisruptions(earlier.id.clone(), later.id.clone()));
         }
     }
     flaws
@@ -72,7 +72,7 @@ fn waits_for(by_id: &BTreeMap<&str, &Step>, step: &Step, earlier: &str) -> bool 
 }
 
 /// At most one member bootstraps a cluster alone. A joint bootstrap by all members counts as one.
-fn duplicate_bootstraps(plan: &Plan) -> Vec<Flaw> {
+fn duplicate_bootstraps(plan: &Plan) -> Vec<Violation> {
     let bootstraps_alone = |step: &&Step| {
         components::by_id(&step.component)
             .is_some_and(|c| step.resources.iter().any(|r| c.membership().is_bootstrap_flag(r)))
@@ -81,5 +81,5 @@ fn duplicate_bootstraps(plan: &Plan) -> Vec<Flaw> {
     let before =
         |at: usize, later: &Step| bootstrapping[..at].iter().rfind(|s| s.component == later.component).copied();
     let pairs = bootstrapping.iter().enumerate().filter_map(|(at, later)| Some((before(at, later)?, *later)));
-    pairs.map(|(earlier, later)| Flaw::TwoBootstraps(earlier.id.clone(), later.id.clone())).collect()
+    pairs.map(|(earlier, later)| Violation::TwoBootstraps(earlier.id.clone(), later.id.clone())).collect()
 }

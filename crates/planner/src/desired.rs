@@ -11,12 +11,12 @@ use crate::image_requirements;
 
 /// One component's desired resources on one host.
 #[derive(Clone)]
-pub struct Part {
+pub struct DesiredPart {
     pub component: &'static dyn Component,
     pub host: HostName,
     pub resources: Vec<Resource>,
     /// Whether this is cluster-wide state inside the engine, applied through this host.
-    pub once: bool,
+    pub is_cluster_wide: bool,
 }
 
 pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
@@ -28,7 +28,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         queries.extend(data_version_queries(cluster, host));
         queries.extend(image_requirements::queries());
     }
-    for query in components::on(cluster, host).flat_map(|component| component.queries(cluster, host)) {
+    for query in components::components_on_host(cluster, host).flat_map(|component| component.queries(cluster, host)) {
         if !queries.contains(&query) {
             queries.push(query);
         }
@@ -38,15 +38,15 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 /// Queries the files in which engines record the version of a host's existing data.
 pub(crate) fn data_version_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let host_components = components::on(cluster, host);
+    let host_components = components::components_on_host(cluster, host);
     let files: BTreeSet<_> =
-        host_components.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
+        host_components.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.version_files).collect();
     files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
 /// The source from which hosts install their engines.
 #[derive(Clone, Copy, Debug, Default)]
-pub enum Supply<'a> {
+pub enum EngineSource<'a> {
     /// The distribution's packages, in any version.
     #[default]
     Packages,
@@ -55,7 +55,7 @@ pub enum Supply<'a> {
     Image(&'a ImageSet),
 }
 
-impl<'a> Supply<'a> {
+impl<'a> EngineSource<'a> {
     /// The engine images stored in the cluster state, or packages if there are none.
     pub fn of(images: Option<&'a ImageSet>) -> Self {
         images.map_or(Self::Packages, Self::Image)
@@ -67,12 +67,12 @@ pub fn parts(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     recover_with: Option<&HostName>,
-    supply: Supply<'_>,
-) -> Vec<Part> {
+    supply: EngineSource<'_>,
+) -> Vec<DesiredPart> {
     components::memoized(cluster, || parts_of(ClusterFacts { cluster, facts, recover_with }, supply))
 }
 
-fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
+fn parts_of(view: ClusterFacts<'_>, supply: EngineSource<'_>) -> Vec<DesiredPart> {
     let ClusterFacts { cluster, facts, .. } = view;
     let mut parts = Vec::new();
     for component in components::all().iter().copied() {
@@ -81,24 +81,33 @@ fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
             let host_facts = HostFacts { cluster, host, facts };
             let packages = component.descriptor().packages;
             let resources = match supply {
-                Supply::Image(images) => installed::desired(component, host_facts, images.nearest(facts.architecture)),
-                Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
-                    installed::newest(component.desired(host_facts))
+                EngineSource::Image(images) => {
+                    installed::desired(component, host_facts, images.get_or_first(facts.architecture))
+                }
+                EngineSource::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
+                    installed::with_newest_versions(component.desired(host_facts))
                 }
                 _ if !packages.is_empty() && installed::uses_image(&facts.owned) => {
                     installed::with_packages(component.desired(host_facts))
                 }
                 _ => component.desired(host_facts),
             };
-            parts.push(Part { component, host: host.name.clone(), resources, once: false });
+            parts.push(DesiredPart { component, host: host.name.clone(), resources, is_cluster_wide: false });
         }
         if let Some(once) = component.cluster_resources(view) {
-            parts.push(Part { component, host: once.through, resources: once.resources, once: true });
+            parts.push(DesiredPart {
+                component,
+                host: once.via_host,
+                resources: once.resources,
+                is_cluster_wide: true,
+            });
         }
     }
     let agreed = components::all().iter().flat_map(|component| component.agreement(view).resources);
     for (id, host, resource) in agreed.rev() {
-        if let Some(part) = parts.iter_mut().find(|part| part.host == host && part.component.id() == id && !part.once) {
+        if let Some(part) =
+            parts.iter_mut().find(|part| part.host == host && part.component.id() == id && !part.is_cluster_wide)
+        {
             part.resources.retain(|other| other.key() != resource.key());
             part.resources.insert(0, resource);
         }
@@ -107,7 +116,7 @@ fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
 }
 
 /// The resources to compare on each host: all parts, each resource once.
-pub fn per_host(parts: &[Part]) -> BTreeMap<HostName, Vec<Resource>> {
+pub fn per_host(parts: &[DesiredPart]) -> BTreeMap<HostName, Vec<Resource>> {
     let mut hosts: BTreeMap<HostName, Vec<Resource>> = BTreeMap::new();
     for part in parts {
         let list = hosts.entry(part.host.clone()).or_default();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use components::{AFFECTED, Losses, Requirement, Rule, Subject, is_part, requirements};
 use model::{Cluster, HostName};
-use wire::backup::RESTORE_UNDER_WAY;
+use wire::backup::RESTORE_IN_PROGRESS;
 use wire::{Note, Probe, ProbeReport};
 
 use crate::health::probes;
@@ -28,7 +28,7 @@ fn data_unit(component: &str) -> Option<&'static str> {
 /// Refuses to drain, stop or remove a host while it restores data into the live database.
 pub fn check_no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let refusal = hosts.iter().find_map(|host| {
-        let description = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_UNDER_WAY))?;
+        let description = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_IN_PROGRESS))?;
         Some(Note::new("host-restoring").with("host", host).with("what", description))
     });
     refusal.map_or(Ok(()), Err)
@@ -46,9 +46,10 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
     let keeps_data = unit.is_some();
     crate::pause::guard(seen, &|c, h| is_part(c, component) && h == host)?;
     crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
-    let is_restoring = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
+    let is_restoring =
+        |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_IN_PROGRESS);
     if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(is_restoring) {
-        let description = report.readings.get(RESTORE_UNDER_WAY).cloned().unwrap_or_default();
+        let description = report.readings.get(RESTORE_IN_PROGRESS).cloned().unwrap_or_default();
         return Err(Note::new(RESTORING).with("component", component).with("host", host).with("what", description));
     }
     let required = requirements(seen.cluster);
@@ -58,23 +59,23 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
             // Guard the quorum separately: other parts of the capability, such as a reloading balancer, may be down
             // only briefly.
             guarded.extend(
-                parts(rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
+                conjuncts(rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
             );
         }
         let lost = guarded.iter().find(|rule| would_lose(seen, rule, component, host));
         if let Some(rule) = lost {
-            let is_down = |c: &str, h: &HostName| !seen.up(c, h) || seen.is_poor_substitute(c, h, host);
+            let is_down = |c: &str, h: &HostName| !seen.is_up(c, h) || seen.is_poor_substitute(c, h, host);
             let has_down_leaf = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
             let down: Vec<&HostName> = others.filter(has_down_leaf).collect();
             // The substitute may be waiting for this step: a new replica waits until the primary's agent knows it.
             let is_transparent =
                 components::by_id(component).is_some_and(|c| c.disruption().restarts_transparently(seen.cluster));
-            if is_transparent && !down.is_empty() && down.iter().all(|name| seen.up(component, name)) {
+            if is_transparent && !down.is_empty() && down.iter().all(|name| seen.is_up(component, name)) {
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
-            return Err(describe(Note::new(REFUSED), seen.cluster, subject, &|rule| {
+            return Err(with_subjects(Note::new(REFUSED), seen.cluster, subject, &|rule| {
                 would_lose(seen, rule, component, host)
             })
             .with("component", component)
@@ -86,7 +87,7 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
 }
 
 /// Adds the subject of a refusal to its note, with everything that would go down with it.
-fn describe(note: Note, cluster: &Cluster, cause: &Subject, is_lost: &dyn Fn(&Rule) -> bool) -> Note {
+fn with_subjects(note: Note, cluster: &Cluster, cause: &Subject, is_lost: &dyn Fn(&Rule) -> bool) -> Note {
     let affected: Vec<_> = with_dependents(cluster, &[cause], is_lost).iter().map(Subject::id).collect();
     let note = cause.describe(note);
     if affected.len() > 1 { note.with(AFFECTED, affected.join(", ")) } else { note }
@@ -96,8 +97,9 @@ fn describe(note: Note, cluster: &Cluster, cause: &Subject, is_lost: &dyn Fn(&Ru
 /// client, and restarting it may be part of the repair.
 fn has_backend(seen: ClusterReports<'_>, requirement: &Requirement, all: &[Requirement]) -> bool {
     let mut backends = all.iter().filter(|r| r.stateful && r.subject == requirement.subject).peekable();
-    let works =
-        |r: &Requirement| r.rule.as_settled(&|c, h| seen.up(c, h)).holds(Losses::AtOnce, &|c, h| seen.runs(c, h));
+    let works = |r: &Requirement| {
+        r.rule.as_settled(&|c, h| seen.is_up(c, h)).holds(Losses::AtOnce, &|c, h| seen.is_running(c, h))
+    };
     requirement.stateful || backends.peek().is_none() || backends.any(works)
 }
 
@@ -139,17 +141,18 @@ pub fn waiting_note(refusal: Note) -> Note {
 /// has nothing to protect, but the member itself works, its host did not report, or a probe timed out.
 pub fn inconclusive_probes(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
-    let up_now = |c: &str, h: &HostName| seen.up(c, h);
+    let up_now = |c: &str, h: &HostName| seen.is_up(c, h);
     let up_if_healthy = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let seems_lost = |part: &Rule| {
         part.leaves().iter().any(|(c, h)| *c == component && *h == host)
             && !part.as_settled(&up_now).holds(Losses::AtOnce, &up_now)
             && part.holds(Losses::AtOnce, &up_if_healthy)
     };
-    let lost = components::capabilities(seen.cluster).iter().flat_map(|(_, rule)| parts(rule)).any(|p| seems_lost(&p));
+    let lost =
+        components::capabilities(seen.cluster).iter().flat_map(|(_, rule)| conjuncts(rule)).any(|p| seems_lost(&p));
     let slow = |r: &ProbeReport| r.component == component && crate::slow::timed_out(r);
     let is_uncertain =
-        seen.up(component, host) || !seen.reports.contains_key(host) || seen.reports.values().flatten().any(slow);
+        seen.is_up(component, host) || !seen.reports.contains_key(host) || seen.reports.values().flatten().any(slow);
     (lost && is_uncertain).then(|| Note::new("guard-doubts").with("component", component).with("host", host))
 }
 
@@ -171,7 +174,7 @@ pub fn check_maintenance_reliance(
     };
     let in_maintenance: Vec<_> = in_maintenance.iter().map(HostName::as_str).collect();
     let note = Note::new(RELIES_ON_MAINTENANCE).with("component", component).with("host", host);
-    Err(describe(note, cluster, &subject, &relies).with("resting", in_maintenance.join(",")))
+    Err(with_subjects(note, cluster, &subject, &relies).with("resting", in_maintenance.join(",")))
 }
 
 /// Refuses to stop these hosts if something that works now would go down.
@@ -183,27 +186,28 @@ pub fn refuse_outage(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(),
 pub fn check_shrink(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     // Removing any host rotates the CAs, which restarts the members.
     crate::pause::guard(seen, &|_, _| true)?;
-    let up = |c: &str, h: &HostName| seen.up(c, h);
+    let up = |c: &str, h: &HostName| seen.is_up(c, h);
     let current = requirements(seen.cluster);
     let works = |next: &Requirement| {
-        current
-            .iter()
-            .any(|r| r.corresponds_to(next) && r.rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.runs(c, h)))
+        current.iter().any(|r| {
+            r.corresponds_to(next) && r.rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.is_running(c, h))
+        })
     };
     let lost = requirements(after).into_iter().find(|r| works(r) && !r.rule.holds(Losses::AtOnce, &up));
     let Some(Requirement { subject, rule, .. }) = lost else { return Ok(()) };
-    let mut down: Vec<_> = rule.leaves().into_iter().filter(|(c, h)| !seen.up(c, h)).map(|(_, h)| h.as_str()).collect();
+    let mut down: Vec<_> =
+        rule.leaves().into_iter().filter(|(c, h)| !seen.is_up(c, h)).map(|(_, h)| h.as_str()).collect();
     down.sort_unstable();
     down.dedup();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
-    Err(describe(Note::new("remove-loses"), after, &subject, &|rule| !rule.holds(Losses::AtOnce, &up))
+    Err(with_subjects(Note::new("remove-loses"), after, &subject, &|rule| !rule.holds(Losses::AtOnce, &up))
         .with("down", down))
 }
 
 /// Flattens nested `Rule::All` into the rules that must all hold.
-fn parts(rule: &Rule) -> Vec<Rule> {
+fn conjuncts(rule: &Rule) -> Vec<Rule> {
     match rule {
-        Rule::All(parts) => parts.iter().flat_map(self::parts).collect(),
+        Rule::All(parts) => parts.iter().flat_map(self::conjuncts).collect(),
         other => vec![other.clone()],
     }
 }
@@ -211,12 +215,13 @@ fn parts(rule: &Rule) -> Vec<Rule> {
 /// Whether stopping the component on this host breaks a rule that holds now, and would hold in a healthy cluster
 /// without it.
 fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
-    let up_now = |c: &str, h: &HostName| seen.up(c, h);
-    let can_substitute = |c: &str, h: &HostName| h != host && seen.up(c, h) && !seen.is_poor_substitute(c, h, host);
-    let up_after = |c: &str, h: &HostName| if is_part(c, component) { can_substitute(c, h) } else { seen.runs(c, h) };
+    let up_now = |c: &str, h: &HostName| seen.is_up(c, h);
+    let can_substitute = |c: &str, h: &HostName| h != host && seen.is_up(c, h) && !seen.is_poor_substitute(c, h, host);
+    let up_after =
+        |c: &str, h: &HostName| if is_part(c, component) { can_substitute(c, h) } else { seen.is_running(c, h) };
     let up_if_healthy = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&up_now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
     // Copies that each lack different writes still serve together, until one of them stops.
-    holds(&|c, h| seen.runs(c, h)) && !holds(&up_after) && rule.holds(Losses::AtOnce, &up_if_healthy)
+    holds(&|c, h| seen.is_running(c, h)) && !holds(&up_after) && rule.holds(Losses::AtOnce, &up_if_healthy)
 }

@@ -7,13 +7,13 @@ use components::placement::Placement;
 use components::{Capability, Losses, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
-use wire::backup::{RESTORE_FAILED, RESTORE_INTERRUPTED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
+use wire::backup::{RESTORE_FAILED, RESTORE_IN_PROGRESS, RESTORE_INTERRUPTED, RESTORE_REPLACED};
 use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 
 use crate::finding::Finding;
 use crate::reachability::findings;
 pub use crate::reports::ClusterReports;
-use crate::reports::{is_probed, is_unconfirmed};
+use crate::reports::{is_link_unconfirmed, is_probed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
@@ -130,7 +130,7 @@ impl Health {
             }
         }
         for check in &platform {
-            self.impair(check);
+            self.apply_impairment(check);
         }
         self.remarks.extend(platform.iter().filter_map(|check| check.remark.clone()));
         // The remark explains why nothing was checked.
@@ -139,7 +139,7 @@ impl Health {
     }
 
     /// Marks the hosts that failed a check, and lowers the margin of the capability that they provide.
-    fn impair(&mut self, check: &Check) {
+    fn apply_impairment(&mut self, check: &Check) {
         let Some(impairment) = &check.impairment else { return };
         for (name, note) in &check.notes {
             if let Some(host) = self.hosts.iter_mut().find(|host| host.host == *name) {
@@ -163,7 +163,7 @@ impl Health {
 
     /// Whether a finished run can stop waiting. Ignores faults that no step waits for, such as a failed backup, which
     /// remains until the next backup.
-    pub fn settled(&self, cluster: &Cluster) -> bool {
+    pub fn is_settled(&self, cluster: &Cluster) -> bool {
         let is_not_awaited = |c: &ComponentHealth| {
             let Some(k) = components::by_leaf(&c.component) else { return false };
             k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
@@ -182,7 +182,7 @@ impl Health {
     }
 
     /// Like [`Self::is_settled`] while hosts are unreachable: no capability is lost, and all reachable members work.
-    pub fn settled_without(&self, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> bool {
+    pub fn is_settled_without(&self, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> bool {
         let absent_members = |c: &ComponentHealth| {
             let hosts = components::hosts_of(cluster, &c.component);
             hosts.iter().filter(|h| absent.contains_key(&h.name)).count()
@@ -193,7 +193,7 @@ impl Health {
     }
 
     /// The first remaining fault and its host, to show while waiting.
-    pub fn unsettled(&self) -> Option<(&HostName, Note)> {
+    pub fn first_fault(&self) -> Option<(&HostName, Note)> {
         let mut faulty: Vec<_> = self.components.iter().filter(|c| !c.notes.is_empty()).collect();
         faulty.sort_by_key(|c| c.healthy == c.total);
         faulty.first().and_then(|c| c.notes.first()).map(|(host, note)| (host, note.clone()))
@@ -202,11 +202,11 @@ impl Health {
 
 /// Calculates the cluster's health from the hosts' reports.
 pub fn health(seen: ClusterReports<'_>) -> Health {
-    health_from(seen, &[])
+    health_with_operator_probes(seen, &[])
 }
 
 /// Like [`health`], and also uses the endpoint probes of the operator's machine.
-pub fn health_from(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
+pub fn health_with_operator_probes(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     components::memoized(seen.cluster, || assess(seen, from_operator))
 }
 
@@ -223,7 +223,7 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     let scopes = if seen.cluster.services.is_empty() { vec![] } else { components::scopes(seen.cluster) };
     let mut capabilities = Vec::new();
     for (kind, rule) in rules {
-        let foundation = components::foundation(seen.cluster, kind);
+        let foundation = components::with_dependencies(seen.cluster, kind);
         let needs = |it: &model::Service| {
             foundation.contains(&it.capability) && components::needs_services(kind, it.capability)
         };
@@ -245,9 +245,9 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
                 |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
             let notes = probed.iter().flat_map(|h| member_notes(seen, &leaf, &h.name));
             (!probed.is_empty()).then(|| ComponentHealth {
-                healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
+                healthy: probed.iter().filter(|h| seen.is_up(&leaf, &h.name)).count(),
                 total: probed.len(),
-                failed: probed.iter().filter(|h| !seen.up(&leaf, &h.name)).map(|h| h.name.clone()).collect(),
+                failed: probed.iter().filter(|h| !seen.is_up(&leaf, &h.name)).map(|h| h.name.clone()).collect(),
                 unreachable: probed.iter().filter(|h| !seen.reports.contains_key(&h.name)).count(),
                 notes: notes.chain(cross_host.into_iter().filter(belongs_to_part)).collect(),
                 component: leaf.clone(),
@@ -274,7 +274,7 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
 }
 
 fn part_health(seen: ClusterReports<'_>, from_operator: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
-    let Scope { subject, cluster, foundation, rule } = scope;
+    let Scope { subject, cluster, dependencies: foundation, rule } = scope;
     let relevant = |service: &model::Service| subject.service.is_some() || foundation.contains(&service.capability);
     let found = findings(ClusterReports { cluster, ..seen }, from_operator, foundation, &relevant);
     let health = capability_health(seen, from_operator, &mut BTreeSet::new(), (subject.capability, rule), found);
@@ -288,13 +288,13 @@ fn capability_health(
     (capability, rule): (Capability, &Rule),
     found: Vec<Finding>,
 ) -> CapabilityHealth {
-    let leased = crate::leases::reports_for(seen, capability, rule);
+    let leased = crate::leases::reports_with_leases(seen, capability, rule);
     let seen = ClusterReports { reports: leased.as_ref().unwrap_or(seen.reports), ..seen };
     let paused = crate::pause::Paused::find(seen.reports).filter(|pause| pause.affects(rule));
     let without_agents = paused.map(|pause| pause.without_agents(seen.reports));
     let seen = ClusterReports { reports: without_agents.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
-    let up = |c: &str, h: &HostName| seen.up(c, h);
+    let up = |c: &str, h: &HostName| seen.is_up(c, h);
     let failsafe = crate::leases::failsafe_rule(seen, capability, rule);
     let settled = seen.effective_rule(failsafe.as_ref().unwrap_or(rule));
     let current = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
@@ -303,8 +303,8 @@ fn capability_health(
     let external_works = |dependency: &str| seen.external_works(dependency);
     let leaves = rule.leaves();
     // If the copies each lack different writes, every file still has a current copy while all of them run.
-    let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.runs(c, h));
-    let serves_jointly = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
+    let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.is_running(c, h));
+    let serves_jointly = |c: &str, h: &HostName| seen.is_up(c, h) || (seen.is_running(c, h) && all_run(c));
     let healing = !current.works && settled.holds_with(Losses::AtOnce, &serves_jointly, &external_works);
     let mut works = healing || (current.works && settled.holds_with(Losses::AtOnce, &up, &external_works));
     let lost = rule.external_dependencies().into_iter().filter(|dependency| !external_works(dependency));
@@ -320,9 +320,10 @@ fn capability_health(
     }
     let mut max_margin = if healing { 0 } else { current.survives.unwrap_or(MARGIN_LIMIT) };
     let impaired = seen.impaired_hosts();
-    if !impaired.is_empty() || leaves.iter().any(|(c, h)| is_unconfirmed(seen, c, h)) {
-        let is_reliable =
-            |c: &str, h: &HostName| seen.up(c, h) && !impaired.contains(h.as_str()) && !is_unconfirmed(seen, c, h);
+    if !impaired.is_empty() || leaves.iter().any(|(c, h)| is_link_unconfirmed(seen, c, h)) {
+        let is_reliable = |c: &str, h: &HostName| {
+            seen.is_up(c, h) && !impaired.contains(h.as_str()) && !is_link_unconfirmed(seen, c, h)
+        };
         let reliable = survival::margin(&settled, &hosts, Losses::AtOnce, &is_reliable, MARGIN_LIMIT);
         max_margin = max_margin.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
     }
@@ -372,7 +373,7 @@ fn restore_remarks(report: &ProbeReport) -> Vec<Note> {
         (RESTORE_INTERRUPTED, "restore-left-loading"),
         (components::RESTORE_ORPHANS, "restore-left-empty"),
         (RESTORE_REPLACED, "restore-left-replaced"),
-        (RESTORE_UNDER_WAY, "restore-under-way"),
+        (RESTORE_IN_PROGRESS, "restore-under-way"),
         (wire::database::import::UNFINISHED, "import-unfinished"),
     ];
     let to_note = |(reading, code)| Some(Note::new(code).with("what", report.readings.get(reading)?));
@@ -386,7 +387,7 @@ fn member_notes(seen: ClusterReports<'_>, component: &str, host: &HostName) -> V
         .iter()
         .filter(|r| r.component == component)
         .filter_map(|r| r.note.clone())
-        .filter(|note| !seen.repeats_absence(note))
+        .filter(|note| !seen.is_explained_by_absent_hosts(note))
         .map(|note| (host.clone(), note))
         .collect()
 }
@@ -397,7 +398,7 @@ fn hosts_health(seen: ClusterReports<'_>, components: &[ComponentHealth]) -> Vec
     for c in components {
         c.notes.iter().for_each(|(host, note)| notes.entry(host).or_default().push(note.clone()));
         let members = components::hosts_of(seen.cluster, &c.component).into_iter().map(|host| &host.name);
-        failing.extend(members.filter(|host| !seen.up(&c.component, host)));
+        failing.extend(members.filter(|host| !seen.is_up(&c.component, host)));
     }
     let health_of = |host: &model::Host| {
         host_health(seen, host, notes.get(&host.name).cloned().unwrap_or_default(), failing.contains(&host.name))
@@ -419,13 +420,13 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, component_notes: Ve
         roles: host.roles.iter().copied().collect(),
         reached,
         state,
-        leads: seen.reports.get(&host.name).map(|reports| leads(reports)).unwrap_or_default(),
+        leads: seen.reports.get(&host.name).map(|reports| held_roles(reports)).unwrap_or_default(),
         notes,
     }
 }
 
 /// A host's active roles as its agent reports them, and the virtual IPs that it holds.
-pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
+pub fn held_roles(reports: &[ProbeReport]) -> BTreeSet<String> {
     let reported = reports.iter().flat_map(|r| r.list(wire::LEADS)).map(str::to_owned);
     let held = reports
         .iter()
@@ -436,5 +437,5 @@ pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
 
 /// Every probe of a host, as its components define them.
 pub fn probes(cluster: &Cluster, host: &model::Host) -> Vec<wire::Probe> {
-    components::on(cluster, host).flat_map(|c| c.monitoring().probes(cluster, host)).collect()
+    components::components_on_host(cluster, host).flat_map(|c| c.monitoring().probes(cluster, host)).collect()
 }

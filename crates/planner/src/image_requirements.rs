@@ -26,7 +26,7 @@ pub(crate) fn queries() -> [FactQuery; 4] {
     ]
 }
 
-pub(crate) fn obstacles(facts: &Facts) -> impl Iterator<Item = Note> {
+pub(crate) fn incompatibilities(facts: &Facts) -> impl Iterator<Item = Note> {
     let systemd = facts.get(&systemd_version()).and_then(|printed| systemd_version_error(printed.as_ref().ok()?));
     let mounts = facts.get(&query::file(MOUNTS)).and_then(|table| noexec_error(table.as_ref()?));
     systemd.into_iter().chain(mounts)
@@ -49,7 +49,7 @@ fn noexec_error(table: &str) -> Option<Note> {
 pub(crate) fn fapolicyd_warning(cluster: &Cluster, facts: &Facts) -> Option<Note> {
     facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
     let directories =
-        [&[ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
+        [&[ENGINES, wire::engines::BIN_DIR, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
     let rules = facts.get(&query::file(FAPOLICYD_RULES)).and_then(Option::as_deref).unwrap_or_default();
     if directories.iter().all(|directory| rules.contains(&format!("dir={directory}/"))) {
         return None;
@@ -79,7 +79,7 @@ mod tests {
             fapolicyd_warning(cluster, &Facts { answers: answers.into(), ..Facts::default() })
                 .map(|note| note.to_string())
         };
-        let all = [ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
+        let all = [ENGINES, wire::engines::BIN_DIR, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
         assert!(warning(&plain, &[]).is_some());
         assert_eq!(warning(&plain, &all[..3]), None);
         assert!(warning(&kubernetes, &all[..3]).unwrap().contains(&all.join(" ")));

@@ -85,12 +85,16 @@ pub fn units(cluster: &Cluster, service: &Service) -> Option<Units> {
 }
 
 /// Queries whether a singleton may run on a host. Unlike its probe, this also identifies an unhealthy active instance.
-pub fn holds_lease(service: &Service) -> Query<bool> {
-    query::exists(wire::singleton::permit(&service.name))
+pub fn lease_query(service: &Service) -> Query<bool> {
+    query::exists(wire::singleton::permit_file(&service.name))
 }
 
 /// The result of an instance's health check.
-pub(crate) fn report<'a>(seen: ClusterReports<'a>, service: &Service, host: &HostName) -> Option<&'a ProbeReport> {
+pub(crate) fn health_report<'a>(
+    seen: ClusterReports<'a>,
+    service: &Service,
+    host: &HostName,
+) -> Option<&'a ProbeReport> {
     let leaf = service_leaf(&service.name);
     seen.reports.get(host)?.iter().find(|report| report.component == leaf)
 }
@@ -104,7 +108,7 @@ pub fn instances(
     let maintenance_hosts = Maintenance::latest(facts.values().map(|facts| facts.maintenance.clone())).hosts;
     let instance = |service: &Service, host: &HostName| {
         let (facts, units) = (facts.get(host), units(seen.cluster, service));
-        let active = service.is_singleton() && facts.and_then(|facts| facts.get(&holds_lease(service))) == Some(&true);
+        let active = service.is_singleton() && facts.and_then(|facts| facts.get(&lease_query(service))) == Some(&true);
         let unit = units.as_ref().map(|units| if active { &units.server } else { &units.enabled });
         let status = facts.zip(unit).and_then(|(facts, unit)| status(facts, unit));
         let state = match status {
@@ -113,7 +117,7 @@ pub fn instances(
             None => UnitState::Unknown,
         };
         let standby = service.is_singleton() && state == UnitState::Running;
-        let (health, note) = match report(seen, service, host) {
+        let (health, note) = match health_report(seen, service, host) {
             Some(report) if report.readings.contains_key(AWAITED) => (InstanceHealth::Unknown, None),
             Some(report) if report.ok => (InstanceHealth::Healthy, None),
             Some(report) => (InstanceHealth::Unhealthy, report.note.clone()),

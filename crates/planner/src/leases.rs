@@ -12,7 +12,7 @@ use crate::reports::ClusterReports;
 
 /// The reports with read-only members counted as working, if there are any and the capability only needs leases from
 /// them.
-pub(crate) fn reports_for(
+pub(crate) fn reports_with_leases(
     seen: ClusterReports<'_>,
     capability: Capability,
     rule: &Rule,
@@ -23,7 +23,7 @@ pub(crate) fn reports_for(
     if capability == Capability::Coordination || !seen.reports.values().flatten().any(read_only) {
         return None;
     }
-    let foundation = components::foundation(seen.cluster, capability);
+    let foundation = components::with_dependencies(seen.cluster, capability);
     // A control plane that shares the store must write to it.
     let writes = |report: &ProbeReport| {
         let rules = components::by_id(&report.component).map_or(vec![], |c| c.failure_model().rules(seen.cluster));
@@ -45,7 +45,7 @@ pub(crate) fn reports_for(
 pub(crate) fn failsafe_rule(seen: ClusterReports<'_>, capability: Capability, rule: &Rule) -> Option<Rule> {
     let failsafe = &seen.reports.values().flatten().find(|report| report.readings.contains_key(FAILSAFE))?.component;
     let Rule::All(parts) = rule else { return None };
-    let foundation = components::foundation(seen.cluster, capability);
+    let foundation = components::with_dependencies(seen.cluster, capability);
     let dependents = components::all().iter().filter(|component| {
         let dependencies = component.failure_model().dependencies(seen.cluster);
         dependencies.iter().any(|(upper, lower)| *lower == Capability::Coordination && foundation.contains(upper))
@@ -84,13 +84,13 @@ pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) ->
     let guarded = components::capabilities(seen.cluster).into_iter().filter(|(it, _)| *it != Capability::Platform);
     for (capability, rule) in guarded {
         if let Some(rule) = failsafe_rule(seen, capability, &rule)
-            && rule.leaves().into_iter().any(|(component, host)| seen.up(component, host) && stops(component, host))
+            && rule.leaves().into_iter().any(|(component, host)| seen.is_up(component, host) && stops(component, host))
         {
             return Err(Note::new(FAILSAFE));
         }
-        let Some(reports) = reports_for(seen, capability, &rule) else { continue };
+        let Some(reports) = reports_with_leases(seen, capability, &rule) else { continue };
         let leased = ClusterReports { reports: &reports, ..seen };
-        let up = |component: &str, host: &HostName| leased.up(component, host);
+        let up = |component: &str, host: &HostName| leased.is_up(component, host);
         let affected = rule.leaves().into_iter().any(|(component, host)| up(component, host) && stops(component, host));
         if affected && rule.as_settled(&up).holds(Losses::AtOnce, &up) {
             return Err(Note::new("guard-no-failover").with("capability", capability.id()));

@@ -23,7 +23,7 @@ pub enum RemovalAction {
     /// Moves the host's role as primary or synchronous replica of a replicated database to another host.
     HandOver,
     /// Stops and removes everything that Quorate created on the host.
-    Withdraw,
+    Uninstall,
 }
 
 /// The actions that remove a host, in order. Each is idempotent.
@@ -35,7 +35,7 @@ pub fn removal_actions(cluster: &Cluster, host: &HostName) -> Vec<RemovalAction>
         removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
     let to_action = |(component, resources)| RemovalAction::RemoveMember { component, resources };
     let (drains, votes) = (drains.into_iter().map(to_action), votes.into_iter().map(to_action));
-    drains.chain([RemovalAction::HandOver]).chain(votes).chain([RemovalAction::Withdraw]).collect()
+    drains.chain([RemovalAction::HandOver]).chain(votes).chain([RemovalAction::Uninstall]).collect()
 }
 
 /// The hosts of `before` that `after` has neither by name nor by address.
@@ -64,7 +64,7 @@ pub fn stateful_components<'c>(
     cluster: &'c Cluster,
     host: &'c Host,
 ) -> impl Iterator<Item = &'static dyn Component> + 'c {
-    components::on(cluster, host).filter(|component| component.data_unit().is_some())
+    components::components_on_host(cluster, host).filter(|component| component.data_unit().is_some())
 }
 
 /// The stateful groups of `former` that its successor is not a member of in the intermediate cluster `combined`.
@@ -82,7 +82,7 @@ pub fn missing_groups(combined: &Cluster, former: &HostName) -> Vec<&'static dyn
 
 /// Whether every capability of `after` can work with only the members of the intermediate cluster `combined`. It cannot
 /// if `after` assigns a successor to a role that no other host has.
-pub fn covers(combined: &Cluster, after: &Cluster) -> bool {
+pub fn covers_capabilities(combined: &Cluster, after: &Cluster) -> bool {
     let rules = components::capabilities(combined);
     components::capabilities(after).into_iter().all(|(capability, rule)| {
         let leaves: Vec<_> =
@@ -95,7 +95,7 @@ pub fn covers(combined: &Cluster, after: &Cluster) -> bool {
 pub fn check_successors_joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note> {
     for (former, new) in leaving.iter().filter_map(|former| Some((former, seen.cluster.successor(former)?))) {
         if !seen.reports.contains_key(&new.name)
-            || stateful_components(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name))
+            || stateful_components(seen.cluster, new).any(|c| !seen.is_up(c.id(), &new.name))
         {
             return Err(Note::new(NOT_JOINED).with("host", former).with("successor", &new.name));
         }
@@ -150,7 +150,7 @@ mod tests {
     const REPLICATION: &str = include_str!("../../../examples/replication.yaml");
 
     /// The groups that the successor joins only after the removal; `None` if it cannot join first at all.
-    fn later(text: &str, former: &str) -> Option<Vec<&'static str>> {
+    fn late_joined_groups(text: &str, former: &str) -> Option<Vec<&'static str>> {
         let next = model::edit::with_successor(text, former, "new", "10.88.0.77".parse().unwrap()).unwrap();
         let (_, combined) = with_successors(text, &next)?;
         Some(missing_groups(&combined, &former.into()).iter().map(|component| component.id()).collect())
@@ -158,22 +158,25 @@ mod tests {
 
     #[test]
     fn a_successor_joins_first_if_the_groups_can_grow() {
-        assert_eq!(later(GALERA, "node1"), Some(vec![]));
-        assert_eq!(later(REPLICATION, "node2"), Some(vec!["replication"]));
+        assert_eq!(late_joined_groups(GALERA, "node1"), Some(vec![]));
+        assert_eq!(late_joined_groups(REPLICATION, "node2"), Some(vec!["replication"]));
         let pair = REPLICATION.replacen(", database]", "]", 1);
-        assert_eq!(later(&pair, "node2"), Some(vec![]));
+        assert_eq!(late_joined_groups(&pair, "node2"), Some(vec![]));
         let bricks = GALERA.replace("roles: [control", "roles: [storage, control") + "  storage: { glusterfs: {} }\n";
-        assert_eq!(later(&bricks, "node3"), None);
+        assert_eq!(late_joined_groups(&bricks, "node3"), None);
         assert_eq!(with_successors(GALERA, GALERA), None);
         let kubernetes = model::preset(model::Preset::Kubernetes);
-        assert_eq!(later(kubernetes, model::parse(kubernetes).unwrap().control_plane_nodes()[0].name.as_str()), None);
+        assert_eq!(
+            late_joined_groups(kubernetes, model::parse(kubernetes).unwrap().control_plane_nodes()[0].name.as_str()),
+            None
+        );
     }
 
     #[test]
     fn a_successor_does_not_cover_a_vip_whose_only_candidate_is_the_old_host() {
         let covered = |text: &str| {
             let next = model::edit::with_successor(text, "node3", "new", "10.88.0.77".parse().unwrap()).unwrap();
-            covers(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())
+            covers_capabilities(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())
         };
         assert!(covered(GALERA) && covered(REPLICATION));
         assert!(!covered(&GALERA.replace("vip: 10.88.0.100", "vip: 10.88.0.100, candidates: [node3]")));
@@ -198,7 +201,7 @@ mod tests {
                 [
                     RemovalAction::HandOver,
                     RemovalAction::RemoveMember { component: "etcd", .. },
-                    RemovalAction::Withdraw
+                    RemovalAction::Uninstall
                 ]
             ),
             "{actions:?}"

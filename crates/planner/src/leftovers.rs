@@ -9,7 +9,7 @@ use components::{Component, LEFTOVERS, installed};
 use model::HostName;
 use wire::{Facts, Resource};
 
-use crate::desired::Part;
+use crate::desired::DesiredPart;
 use crate::plan::{ChangeKind, PlannedChange, Stage, Step};
 
 /// Resource kinds that are never removed: data, anything that other software may now use, and firewall rules, whose
@@ -29,12 +29,12 @@ const RETAINED_KINDS: [&str; 10] = [
 /// Files in this directory are removed together with the units.
 const UNIT_DIRECTORY: &str = "/etc/systemd/system/";
 /// Time to stop units.
-const STEP_LIMIT_S: u64 = 180;
+const STEP_TIMEOUT_S: u64 = 180;
 
 /// The keys of the manifests' resources that no part desires, in creation order.
-pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<String>> {
+pub fn leftovers(parts: &[DesiredPart], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<String>> {
     let mut leftovers = BTreeMap::new();
-    let mut by_host: BTreeMap<&HostName, Vec<&Part>> = BTreeMap::new();
+    let mut by_host: BTreeMap<&HostName, Vec<&DesiredPart>> = BTreeMap::new();
     parts.iter().for_each(|part| by_host.entry(&part.host).or_default().push(part));
     for (host, facts) in facts {
         let parts = by_host.remove(host).unwrap_or_default();
@@ -55,7 +55,7 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
             .iter()
             .filter(|k| !keys.contains(k))
             .filter(|k| !certificates.iter().any(|c| k.starts_with(c)))
-            .filter(|k| from_image || !installed::is_of_image(k))
+            .filter(|k| from_image || !installed::is_image_resource(k))
             .filter(|k| !RETAINED_KINDS.iter().any(|p| k.starts_with(p)))
             .cloned()
             .collect();
@@ -67,7 +67,7 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
 }
 
 /// The component whose data a leftover unit serves.
-pub fn serving_data(key: &str) -> Option<&'static dyn Component> {
+pub fn data_owner(key: &str) -> Option<&'static dyn Component> {
     let unit = key.strip_prefix("unit:")?;
     components::all().iter().copied().find(|c| c.data_unit() == Some(unit))
 }
@@ -76,7 +76,7 @@ pub fn serving_data(key: &str) -> Option<&'static dyn Component> {
 pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
     let host_steps = |(host, keys): (&HostName, &Vec<String>)| {
         let (late, early): (Vec<_>, Vec<_>) =
-            keys.iter().filter(|k| serving_data(k).is_none()).cloned().partition(|k| goes_with_units(k));
+            keys.iter().filter(|k| data_owner(k).is_none()).cloned().partition(|k| is_removed_with_units(k));
         // Stop units before their files are removed. Otherwise, remove in reverse creation order.
         let (units, rest): (Vec<_>, Vec<_>) = late.into_iter().rev().partition(|k| k.starts_with("unit:"));
         let early: Vec<_> = early.into_iter().rev().collect();
@@ -85,7 +85,7 @@ pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
     leftovers.iter().flat_map(host_steps).filter(|s| !s.resources.is_empty()).collect()
 }
 
-fn goes_with_units(key: &str) -> bool {
+fn is_removed_with_units(key: &str) -> bool {
     let path = key.split_once(':').map_or("", |(_, name)| name);
     key.starts_with("unit:") || key.starts_with("mountPoint:") || path.starts_with(UNIT_DIRECTORY)
 }
@@ -95,7 +95,7 @@ fn step(host: &HostName, stage: Stage, keys: Vec<String>) -> Step {
         |key: &String| PlannedChange { key: key.clone(), kind: ChangeKind::Remove, changes: vec![], drift: false };
     Step {
         id: format!("{LEFTOVERS}/{host}/{}", stage.id()),
-        number: components::number(LEFTOVERS),
+        number: components::component_number(LEFTOVERS),
         component: LEFTOVERS.to_owned(),
         host: host.clone(),
         stage,
@@ -105,6 +105,6 @@ fn step(host: &HostName, stage: Stage, keys: Vec<String>) -> Step {
         needs: vec![],
         awaits: vec![],
         blocked: None,
-        limit_s: STEP_LIMIT_S,
+        limit_s: STEP_TIMEOUT_S,
     }
 }

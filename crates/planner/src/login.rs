@@ -32,7 +32,7 @@ impl Health {
         rest.components.retain(|it| it.component != RELEASE);
         rest.capabilities.retain(|it| it.capability != Capability::Platform);
         let has = |code: &str| release.notes.iter().any(|(_, note)| note.code == code);
-        if !rest.settled(cluster) {
+        if !rest.is_settled(cluster) {
             PlatformWait::Normal
         } else if has(login::NOT_INSTALLED) {
             PlatformWait::Skipped

@@ -12,8 +12,8 @@ use crate::plan::{ChangeKind, Stage, Step};
 pub(crate) fn add_dependencies(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, MembershipPlan>) {
     add_basic_dependencies(steps, memberships);
     start_new_servers_first(steps);
-    follow_replacements(steps);
-    follow_addresses(steps);
+    wait_for_replacements(steps);
+    wait_for_vips(steps);
     configure_notifiers_first(steps);
     suspend_last(steps);
     finish_with_final_steps(steps);
@@ -45,23 +45,24 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
     let after_leftovers: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
     for step in steps {
         let (after, after_everywhere) =
-            (components::after(&step.component), components::after_everywhere(&step.component));
+            (components::predecessors(&step.component), components::global_predecessors(&step.component));
         let mut needs: Vec<String> = Vec::new();
         let component = components::by_id(&step.component);
         let start = |host: &HostName| memberships.get(step.component.as_str()).and_then(|m| m.starts.get(host));
         let starts_after = match start(&step.host) {
-            Some(Start::With { after, .. }) => after.as_slice(),
+            Some(Start::WithFlags { after, .. }) => after.as_slice(),
             _ => &[],
         };
         // Initial members wait for each other inside their engine, so none starts before all are configured. Otherwise,
         // one failed package installation would leave the others waiting in a partial bootstrap.
-        let bootstraps = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
+        let bootstraps =
+            |host: &HostName| matches!(start(host), Some(Start::WithFlags { after, .. }) if after.is_empty());
         let initial_member = bootstraps(&step.host);
-        let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
+        let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.start_prerequisites);
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.prepares_host);
         let issues_certificate = step.issues_certificate();
         let configures_source =
-            |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
+            |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.configures_package_source);
         let installs =
             step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. } | Resource::Release(_)));
         let for_packages = |other: &str| match configures_source(&step.component) {
@@ -148,14 +149,14 @@ fn start_new_servers_first(steps: &mut [Step]) {
             new.push(step.id.clone());
         }
         if !new.is_empty() {
-            let waiting = with_followers(steps, |step| step.id == id);
+            let waiting = with_dependents(steps, |step| step.id == id);
             steps[restart].needs.extend(new.into_iter().filter(|step| !waiting.contains(step)));
         }
     }
 }
 
 /// Makes a component that only reloads wait for the new versions that it routes to, unless those wait for it.
-fn follow_replacements(steps: &mut [Step]) {
+fn wait_for_replacements(steps: &mut [Step]) {
     for at in 0..steps.len() {
         let step = &steps[at];
         let followed =
@@ -168,7 +169,7 @@ fn follow_replacements(steps: &mut [Step]) {
         if followed.is_empty() || step.stage != Stage::Configure || !steps.iter().any(reloads) {
             continue;
         }
-        let waiting = with_followers(steps, |s| s.id == step.id);
+        let waiting = with_dependents(steps, |s| s.id == step.id);
         let replaces = |s: &&Step| s.disturbs && followed.contains(&s.component.as_str()) && !waiting.contains(&s.id);
         let needs: Vec<_> = steps.iter().filter(replaces).map(|s| s.id.clone()).collect();
         steps[at].needs.extend(needs);
@@ -177,14 +178,14 @@ fn follow_replacements(steps: &mut [Step]) {
 
 /// Makes a step that uses an endpoint wait for the virtual IPs. Those wait for the removal of leftovers, which
 /// therefore cannot wait for this step.
-fn follow_addresses(steps: &mut [Step]) {
+fn wait_for_vips(steps: &mut [Step]) {
     let uses_endpoint = |step: &Step| step.resources.iter().any(Resource::uses_endpoint);
     let assigns_vips = |step: &&Step| step.component == VIP && step.stage == Stage::Run;
     let addresses: Vec<_> = steps.iter().filter(assigns_vips).map(|step| step.id.clone()).collect();
     if addresses.is_empty() || !steps.iter().any(uses_endpoint) {
         return;
     }
-    let dependent = with_followers(steps, uses_endpoint);
+    let dependent = with_dependents(steps, uses_endpoint);
     for step in steps {
         if step.component == LEFTOVERS {
             step.needs.retain(|need| !dependent.contains(need));
@@ -222,7 +223,7 @@ fn configure_notifiers_first(steps: &mut [Step]) {
 }
 
 /// For each step, the positions of the steps that need it.
-fn followers(steps: &[Step]) -> Vec<Vec<usize>> {
+fn dependents(steps: &[Step]) -> Vec<Vec<usize>> {
     let positions: BTreeMap<&str, usize> = steps.iter().enumerate().map(|(at, step)| (step.id.as_str(), at)).collect();
     let mut followers = vec![Vec::new(); steps.len()];
     for (at, step) in steps.iter().enumerate() {
@@ -234,8 +235,8 @@ fn followers(steps: &[Step]) -> Vec<Vec<usize>> {
 }
 
 /// The IDs of the selected steps and of all steps that depend on them, directly or indirectly.
-fn with_followers(steps: &[Step], is_selected: impl Fn(&Step) -> bool) -> BTreeSet<String> {
-    let followers = followers(steps);
+fn with_dependents(steps: &[Step], is_selected: impl Fn(&Step) -> bool) -> BTreeSet<String> {
+    let followers = dependents(steps);
     let mut pending: Vec<usize> = (0..steps.len()).filter(|at| is_selected(&steps[*at])).collect();
     let mut all = BTreeSet::new();
     while let Some(at) = pending.pop() {
@@ -250,9 +251,9 @@ fn with_followers(steps: &[Step], is_selected: impl Fn(&Step) -> bool) -> BTreeS
 /// during the outage are deferred to that pass.
 fn suspend_last(steps: &mut Vec<Step>) {
     let Some(component) = steps.iter().find(|step| step.suspends()).map(|step| step.component.clone()) else { return };
-    let next_pass = with_followers(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
+    let next_pass = with_dependents(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
     steps.retain(|step| step.suspends() || !next_pass.contains(&step.id));
-    let deferred = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
+    let deferred = with_dependents(steps, |step| step.suspends() || step.blocked.is_some());
     let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !deferred.contains(id)).collect();
     for step in steps.iter_mut().filter(|step| step.suspends()) {
         step.needs.extend(before.iter().cloned());
@@ -263,7 +264,7 @@ fn suspend_last(steps: &mut Vec<Step>) {
 
 /// Whether a component must run after the removal of leftovers, directly or through another component.
 fn follows_leftovers(id: &str) -> bool {
-    let mut before = components::after(id).into_iter().chain(components::after_everywhere(id));
+    let mut before = components::predecessors(id).into_iter().chain(components::global_predecessors(id));
     before.any(|other| other == LEFTOVERS || (other != id && follows_leftovers(other)))
 }
 
@@ -280,10 +281,10 @@ fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipP
     }
     let mut predecessors = BTreeMap::new();
     for (component, mut sequence) in sequences {
-        let last = memberships.get(component).and_then(|m| m.last.as_ref());
+        let last = memberships.get(component).and_then(|m| m.disrupted_last.as_ref());
         let comes_first = |step: &Step, membership: &MembershipPlan| {
             let by_action = step.resources.iter().any(Resource::is_disruptive)
-                && membership.first.iter().any(|(host, _)| *host == step.host);
+                && membership.upgraded_first.iter().any(|(host, _)| *host == step.host);
             by_action || restarted_first(step, membership).next().is_some()
         };
         let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
@@ -298,12 +299,17 @@ fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipP
 pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a MembershipPlan) -> impl Iterator<Item = &'a str> {
     let restarts =
         |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));
-    membership.first.iter().filter(|(host, _)| *host == step.host).map(|(_, unit)| unit.as_str()).filter(restarts)
+    membership
+        .upgraded_first
+        .iter()
+        .filter(|(host, _)| *host == step.host)
+        .map(|(_, unit)| unit.as_str())
+        .filter(restarts)
 }
 
 /// Sorts the steps topologically, and otherwise keeps their order.
-pub(crate) fn sorted(steps: Vec<Step>) -> Vec<Step> {
-    let followers = followers(&steps);
+pub(crate) fn sort_topologically(steps: Vec<Step>) -> Vec<Step> {
+    let followers = dependents(&steps);
     let mut unmet = vec![0_usize; steps.len()];
     followers.iter().flatten().for_each(|at| unmet[*at] += 1);
     let mut ready: BTreeSet<usize> = (0..steps.len()).filter(|at| unmet[*at] == 0).collect();

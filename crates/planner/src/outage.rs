@@ -10,7 +10,7 @@ use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_pa
 use model::{Cluster, HostName};
 use wire::{Note, TAKEOVER_REQUIRES};
 
-use crate::reports::{ClusterReports, is_unconfirmed};
+use crate::reports::{ClusterReports, is_link_unconfirmed};
 
 /// Why hosts cannot simply be stopped.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,12 +45,12 @@ pub struct Outage {
 
 impl Outage {
     /// The subjects whose data has no other copy.
-    pub fn only_copies(&self) -> BTreeSet<Subject> {
+    pub fn unreplicated_subjects(&self) -> BTreeSet<Subject> {
         self.causes.iter().filter(|cause| cause.stateful).map(|cause| cause.subject.clone()).collect()
     }
 
     /// Whether an [active role](crate::health::held_roles) may have no other host to move to.
-    pub fn strands(&self, cluster: &Cluster, role: &str) -> bool {
+    pub fn has_no_failover_target(&self, cluster: &Cluster, role: &str) -> bool {
         let stops = |cause: &Requirement| match role.split_once('-') {
             Some(("vip", name)) => {
                 cluster.endpoint(name).map(components::capability_of) == Some(cause.subject.capability)
@@ -82,7 +82,8 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     crate::leases::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
     let is_in_doubt = |c: &str, h: &HostName| {
         // If a silent link failure cannot be located, the only working link may be that of a stopped host.
-        let may_be_cut = is_unconfirmed(seen, c, h) && stopped.iter().any(|host| is_unconfirmed(seen, c, host));
+        let may_be_cut =
+            is_link_unconfirmed(seen, c, h) && stopped.iter().any(|host| is_link_unconfirmed(seen, c, host));
         may_be_cut || stopped.iter().any(|host| seen.is_poor_substitute(c, h, host))
     };
     let is_lost = |rule: &Rule| {
@@ -94,9 +95,9 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
             !stopped.contains(h)
                 && !is_in_doubt(c, h)
                 && can_take_over(seen, c, h)
-                && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
+                && if touched(c) { seen.is_up(c, h) } else { seen.is_running(c, h) }
         };
-        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &up_after)
+        settled.holds(Losses::AtOnce, &|c, h| seen.is_running(c, h)) && !settled.holds(Losses::AtOnce, &up_after)
     };
     let is_relevant =
         |r: &Requirement| is_replicated(r) || r.rule.leaves().iter().any(|(_, host)| hosts.contains(host));
@@ -107,7 +108,8 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     let subjects = with_dependents(seen.cluster, &lost.iter().map(|r| &r.subject).collect::<Vec<_>>(), &is_lost);
     let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
     let down = |h: &&model::Host| {
-        !stopped.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && (!seen.up(c, l) || is_in_doubt(c, l)))
+        !stopped.contains(&h.name)
+            && leaves.iter().any(|(c, l)| **l == h.name && (!seen.is_up(c, l) || is_in_doubt(c, l)))
     };
     let down: Vec<_> = seen.cluster.hosts.iter().filter(down).map(|h| h.name.as_str()).collect();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
@@ -128,7 +130,7 @@ pub(crate) fn with_dependents(
     is_lost: &dyn Fn(&Rule) -> bool,
 ) -> BTreeSet<Subject> {
     let dependents = scopes(cluster).into_iter().filter(|scope| {
-        causes.iter().any(|cause| cause.service.is_none() && scope.foundation.contains(&cause.capability))
+        causes.iter().any(|cause| cause.service.is_none() && scope.dependencies.contains(&cause.capability))
             && is_lost(&scope.rule)
     });
     dependents.map(|scope| scope.subject).chain(causes.iter().copied().cloned()).collect()
@@ -138,7 +140,7 @@ pub(crate) fn with_dependents(
 fn is_replicated(requirement: &Requirement) -> bool {
     let leaves = requirement.rule.leaves();
     let members = leaves.iter().filter(|(leaf, _)| is_part(leaf, requirement.component));
-    let members: BTreeSet<_> = members.map(|(_, host)| *host).chain(requirement.rule.contenders()).collect();
+    let members: BTreeSet<_> = members.map(|(_, host)| *host).chain(requirement.rule.leader_candidates()).collect();
     requirement.stateful && members.len() > 1
 }
 
@@ -146,5 +148,5 @@ fn is_replicated(requirement: &Requirement) -> bool {
 fn can_take_over(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
     let mut prerequisites = reports.filter_map(|r| r.readings.get(TAKEOVER_REQUIRES));
-    prerequisites.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
+    prerequisites.all(|hosts| hosts.split(',').any(|other| seen.is_up(component, &other.into())))
 }

@@ -43,7 +43,7 @@ impl<'a> Paused<'a> {
     pub(crate) fn findings(self, seen: ClusterReports<'_>) -> Vec<Finding> {
         let writer = HostName::from(self.writer);
         let is_down = seen.reports.get(&writer).is_some_and(|reports| {
-            !seen.runs(self.component, &writer) || reports.iter().any(|it| it.readings.contains_key(UNAVAILABLE))
+            !seen.is_running(self.component, &writer) || reports.iter().any(|it| it.readings.contains_key(UNAVAILABLE))
         });
         let down = is_down.then(|| Finding::Lost(Note::new("pause-writer-down").with("host", &writer)));
         down.into_iter()

@@ -12,14 +12,14 @@ use crate::health::{CapabilityHealth, Health, State};
 
 /// The number of pending steps that a note lists; the rest are only counted.
 const LISTED_STEPS_LIMIT: usize = 4;
-pub const UNDER_WAY: &str = "run-under-way";
+pub const RUN_IN_PROGRESS: &str = "run-under-way";
 
 /// The notes about pending changes. `applied` is the generation on the hosts that store the state and the run lock.
 pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
     let run = hosts.values().filter_map(|p| p.begun.as_ref()).max_by_key(|b| b.at_ms);
     let mut notes: Vec<Note> = run.into_iter().filter_map(|run| unfinished_run(run, state_hosts, hosts)).collect();
     // A run in progress sends the new generation to hosts without steps only at its end.
-    if run.is_some_and(|run| run.generation >= applied) && notes.iter().any(|note| note.code == UNDER_WAY) {
+    if run.is_some_and(|run| run.generation >= applied) && notes.iter().any(|note| note.code == RUN_IN_PROGRESS) {
         return notes;
     }
     // Earlier versions recorded no progress, so without any record no host is known to be behind.
@@ -43,7 +43,7 @@ pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<
 
 /// The command that finishes these moves, if `apply` is refused until then. An unreachable or blank host does not block
 /// it.
-pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>) -> Option<&'static str> {
+pub fn blocking_move_command(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>) -> Option<&'static str> {
     let mut reached = moves.iter().filter_map(|moved| hosts.get(&HostName::from(moved.name.as_str())));
     reached.any(|p| p.generation.is_some() || p.begun.is_some()).then_some("quorate node readdress")
 }
@@ -56,7 +56,7 @@ fn unfinished_run(run: &StartedRun, state_hosts: &[HostName], hosts: &BTreeMap<H
         started.is_some_and(|b| b.run == run.run && b.under_way)
     };
     if state_hosts.iter().filter(has_lock).count() * 2 > state_hosts.len() {
-        return Some(Note::new(UNDER_WAY).with("holder", &run.holder).with("at_ms", run.at_ms));
+        return Some(Note::new(RUN_IN_PROGRESS).with("holder", &run.holder).with("at_ms", run.at_ms));
     }
     let pending_steps = |p: &Progress| p.begun.as_ref().filter(|b| b.run == run.run).map(|b| b.steps.clone());
     let steps: Vec<String> = hosts.values().filter_map(pending_steps).flatten().collect();
@@ -76,7 +76,7 @@ impl Health {
     #[must_use]
     pub fn with_pending_changes(mut self, pending: Vec<Note>) -> Self {
         // A run in progress will apply the changes, so it does not degrade the cluster.
-        let is_outdated = pending.iter().any(|n| n.code != UNDER_WAY);
+        let is_outdated = pending.iter().any(|n| n.code != RUN_IN_PROGRESS);
         if is_outdated {
             self.state = self.state.max(State::Degraded);
         }
@@ -85,7 +85,7 @@ impl Health {
     }
 
     /// Makes the findings advise `command` where they would advise `apply`.
-    pub fn advise(&mut self, command: &str) {
+    pub fn suggest_command(&mut self, command: &str) {
         let capability_notes = self.capabilities.iter_mut().flat_map(|CapabilityHealth { notes, parts, .. }| {
             parts.iter_mut().flat_map(|part| &mut part.notes).chain(notes)
         });
@@ -100,19 +100,19 @@ impl Health {
     /// is the health according to that file.
     #[must_use]
     pub fn with_previous_file_fallback(mut self, before: &Self) -> Self {
-        serve_as_before(&mut self.capabilities, &before.capabilities);
+        apply_fallback(&mut self.capabilities, &before.capabilities);
         self.state = self.capabilities.iter().map(|c| c.state).fold(State::Degraded, State::max);
         self
     }
 }
 
-fn serve_as_before(current: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
+fn apply_fallback(current: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
     for lost in current.iter_mut().filter(|c| c.state == State::Lost) {
         let Some(previous) = before.iter().find(|c| c.capability == lost.capability && c.service == lost.service)
         else {
             continue;
         };
-        serve_as_before(
+        apply_fallback(
             &mut lost.parts,
             if previous.parts.is_empty() { std::slice::from_ref(previous) } else { &previous.parts },
         );
@@ -139,13 +139,13 @@ mod tests {
             parts: vec![],
         };
         let mut now = [database(State::Lost)];
-        serve_as_before(&mut now, &[database(State::Lost)]);
+        apply_fallback(&mut now, &[database(State::Lost)]);
         assert_eq!(now[0].state, State::Lost);
-        serve_as_before(&mut now, &[database(State::Healthy)]);
+        apply_fallback(&mut now, &[database(State::Healthy)]);
         assert_eq!((now[0].state, now[0].notes[0].code.as_str()), (State::Degraded, "serves-as-before"));
     }
 
-    fn begun(run: &str, generation: u64, steps: &[&str]) -> Option<StartedRun> {
+    fn started_run(run: &str, generation: u64, steps: &[&str]) -> Option<StartedRun> {
         let steps = steps.iter().map(|s| (*s).to_owned()).collect();
         Some(StartedRun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
     }
@@ -185,24 +185,27 @@ mod tests {
 
     #[test]
     fn an_interrupted_run_reports_its_pending_steps() {
-        let interrupted =
-            [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
+        let interrupted = [
+            ("a", Some(2), started_run("r", 3, &["vip/a/run"])),
+            ("b", Some(2), started_run("r", 3, &[])),
+            ("c", Some(2), None),
+        ];
         assert_eq!(pending_lines(&interrupted), ["run-not-ended vip/a/run", "host-older c"]);
-        let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| StartedRun { under_way: true, ..b });
+        let locked = |steps: &[&str]| started_run("r", 3, steps).map(|b| StartedRun { under_way: true, ..b });
         let in_progress = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
         assert_eq!(pending_lines(&in_progress), ["run-under-way "]);
-        let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];
+        let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), started_run("r", 3, &["y"]))];
         assert_eq!(pending_lines(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
         // All steps finished, but the run could not record its completion.
-        assert_eq!(pending_lines(&[("a", Some(2), begun("r", 3, &[]))]), Vec::<String>::new());
+        assert_eq!(pending_lines(&[("a", Some(2), started_run("r", 3, &[]))]), Vec::<String>::new());
     }
 
     #[test]
     fn only_the_latest_run_reports_pending_steps() {
-        let mut newer = begun("s", 3, &["vip/b/run"]);
+        let mut newer = started_run("s", 3, &["vip/b/run"]);
         newer.as_mut().unwrap().at_ms = 8;
         assert_eq!(
-            pending_lines(&[("a", Some(1), begun("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
+            pending_lines(&[("a", Some(1), started_run("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
             ["run-not-ended vip/b/run", "host-older a"]
         );
     }

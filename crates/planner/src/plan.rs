@@ -108,7 +108,7 @@ impl Step {
     }
 
     /// The components that the step disrupts on its host, starting with its own.
-    pub fn disturbed(&self, cluster: &Cluster) -> Vec<&str> {
+    pub fn disrupted_components(&self, cluster: &Cluster) -> Vec<&str> {
         let own = components::by_id(&self.component);
         let others =
             self.resources.iter().filter_map(|resource| own?.disruption().also_disrupts(cluster, &self.host, resource));
@@ -119,7 +119,7 @@ impl Step {
 
     /// Like [`Self::disrupted_components`], with only the services that restart: one step covers all services of a
     /// host.
-    pub fn disturbed_parts(&self, cluster: &Cluster) -> Vec<String> {
+    pub fn disrupted_parts(&self, cluster: &Cluster) -> Vec<String> {
         let restarts =
             |unit: String| self.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
         let narrow = |component: &str| {
@@ -132,7 +132,7 @@ impl Step {
                 .collect();
             if leaves.is_empty() { vec![component.to_owned()] } else { leaves }
         };
-        self.disturbed(cluster).into_iter().flat_map(narrow).collect()
+        self.disrupted_components(cluster).into_iter().flat_map(narrow).collect()
     }
 
     /// Whether the host is rolled back if the step fails.
@@ -176,7 +176,7 @@ impl Plan {
         self.steps.iter().find(|s| s.id == id)
     }
 
-    pub fn hosts(&self) -> BTreeMap<&HostName, usize> {
+    pub fn steps_per_host(&self) -> BTreeMap<&HostName, usize> {
         let mut hosts = BTreeMap::new();
         for step in &self.steps {
             *hosts.entry(&step.host).or_default() += 1;

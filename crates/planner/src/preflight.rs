@@ -19,7 +19,7 @@ mod upgrade;
 mod versions;
 mod vips;
 
-pub use backup::no_backups;
+pub use backup::missing_backup_directory;
 pub use blocks::unterminated_blocks;
 pub use clocks::{certificate_clock_errors, operator_clock_errors};
 pub use components::Severity;
@@ -29,7 +29,7 @@ pub use image_space::ImageSpace;
 pub use moved::{relocation_queries, relocation_refusals};
 pub use refusals::{applied, host_refusals};
 pub use upgrade::{check_plan_upgrades as upgrades, check_upgrade as upgrade, newer_data_refusal, signer_refusal};
-pub use versions::{first_image_refusal, image_refusals, offered, queries as offer, uninstallable};
+pub use versions::{available_versions, first_image_refusal, image_refusals, queries as offer, uninstallable};
 
 use std::collections::BTreeMap;
 
@@ -65,7 +65,7 @@ impl<'a> Check<'a> {
     }
 
     /// Whether a host is already a part of this cluster.
-    fn is_ours(&self, facts: &Facts) -> bool {
+    fn is_cluster_member(&self, facts: &Facts) -> bool {
         facts.cluster.as_ref() == Some(&self.cluster.name)
     }
 
@@ -108,11 +108,11 @@ pub fn preflight(
         build_disks::check(&mut check);
         check_components(&mut check);
         ports::check(&mut check);
-        uniqueness::identities(&mut check);
+        uniqueness::check_unique_hosts(&mut check);
         clocks::check(&mut check, operator_clock);
         external::check(&mut check);
-        vips::addresses(&mut check);
-        vips::vrids(&mut check);
+        vips::check_addresses(&mut check);
+        vips::check_vrids(&mut check);
     });
     let host_position = |f: &Finding| f.host.as_ref().map(|name| cluster.hosts.iter().position(|h| h.name == *name));
     check.findings.sort_by_cached_key(|f| (f.severity, host_position(f)));
@@ -135,9 +135,10 @@ fn check_components(check: &mut Check<'_>) {
     }
     for (host, facts) in check.hosts() {
         let host_facts = components::HostFacts { cluster, host, facts };
-        for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(host_facts))
+        for found in components::components_on_host(cluster, host)
+            .flat_map(|component| component.preflight().host_findings(host_facts))
         {
-            if found.of_cluster {
+            if found.is_cluster_wide {
                 check.add_once(found.severity, found.note);
             } else {
                 check.add_for_host(found.severity, host, found.note);
@@ -196,7 +197,7 @@ fn recent_clusters(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
 /// Errors for desired virtual IPs and ports that are already in use.
 pub fn address_conflicts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    vips::addresses(&mut check);
+    vips::check_addresses(&mut check);
     ports::check_new_ports(&mut check);
     check.findings.retain(|f| f.severity == Severity::Error);
     check.findings
@@ -226,7 +227,8 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries.push(ports::query(cluster, host).into());
     queries.extend(disks::queries(cluster, host).into_iter().chain(build_disks::queries(host)).map(Into::into));
     queries.extend(versions::queries(cluster, host));
-    queries.extend(components::on(cluster, host).flat_map(|c| c.preflight().extra_queries(cluster, host)));
+    queries
+        .extend(components::components_on_host(cluster, host).flat_map(|c| c.preflight().extra_queries(cluster, host)));
     queries.extend(crate::desired::data_version_queries(cluster, host));
     queries
 }

@@ -6,14 +6,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::release::login_endpoint;
 use components::{
-    FENCE, MOUNT, Published, RELEASE, capability_of, gateways_of, link_to, listener, published, routes_cut_off,
+    FENCE, MOUNT, PublishedPort, RELEASE, capability_of, gateways_of, link_leaf_for_vip, listener_probe_name,
+    published, unreachable_routes,
 };
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::platform::login;
 use wire::{HOSTS_ONLY, Note, ProbeReport, code, reading};
 
 use crate::finding::Finding;
-use crate::reports::{ClusterReports, is_unconfirmed};
+use crate::reports::{ClusterReports, is_link_unconfirmed};
 
 /// Findings for the endpoints of these capabilities and for the relevant services. `from_operator` has the probe
 /// results of the operator's machine, if any.
@@ -26,7 +27,8 @@ pub(crate) fn findings(
     let mut published_ports = published(seen.cluster);
     let mut endpoints: Vec<&Endpoint> = published_ports.iter().map(|p| p.endpoint).collect();
     endpoints.dedup();
-    let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.is_installed(&listener(e, port));
+    let expected =
+        |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.is_installed(&listener_probe_name(e, port));
     let is_not_installed = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
     published_ports.retain(|p| expected(p.endpoint, p.address.port));
     endpoints.retain(|e| {
@@ -41,14 +43,14 @@ pub(crate) fn findings(
     let found =
         found.chain(foundation.contains(&Capability::Artifacts).then(|| bootstrap_source_finding(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Platform).then(|| login_finding(seen)).flatten());
-    let remarks = seen.cluster.left_to_platform().filter(|e| is_not_installed(e) && !seen.reports.is_empty());
+    let remarks = seen.cluster.platform_served_endpoints().filter(|e| is_not_installed(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
 
 /// Shared storage is lost if no host can write to it, even if its bricks are healthy.
 fn mount_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
-    let all_fail = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
+    let all_fail = !mounts.is_empty() && !mounts.iter().any(|host| seen.is_running(MOUNT, &host.name));
     all_fail.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
@@ -68,7 +70,7 @@ fn login_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let fails =
         |host: &HostName| note_of(host).is_some_and(|it| [login::FAILED, login::DOWN].contains(&it.code.as_str()));
     // If no host can log in, the capability's rule reports the outage.
-    if !seen.reports.keys().any(|host| seen.runs(RELEASE, host)) {
+    if !seen.reports.keys().any(|host| seen.is_running(RELEASE, host)) {
         return None;
     }
     let holders = login_endpoint(seen.cluster).map(|endpoint| holders(seen, endpoint)).unwrap_or_default();
@@ -76,7 +78,7 @@ fn login_finding(seen: ClusterReports<'_>) -> Option<Finding> {
         return Some(Finding::Lost(Note::new("platform-logins-holder").with("hosts", holders.join(", "))));
     }
     // `ok` with a note means that no login succeeded recently, or that a replica is missing.
-    let is_unstable = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
+    let is_unstable = |host: &HostName| fails(host) || (seen.is_running(RELEASE, host) && note_of(host).is_some());
     seen.reports.keys().any(is_unstable).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
 }
 
@@ -85,13 +87,13 @@ fn singleton_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Find
     if !service.is_singleton() {
         return None;
     }
-    if components::served_by(service, seen.reports).is_none() {
+    if components::active_host(service, seen.reports).is_none() {
         return Some(Finding::Lost(Note::new("once-nowhere").with("service", &service.name)));
     }
     let fences = components::hosts_of(seen.cluster, FENCE);
     fences
         .iter()
-        .any(|h| seen.reports.contains_key(&h.name) && !seen.up(FENCE, &h.name))
+        .any(|h| seen.reports.contains_key(&h.name) && !seen.is_up(FENCE, &h.name))
         .then_some(Finding::Tolerates(0))
 }
 
@@ -112,7 +114,7 @@ fn route_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Finding>
             !gateways.is_empty() && gateways.iter().all(|gateway| failing.iter().any(|h| h.as_str() == gateway));
         all_fail.then_some(gateways)
     };
-    let routes: Vec<_> = routes_cut_off(service, seen.reports).into_iter().map(cut_off).collect();
+    let routes: Vec<_> = unreachable_routes(service, seen.reports).into_iter().map(cut_off).collect();
     let gateways = routes.iter().flatten().next()?.join(", ");
     let note = Note::new("service-cut-off").with("service", &service.name).with("hosts", gateways);
     Some(if routes.iter().all(Option::is_some) { Finding::Lost(note) } else { Finding::Degraded(note) })
@@ -126,9 +128,9 @@ fn with_former_address(
     found: Vec<Finding>,
 ) -> Vec<Finding> {
     let lost = |found: &[Finding]| found.iter().any(|f| matches!(f, Finding::Lost(_)));
-    let Some(overlap) = seen.moving.filter(|_| lost(&found)) else { return found };
+    let Some(overlap) = seen.overlap.filter(|_| lost(&found)) else { return found };
     let all = published(overlap);
-    let former = |p: &&Published<'_>| p.endpoint.former && p.endpoint.name == endpoint.name;
+    let former = |p: &&PublishedPort<'_>| p.endpoint.former && p.endpoint.name == endpoint.name;
     match all.iter().find(former) {
         Some(published_port) if !lost(&endpoint_findings(seen, from_operator, published_port.endpoint, &all)) => {
             let note = Note::new("endpoint-at-former").with("endpoint", &endpoint.name);
@@ -142,7 +144,7 @@ fn endpoint_findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     endpoint: &Endpoint,
-    all: &[Published<'_>],
+    all: &[PublishedPort<'_>],
 ) -> Vec<Finding> {
     let holders = holders(seen, endpoint);
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
@@ -154,7 +156,7 @@ fn endpoint_findings(
         let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
         let unreachable_candidates: Vec<_> =
             vip.candidates.iter().filter(|c| !seen.reports.contains_key(c)).map(HostName::as_str).collect();
-        let is_reachable = |published_port: &Published<'_>| {
+        let is_reachable = |published_port: &PublishedPort<'_>| {
             let all_reports = seen.reports.values().map(Vec::as_slice).chain([from_operator]);
             all_reports.flatten().any(|report| report.name == published_port.probe.name && report.ok)
         };
@@ -177,12 +179,12 @@ fn endpoint_findings(
         let state = match port_state(seen, from_operator, published_port, &holders) {
             PortState::NotFromOperator => missing_firewall_rules(seen, published_port, &holders)
                 .map_or(PortState::NotFromOperator, PortState::HostsOnly),
-            PortState::Unreached(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
-                .map_or(PortState::Unreached(hosts), PortState::LostBecause),
-            PortState::Missed(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
-                .map_or(PortState::Missed(hosts), PortState::MissedBecause),
+            PortState::HolderOnly(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
+                .map_or(PortState::HolderOnly(hosts), PortState::HolderOnlyBecause),
+            PortState::PartlyReachable(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
+                .map_or(PortState::PartlyReachable(hosts), PortState::PartlyReachableBecause),
             PortState::Blocked if may_be_cut_off(seen, published_port, &holders) => {
-                PortState::LostBecause((LINK_IN_DOUBT, String::new()))
+                PortState::HolderOnlyBecause((LINK_SUSPECT, String::new()))
             }
             state => state,
         };
@@ -196,12 +198,14 @@ fn endpoint_findings(
             PortState::Reachable => return None,
             PortState::Unresponsive => Finding::Lost(note("endpoint-silent").with("holder", &holder)),
             PortState::Blocked => Finding::Lost(port_note("endpoint-shut")),
-            PortState::Unreached(hosts) => {
+            PortState::HolderOnly(hosts) => {
                 Finding::Lost(port_note("endpoint-unreached").with("hosts", hosts.join(", ")))
             }
-            PortState::Missed(hosts) => Finding::Degraded(port_note("endpoint-missed").with("hosts", hosts.join(", "))),
-            PortState::LostBecause((code, hosts)) => Finding::Lost(port_note(code).with("hosts", hosts)),
-            PortState::MissedBecause((code, hosts)) => Finding::Degraded(port_note(code).with("hosts", hosts)),
+            PortState::PartlyReachable(hosts) => {
+                Finding::Degraded(port_note("endpoint-missed").with("hosts", hosts.join(", ")))
+            }
+            PortState::HolderOnlyBecause((code, hosts)) => Finding::Lost(port_note(code).with("hosts", hosts)),
+            PortState::PartlyReachableBecause((code, hosts)) => Finding::Degraded(port_note(code).with("hosts", hosts)),
             PortState::HostsOnly(lines) => Finding::Lost(port_note("endpoint-hosts-only").with("lines", lines)),
             PortState::NotFromOperator => Finding::Remark(port_note("endpoint-not-from-here")),
         })
@@ -214,14 +218,14 @@ fn standby_findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     endpoint: &Endpoint,
-    all: &[Published<'_>],
+    all: &[PublishedPort<'_>],
     holders: &[String],
 ) -> Vec<Finding> {
     let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
     let ports = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
     // If the operator's machine passes a firewall that admits only cluster hosts, it is one of them. The clients may be
     // too.
-    let admits_operator = |published_port: &Published<'_>| {
+    let admits_operator = |published_port: &PublishedPort<'_>| {
         missing_firewall_rules(seen, published_port, holders).is_some()
             && from_operator.iter().any(|r| r.name == published_port.probe.name && r.ok)
     };
@@ -252,7 +256,7 @@ fn standby_findings(
 /// The firewall rules that would admit clients, if the holders admit only cluster hosts and no host uses the endpoint.
 fn missing_firewall_rules(
     seen: ClusterReports<'_>,
-    published_port: &Published<'_>,
+    published_port: &PublishedPort<'_>,
     holders: &[String],
 ) -> Option<String> {
     if components::used_by_hosts(seen.cluster, published_port.endpoint) {
@@ -277,20 +281,21 @@ fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
 /// The code of a note, and the affected hosts.
 type Cause = (&'static str, String);
 
-const LINK_IN_DOUBT: &str = "endpoint-link";
+const LINK_SUSPECT: &str = "endpoint-link";
 
 /// Whether a holder reaches no peer on the service network of this address.
-fn may_be_cut_off(seen: ClusterReports<'_>, published_port: &Published<'_>, holders: &[String]) -> bool {
+fn may_be_cut_off(seen: ClusterReports<'_>, published_port: &PublishedPort<'_>, holders: &[String]) -> bool {
     holders.iter().map(|holder| HostName::from(holder.as_str())).any(|host| {
-        let link = published_port.address.literal().and_then(|address| link_to(seen.cluster, &host, address.ip()));
-        link.is_some_and(|link| is_unconfirmed(seen, &link, &host))
+        let link =
+            published_port.address.literal().and_then(|address| link_leaf_for_vip(seen.cluster, &host, address.ip()));
+        link.is_some_and(|link| is_link_unconfirmed(seen, &link, &host))
     })
 }
 
 /// Why the `failed` hosts get no answer, if the evidence points away from a firewall.
 fn non_firewall_cause(
     seen: ClusterReports<'_>,
-    published_port: &Published<'_>,
+    published_port: &PublishedPort<'_>,
     holders: &[String],
     failed: &[String],
 ) -> Option<Cause> {
@@ -304,7 +309,7 @@ fn non_firewall_cause(
     } else if failed.iter().all(connected) {
         "endpoint-rejects"
     } else {
-        may_be_cut_off(seen, published_port, holders).then_some(LINK_IN_DOUBT)?
+        may_be_cut_off(seen, published_port, holders).then_some(LINK_SUSPECT)?
     };
     Some((code, failed.join(", ")))
 }
@@ -318,13 +323,13 @@ enum PortState {
     /// No other host could probe it in this round, and the other hosts' agents reach none of its holders.
     Blocked,
     /// Only the holder gets a reply. Lists the hosts that get none.
-    Unreached(Vec<String>),
+    HolderOnly(Vec<String>),
     /// These hosts get no reply, but other clients do.
-    Missed(Vec<String>),
+    PartlyReachable(Vec<String>),
     /// Like `HolderOnly`, for a known cause other than a firewall.
-    LostBecause(Cause),
+    HolderOnlyBecause(Cause),
     /// Like `PartlyReachable`, for a known cause other than a firewall.
-    MissedBecause(Cause),
+    PartlyReachableBecause(Cause),
     /// The hosts get a reply, but the holder's firewall blocks all other clients. Has the rules that would admit them.
     HostsOnly(String),
     NotFromOperator,
@@ -333,14 +338,15 @@ enum PortState {
 fn port_state(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
-    published_port: &Published<'_>,
+    published_port: &PublishedPort<'_>,
     holders: &[String],
 ) -> PortState {
     let probe = published_port.probe.name.as_str();
     // A host whose service link is down reaches no holder, which is reported as the fault of that link.
     let is_cut_off = |host: &HostName| {
-        let link = published_port.address.literal().and_then(|address| link_to(seen.cluster, host, address.ip()));
-        link.is_some_and(|link| !seen.up(&link, host)) && !holders.iter().any(|holder| holder == host.as_str())
+        let link =
+            published_port.address.literal().and_then(|address| link_leaf_for_vip(seen.cluster, host, address.ip()));
+        link.is_some_and(|link| !seen.is_up(&link, host)) && !holders.iter().any(|holder| holder == host.as_str())
     };
     let probe_ok = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);
     let results = seen
@@ -363,12 +369,12 @@ fn port_state(
         (true, true) if blocked && from_operator != Some(true) => PortState::Blocked,
         (false, true) if from_operator != Some(true) => {
             if holder_ok {
-                PortState::Unreached(failed)
+                PortState::HolderOnly(failed)
             } else {
                 PortState::Unresponsive
             }
         }
-        (false, _) => PortState::Missed(failed),
+        (false, _) => PortState::PartlyReachable(failed),
         (true, _) if from_operator == Some(false) => PortState::NotFromOperator,
         (true, _) => PortState::Reachable,
     }

@@ -4,14 +4,14 @@ use model::HostName;
 use wire::{HEALING, Note};
 
 use crate::health::{CapabilityHealth, ComponentHealth, Health, MAINTENANCE, State};
-use crate::pending::UNDER_WAY;
+use crate::pending::RUN_IN_PROGRESS;
 
 /// The capabilities, components and hosts that are worse `now` than `before` the reboot of `rebooted`.
 ///
 /// Notes are compared by code, because their arguments contain times, counts and the hosts of active roles.
 pub fn after_reboot(before: &Health, now: &Health, rebooted: &HostName) -> Vec<String> {
     let was_reached = |host: &HostName| before.hosts.iter().any(|previous| previous.host == *host && previous.reached);
-    let mut worse = capabilities(&before.capabilities, &now.capabilities);
+    let mut worse = worse_capabilities(&before.capabilities, &now.capabilities);
     for component in &now.components {
         let previous = before.components.iter().find(|previous| previous.component == component.component);
         // If the host was not probed before, no fault of its members is known to be old.
@@ -23,7 +23,7 @@ pub fn after_reboot(before: &Health, now: &Health, rebooted: &HostName) -> Vec<S
     }
     let missing = now.hosts.iter().filter(|it| !it.reached && (it.host == *rebooted || was_reached(&it.host)));
     worse.extend(missing.map(|it| it.host.to_string()));
-    let pending = now.owed.iter().filter(|note| note.code != UNDER_WAY && !has_code(&before.owed, note));
+    let pending = now.owed.iter().filter(|note| note.code != RUN_IN_PROGRESS && !has_code(&before.owed, note));
     worse.extend(pending.map(|note| note.code.clone()));
     worse
 }
@@ -33,7 +33,7 @@ fn has_code<'n>(notes: impl IntoIterator<Item = &'n Note>, note: &Note) -> bool 
 }
 
 /// Parts are compared separately: one service that is down would otherwise hide all others of its capability.
-fn capabilities(before: &[CapabilityHealth], now: &[CapabilityHealth]) -> Vec<String> {
+fn worse_capabilities(before: &[CapabilityHealth], now: &[CapabilityHealth]) -> Vec<String> {
     let mut worse = Vec::new();
     for it in now {
         let previous =
@@ -44,7 +44,7 @@ fn capabilities(before: &[CapabilityHealth], now: &[CapabilityHealth]) -> Vec<St
                 || it.margin < previous.margin
                 || (previous.state == State::Degraded && has_new_note)
         });
-        let parts = capabilities(previous.map_or(&[], |previous| previous.parts.as_slice()), &it.parts);
+        let parts = worse_capabilities(previous.map_or(&[], |previous| previous.parts.as_slice()), &it.parts);
         if is_worse && parts.is_empty() {
             worse.push(components::Subject { capability: it.capability, service: it.service.clone() }.id());
         }

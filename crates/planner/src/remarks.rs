@@ -69,7 +69,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
                 .filter_map(|current| removed_routes_remark(previous, current)),
         );
     }
-    remarks.extend(components::registry::changes(before, after));
+    remarks.extend(components::registry::client_impact(before, after));
     remarks.extend(components::registry::name_servers_change(before, after));
     let closed = closed_ports(before, after);
     if !closed.is_empty() {
@@ -83,8 +83,8 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     }
     let mut accounts = removed_names(before, after, |d| d.logins().into_iter().map(|(user, _)| user).collect());
     accounts.extend(
-        components::installers_login(before)
-            .filter(|_| components::installers_login(after).is_none() && !after.database_members().is_empty()),
+        components::installer_account(before)
+            .filter(|_| components::installer_account(after).is_none() && !after.database_members().is_empty()),
     );
     if !schemas.is_empty() || !accounts.is_empty() {
         let statements = schemas.iter().map(|s| format!("DROP DATABASE `{s}`;"));
@@ -112,7 +112,7 @@ fn safeguards_removed(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let stopped = before.backup_kinds().into_iter().filter(|kind| !after.backup_kinds().contains(kind));
     let mut notes: Vec<_> = stopped.map(|kind| Note::new("plan-backups-stop").with("kind", kind)).collect();
     let channels = |cluster: &Cluster| -> BTreeSet<&'static str> {
-        cluster.notify.iter().flat_map(|notify| &notify.channels).map(model::Channel::word).collect()
+        cluster.notify.iter().flat_map(|notify| &notify.channels).map(model::Channel::name).collect()
     };
     let removed: Vec<_> = channels(before).difference(&channels(after)).copied().collect();
     if !removed.is_empty() {
@@ -142,7 +142,9 @@ pub fn unfinished_move_remarks(cluster: &Cluster, facts: &BTreeMap<HostName, Fac
 
 /// Existing hosts that get a new stateful role. Editing the file alone cannot remove that role again.
 fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
-    let units = |cluster, host| components::on(cluster, host).filter_map(|c| c.data_unit()).collect::<BTreeSet<_>>();
+    let units = |cluster, host| {
+        components::components_on_host(cluster, host).filter_map(|c| c.data_unit()).collect::<BTreeSet<_>>()
+    };
     let gains = |host: &&'a Host| {
         before.host(&host.name).is_some_and(|previous| !units(after, host).is_subset(&units(before, previous)))
     };

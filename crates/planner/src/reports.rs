@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{Component, Losses, REDUCED_GROUP, Rule};
+use components::{Component, Losses, REDUCED_GROUP_CODE, Rule};
 use model::{Cluster, HostName};
 use wire::{AWAITED, BEHIND, COPY, NOT_JOINED, Note, ProbeReport, code};
 
@@ -15,13 +15,13 @@ pub struct ClusterReports<'a> {
     /// The unreachable hosts, each with the reason.
     pub absent: &'a BTreeMap<HostName, Note>,
     /// While virtual IPs change: the cluster with both old and new addresses ([`crate::vip_change::overlap_cluster`]).
-    pub moving: Option<&'a Cluster>,
+    pub overlap: Option<&'a Cluster>,
 }
 
 impl ClusterReports<'_> {
     /// Whether a component works on a host and is current enough to take over from another member.
-    pub fn up(&self, component: &str, host: &HostName) -> bool {
-        self.runs(component, host) && !self.is_behind(component, host)
+    pub fn is_up(&self, component: &str, host: &HostName) -> bool {
+        self.is_running(component, host) && !self.is_behind(component, host)
     }
 
     /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum
@@ -39,16 +39,16 @@ impl ClusterReports<'_> {
         };
         components::by_leaf(component).is_some_and(|it| it.data_unit().is_some())
             && is_member()
-            && self.up(component, stopped)
+            && self.is_up(component, stopped)
             && only_host_is_impaired()
     }
 
     /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
     /// quorum with fewer members than the cluster file implies, and then needs all of them.
     pub(crate) fn effective_rule(&self, rule: &Rule) -> Rule {
-        let up = |c: &str, h: &HostName| self.up(c, h);
+        let up = |c: &str, h: &HostName| self.is_up(c, h);
         let reduced = |r: &ProbeReport| {
-            r.readings.contains_key(NOT_JOINED) || r.note.as_ref().is_some_and(|note| note.code == REDUCED_GROUP)
+            r.readings.contains_key(NOT_JOINED) || r.note.as_ref().is_some_and(|note| note.code == REDUCED_GROUP_CODE)
         };
         let has_quorum = |(component, host): (&str, &HostName)| {
             up(component, host)
@@ -66,11 +66,11 @@ impl ClusterReports<'_> {
     }
 
     /// Whether a working member only reports that the unreachable hosts are missing from its group.
-    pub(crate) fn repeats_absence(&self, note: &Note) -> bool {
+    pub(crate) fn is_explained_by_absent_hosts(&self, note: &Note) -> bool {
         let number = |name: &str| note.args.get(name).and_then(|value| value.parse::<usize>().ok());
         let voters = self.cluster.database_members().into_iter().chain(self.cluster.arbitrator());
         let absent = voters.filter(|host| !self.reports.contains_key(&host.name)).count();
-        note.code == REDUCED_GROUP
+        note.code == REDUCED_GROUP_CODE
             && number("size").zip(number("members")).is_some_and(|(size, all)| size + absent >= all)
     }
 
@@ -84,7 +84,7 @@ impl ClusterReports<'_> {
 
     /// Whether a component works on a host: the host is reachable, and all of the component's probes there passed. A
     /// component without probes, such as one from another installer, counts as working if its host is reachable.
-    pub fn runs(&self, component: &str, host: &HostName) -> bool {
+    pub fn is_running(&self, component: &str, host: &HostName) -> bool {
         self.reports.get(host).is_some_and(|reports| {
             let mut results = reports.iter().filter(|r| r.component == component).peekable();
             match results.peek() {
@@ -106,7 +106,7 @@ impl ClusterReports<'_> {
             .filter(|(event, _)| event == dependency);
         monitored.all(|(_, id)| {
             let hosts = components::by_id(id).map(|c| c.hosts(self.cluster)).unwrap_or_default();
-            hosts.iter().any(|h| self.up(id, &h.name))
+            hosts.iter().any(|h| self.is_up(id, &h.name))
         })
     }
 
@@ -126,7 +126,7 @@ pub(crate) fn impaired_according_to<'a>(
     reports: &'a [ProbeReport],
 ) -> impl Iterator<Item = &'a str> {
     let warnings = reports.iter().filter_map(|report| report.note.as_ref());
-    warnings.flat_map(|note| wire::network::implicated(note, host.as_str()))
+    warnings.flat_map(|note| wire::network::suspect_hosts(note, host.as_str()))
 }
 
 /// Whether a component, or this part of it, has probes on a host.
@@ -135,7 +135,7 @@ pub(crate) fn is_probed(component: &dyn Component, leaf: &str, cluster: &Cluster
 }
 
 /// Whether `component` is a link on which the host reaches no peer, and no third host shows whose link has failed.
-pub(crate) fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+pub(crate) fn is_link_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
     reports.filter_map(|r| r.note.as_ref()).any(|note| note.code == code::LINK_UNCONFIRMED)
 }

@@ -10,7 +10,7 @@ use wire::{Note, Resource, UnitEffect, UnitTrigger};
 
 use crate::guard::{self, check_maintenance_reliance};
 use crate::health::{ClusterReports, probes};
-use crate::instances::{Instance, InstanceHealth, SingletonRole, UnitState, report, units};
+use crate::instances::{Instance, InstanceHealth, SingletonRole, UnitState, health_report, units};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 
 /// Seconds that a restart may take in addition to `drainSeconds` and `startSeconds`: the stop, and the unit's hooks.
@@ -41,7 +41,7 @@ pub fn plan(
     instances: &[Instance],
     selected: &[HostName],
 ) -> Result<Restart, Note> {
-    let units = units(seen.cluster, service).ok_or_else(|| unmanaged(service))?;
+    let units = units(seen.cluster, service).ok_or_else(|| unmanaged_error(service))?;
     let instances: Vec<_> = instances.iter().filter(|instance| instance.service == service.name).collect();
     let (mut targets, mut skipped) = (Vec::new(), Vec::new());
     for instance in instances.iter().copied() {
@@ -65,7 +65,7 @@ pub fn plan(
     }
     // A repaired instance can then serve while the healthy ones restart.
     targets.sort_by_key(|instance| (is_healthy(instance), instance.role == Some(SingletonRole::Active)));
-    check_guard(seen, service, &targets, &instances).map_err(|note| explain(&note))?;
+    check_guard(seen, service, &targets, &instances).map_err(|note| reword_for_restart(&note))?;
 
     let mut steps: Vec<Step> = Vec::new();
     for instance in &targets {
@@ -88,7 +88,7 @@ pub fn plan(
 }
 
 /// The error for a service that Quorate does not start.
-pub fn unmanaged(service: &Service) -> Note {
+pub fn unmanaged_error(service: &Service) -> Note {
     Note::new("restart-unmanaged").with("service", &service.name)
 }
 
@@ -156,7 +156,9 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
     let mut resources =
         vec![Resource::Touch(UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }), running];
     // An earlier failure may have left a temporary instance on the spare port.
-    if report(seen, service, host).is_some_and(|report| report.readings.contains_key(wire::service::SPARE_MARKER)) {
+    if health_report(seen, service, host)
+        .is_some_and(|report| report.readings.contains_key(wire::service::SPARE_MARKER))
+    {
         let name = wire::service::unit(&wire::service::spare_name(&service.name));
         resources.push(Resource::Unit { name, enabled: false, active: false });
     }
@@ -165,7 +167,7 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
     let one_start = service.run.as_ref().map_or(0, |run| u64::from(run.start_s) + u64::from(run.drain_s)) + OVERHEAD_S;
     Step {
         id: format!("{SERVICE}/{host}/restart"),
-        number: components::number(SERVICE),
+        number: components::component_number(SERVICE),
         component: SERVICE.to_owned(),
         host: host.clone(),
         stage: Stage::Run,
@@ -180,7 +182,7 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
 }
 
 /// Rewords a refusal or failure of a step. Those of a rolling update refer to a new version and to `apply`.
-pub fn explain(note: &Note) -> Note {
+pub fn reword_for_restart(note: &Note) -> Note {
     let reworded = match note.code.as_str() {
         guard::REFUSED => Note::new("restart-refused"),
         guard::RELIES_ON_MAINTENANCE => Note::new("restart-relies-on-maintenance"),
@@ -193,7 +195,7 @@ pub fn explain(note: &Note) -> Note {
     let args = note.args.iter().filter(|(name, _)| !name.starts_with("why."));
     let args = args.map(|(name, text)| (name.clone(), printable(text).into_owned())).collect();
     let reworded = Note { args, ..reworded };
-    match note.inner("why").as_ref().map(explain) {
+    match note.inner("why").as_ref().map(reword_for_restart) {
         Some(mut why) => {
             why.args.values_mut().for_each(|text| *text = printable(text).into_owned());
             reworded.with_note("why", &why)

@@ -90,7 +90,7 @@ impl Selection {
         let on_host = format!("{component}/{host}");
         let step = format!("{on_host}/{}", stage.id());
         let matches = |name: &String| [component, host.as_str(), &on_host, &step].contains(&name.as_str());
-        let number = components::number(component);
+        let number = components::component_number(component);
         let is_included = self.only.is_empty() || self.only.iter().any(matches);
         let is_in_range = self.numbers.is_empty() || self.numbers.iter().any(|(a, b)| (*a..=*b).contains(&number));
         is_included && is_in_range && !self.except.iter().any(matches)

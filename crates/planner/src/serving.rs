@@ -10,7 +10,7 @@ use model::{Cluster, HostName};
 use wire::singleton::STANDBY;
 use wire::{Note, Probe, ProbeReport, reading};
 
-use crate::health::{CapabilityHealth, Health, State, health_from, probes};
+use crate::health::{CapabilityHealth, Health, State, health_with_operator_probes, probes};
 use crate::reports::{ClusterReports, impaired_according_to};
 
 type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
@@ -40,7 +40,7 @@ pub struct Verdict {
 /// The health that `status` would report, based on the agents' reports. `absent` explains the hosts without reports.
 pub fn health(cluster: &Cluster, evidence: &AgentEvidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
     let reports = as_status_reports(cluster, evidence);
-    health_of(ClusterReports { cluster, reports: &reports, absent, moving: None }, evidence)
+    health_of(ClusterReports { cluster, reports: &reports, absent, overlap: None }, evidence)
 }
 
 /// Decides which capabilities and services work. Each works unless [`health`] reports it as lost, except:
@@ -53,7 +53,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let mut reports = as_status_reports(cluster, evidence);
     apply_proven_quorum(&mut reports, evidence);
     let health =
-        health_of(ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None }, evidence);
+        health_of(ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None }, evidence);
 
     // Standbys report the holder of a singleton service until its lease expires, even if it is dead.
     let is_inactive = |service: &&model::Service| {
@@ -84,7 +84,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
         let needs_writes = |foundation: &BTreeSet<Capability>| needs_writes(parent.capability, foundation);
         let works = match writable {
             Some(writable) if parent.capability == Capability::Database => writable,
-            Some(false) if needs_writes(&components::foundation(cluster, parent.capability)) => false,
+            Some(false) if needs_writes(&components::with_dependencies(cluster, parent.capability)) => false,
             _ => {
                 (serves(parent)
                     || (lacks_only_coordination && !parent.parts.is_empty() && parent.parts.iter().all(serves)))
@@ -93,7 +93,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
         };
         subjects.insert(id.to_owned(), works);
         for (service, part) in parent.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
-            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation))
+            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.dependencies))
                 || inactive.iter().any(|inactive| inactive.name == *service);
             subjects.insert(format!("{id}/{service}"), serves(part) && !blocked);
         }
@@ -105,10 +105,12 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
 fn as_status_reports(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Reports {
     let complete = |host: &model::Host| {
         let mut reports = evidence.reports.get(&host.name)?.to_vec();
-        for component in components::on(cluster, host) {
+        for component in components::components_on_host(cluster, host) {
             let agent_probes = component.monitoring().agent_probes(cluster, host);
             let status_probes = component.monitoring().probes(cluster, host);
-            for (_, probe) in agent_probes.iter().filter(|(_, probe)| alerts_for_another(probe, &status_probes)) {
+            for (_, probe) in
+                agent_probes.iter().filter(|(_, probe)| is_reported_under_other_component(probe, &status_probes))
+            {
                 let results = reports.iter_mut().filter(|it| it.component == probe.component && it.name == probe.name);
                 results.for_each(|report| component.id().clone_into(&mut report.component));
             }
@@ -124,7 +126,7 @@ fn as_status_reports(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Reports
 
 /// Whether the agent reports a component's probe under another component, so that it raises that component's alerts.
 /// `status` does not count it there: an API server keeps serving while its kubelet is stopped.
-fn alerts_for_another(probe: &Probe, status_probes: &[Probe]) -> bool {
+fn is_reported_under_other_component(probe: &Probe, status_probes: &[Probe]) -> bool {
     components::by_id(&probe.component).is_some() && status_probes.iter().all(|own| own.component != probe.component)
 }
 
@@ -134,7 +136,7 @@ fn health_of(seen: ClusterReports<'_>, evidence: &AgentEvidence<'_>) -> Health {
     let ports = components::published(seen.cluster).into_iter().map(|port| port.probe);
     let unprobed = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
     let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(unprobed).collect();
-    let mut health = health_from(seen, &as_client);
+    let mut health = health_with_operator_probes(seen, &as_client);
     retract_agentless_outages(&mut health, seen, &as_client, evidence);
     health
 }
@@ -197,19 +199,19 @@ fn retract_agentless_outages(
     }
     let cluster = seen.cluster;
     let reports = with_assumed_members(seen, evidence.agentless);
-    let assumed = health_from(ClusterReports { reports: &reports, ..seen }, as_client);
+    let assumed = health_with_operator_probes(ClusterReports { reports: &reports, ..seen }, as_client);
     let rejects_writes = accepts_writes(cluster, evidence, &assumed) == Some(false);
     let is_confirmed = |capability: Capability, rule: &Rule, foundation: &BTreeSet<Capability>| {
         let observed: Vec<_> = rule.leaves().into_iter().filter(|(_, host)| seen.reports.contains_key(*host)).collect();
         let is_blocked = rejects_writes && needs_writes(capability, foundation);
-        !is_blocked && !observed.is_empty() && observed.iter().all(|(component, host)| seen.up(component, host))
+        !is_blocked && !observed.is_empty() && observed.iter().all(|(component, host)| seen.is_up(component, host))
     };
     let rules = components::capabilities(cluster);
     let scopes = if cluster.services.is_empty() { vec![] } else { components::scopes(cluster) };
     // Both assessments list the same capabilities and parts, in the same order.
     for (parent, assumed) in health.capabilities.iter_mut().zip(&assumed.capabilities) {
         let capability = parent.capability;
-        let foundation = components::foundation(cluster, capability);
+        let foundation = components::with_dependencies(cluster, capability);
         let confirmed =
             rules.iter().any(|(other, rule)| *other == capability && is_confirmed(capability, rule, &foundation));
         if confirmed {
@@ -218,7 +220,7 @@ fn retract_agentless_outages(
         for (part, assumed) in parent.parts.iter_mut().zip(&assumed.parts) {
             let scope =
                 scopes.iter().find(|it| it.subject.capability == capability && it.subject.service == part.service);
-            if confirmed || scope.is_some_and(|it| is_confirmed(capability, &it.rule, &it.foundation)) {
+            if confirmed || scope.is_some_and(|it| is_confirmed(capability, &it.rule, &it.dependencies)) {
                 retract(part, assumed);
             }
         }

@@ -6,7 +6,7 @@ use components::{ClusterFacts, MembershipPlan, Start};
 use model::{Cluster, HostName};
 use wire::{Comparison, Difference, Facts, Note, Resource, UnitEffect, code};
 
-use crate::desired::{Part, Supply, parts};
+use crate::desired::{DesiredPart, EngineSource, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 use crate::preflight::{self, applied};
 use crate::remarks::{remarks, unfinished_move_remarks};
@@ -28,7 +28,7 @@ pub struct Comparisons<'a> {
     pub absent: &'a BTreeMap<HostName, Note>,
     /// The database member whose data the operator chose as authoritative after a full outage.
     pub recover_with: Option<&'a HostName>,
-    pub supply: Supply<'a>,
+    pub supply: EngineSource<'a>,
 }
 
 /// Plans the steps that make the reachable hosts match the file.
@@ -46,7 +46,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
             let view = ClusterFacts { cluster, facts: seen.facts, recover_with: seen.recover_with };
             part.component.membership().plan(view)
         });
-        if part.once {
+        if part.is_cluster_wide {
             steps.extend(once_step(cluster, part, seen));
         } else {
             let configure = configure_step(part, seen, membership);
@@ -69,7 +69,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     remarks.extend(steps.iter().flat_map(|step| singleton_restarts(step, &memberships)));
     remarks.extend(parts.iter().filter_map(|part| dropped_connections_remark(part, &steps)));
     remarks.extend(preflight::disagreements(cluster, seen.facts));
-    remarks.extend(preflight::no_backups(cluster, seen.facts));
+    remarks.extend(preflight::missing_backup_directory(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
         let is_still_listed = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
@@ -78,7 +78,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     }
     Plan {
         cluster: cluster.name.clone(),
-        steps: order::sorted(steps),
+        steps: order::sort_topologically(steps),
         absent: seen.absent.clone(),
         leftovers,
         differs: tolerated_differences(seen),
@@ -86,16 +86,16 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     }
 }
 
-fn difference<'a>(seen: Comparisons<'a>, host: &HostName, resource: &Resource) -> Option<&'a Comparison> {
+fn comparison_of<'a>(seen: Comparisons<'a>, host: &HostName, resource: &Resource) -> Option<&'a Comparison> {
     let key = resource.key();
     seen.observed.get(host)?.iter().find(|o| o.key == key)
 }
 
-fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
+fn step(part: &DesiredPart, stage: Stage, limit_s: u64) -> Step {
     let component = part.component.id();
     Step {
         id: format!("{component}/{}/{}", part.host, stage.id()),
-        number: components::number(component),
+        number: components::component_number(component),
         component: component.to_owned(),
         host: part.host.clone(),
         stage,
@@ -110,9 +110,14 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 }
 
 /// Whether a change is made together with the restart that it needs, on one host after another.
-fn is_rolling_change(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
+fn is_rolling_change(
+    part: &DesiredPart,
+    seen: Comparisons<'_>,
+    membership: &MembershipPlan,
+    resource: &Resource,
+) -> bool {
     let difference_of =
-        |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
+        |resource: &Resource| comparison_of(seen, &part.host, resource).map(|observed| &observed.difference);
     let descriptor = part.component.descriptor();
     let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
     if !(descriptor.rolls_back || is_listed || matches!(resource, Resource::ServerSettings { .. })) {
@@ -135,26 +140,31 @@ fn is_rolling_change(part: &Part, seen: Comparisons<'_>, membership: &Membership
 }
 
 /// The step that changes all resources except units.
-fn configure_step(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
+fn configure_step(part: &DesiredPart, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
     let mut step = step(part, Stage::Configure, CONFIGURE_TIMEOUT_S);
     let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
-    collect(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !is_rolling(r)), &part.host, seen);
+    add_changes(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !is_rolling(r)), &part.host, seen);
     (!step.resources.is_empty()).then_some(step)
 }
 
-fn once_step(cluster: &Cluster, part: &Part, seen: Comparisons<'_>) -> Option<Step> {
+fn once_step(cluster: &Cluster, part: &DesiredPart, seen: Comparisons<'_>) -> Option<Step> {
     let limit_s = part.resources.iter().find_map(Resource::final_step_limit_s);
     let mut step = step(part, Stage::Once, limit_s.unwrap_or(ONCE_TIMEOUT_S));
     if let Some(host) = cluster.host(&part.host).filter(|_| limit_s.is_some()) {
         step.awaits = part.component.monitoring().readiness_probes(cluster, host);
     }
-    collect(&mut step, part.resources.iter(), &part.host, seen);
+    add_changes(&mut step, part.resources.iter(), &part.host, seen);
     (!step.resources.is_empty()).then_some(step)
 }
 
-fn collect<'r>(step: &mut Step, resources: impl Iterator<Item = &'r Resource>, host: &HostName, seen: Comparisons<'_>) {
+fn add_changes<'r>(
+    step: &mut Step,
+    resources: impl Iterator<Item = &'r Resource>,
+    host: &HostName,
+    seen: Comparisons<'_>,
+) {
     for resource in resources {
-        let Some(observed) = difference(seen, host, resource) else { continue };
+        let Some(observed) = comparison_of(seen, host, resource) else { continue };
         let (kind, changes) = match &observed.difference {
             Difference::None | Difference::Left(_) => continue,
             Difference::Missing => (ChangeKind::Create, vec![]),
@@ -173,7 +183,7 @@ fn collect<'r>(step: &mut Step, resources: impl Iterator<Item = &'r Resource>, h
 /// The step that starts or stops units, or restarts or reloads them for the changes of `configure`.
 fn run_step(
     cluster: &Cluster,
-    part: &Part,
+    part: &DesiredPart,
     seen: Comparisons<'_>,
     configure: Option<&Step>,
     membership: &MembershipPlan,
@@ -185,7 +195,7 @@ fn run_step(
     // works with them.
     let mut rolling = self::step(part, Stage::Run, RUN_TIMEOUT_S);
     let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
-    collect(&mut rolling, part.resources.iter().filter(is_rolling), &part.host, seen);
+    add_changes(&mut rolling, part.resources.iter().filter(is_rolling), &part.host, seen);
     for resource in part.resources.iter().filter(|r| r.is_unit()) {
         let (name, active) = match resource {
             Resource::Unit { name, active, .. } => (name, *active),
@@ -193,7 +203,7 @@ fn run_step(
             _ => continue,
         };
         let effect = triggered_effect(name, configure.into_iter().chain([&rolling]));
-        let Some(change) = unit_change(resource, active, difference(seen, &part.host, resource), effect) else {
+        let Some(change) = unit_change(resource, active, comparison_of(seen, &part.host, resource), effect) else {
             continue;
         };
         comes_up |= matches!(change.kind, ChangeKind::Start | ChangeKind::Restart);
@@ -210,12 +220,12 @@ fn run_step(
         (step.resources, step.changes) = (rolling.resources, rolling.changes);
         step.disturbs = true;
     }
-    if let (Some(Start::Clear(actions)), false) = (start, comes_up) {
+    if let (Some(Start::Prepare(actions)), false) = (start, comes_up) {
         step.changes.extend(actions.iter().map(|action| membership_change(action, ChangeKind::Stop)));
         step.resources.clone_from(actions);
         return Some(step);
     }
-    let follow_up = membership.then.get(&part.host).map(Vec::as_slice).unwrap_or_default();
+    let follow_up = membership.after_start.get(&part.host).map(Vec::as_slice).unwrap_or_default();
     if step.resources.is_empty() && follow_up.is_empty() {
         return None;
     }
@@ -223,14 +233,14 @@ fn run_step(
     // is the member's first start in its group.
     if comes_up {
         match start {
-            Some(Start::Waits(note) | Start::Refused(note)) => step.blocked = Some(note.clone()),
-            Some(Start::With { flags, .. }) => {
+            Some(Start::Deferred(note) | Start::Refused(note)) => step.blocked = Some(note.clone()),
+            Some(Start::WithFlags { flags, .. }) => {
                 let units = std::mem::take(&mut step.resources);
                 step.resources = flags.iter().cloned().chain(units).collect();
                 // Initial members are in no group yet and wait for each other, so they must start in parallel.
                 step.disturbs = false;
             }
-            Some(Start::Clear(actions)) => {
+            Some(Start::Prepare(actions)) => {
                 step.resources.clone_from(actions);
                 return Some(step);
             }
@@ -316,7 +326,7 @@ fn singleton_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>)
 /// Remarks for restarts of the member that clients are connected to.
 fn client_disconnect_remarks(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let restarts_active = |step: &&Step| {
-        let last = memberships.get(step.component.as_str()).and_then(|m| m.last.as_ref());
+        let last = memberships.get(step.component.as_str()).and_then(|m| m.disrupted_last.as_ref());
         step.disturbs && step.blocked.is_none() && last == Some(&step.host)
     };
     let note = |step: &Step| Note::new("plan-connections-end").with("host", &step.host).with("step", &step.id);
@@ -324,13 +334,14 @@ fn client_disconnect_remarks(steps: &[Step], memberships: &BTreeMap<&str, Member
 }
 
 /// A remark if a component that drops client connections on a reload or restart gets one.
-fn dropped_connections_remark(part: &Part, steps: &[Step]) -> Option<Note> {
+fn dropped_connections_remark(part: &DesiredPart, steps: &[Step]) -> Option<Note> {
     if !part.component.descriptor().drops_connections {
         return None;
     }
     let restarts =
         |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
-    let is_of_part = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
+    let is_of_part =
+        |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.is_cluster_wide;
     let step = steps.iter().filter(is_of_part).find(restarts)?;
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }

@@ -10,7 +10,7 @@ use wire::Note;
 use crate::health::MARGIN_LIMIT;
 use crate::plan::{ChangeKind, Plan, Step};
 
-type Up<'a> = &'a dyn Fn(&str, &HostName) -> bool;
+type IsUp<'a> = &'a dyn Fn(&str, &HostName) -> bool;
 
 /// The temporary losses of tolerance during a plan that changes `before` into `after`.
 pub fn losses_during_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
@@ -110,18 +110,18 @@ fn affects(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> 
         |unit: String| step.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
     step.host == *host
         && components::service_unit(cluster, component).is_none_or(restarts)
-        && (step.disturbed(cluster).iter().any(|disturbed| components::is_part(component, disturbed))
+        && (step.disrupted_components(cluster).iter().any(|disturbed| components::is_part(component, disturbed))
             || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
 }
 
 /// The failure tolerance, capped at `limit`; `None` if the rule does not hold.
-fn margin(cluster: &Cluster, rule: &Rule, up: Up<'_>, limit: usize) -> Option<usize> {
+fn margin(cluster: &Cluster, rule: &Rule, up: IsUp<'_>, limit: usize) -> Option<usize> {
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let found = survival::margin(rule, &hosts, Losses::AtOnce, up, limit);
     found.works.then(|| found.survives.unwrap_or(limit))
 }
 
-fn with_tolerances(note: Note, subject: &Subject, initial: usize, after: &Cluster, up: Up<'_>) -> Note {
+fn with_tolerances(note: Note, subject: &Subject, initial: usize, after: &Cluster, up: IsUp<'_>) -> Note {
     let rule = subjects(after).into_iter().find(|(c, _)| c == subject);
     let final_margin = rule.and_then(|(_, rule)| margin(after, &rule.as_settled(up), up, MARGIN_LIMIT));
     let final_margin = final_margin.map_or_else(|| "-".to_owned(), |margin| margin.to_string());

@@ -40,7 +40,7 @@ pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         }
         // Also keep hosts that are not candidates of the new address: if its peers change, keepalived starts over and
         // first releases the address.
-        let had_link = |host: &Host| components::link_to(before, &host.name, vip.address).is_some();
+        let had_link = |host: &Host| components::link_leaf_for_vip(before, &host.name, vip.address).is_some();
         let can_hold = |host: &Host| !had_link(host) || after.service_link(host, vip.address).is_some();
         let candidates: Vec<_> =
             vip.candidates.iter().filter(|c| after.host(c).is_some_and(can_hold)).cloned().collect();

@@ -28,7 +28,7 @@ fn evaluate(via_balancer: Result<&str, &str>, blocked: &[&str]) -> String {
         }
     }
     let health =
-        health(ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None });
+        health(ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None });
     let ingress = health.capabilities.iter().find(|c| c.capability.id() == "ingress").unwrap();
     let notes: String = ingress.notes.iter().chain(&health.remarks).map(|note| format!(" {note}")).collect();
     let notes = notes.replace("endpoint-external-", "").replace(" endpoint=platform", "");

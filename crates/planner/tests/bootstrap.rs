@@ -1,12 +1,12 @@
 //! The bootstrap pair in plans.
 
 use crate::common::World;
-use wire::facts::Listening;
+use wire::facts::ListeningSocket;
 
 const EXAMPLE: &str = include_str!("../../../examples/offline.yaml");
 
 fn fresh(text: &str) -> World {
-    World::of(model::parse(text).unwrap(), false)
+    World::new(model::parse(text).unwrap(), false)
 }
 
 #[test]
@@ -28,7 +28,8 @@ fn port_conflicts_block_the_bootstrap_pair() {
     assert_eq!(refused(&fresh(&gateway)).unwrap(), "bootstrap-port-clash component=gateway port=443");
     assert_eq!(refused(&fresh(&gateway.replace("102,", "102, ports: [5443],"))), None);
     let mut world = fresh(EXAMPLE);
-    let nginx = Listening { address: [0; 4].into(), port: 443, process: "nginx".into(), unit: "nginx.service".into() };
+    let nginx =
+        ListeningSocket { address: [0; 4].into(), port: 443, process: "nginx".into(), unit: "nginx.service".into() };
     world.facts.get_mut(&"node2".into()).unwrap().listening.push(nginx);
     assert!(refused(&world).unwrap().starts_with("bootstrap-port-taken"));
 }
@@ -37,7 +38,7 @@ fn port_conflicts_block_the_bootstrap_pair() {
 fn client_visible_bootstrap_changes_are_announced() {
     let remark_code = |text: &str| {
         let [before, after] = [EXAMPLE, text].map(|text| model::parse(text).unwrap());
-        components::registry::changes(&before, &after).map(|note| note.code).unwrap_or_default()
+        components::registry::client_impact(&before, &after).map(|note| note.code).unwrap_or_default()
     };
     assert_eq!(remark_code(&EXAMPLE.replace("0.102", "0.103")), "");
     assert_eq!(remark_code(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");

@@ -1,9 +1,9 @@
 //! Each test damages a valid plan, and expects `check` to find the flaw.
 
-use crate::common::{World, edited, pending_effect, stopped, was_at};
+use crate::common::{World, edited, pending_effect, stopped, stopped_at_seqno};
 use model::Preset;
 use planner::Plan;
-use planner::check::{Flaw, check};
+use planner::check::{Violation, check};
 use secret::Secret;
 use wire::resource::IssuedCertificate;
 use wire::{ExternalServer, FactQuery, Probe, ProbeKind, Resource, SqlAuth};
@@ -15,8 +15,8 @@ fn index(plan: &Plan, id: &str) -> usize {
 /// A rolling restart of two members.
 fn rolling() -> Plan {
     World::settled(Preset::ThreeNode)
-        .with("node1", "unit:etcd.service", pending_effect("restart"))
-        .with("node2", "unit:etcd.service", pending_effect("restart"))
+        .with_difference("node1", "unit:etcd.service", pending_effect("restart"))
+        .with_difference("node2", "unit:etcd.service", pending_effect("restart"))
         .plan()
 }
 
@@ -33,29 +33,37 @@ fn a_duplicate_step_is_a_flaw() {
     let mut plan = rolling();
     let duplicate = plan.steps[0].clone();
     plan.steps.push(duplicate);
-    assert!(check(&plan).contains(&Flaw::Duplicate("etcd/node1/run".to_owned())));
+    assert!(check(&plan).contains(&Violation::Duplicate("etcd/node1/run".to_owned())));
 }
 
 #[test]
 fn a_step_before_its_dependency_is_a_flaw() {
-    let mut plan = World::settled(Preset::ThreeNode).with("node1", "file:/etc/quorate/etcd/etcd.env", edited()).plan();
+    let mut plan =
+        World::settled(Preset::ThreeNode).with_difference("node1", "file:/etc/quorate/etcd/etcd.env", edited()).plan();
     plan.steps.reverse();
     let (step, needs) = ("etcd/node1/run".to_owned(), "etcd/node1/configure".to_owned());
-    assert_eq!(check(&plan), [Flaw::Order { step, needs }]);
+    assert_eq!(check(&plan), [Violation::Order { step, needs }]);
 }
 
 #[test]
 fn concurrent_restarts_are_a_flaw() {
     let mut plan = rolling();
     plan.steps[1].needs.clear();
-    assert_eq!(check(&plan), [Flaw::TwoAtOnce("etcd/node1/run".to_owned(), "etcd/node2/run".to_owned())]);
+    assert_eq!(
+        check(&plan),
+        [Violation::ConcurrentDisruptions("etcd/node1/run".to_owned(), "etcd/node2/run".to_owned())]
+    );
 }
 
 #[test]
 fn two_galera_bootstraps_are_a_flaw() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
-        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, was_at(7));
+        world = world.with_difference(host, "unit:mariadb.service", stopped()).with_fact(
+            host,
+            &FactQuery::Galera,
+            stopped_at_seqno(7),
+        );
     }
     let mut plan = world.plan();
     let leading = &plan.steps[index(&plan, "galera/node1/run")].resources;
@@ -67,7 +75,7 @@ fn two_galera_bootstraps_are_a_flaw() {
     assert!(matches!(flag, Resource::Flag { .. }));
     let second = index(&plan, "galera/node3/run");
     plan.steps[second].resources.insert(0, flag);
-    assert_eq!(check(&plan), [Flaw::TwoBootstraps("galera/node1/run".to_owned(), "galera/node3/run".to_owned())]);
+    assert_eq!(check(&plan), [Violation::TwoBootstraps("galera/node1/run".to_owned(), "galera/node3/run".to_owned())]);
 }
 
 #[test]
@@ -87,7 +95,7 @@ fn private_keys_and_passwords_in_a_plan_are_flaws() {
     let flaws = check(&plan);
     assert_eq!(
         flaws,
-        [Flaw::Secret("identity/node1/configure".to_owned()), Flaw::Secret("mariadb/node1/once".to_owned())]
+        [Violation::Secret("identity/node1/configure".to_owned()), Violation::Secret("mariadb/node1/once".to_owned())]
     );
     assert!(!format!("{flaws:?}").contains("password"));
 }
@@ -123,7 +131,7 @@ fn secrets_in_files_schemas_and_probes_are_flaws() {
     for resource in [file, schema] {
         let mut plan = rolling();
         plan.steps[0].resources.push(resource);
-        assert_eq!(check(&plan), [Flaw::Secret(plan.steps[0].id.clone())]);
+        assert_eq!(check(&plan), [Violation::Secret(plan.steps[0].id.clone())]);
     }
     let mut plan = rolling();
     let kind = |password| ProbeKind::External { server: server(password), password_file: "/x".into() };
@@ -131,5 +139,5 @@ fn secrets_in_files_schemas_and_probes_are_flaws() {
     plan.steps[0].awaits.push(probe(None));
     assert_eq!(check(&plan), []);
     plan.steps[0].awaits.push(probe(secret()));
-    assert_eq!(check(&plan), [Flaw::Secret(plan.steps[0].id.clone())]);
+    assert_eq!(check(&plan), [Violation::Secret(plan.steps[0].id.clone())]);
 }

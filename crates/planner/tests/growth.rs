@@ -15,15 +15,15 @@ const WEB: &str = "unit:quorate-service-web.service";
 const JOBS: &str = "unit:quorate-service-jobs.service";
 
 /// `web` must restart on node1, and is new on node2 and node3.
-fn growing() -> World {
+fn scaling_out() -> World {
     let file = model::preset(model::Preset::ThreeNode).to_owned() + SERVICES;
-    let world = restarting(World::of(model::parse(&file).unwrap(), true), "node1", WEB);
-    world.with("node2", WEB, Difference::Missing).with("node3", WEB, Difference::Missing)
+    let world = restarting(World::new(model::parse(&file).unwrap(), true), "node1", WEB);
+    world.with_difference("node2", WEB, Difference::Missing).with_difference("node3", WEB, Difference::Missing)
 }
 
 fn restarting(mut world: World, host: &str, unit: &str) -> World {
     world.facts.get_mut(&host.into()).unwrap().came_up.push(unit.replace("unit:", ""));
-    world.with(host, unit, pending_effect("restart"))
+    world.with_difference(host, unit, pending_effect("restart"))
 }
 
 fn needs(world: &World, host: &str) -> Vec<String> {
@@ -32,7 +32,7 @@ fn needs(world: &World, host: &str) -> Vec<String> {
 
 #[test]
 fn new_servers_start_before_the_only_existing_one_restarts() {
-    let world = growing();
+    let world = scaling_out();
     assert_eq!(needs(&world, "node2"), [""; 0]);
     assert_eq!(needs(&world, "node3"), ["service/node2/run"], "one server migrates the schema alone");
     assert_eq!(needs(&world, "node1"), ["service/node2/run", "service/node3/run"]);
@@ -40,7 +40,7 @@ fn new_servers_start_before_the_only_existing_one_restarts() {
 
 #[test]
 fn a_host_with_a_new_server_goes_first_even_if_it_restarts_another() {
-    let world = restarting(growing(), "node2", JOBS);
+    let world = restarting(scaling_out(), "node2", JOBS);
     assert_eq!(needs(&world, "node2"), [""; 0]);
     assert!(needs(&world, "node1").contains(&"service/node2/run".to_owned()));
 }

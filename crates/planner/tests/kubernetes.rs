@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use components::{Capability, ClusterFacts, HostFacts, Losses, Start};
 use model::{Cluster, HostName};
-use planner::desired::{Supply, parts, per_host};
+use planner::desired::{EngineSource, parts, per_host};
 use planner::steps::Comparisons;
 use planner::{ChangeKind, Plan};
-use wire::engines::{Image, ImageSet, Packaged};
-use wire::kubernetes::{self, NodeFacts, Work};
+use wire::engines::{Image, ImagePackage, ImageSet};
+use wire::kubernetes::{self, NodeFacts, NodeOperation};
 use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
 
 const EXAMPLE: &str = include_str!("../../model/tests/fixtures/kubernetes-packages.yaml");
@@ -19,13 +19,13 @@ fn cluster(version: &str) -> Cluster {
     model::parse(&EXAMPLE.replace("1.29.4", version)).unwrap()
 }
 
-fn has<'h>(hosts: &'h mut Hosts, host: &str) -> &'h mut NodeFacts {
+fn node_facts<'h>(hosts: &'h mut Hosts, host: &str) -> &'h mut NodeFacts {
     let answers = &mut hosts.get_mut(&host.into()).unwrap().answers;
     let Some(Fact::Kubernetes(facts)) = answers.get_mut(&FactQuery::Kubernetes.key()) else { panic!("not asked") };
     facts
 }
 
-fn bare(cluster: &Cluster) -> Hosts {
+fn fresh_hosts(cluster: &Cluster) -> Hosts {
     let facts =
         Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
     cluster.hosts.iter().map(|host| (host.name.clone(), facts.clone())).collect()
@@ -35,7 +35,7 @@ fn bare(cluster: &Cluster) -> Hosts {
 fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
     let compared =
         |resource: &Resource| Comparison { key: resource.key(), difference: difference.clone(), drift: false };
-    let wanted = per_host(&parts(cluster, facts, None, Supply::Packages));
+    let wanted = per_host(&parts(cluster, facts, None, EngineSource::Packages));
     let observed =
         wanted.into_iter().map(|(host, resources)| (host, resources.iter().map(compared).collect())).collect();
     let seen = Comparisons {
@@ -43,7 +43,7 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
         observed: &observed,
         absent: &BTreeMap::new(),
         recover_with: None,
-        supply: Supply::Packages,
+        supply: EngineSource::Packages,
     };
     planner::steps::plan(cluster, seen)
 }
@@ -51,19 +51,21 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
 /// Simulates the plan's Kubernetes actions, up to but excluding the step `until`.
 fn execute(hosts: &mut Hosts, plan: &Plan, until: &str) {
     for step in plan.steps.iter().take_while(|step| step.id != until) {
-        let node = has(hosts, step.host.as_str());
+        let node = node_facts(hosts, step.host.as_str());
         for resource in &step.resources {
             match resource.clone() {
-                Resource::Kubernetes(Work::Fetch { release, .. }) => {
+                Resource::Kubernetes(NodeOperation::Fetch { release, .. }) => {
                     node.kubelet.get_or_insert(release.version.clone());
                     node.releases.push(release);
                 }
-                Resource::Kubernetes(Work::Enrol { .. }) => (node.enrolled, node.kubelet_runs) = (true, true),
-                Resource::Kubernetes(Work::Master { master, .. }) => (node.master, node.whole) = (Some(master), true),
-                Resource::Kubernetes(Work::Join { master }) => node.master = Some(master),
-                Resource::Kubernetes(Work::Joined) => node.whole = true,
-                Resource::Kubernetes(Work::Kubelet { version, .. }) => node.kubelet = Some(version),
-                Resource::Kubernetes(Work::Addons { addons, nodes, .. }) => {
+                Resource::Kubernetes(NodeOperation::Enrol { .. }) => (node.enrolled, node.kubelet_runs) = (true, true),
+                Resource::Kubernetes(NodeOperation::Master { master, .. }) => {
+                    (node.master, node.whole) = (Some(master), true)
+                }
+                Resource::Kubernetes(NodeOperation::Join { master }) => node.master = Some(master),
+                Resource::Kubernetes(NodeOperation::Joined) => node.whole = true,
+                Resource::Kubernetes(NodeOperation::Kubelet { version, .. }) => node.kubelet = Some(version),
+                Resource::Kubernetes(NodeOperation::Addons { addons, nodes, .. }) => {
                     node.cluster =
                         Some(kubernetes::ApiFacts { addons: Some(addons), roles: nodes, ..Default::default() });
                 }
@@ -74,7 +76,7 @@ fn execute(hosts: &mut Hosts, plan: &Plan, until: &str) {
 }
 
 fn running(version: &str) -> Hosts {
-    let mut hosts = bare(&cluster(version));
+    let mut hosts = fresh_hosts(&cluster(version));
     let bootstrapping = plan(&cluster(version), &hosts, &Difference::Missing);
     execute(&mut hosts, &bootstrapping, "");
     hosts
@@ -96,7 +98,7 @@ fn refusal(version: &str, facts: &Hosts) -> Option<String> {
 #[test]
 fn the_first_control_plane_node_bootstraps_without_the_virtual_ip() {
     let cluster = cluster("1.29.4");
-    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let bootstrapping = plan(&cluster, &fresh_hosts(&cluster), &Difference::Missing);
     for step_id in ["kubernetes/node1/run", "kubernetes/node2/run"] {
         assert!(!waits_for(&bootstrapping, "vip/node1/run", step_id));
         assert!(
@@ -112,7 +114,7 @@ fn the_first_control_plane_node_bootstraps_without_the_virtual_ip() {
 fn unregistered_nodes_join_through_the_vip() {
     let cluster = cluster("1.29.4");
     let joining = |plan: &Plan| -> Vec<String> {
-        let at_vip = |first: &Resource| matches!(first, Resource::Kubernetes(Work::Register { endpoint, .. }) if endpoint == "10.88.0.100:6443");
+        let at_vip = |first: &Resource| matches!(first, Resource::Kubernetes(NodeOperation::Register { endpoint, .. }) if endpoint == "10.88.0.100:6443");
         let mut steps: Vec<_> = plan
             .steps
             .iter()
@@ -123,7 +125,7 @@ fn unregistered_nodes_join_through_the_vip() {
         steps
     };
     // Virtual IPs wait for the removal of leftovers, which waits for nearly everything else.
-    let mut hosts = bare(&cluster);
+    let mut hosts = fresh_hosts(&cluster);
     hosts.get_mut(&"node4".into()).unwrap().owned.push("unit:quorate-service-old.service".to_owned());
     let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
     assert!(bootstrapping.step("leftovers/node4/run").is_some());
@@ -136,33 +138,41 @@ fn unregistered_nodes_join_through_the_vip() {
 
     for endpoint in ["host: node2", "vip: 10.88.0.100, candidates: [node2, node3]"] {
         let separate = model::parse(&EXAMPLE.replace("vip: 10.88.0.100", endpoint)).unwrap();
-        let bootstrapping = plan(&separate, &bare(&separate), &Difference::Missing);
+        let bootstrapping = plan(&separate, &fresh_hosts(&separate), &Difference::Missing);
         let registers = |step: &str| bootstrapping.step(step).unwrap().resources.iter().any(Resource::uses_endpoint);
         assert!(!registers("kubernetes/node2/run") && registers("kubelet/node4/run"), "{endpoint}");
     }
 
     let mut hosts = running("1.29.4");
-    (has(&mut hosts, "node4").kubelet_runs, has(&mut hosts, "node5").kubelet_runs) = (false, false);
-    has(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.29.4".into(), ["node4".into()].into());
+    (node_facts(&mut hosts, "node4").kubelet_runs, node_facts(&mut hosts, "node5").kubelet_runs) = (false, false);
+    node_facts(&mut hosts, "node1")
+        .cluster
+        .as_mut()
+        .unwrap()
+        .kubelets
+        .insert("v1.29.4".into(), ["node4".into()].into());
     assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), ["kubelet/node5/run"]);
 
     // No API server replies, as after a restore. The steps that restart them must not wait for one.
-    has(&mut hosts, "node1").cluster = None;
-    (has(&mut hosts, "node2").kubelet_runs, has(&mut hosts, "node2").whole) = (false, false);
+    node_facts(&mut hosts, "node1").cluster = None;
+    (node_facts(&mut hosts, "node2").kubelet_runs, node_facts(&mut hosts, "node2").whole) = (false, false);
     assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), [""; 0]);
 }
 
 #[test]
 fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
     let cluster = cluster("1.29.4");
-    let mut hosts = bare(&cluster);
+    let mut hosts = fresh_hosts(&cluster);
     let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
     assert!(waits_for(&bootstrapping, "kubernetes/node2/run", "kubernetes/node1/run"));
     assert!(waits_for(&bootstrapping, "kubernetes/node3/run", "kubernetes/node2/run"));
     assert!(!waits_for(&bootstrapping, "kubelet/node5/run", "kubelet/node4/run"));
     let awaited = |plan: &Plan, host: &str| !plan.step(&format!("kubernetes/{host}/run")).unwrap().awaits.is_empty();
     assert!(awaited(&bootstrapping, "node1") && !awaited(&bootstrapping, "node2"));
-    assert_eq!(bootstrapping.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
+    assert_eq!(
+        bootstrapping.step("kube-addons/node3/run").unwrap().resources,
+        [Resource::Kubernetes(NodeOperation::Joined)]
+    );
 
     // The run was interrupted before the second node was ready.
     let mut interrupted = hosts.clone();
@@ -182,7 +192,7 @@ fn grpc_proxy_starts_after_the_balancer_and_node_removal_rotates_all_cas() {
         .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
     let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
     let [none, plain, grpc] = ["false", "true", "grpc"].map(with);
-    let bootstrapping = plan(&grpc, &bare(&grpc), &Difference::Missing);
+    let bootstrapping = plan(&grpc, &fresh_hosts(&grpc), &Difference::Missing);
     assert!(waits_for(&bootstrapping, "kube-etcd-proxy/extra/run", "kube-balancer/extra/run"));
     let disables_etcd = |host: &str| {
         let step = bootstrapping.step(&format!("kube-etcd-proxy/{host}/configure")).unwrap();
@@ -191,7 +201,7 @@ fn grpc_proxy_starts_after_the_balancer_and_node_removal_rotates_all_cas() {
     assert!(disables_etcd("extra") && !disables_etcd("node1"));
 
     let proxy = components::by_id("kube-etcd-proxy").unwrap();
-    let mut hosts = bare(&grpc);
+    let mut hosts = fresh_hosts(&grpc);
     let active_unit = Fact::Unit(wire::facts::UnitFacts { exists: true, enabled: true, active: "active".to_owned() });
     hosts
         .values_mut()
@@ -206,7 +216,7 @@ fn grpc_proxy_starts_after_the_balancer_and_node_removal_rotates_all_cas() {
     );
     let known = |cluster| components::kubernetes::authorities::replace::known_to(cluster, &["extra".into()]);
     assert_eq!(known(&plain), [kubernetes::CLIENT_CA]);
-    assert_eq!(known(&grpc), kubernetes::AUTHORITIES);
+    assert_eq!(known(&grpc), kubernetes::CA_STEMS);
 }
 
 const UPSTREAM: &str = "upstream: { etcd: 3.5.30, containerd: 2.1.9, runc: 1.4.1, cniPlugins: 1.9.1 }";
@@ -222,7 +232,7 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
         facts.answers.insert(packages.key(), Fact::Packages(versions.map(|(a, b)| (a.into(), b.into())).into()));
         facts.owned.push("unit:containerd.service".to_owned());
     }
-    let wanted = per_host(&parts(&cluster, &hosts, None, Supply::Packages));
+    let wanted = per_host(&parts(&cluster, &hosts, None, EngineSource::Packages));
     let keys: Vec<_> = wanted[&"node5".into()].iter().map(Resource::key).collect();
     let has_key = |key: &str| keys.iter().any(|other| other == key);
     assert!(has_key("release:runc") && !has_key("release:etcd") && !has_key("package:containerd"));
@@ -240,7 +250,7 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
         observed: &observed,
         absent: &absent,
         recover_with: None,
-        supply: Supply::Packages,
+        supply: EngineSource::Packages,
     };
     let plan = planner::steps::plan(&cluster, seen);
     assert_eq!(planner::check::check(&plan), []);
@@ -253,7 +263,7 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
         assert_eq!(plan.remarks.iter().filter(|note| note.code == remark).count(), 1);
     }
     let last = |host: &str| plan.step(&format!("containerd/{host}/run")).unwrap().resources.last();
-    let recovery = Resource::Kubernetes(Work::AwaitControlPlane);
+    let recovery = Resource::Kubernetes(NodeOperation::AwaitControlPlane);
     assert!(last("node1") == Some(&recovery) && last("node5") != Some(&recovery));
 }
 
@@ -261,7 +271,7 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
 fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
     let (cluster, cas) = (cluster(&format!("1.34.3, {UPSTREAM}")), Resource::package("ca-certificates"));
     let mut components = Vec::new();
-    for step in plan(&cluster, &bare(&cluster), &Difference::Missing).steps {
+    for step in plan(&cluster, &fresh_hosts(&cluster), &Difference::Missing).steps {
         let Some(download) = step.resources.iter().position(|it| matches!(it, Resource::Release(_))) else { continue };
         assert!(step.resources[..download].contains(&cas), "{}", step.id);
         components.push(step.component);
@@ -269,7 +279,7 @@ fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
     assert!(["containerd", "kube-etcd"].iter().all(|id| components.iter().any(|it| it == id)), "{components:?}");
 
     let image = image(std::slice::from_ref(&cluster));
-    let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(&image)));
+    let wanted = per_host(&parts(&cluster, &fresh_hosts(&cluster), None, EngineSource::Image(&image)));
     assert!(!wanted[&"node1".into()].contains(&cas), "hosts with an engine image need no package source");
 }
 
@@ -288,7 +298,7 @@ fn registry_transports_are_configured_and_passwords_stay_out_of_the_plan() {
         "1.29.4, registryMirrors: { docker.io: 'https://a.io' }, registries: [{ address: 'b.io:5000', plainHttp: true }, \
          { address: a.io, caFile: /ca.crt, account: { user: me, passwordFrom: { env: P } } }]",
     );
-    let plan = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let plan = plan(&cluster, &fresh_hosts(&cluster), &Difference::Missing);
     let find = |suffix: &str| plan.steps.iter().flat_map(|step| &step.resources).find(|it| it.key().ends_with(suffix));
     let hosts_toml = |registry: &str| match find(&format!("/{registry}/hosts.toml")) {
         Some(Resource::File { content, .. }) => content.as_str(),
@@ -304,7 +314,7 @@ fn registry_transports_are_configured_and_passwords_stay_out_of_the_plan() {
     };
     let filled = pieces.iter().map(|piece| match piece {
         wire::service::SecretPiece::Text(text) => text.clone(),
-        wire::service::SecretPiece::Secret(_, escape) => escape.of("p\"w\\"),
+        wire::service::SecretPiece::Secret(_, escape) => escape.apply("p\"w\\"),
     });
     let accounts: serde_json::Value = serde_json::from_str(&filled.collect::<String>()).unwrap();
     assert_eq!(accounts, serde_json::json!({ "auths": { "a.io": { "username": "me", "password": "p\"w\\" } } }));
@@ -316,9 +326,9 @@ fn kubelets_get_serving_certificates_one_at_a_time_before_api_servers_verify_the
     const VERIFY: &str = "kubelet-certificate-authority";
     let cluster = cluster("1.29.4");
     let mut hosts = running("1.29.4");
-    assert!(has(&mut hosts, "node1").master.as_ref().unwrap().kubeadm.contains(VERIFY));
+    assert!(node_facts(&mut hosts, "node1").master.as_ref().unwrap().kubeadm.contains(VERIFY));
     for host in &cluster.hosts {
-        let node = has(&mut hosts, host.name.as_str());
+        let node = node_facts(&mut hosts, host.name.as_str());
         (node.enrolled, node.self_signed) = (false, true);
         node.master.iter_mut().for_each(|master| master.kubeadm = master.kubeadm.replace(VERIFY, "earlier"));
     }
@@ -347,9 +357,9 @@ fn a_running_kubelet_gets_new_settings_only_with_its_own_restart() {
         let difference = if resource.key() == KEY { Difference::Differs(vec![]) } else { Difference::None };
         Comparison { key: resource.key(), difference, drift: false }
     };
-    let wanted = per_host(&parts(&cluster, &facts, None, Supply::Packages));
+    let wanted = per_host(&parts(&cluster, &facts, None, EngineSource::Packages));
     let observed = wanted.into_iter().map(|(host, all)| (host, all.iter().map(compare).collect())).collect();
-    let (absent, supply) = (&BTreeMap::new(), Supply::Packages);
+    let (absent, supply) = (&BTreeMap::new(), EngineSource::Packages);
     let plan = planner::steps::plan(
         &cluster,
         Comparisons { facts: &facts, observed: &observed, absent, recover_with: None, supply },
@@ -365,7 +375,7 @@ fn a_running_kubelet_gets_new_settings_only_with_its_own_restart() {
 fn containerd_is_configured_with_the_mirrors() {
     let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
-    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let bootstrapping = plan(&cluster, &fresh_hosts(&cluster), &Difference::Missing);
     let configured = |registry: &str| {
         let hosts_toml = |resource: &Resource| match resource {
             Resource::File { path, content, .. } if path.ends_with(format!("{registry}/hosts.toml")) => {
@@ -411,7 +421,7 @@ fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
     let full = plan(&after, &hosts, &Difference::None);
     execute(&mut hosts, &full, "kubelet/node1/run");
     let rest = plan(&after, &hosts, &Difference::None);
-    let disturbed = |id: &str| rest.step(id).unwrap().disturbed(&after);
+    let disturbed = |id: &str| rest.step(id).unwrap().disrupted_components(&after);
     assert_eq!(
         ["kubelet/node1/run", "kubelet/node4/run"].map(disturbed),
         [vec!["kubelet", "kubernetes"], vec!["kubelet"]]
@@ -428,14 +438,14 @@ fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
 #[test]
 fn a_drained_node_is_upgraded_first_and_a_patch_upgrade_drains_none() {
     let mut hosts = running("1.29.4");
-    has(&mut hosts, "node5").switching = true;
+    node_facts(&mut hosts, "node5").switching = true;
     let plan = plan(&cluster("1.29.9"), &hosts, &Difference::None);
     assert!(waits_for(&plan, "kubelet/node1/run", "kubelet/node5/run"));
     assert!(
         plan.step("kubelet/node4/run")
             .unwrap()
             .resources
-            .contains(&Resource::Kubernetes(Work::Kubelet { version: "v1.29.9".into(), drain: false }))
+            .contains(&Resource::Kubernetes(NodeOperation::Kubelet { version: "v1.29.9".into(), drain: false }))
     );
 }
 
@@ -445,9 +455,9 @@ fn the_skew_policy_is_checked_before_the_first_step() {
     let refusals =
         |hosts: &Hosts| ["1.28.9", "1.29.1", "1.30.3", "1.31.0"].map(|to| refusal(to, hosts).unwrap_or_default());
     assert_eq!(refusals(&hosts), ["back", "", "", "jump"]);
-    has(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.26.1".into(), ["away".into()].into());
+    node_facts(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.26.1".into(), ["away".into()].into());
     assert_eq!(refusals(&hosts), ["back", "", "kubelets", "jump"]);
-    *has(&mut hosts, "node2") = NodeFacts::default();
+    *node_facts(&mut hosts, "node2") = NodeFacts::default();
     assert_eq!(refusals(&hosts), ["back", "", "new", "jump"]);
     hosts.remove(&"node2".into());
     assert_eq!(refusals(&hosts), ["back", "", "absent", "jump"]);
@@ -589,7 +599,7 @@ fn control_plane_nodes_take_snapshots_or_preflight_reports_their_absence() {
 #[test]
 fn the_control_plane_depends_on_a_shared_etcd() {
     let cluster = cluster("1.29.4, etcd: shared");
-    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let bootstrapping = plan(&cluster, &fresh_hosts(&cluster), &Difference::Missing);
     assert!(bootstrapping.steps.iter().all(|step| step.component != "kube-etcd"));
     assert!(waits_for(&bootstrapping, "kubernetes/node2/run", "etcd/node2/run"));
     let (_, rule) = components::capabilities(&cluster).into_iter().find(|(it, _)| *it == Capability::Control).unwrap();
@@ -610,7 +620,7 @@ fn a_new_image_repository_is_used_only_after_its_images_are_pulled() {
     };
     assert_eq!(configured(&hosts), [false, false]);
     assert!(plan(&moved, &hosts, &Difference::None).step("containerd/node1/run").unwrap().needs_replanning());
-    has(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
+    node_facts(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
     assert_eq!(configured(&hosts), [true, true]);
 }
 
@@ -643,9 +653,9 @@ fn image(clusters: &[Cluster]) -> ImageSet {
 
 /// An engine image for these clusters, with Debian 12's versions.
 fn single_image(clusters: &[Cluster]) -> Image {
-    let packaged = |name| Packaged {
+    let packaged = |name| ImagePackage {
         version: if name == "containerd" { "1.6.20~ds1" } else { "3.4.23" }.into(),
-        ..Packaged::default()
+        ..ImagePackage::default()
     };
     let packages =
         components::installed::packages_for(clusters).into_iter().map(|it| (it.name.to_owned(), packaged(it.name)));
@@ -656,7 +666,7 @@ fn single_image(clusters: &[Cluster]) -> Image {
 fn the_runtime_is_installed_unless_the_image_has_it() {
     let cluster = cluster("1.29.4");
     let installed = |image: &ImageSet| {
-        let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(image)));
+        let wanted = per_host(&parts(&cluster, &fresh_hosts(&cluster), None, EngineSource::Image(image)));
         wanted[&"node1".into()].iter().filter(|it| matches!(it, Resource::Package { image: None, .. })).count()
     };
     assert_eq!(installed(&image(&[])), kubernetes::PACKAGES.len());
@@ -667,7 +677,7 @@ fn the_runtime_is_installed_unless_the_image_has_it() {
 fn conntrack_comes_from_the_image_and_an_older_image_needs_no_package_source() {
     let cluster = cluster("1.29.4");
     let sources = |image: Image| {
-        let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(&image.into())));
+        let wanted = per_host(&parts(&cluster, &fresh_hosts(&cluster), None, EngineSource::Image(&image.into())));
         let source = |resource: &Resource| match resource {
             Resource::Package { name, image, .. } if name == "conntrack" => Some(image.is_some()),
             _ => None,

@@ -95,7 +95,7 @@ proptest! {
         let (mut units, rest): (BTreeSet<_>, BTreeSet<_>) = differing.into_iter().partition(|(_, k)| k.starts_with("unit:"));
         prop_assert_eq!(planned(&plan, false), rest.clone());
         // Also expect the units that must restart or reload because another resource changes.
-        for part in desired::parts(&world.cluster, &world.facts, None, desired::Supply::Packages) {
+        for part in desired::parts(&world.cluster, &world.facts, None, desired::EngineSource::Packages) {
             let host = part.host.to_string();
             let changed = part.resources.iter().filter(|r| rest.contains(&(host.clone(), r.key())));
             units.extend(changed.flat_map(Resource::triggers).map(|t| (host.clone(), format!("unit:{}", t.unit))));

@@ -12,7 +12,7 @@ fn cluster(inputs: Option<InstallInputs>) -> Cluster {
 
 #[test]
 fn the_release_follows_all_other_steps_and_carries_no_secret() {
-    let plan = World::of(cluster(Some(InstallInputs::default())), false).plan();
+    let plan = World::new(cluster(Some(InstallInputs::default())), false).plan();
     let release = plan.steps.last().unwrap();
     assert_eq!((release.id.as_str(), &release.blocked), ("release/node1/once", &None));
     assert_eq!(release.needs.len(), plan.steps.len() - 1);
@@ -27,8 +27,8 @@ fn the_release_step_runs_on_any_control_host_and_needs_install_inputs() {
         ids.filter(|id| id.starts_with("release/") && id.ends_with("/once")).collect::<Vec<_>>()
     };
     assert_eq!(
-        releases(World::of(cluster(Some(InstallInputs::default())), false).without("node1")),
+        releases(World::new(cluster(Some(InstallInputs::default())), false).without("node1")),
         ["release/node2/once"]
     );
-    assert!(releases(World::of(cluster(None), false)).is_empty());
+    assert!(releases(World::new(cluster(None), false)).is_empty());
 }

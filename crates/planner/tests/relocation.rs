@@ -5,7 +5,7 @@ use crate::common;
 use crate::common::World;
 use components::ClusterFacts;
 use model::{Cluster, HostName, Preset};
-use planner::desired::Supply;
+use planner::desired::EngineSource;
 use planner::relocation::{moves, plan, refusal};
 use planner::{Plan, check, preflight};
 use wire::{Fact, Note, query};
@@ -76,8 +76,8 @@ fn addresses_in_free_text_may_change_only_to_their_new_values() {
 
 /// A deployed three-node cluster as observed with the edited file.
 fn deployed(edits: &[(&str, &str)]) -> World {
-    let mut world = World::of(edited(Preset::ThreeNode, edits), true);
-    let parts = planner::desired::parts(&world.cluster, &world.facts, None, Supply::Packages);
+    let mut world = World::new(edited(Preset::ThreeNode, edits), true);
+    let parts = planner::desired::parts(&world.cluster, &world.facts, None, EngineSource::Packages);
     for (host, facts) in &mut world.facts {
         facts.cluster = Some(world.cluster.name.clone());
         let resources = parts.iter().filter(|part| part.host == *host).flat_map(|part| &part.resources);
@@ -89,7 +89,7 @@ fn deployed(edits: &[(&str, &str)]) -> World {
 fn steps(world: &World) -> Result<Plan, Note> {
     let view = ClusterFacts { cluster: &world.cluster, facts: &world.facts, recover_with: None };
     let moves = moves(&common::cluster(Preset::ThreeNode), &world.cluster);
-    plan(view, &moves, Supply::Packages, world.plan()).inspect(|plan| assert_eq!(check::check(plan), []))
+    plan(view, &moves, EngineSource::Packages, world.plan()).inspect(|plan| assert_eq!(check::check(plan), []))
 }
 
 fn waits_for(plan: &Plan, later: &str, earlier: &str) -> bool {
@@ -117,7 +117,7 @@ fn etcd_keeps_its_proxies_until_every_member_has_the_new_urls() {
 fn a_rename_stops_only_that_host() {
     let plan = steps(&deployed(&[("node3", "db3")])).unwrap();
     assert!(plan.step("galera/db3/stop").is_some() && plan.step("etcd/db3/reconnect").is_some());
-    assert_eq!(plan.hosts().into_keys().collect::<Vec<_>>(), [&HostName::from("db3")]);
+    assert_eq!(plan.steps_per_host().into_keys().collect::<Vec<_>>(), [&HostName::from("db3")]);
 }
 
 #[test]

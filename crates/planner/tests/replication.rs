@@ -10,14 +10,14 @@ const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
 const UNIT: &str = "unit:mariadb.service";
 
 fn world(settled: bool) -> World {
-    World::of(model::parse(include_str!("../../../examples/replication.yaml")).unwrap(), settled)
+    World::new(model::parse(include_str!("../../../examples/replication.yaml")).unwrap(), settled)
 }
 
 fn with_replica(world: World, host: &str, facts: ReplicaFacts) -> World {
     world.with_fact(host, &FactQuery::Replication, Fact::Replication(Box::new(facts)))
 }
 
-fn run<'p>(plan: &'p Plan, component: &str, host: &str) -> &'p planner::Step {
+fn run_step<'p>(plan: &'p Plan, component: &str, host: &str) -> &'p planner::Step {
     let id = format!("{component}/{host}/run");
     plan.step(&id).unwrap_or_else(|| panic!("no step {id}"))
 }
@@ -36,10 +36,10 @@ fn one_host_bootstraps_if_all_are_reachable() {
     let plan = world(false).plan();
     assert_eq!(initial_members(&plan), ["node1"]);
     assert_eq!(blocked(&plan), [""; 0]);
-    let needs = &run(&plan, "replication", "node2").needs;
+    let needs = &run_step(&plan, "replication", "node2").needs;
     // The server is configured before its agent starts, and the agent starts before the bootstrap.
     assert!(needs.contains(&"agent/node2/run".to_owned()) && needs.contains(&"replication/node1/run".to_owned()));
-    assert!(run(&plan, "agent", "node2").needs.contains(&"replication/node2/configure".to_owned()));
+    assert!(run_step(&plan, "agent", "node2").needs.contains(&"replication/node2/configure".to_owned()));
     let once = plan.step("replication/node1/once").unwrap();
     assert_eq!(once.needs, ["replication/node1/run"], "schemas are made through the primary");
 
@@ -85,7 +85,7 @@ fn data_without_a_record_in_etcd_blocks_the_start() {
     let orphan = ReplicaFacts { data: true, agent: Some(agent), ..ReplicaFacts::default() };
     let mut world = world(true);
     for host in HOSTS {
-        world = with_replica(world, host, orphan.clone()).with(host, UNIT, stopped());
+        world = with_replica(world, host, orphan.clone()).with_difference(host, UNIT, stopped());
     }
     let plan = world.plan();
     assert_eq!(initial_members(&plan), [""; 0]);
@@ -104,7 +104,7 @@ fn recovery_compares_the_logs_of_all_members() {
     let down = |log| ReplicaFacts { log, agent: Some(Status { coordinated: true, ..Status::default() }), ..up("") };
     let recovers = |demoted| {
         let mut world = with_replica(world(true), "node1", up("0-7-230"));
-        world = with_replica(world, "node2", demoted).with("node2", UNIT, stopped());
+        world = with_replica(world, "node2", demoted).with_difference("node2", UNIT, stopped());
         world = with_replica(world, "node3", up("0-7-228"));
         world.recover_with = Some("node1".into());
         world.plan()
@@ -112,7 +112,7 @@ fn recovery_compares_the_logs_of_all_members() {
     assert_eq!(initial_members(&recovers(down(Some(276)))), ["node2"]);
     assert_eq!(initial_members(&recovers(down(Some(12)))), ["node1"]);
     // No server starts before etcd works, because agents may remember a record that no longer exists.
-    let mut world = world(true).with("node2", UNIT, stopped());
+    let mut world = world(true).with_difference("node2", UNIT, stopped());
     world.recover_with = Some("node1".into());
     for host in HOSTS {
         let mut facts = follower(world.cluster.host(&host.into()).unwrap(), "node1");
@@ -129,7 +129,8 @@ fn recovery_compares_the_logs_of_all_members() {
 fn a_known_database_is_never_bootstrapped_again() {
     assert_eq!(world(true).plan().steps, []);
     // A host that lost its data, or a new one: its agent copies the data.
-    let plan = with_replica(world(true), "node3", ReplicaFacts::default()).with("node3", UNIT, stopped()).plan();
+    let plan =
+        with_replica(world(true), "node3", ReplicaFacts::default()).with_difference("node3", UNIT, stopped()).plan();
     assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(
         plan.steps.iter().map(line).collect::<Vec<_>>(),
@@ -138,7 +139,7 @@ fn a_known_database_is_never_bootstrapped_again() {
     // Also while another database host is unreachable.
     let plan = with_replica(world(true), "node3", ReplicaFacts::default())
         .without("node2")
-        .with("node3", UNIT, stopped())
+        .with_difference("node3", UNIT, stopped())
         .plan();
     assert_eq!(blocked(&plan), [""; 0]);
 }
@@ -149,7 +150,7 @@ fn the_primary_is_restarted_last() {
         let mut world = world(true);
         for host in HOSTS {
             let member = follower(world.cluster.host(&host.into()).unwrap(), primary);
-            world = with_replica(world, host, member).with(host, UNIT, pending_effect("restart"));
+            world = with_replica(world, host, member).with_difference(host, UNIT, pending_effect("restart"));
         }
         let plan = world.plan();
         let restarts: Vec<_> = plan.steps.iter().filter(|s| s.component == "replication").collect();

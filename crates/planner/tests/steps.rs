@@ -2,7 +2,7 @@
 
 use crate::common;
 
-use crate::common::{World, changed, edited, line, pending_effect, primary, stopped, was_at};
+use crate::common::{World, changed, edited, line, pending_effect, primary, stopped, stopped_at_seqno};
 use model::Preset;
 use planner::select::{Selection, select};
 use planner::{Plan, Stage};
@@ -10,7 +10,7 @@ use wire::facts::GaleraPosition;
 use wire::{Difference, Fact, FactQuery, Resource};
 
 const KEEPALIVED_CONF: &str = "file:/etc/keepalived/keepalived.conf";
-const KEEPALIVED_ADDITION: &str = "file:/etc/systemd/system/keepalived.service.d/quorate.conf";
+const KEEPALIVED_DROP_IN: &str = "file:/etc/systemd/system/keepalived.service.d/quorate.conf";
 const ETCD_ENV: &str = "file:/etc/quorate/etcd/etcd.env";
 
 fn position(plan: &Plan, id: &str) -> usize {
@@ -108,135 +108,142 @@ fn initial_etcd_and_galera_members_bootstrap_in_parallel() {
 #[test]
 fn only_differences_are_repaired() {
     let settled = || World::settled(Preset::ThreeNode);
-    let cases: &[(&str, World, &[&str])] = &[
-        (
-            "a file that a unit reads at its start",
-            settled().with("node2", ETCD_ENV, edited()),
-            &[
-                "etcd/node2/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
-                "etcd/node2/run: Restart unit:etcd.service <- etcd/node2/configure",
-            ],
-        ),
-        (
-            "a file that a unit can read again",
-            settled().with("node3", "file:/etc/haproxy/haproxy.cfg", edited()),
-            &[
-                "balancer/node3/configure: Change file:/etc/haproxy/haproxy.cfg (drift)",
-                "balancer/node3/run: Reload unit:haproxy.service <- balancer/node3/configure",
-            ],
-        ),
-        (
-            "two files that want a reload",
-            settled().with("node1", KEEPALIVED_CONF, edited()).with("node1", KEEPALIVED_ADDITION, Difference::Missing),
-            &[
-                "vip/node1/configure: Change file:/etc/keepalived/keepalived.conf (drift) Create \
+    let cases: &[(&str, World, &[&str])] =
+        &[
+            (
+                "a file that a unit reads at its start",
+                settled().with_difference("node2", ETCD_ENV, edited()),
+                &[
+                    "etcd/node2/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
+                    "etcd/node2/run: Restart unit:etcd.service <- etcd/node2/configure",
+                ],
+            ),
+            (
+                "a file that a unit can read again",
+                settled().with_difference("node3", "file:/etc/haproxy/haproxy.cfg", edited()),
+                &[
+                    "balancer/node3/configure: Change file:/etc/haproxy/haproxy.cfg (drift)",
+                    "balancer/node3/run: Reload unit:haproxy.service <- balancer/node3/configure",
+                ],
+            ),
+            (
+                "two files that want a reload",
+                settled().with_difference("node1", KEEPALIVED_CONF, edited()).with_difference(
+                    "node1",
+                    KEEPALIVED_DROP_IN,
+                    Difference::Missing,
+                ),
+                &[
+                    "vip/node1/configure: Change file:/etc/keepalived/keepalived.conf (drift) Create \
                  file:/etc/systemd/system/keepalived.service.d/quorate.conf (drift)",
-                "vip/node1/run: Reload unit:keepalived.service <- vip/node1/configure",
-            ],
-        ),
-        (
-            "a file that no unit reads",
-            settled().with("node1", "block:/etc/hosts:demo", edited()),
-            &["names/node1/configure: Change block:/etc/hosts:demo (drift)"],
-        ),
-        (
-            "a restart that is pending since an earlier run",
-            settled().with("node1", "unit:etcd.service", pending_effect("restart")),
-            &["etcd/node1/run: Restart unit:etcd.service (drift)"],
-        ),
-        (
-            "a pending reload, and a change that wants a restart",
-            settled().with("node1", "unit:etcd.service", pending_effect("reload")).with("node1", ETCD_ENV, edited()),
-            &[
-                "etcd/node1/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
-                "etcd/node1/run: Restart unit:etcd.service (drift) <- etcd/node1/configure",
-            ],
-        ),
-        (
-            "a pending restart, and a change that wants a reload",
-            settled().with("node1", "unit:keepalived.service", pending_effect("restart")).with(
-                "node1",
-                "file:/etc/keepalived/keepalived.conf",
-                edited(),
+                    "vip/node1/run: Reload unit:keepalived.service <- vip/node1/configure",
+                ],
             ),
-            &[
-                "vip/node1/configure: Change file:/etc/keepalived/keepalived.conf (drift)",
-                "vip/node1/run: Restart unit:keepalived.service (drift) <- vip/node1/configure",
-            ],
-        ),
-        (
-            "a unit that was stopped manually",
-            settled().with("node1", "unit:nginx.service", stopped()),
-            &["gateway/node1/run: Start unit:nginx.service (drift)"],
-        ),
-        (
-            "a stopped unit whose file differs is only started",
-            settled().with("node1", "unit:nginx.service", stopped()).with(
-                "node1",
-                "file:/etc/nginx/conf.d/quorate.conf",
-                edited(),
+            (
+                "a file that no unit reads",
+                settled().with_difference("node1", "block:/etc/hosts:demo", edited()),
+                &["names/node1/configure: Change block:/etc/hosts:demo (drift)"],
             ),
-            &[
-                "gateway/node1/configure: Change file:/etc/nginx/conf.d/quorate.conf (drift)",
-                "gateway/node1/run: Start unit:nginx.service (drift) <- gateway/node1/configure",
-            ],
-        ),
-        (
-            "a unit that would not start at boot",
-            settled().with("node1", "unit:nginx.service", changed("enabled", "false", "true")),
-            &["gateway/node1/run: Enable unit:nginx.service (drift)"],
-        ),
-        (
-            "a unit that must not run",
-            settled().with("node1", "unit:mariadb.socket", changed("active", "active", "inactive")),
-            &["galera/node1/run: Stop unit:mariadb.socket (drift)"],
-        ),
-        (
-            "something that could not be looked at",
-            settled().with("node1", ETCD_ENV, Difference::Unknown("Input/output error".to_owned())),
-            &[
-                "etcd/node1/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
-                "etcd/node1/run: Restart unit:etcd.service <- etcd/node1/configure",
-            ],
-        ),
-        (
-            "restarts on two hosts take turns",
-            settled().with("node1", "unit:etcd.service", pending_effect("restart")).with(
-                "node3",
-                "unit:etcd.service",
-                pending_effect("restart"),
+            (
+                "a restart that is pending since an earlier run",
+                settled().with_difference("node1", "unit:etcd.service", pending_effect("restart")),
+                &["etcd/node1/run: Restart unit:etcd.service (drift)"],
             ),
-            &[
-                "etcd/node1/run: Restart unit:etcd.service (drift)",
-                "etcd/node3/run: Restart unit:etcd.service (drift) <- etcd/node1/run",
-            ],
-        ),
-        (
-            "reloads do not take turns",
-            settled().with("node1", "unit:haproxy.service", pending_effect("reload")).with(
-                "node3",
-                "unit:haproxy.service",
-                pending_effect("reload"),
+            (
+                "a pending reload, and a change that wants a restart",
+                settled().with_difference("node1", "unit:etcd.service", pending_effect("reload")).with_difference(
+                    "node1",
+                    ETCD_ENV,
+                    edited(),
+                ),
+                &[
+                    "etcd/node1/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
+                    "etcd/node1/run: Restart unit:etcd.service (drift) <- etcd/node1/configure",
+                ],
             ),
-            &[
-                "balancer/node1/run: Reload unit:haproxy.service (drift)",
-                "balancer/node3/run: Reload unit:haproxy.service (drift)",
-            ],
-        ),
-        (
-            "the account that two components share",
-            settled().with("node2", "user:quorate", Difference::Missing),
-            &[
-                "agent/node2/configure: Create user:quorate (drift)",
-                "balancer/node2/configure: Create user:quorate (drift)",
-            ],
-        ),
-        (
-            "the schema of an application",
-            settled().with("node1", "schema:platform", Difference::Missing),
-            &["galera/node1/once: Create schema:platform (drift)"],
-        ),
-    ];
+            (
+                "a pending restart, and a change that wants a reload",
+                settled()
+                    .with_difference("node1", "unit:keepalived.service", pending_effect("restart"))
+                    .with_difference("node1", "file:/etc/keepalived/keepalived.conf", edited()),
+                &[
+                    "vip/node1/configure: Change file:/etc/keepalived/keepalived.conf (drift)",
+                    "vip/node1/run: Restart unit:keepalived.service (drift) <- vip/node1/configure",
+                ],
+            ),
+            (
+                "a unit that was stopped manually",
+                settled().with_difference("node1", "unit:nginx.service", stopped()),
+                &["gateway/node1/run: Start unit:nginx.service (drift)"],
+            ),
+            (
+                "a stopped unit whose file differs is only started",
+                settled().with_difference("node1", "unit:nginx.service", stopped()).with_difference(
+                    "node1",
+                    "file:/etc/nginx/conf.d/quorate.conf",
+                    edited(),
+                ),
+                &[
+                    "gateway/node1/configure: Change file:/etc/nginx/conf.d/quorate.conf (drift)",
+                    "gateway/node1/run: Start unit:nginx.service (drift) <- gateway/node1/configure",
+                ],
+            ),
+            (
+                "a unit that would not start at boot",
+                settled().with_difference("node1", "unit:nginx.service", changed("enabled", "false", "true")),
+                &["gateway/node1/run: Enable unit:nginx.service (drift)"],
+            ),
+            (
+                "a unit that must not run",
+                settled().with_difference("node1", "unit:mariadb.socket", changed("active", "active", "inactive")),
+                &["galera/node1/run: Stop unit:mariadb.socket (drift)"],
+            ),
+            (
+                "something that could not be looked at",
+                settled().with_difference("node1", ETCD_ENV, Difference::Unknown("Input/output error".to_owned())),
+                &[
+                    "etcd/node1/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
+                    "etcd/node1/run: Restart unit:etcd.service <- etcd/node1/configure",
+                ],
+            ),
+            (
+                "restarts on two hosts take turns",
+                settled().with_difference("node1", "unit:etcd.service", pending_effect("restart")).with_difference(
+                    "node3",
+                    "unit:etcd.service",
+                    pending_effect("restart"),
+                ),
+                &[
+                    "etcd/node1/run: Restart unit:etcd.service (drift)",
+                    "etcd/node3/run: Restart unit:etcd.service (drift) <- etcd/node1/run",
+                ],
+            ),
+            (
+                "reloads do not take turns",
+                settled().with_difference("node1", "unit:haproxy.service", pending_effect("reload")).with_difference(
+                    "node3",
+                    "unit:haproxy.service",
+                    pending_effect("reload"),
+                ),
+                &[
+                    "balancer/node1/run: Reload unit:haproxy.service (drift)",
+                    "balancer/node3/run: Reload unit:haproxy.service (drift)",
+                ],
+            ),
+            (
+                "the account that two components share",
+                settled().with_difference("node2", "user:quorate", Difference::Missing),
+                &[
+                    "agent/node2/configure: Create user:quorate (drift)",
+                    "balancer/node2/configure: Create user:quorate (drift)",
+                ],
+            ),
+            (
+                "the schema of an application",
+                settled().with_difference("node1", "schema:platform", Difference::Missing),
+                &["galera/node1/once: Create schema:platform (drift)"],
+            ),
+        ];
     for (case, world, expected) in cases {
         assert_eq!(world.lines(), *expected, "{case}");
     }
@@ -245,7 +252,7 @@ fn only_differences_are_repaired() {
 #[test]
 fn a_restart_is_disruptive_and_a_start_is_not() {
     let disturbs = |difference| {
-        let plan = World::settled(Preset::ThreeNode).with("node2", "unit:etcd.service", difference).plan();
+        let plan = World::settled(Preset::ThreeNode).with_difference("node2", "unit:etcd.service", difference).plan();
         plan.steps[0].disturbs
     };
     assert!(disturbs(pending_effect("restart")));
@@ -260,7 +267,7 @@ fn the_galera_writer_restarts_last() {
     let position = GaleraPosition { writer: Some("node1".to_owned()), ..primary() };
     for host in ["node1", "node2", "node3"] {
         world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(position.clone()));
-        world = world.with(host, "unit:mariadb.service", pending_effect("restart"));
+        world = world.with_difference(host, "unit:mariadb.service", pending_effect("restart"));
     }
     let plan = world.plan();
     let order: Vec<_> = plan.steps.iter().map(|s| s.host.as_str()).collect();
@@ -273,7 +280,9 @@ fn the_galera_writer_restarts_last() {
 
 #[test]
 fn dropped_connections_and_a_missing_backup_directory_are_announced() {
-    let plan = World::settled(Preset::ThreeNode).with("node2", "unit:haproxy.service", pending_effect("reload")).plan();
+    let plan = World::settled(Preset::ThreeNode)
+        .with_difference("node2", "unit:haproxy.service", pending_effect("reload"))
+        .plan();
     let note = wire::Note::new("plan-connections-cut").with("host", "node2").with("step", "balancer/node2/run");
     assert_eq!(plan.remarks, [note]);
 
@@ -283,7 +292,7 @@ fn dropped_connections_and_a_missing_backup_directory_are_announced() {
     let found = |exists| {
         let directory = FactQuery::Directory("/mnt/backup".into());
         let answer = Fact::Directory(wire::DirectoryFacts { exists, own_disk: true });
-        World::of(cluster.clone(), true).with_fact("node2", &directory, answer).plan().remarks
+        World::new(cluster.clone(), true).with_fact("node2", &directory, answer).plan().remarks
     };
     let note = wire::Note::new("plan-backup-missing").with("host", "node2").with("path", "/mnt/backup");
     assert_eq!((found(true), found(false)), (vec![], vec![note]));
@@ -301,13 +310,14 @@ fn only_steps_that_wait_for_an_unreachable_host_refuse_a_multi_step_command() {
     // A step may also wait for a reachable host, which a later pass prepares.
     plan.absent.clear();
     assert_eq!(refusals(&plan), [""; 0]);
-    let unaffected = World::settled(Preset::ThreeNode).without("node3").with("node2", KEEPALIVED_CONF, edited());
+    let unaffected =
+        World::settled(Preset::ThreeNode).without("node3").with_difference("node2", KEEPALIVED_CONF, edited());
     assert_eq!(refusals(&unaffected.plan()), [""; 0]);
 }
 
 #[test]
 fn a_step_awaits_the_probes_of_its_component() {
-    let plan = World::settled(Preset::ThreeNode).with("node2", "unit:etcd.service", stopped()).plan();
+    let plan = World::settled(Preset::ThreeNode).with_difference("node2", "unit:etcd.service", stopped()).plan();
     let awaited: Vec<_> = plan.steps[0].awaits.iter().map(|p| (p.component.as_str(), p.name.as_str())).collect();
     assert_eq!(awaited, [("etcd", "member"), ("etcd", "disk")]);
 }
@@ -329,7 +339,7 @@ fn nothing_is_planned_for_a_host_that_was_not_reached() {
             ("galera/node2/run", "galera-bootstrap-needs-all"),
         ]
     );
-    let without = World::settled(Preset::ThreeNode).without("node1").with("node2", ETCD_ENV, edited());
+    let without = World::settled(Preset::ThreeNode).without("node1").with_difference("node2", ETCD_ENV, edited());
     assert_eq!(
         without.lines(),
         [
@@ -342,8 +352,8 @@ fn nothing_is_planned_for_a_host_that_was_not_reached() {
 #[test]
 fn a_stopped_member_of_a_known_group_just_starts() {
     let world = World::settled(Preset::ThreeNode)
-        .with("node2", "unit:etcd.service", stopped())
-        .with("node3", "unit:mariadb.service", stopped())
+        .with_difference("node2", "unit:etcd.service", stopped())
+        .with_difference("node3", "unit:mariadb.service", stopped())
         .with_fact("node3", &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
     assert_eq!(
         world.lines(),
@@ -355,7 +365,11 @@ fn a_stopped_member_of_a_known_group_just_starts() {
 fn after_a_power_cut_the_most_advanced_member_bootstraps() {
     let mut world = World::settled(Preset::ThreeNode);
     for (host, seqno) in [("node1", 7), ("node2", 9), ("node3", 9)] {
-        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, was_at(seqno));
+        world = world.with_difference(host, "unit:mariadb.service", stopped()).with_fact(
+            host,
+            &FactQuery::Galera,
+            stopped_at_seqno(seqno),
+        );
     }
     let start = "Start unit:mariadb.service (drift)";
     assert_eq!(
@@ -374,10 +388,10 @@ fn after_a_power_cut_the_most_advanced_member_bootstraps() {
 #[test]
 fn the_arbitrator_starts_after_the_galera_members() {
     let cluster = model::parse(include_str!("../../../examples/galera-arbitrator.yaml")).unwrap();
-    let plan = World::of(cluster.clone(), false).plan();
+    let plan = World::new(cluster.clone(), false).plan();
     let needed = needs(&plan, "arbitrator/node3/run");
     assert!(needed.contains(&"galera/node1/run") && needed.contains(&"galera/node2/run"), "{needed:?}");
-    let stopped = World::of(cluster, true).with("node3", "unit:quorate-arbitrator.service", stopped());
+    let stopped = World::new(cluster, true).with_difference("node3", "unit:quorate-arbitrator.service", stopped());
     assert_eq!(stopped.lines(), ["arbitrator/node3/run: Start unit:quorate-arbitrator.service (drift)"]);
 }
 
@@ -385,8 +399,9 @@ fn the_arbitrator_starts_after_the_galera_members() {
 fn with_an_empty_member_the_operator_must_choose_the_bootstrap_host() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
-        let seen = if host == "node2" { Fact::Galera(GaleraPosition::default()) } else { was_at(7) };
-        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, seen);
+        let seen = if host == "node2" { Fact::Galera(GaleraPosition::default()) } else { stopped_at_seqno(7) };
+        world =
+            world.with_difference(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, seen);
         world.facts.get_mut(&host.into()).unwrap().came_up.push("mariadb.service".to_owned());
     }
     let blocked = |world: &World| -> Vec<_> {
@@ -417,7 +432,7 @@ fn engines_that_the_distribution_has_started_bootstrap_too() {
     let mut world = World::fresh(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         for unit in ["unit:etcd.service", "unit:mariadb.service"] {
-            world = world.with(host, unit, Difference::None);
+            world = world.with_difference(host, unit, Difference::None);
         }
         let standalone = GaleraPosition { running: true, unit_active: true, initialised: true, ..Default::default() };
         world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(standalone));
@@ -478,9 +493,9 @@ fn leftovers_are_removed() {
 #[test]
 fn notifiers_are_configured_before_a_service_is_removed() {
     let file = format!("{}  notify: {{ webhook: {{ urlFrom: {{ env: HOOK }} }} }}\n", model::preset(Preset::ThreeNode));
-    let mut world = World::of(model::parse(&file).unwrap(), true)
-        .with("node1", "file:/etc/quorate/notify.json", edited())
-        .with("node2", "file:/etc/quorate/agent.json", edited());
+    let mut world = World::new(model::parse(&file).unwrap(), true)
+        .with_difference("node1", "file:/etc/quorate/notify.json", edited())
+        .with_difference("node2", "file:/etc/quorate/agent.json", edited());
     assert!(!needs(&world.plan(), "agent/node2/run").contains(&"agent/node1/configure"));
     let spec = format!("file:{}", wire::service::spec_file("web").display());
     world.facts.get_mut(&model::HostName::from("node3")).unwrap().owned.push(spec);
@@ -493,7 +508,7 @@ fn notifiers_are_configured_before_a_service_is_removed() {
 fn a_selection_keeps_the_rolling_order() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
-        world = world.with(host, ETCD_ENV, edited());
+        world = world.with_difference(host, ETCD_ENV, edited());
     }
     let only = |names: &[&str], numbers: &[(usize, usize)]| {
         let only = names.iter().map(|w| (*w).to_owned()).collect();
@@ -517,7 +532,7 @@ fn certificates_are_issued_after_the_clock_is_set() {
     let mut cluster = common::cluster(Preset::ThreeNode);
     cluster.time = Some(model::Time { servers: vec![] });
     cluster.firewall = model::Firewall::Managed;
-    let plan = World::of(cluster.clone(), false).plan();
+    let plan = World::new(cluster.clone(), false).plan();
     assert_eq!(planner::check::check(&plan).len(), 0);
     let signing: Vec<_> = plan.steps.iter().filter(|step| step.issues_certificate()).collect();
     assert!(signing.iter().any(|step| step.component == "etcd"));
@@ -537,7 +552,7 @@ fn certificates_are_issued_after_the_clock_is_set() {
         ["preflight-clock-behind seconds=86400"]
     );
     assert_eq!(
-        planner::preflight::certificate_clock_errors(&cluster, &World::of(cluster.clone(), true).plan(), &ahead),
+        planner::preflight::certificate_clock_errors(&cluster, &World::new(cluster.clone(), true).plan(), &ahead),
         []
     );
 }
@@ -550,7 +565,7 @@ fn a_conflicting_time_service_is_refused_instead_of_removed() {
     let query =
         time.queries(&cluster, &cluster.hosts[1]).into_iter().find(|q| matches!(q, FactQuery::Packages(_))).unwrap();
     let installed = Fact::Packages([("systemd-timesyncd".to_owned(), "252".to_owned())].into());
-    let world = World::of(cluster, false).with_fact("node2", &query, installed);
+    let world = World::new(cluster, false).with_fact("node2", &query, installed);
     let refused = planner::preflight::refusals(&world.cluster, &world.facts, None, &Selection::default());
     assert_eq!(refused.iter().map(|found| found.note.code.as_str()).collect::<Vec<_>>(), ["time-rival"]);
 }

@@ -8,7 +8,7 @@ const MARIADB: &str = "unit:mariadb.service";
 const ETCD: &str = "unit:etcd.service";
 
 fn restarted(world: World, unit: &str, hosts: &[&str]) -> World {
-    hosts.iter().fold(world, |world, host| world.with(host, unit, pending_effect("restart")))
+    hosts.iter().fold(world, |world, host| world.with_difference(host, unit, pending_effect("restart")))
 }
 
 fn notes(world: &World) -> Vec<String> {
@@ -26,14 +26,18 @@ fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
         notes(&restarted(three(), ETCD, &["node2"])),
         ["plan-tolerance after=1 before=1 capability=coordination during=0 hosts=node2"]
     );
-    assert_eq!(notes(&three().with("node1", "unit:nginx.service", pending_effect("reload"))), [""; 0]);
-    assert_eq!(notes(&three().with("node1", MARIADB, stopped())), [""; 0], "a start does not lower the tolerance");
+    assert_eq!(notes(&three().with_difference("node1", "unit:nginx.service", pending_effect("reload"))), [""; 0]);
+    assert_eq!(
+        notes(&three().with_difference("node1", MARIADB, stopped())),
+        [""; 0],
+        "a start does not lower the tolerance"
+    );
 }
 
 #[test]
 fn restarting_a_replicated_database_leaves_no_tolerance_for_a_while() {
     let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
-    let notes = notes(&restarted(World::of(cluster, true), MARIADB, &["node1"]));
+    let notes = notes(&restarted(World::new(cluster, true), MARIADB, &["node1"]));
     assert_eq!(notes[0], "plan-tolerance after=1 before=1 capability=database during=0 hosts=node1");
 }
 

@@ -70,8 +70,10 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let database = site.login(ACCOUNT)?;
     let is_compute = |host: &Host| host.roles.contains(&Role::Compute);
     let node = |host: &Host| {
-        let interface =
-            site.at(host).and_then(|host_facts| Some(host_facts.interface()?.to_owned())).filter(|name| name != "br0");
+        let interface = site
+            .host_facts(host)
+            .and_then(|host_facts| Some(host_facts.interface()?.to_owned()))
+            .filter(|name| name != "br0");
         let networks =
             interface.filter(|_| is_compute(host)).map(|name| yaml_string(format!("{name}/br0/{}", host.address)));
         let database = cluster.database_members().iter().any(|member| member.name == host.name);

@@ -58,7 +58,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))
     };
-    let name = addresses::known_as(cluster, endpoint);
+    let name = addresses::preferred_name(cluster, endpoint);
     let mut files = vec![(FILE, file(primary, name.clone(), primary.address.to_string()))];
     let directory = shell::quote(&offline.directory);
     let install =

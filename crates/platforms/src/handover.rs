@@ -17,10 +17,10 @@ use crate::shared::{Catalog, placement};
 /// cluster file, for commands that need it.
 pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
     let mut obstacles = ports::port_conflicts(catalog, site.cluster);
-    match for_installer(site) {
+    match prepare_for_platform(site) {
         Ok(mut handover) if obstacles.is_empty() => {
             let firewall_step = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
-            handover.steps.splice(..0, logins_missing(site, file).into_iter().chain(firewall_step));
+            handover.steps.splice(..0, ssh_access_step(site, file).into_iter().chain(firewall_step));
             return Ok(handover);
         }
         Ok(_) => {}
@@ -29,7 +29,7 @@ pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover,
     Err(obstacles)
 }
 
-fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
+fn prepare_for_platform(site: Site<'_>) -> Result<Handover, Note> {
     match site.cluster.platform.map(|platform| (platform.kind, platform)) {
         Some((_, platform)) if platform.is_rainbond_6() => rainbond6::prepare(site, platform),
         Some((_, platform)) if platform.is_rancher_2() => rancher2::prepare(site, platform),
@@ -50,14 +50,18 @@ pub(super) fn missing_setting(catalog: Catalog, cluster: &Cluster) -> Option<Not
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(catalog.logins(cluster));
     let names = users.chain(rancher2::secret(cluster));
     let passwords = names.map(|name| (name.to_owned(), Secret::new(String::new()))).collect();
-    let why = for_installer(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
+    let why = prepare_for_platform(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
     Some(Note::new("platform-lacks").with_note("why", &why))
 }
 
 /// Queries in addition to preflight: whether the installer host can log in to the nodes (CP-11).
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let runs_installer = installer_host(cluster).is_ok_and(|first| first.name == host.name);
-    if runs_installer { ssh_targets(cluster).map(|target| login(cluster, target).into()).collect() } else { vec![] }
+    if runs_installer {
+        ssh_targets(cluster).map(|target| ssh_login_query(cluster, target).into()).collect()
+    } else {
+        vec![]
+    }
 }
 
 /// The hosts that the installer logs in to. Rancher's servers are started manually, and Helm needs only the API.
@@ -71,7 +75,7 @@ fn destination(host: &Host) -> String {
     format!("{}@{}", host.ssh.user, host.address)
 }
 
-fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
+fn ssh_login_query(cluster: &Cluster, host: &Host) -> Query<Output> {
     let (port, target) = (host.ssh.port.to_string(), destination(host));
     // ocboot uses any key that ssh finds; the other installers use `SSH_KEY`.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
@@ -82,10 +86,11 @@ fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
     query::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect(), None)
 }
 
-fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
+fn ssh_access_step(site: Site<'_>, file: &str) -> Option<Note> {
     let first = installer_host(site.cluster).ok()?;
     let refused = |host: &&Host| {
-        site.at(first).is_some_and(|host_facts| host_facts.fact(&login(site.cluster, host)).is_some_and(Result::is_err))
+        site.host_facts(first)
+            .is_some_and(|host_facts| host_facts.fact(&ssh_login_query(site.cluster, host)).is_some_and(Result::is_err))
     };
     let exec_on = |host: &Host| format!("quorate exec -f {} {} --", shell::quote(file), host.name);
     let on_installer = exec_on(first);

@@ -17,13 +17,13 @@ pub fn platform(cluster: &Cluster) -> Option<Platform> {
 }
 
 /// Whether the platform is installed on Quorate's Kubernetes instead of its own.
-pub fn on_our_kubernetes(cluster: &Cluster) -> bool {
+pub fn on_managed_kubernetes(cluster: &Cluster) -> bool {
     cluster.kubernetes.is_some() && platform(cluster).is_some()
 }
 
 /// Whether the platform keeps data of its own in the etcd of Quorate's Kubernetes.
 pub fn wants_etcd_secret(cluster: &Cluster) -> bool {
-    on_our_kubernetes(cluster) && cluster.platform.is_some_and(Platform::is_etcd_client)
+    on_managed_kubernetes(cluster) && cluster.platform.is_some_and(Platform::is_etcd_client)
 }
 
 /// The argument of Helm's `--version`: the platform's exact release, or the newest patch of its minor version.
@@ -36,7 +36,7 @@ pub(super) fn chart_version(platform: Platform) -> String {
 pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
     let roles: &[Role] = match cluster.platform {
         Some(Platform { kind: PlatformKind::Cloudpods, .. }) => &[Role::Control, Role::Compute],
-        Some(platform) if platform.by_grctl() => &[Role::Control, Role::Gateway, Role::Compute],
+        Some(platform) if platform.is_installed_by_grctl() => &[Role::Control, Role::Gateway, Role::Compute],
         _ => &[Role::Control, Role::Gateway, Role::Compute, Role::Build],
     };
     roles.iter().any(|role| host.roles.contains(role))
@@ -75,5 +75,7 @@ pub fn served_endpoints<'c>(
     // tolerance.
     let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
     let master = cloudpods && host.roles.contains(&Role::Control);
-    cluster.left_to_platform().filter(move |e| serves(catalog, e, host) || (master && e.address_by == Owner::Platform))
+    cluster
+        .platform_served_endpoints()
+        .filter(move |e| serves(catalog, e, host) || (master && e.address_by == Owner::Platform))
 }

@@ -51,15 +51,15 @@ pub struct Compute(pub Catalog);
 declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
 
 /// The database account that is created for the platform's installer.
-pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
+pub fn installer_account(cluster: &Cluster) -> Option<&'static str> {
     accounts::installer(cluster).map(|_| accounts::INSTALLER)
 }
 
 fn deployable(cluster: &Cluster) -> Deployable {
     match cluster.platform.map(|p| p.kind) {
-        Some(PlatformKind::Kubernetes) => Deployable::Later,
+        Some(PlatformKind::Kubernetes) => Deployable::NotYetSupported,
         Some(PlatformKind::Cloudpods | PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Dce) | None => {
-            Deployable::Elsewhere
+            Deployable::External
         }
     }
 }
@@ -85,7 +85,7 @@ impl Component for Platform {
     }
 
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
-        installers_login(cluster).into_iter().collect()
+        installer_account(cluster).into_iter().collect()
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {

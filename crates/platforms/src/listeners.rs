@@ -17,7 +17,7 @@ pub struct Listeners(pub Catalog);
 declare_component!(Listeners, DESCRIPTOR, [FailureModel, Monitoring]);
 
 /// The name of the probe for one port of an endpoint.
-pub fn listener(endpoint: &Endpoint, port: u16) -> String {
+pub fn listener_probe_name(endpoint: &Endpoint, port: u16) -> String {
     format!("listens-{}-{port}", endpoint.name)
 }
 
@@ -26,8 +26,8 @@ fn listener_probes(catalog: Catalog, cluster: &Cluster, host: &Host, notes: bool
         let (address, seen) = (SocketAddr::new(host.address, port), Path::new(wire::SEEN_DIR).join(port.to_string()));
         Probe {
             component: ID.to_owned(),
-            name: listener(endpoint, port),
-            kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(page::answers(cluster, host, port)) },
+            name: listener_probe_name(endpoint, port),
+            kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(page::health_probe(cluster, host, port)) },
         }
     };
     served_endpoints(catalog, cluster, host)
@@ -56,13 +56,13 @@ impl Component for Listeners {
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
-        Deployable::Elsewhere
+        Deployable::External
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
         served_endpoints(self.0, cluster, host)
             .flat_map(|endpoint| &endpoint.ports)
-            .map(|port| Port::Theirs(*port, Caller::Clients))
+            .map(|port| Port::ExternalTcp(*port, Caller::Clients))
             .collect()
     }
 }
@@ -76,7 +76,7 @@ impl FailureModel for Listeners {
                 cluster.hosts.iter().filter(|h| serves(self.0, endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
             (!up.is_empty()).then(|| (self.0.endpoint_capability(endpoint), Rule::Any(up)))
         };
-        cluster.left_to_platform().filter(|e| !is_managed_vip(e)).filter_map(rule).collect()
+        cluster.platform_served_endpoints().filter(|e| !is_managed_vip(e)).filter_map(rule).collect()
     }
 }
 

@@ -41,7 +41,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
             vec![(gateway, &WEB[..]), (gateway, own), (gateway, &RAINBOND)]
         }
         Some(PlatformKind::Rainbond) => {
-            let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
+            let grctl = control && cluster.platform.is_some_and(Platform::is_installed_by_grctl);
             let own =
                 [(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway || control, &RAINBOND), (grctl, &GRCTL)];
             [&kubernetes[..], &own].concat()
@@ -62,7 +62,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
 /// The ports that both the platform and one of Quorate's components need on a host, each with that component.
 pub(super) fn shared_ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
     let platform_ports = ports(catalog, cluster, host);
-    let components = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+    let components = catalog.on_host(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Supported);
     // A service may be the platform's own server.
     let components = components.filter(|c| c.id() != ids::SERVICE);
     let components = components.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));

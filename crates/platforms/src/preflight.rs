@@ -57,7 +57,7 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
     notes.extend(registry::problem(host_facts));
     notes.extend(ports_in_use(catalog, host_facts));
     let mut found: Vec<_> =
-        notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
+        notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, is_cluster_wide: false }).collect();
     // On Quorate's own Kubernetes, the runtime component reports it.
     found.extend(forwarding_override(host_facts).filter(|_| host_facts.cluster.kubernetes.is_none()));
     if host_facts.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == host_facts.host.name) {
@@ -69,7 +69,7 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
         found.extend(port_conflicts(catalog, host_facts.cluster).into_iter().chain(file_notes).map(|note| Finding {
             severity: Severity::Warning,
             note,
-            of_cluster: true,
+            is_cluster_wide: true,
         }));
     }
     found
@@ -102,7 +102,7 @@ fn ports_in_use(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Note> {
 
 #[cfg(test)]
 mod tests {
-    use wire::facts::Listening;
+    use wire::facts::ListeningSocket;
     use wire::{Fact, Facts};
 
     use super::*;
@@ -118,7 +118,7 @@ mod tests {
     fn unmet_kubernetes_prerequisites_are_reported() {
         let cluster = model::parse(include_str!("../../../examples/rainbond-5.17-external.yaml")).unwrap();
         let warnings = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
-            let listens = |(port, process): &(u16, &str)| Listening {
+            let listens = |(port, process): &(u16, &str)| ListeningSocket {
                 address: [0, 0, 0, 0].into(),
                 port: *port,
                 process: (*process).to_owned(),

@@ -39,7 +39,7 @@ fn nbd() -> Query<Option<Note>> {
 pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
     match platform.kind {
         PlatformKind::Cloudpods => vec![processors().into(), nbd().into(), command_line().into()],
-        _ if platform.by_grctl() => vec![processors().into(), overcommit().into(), root_size().into()],
+        _ if platform.is_installed_by_grctl() => vec![processors().into(), overcommit().into(), root_size().into()],
         _ => vec![],
     }
 }
@@ -53,14 +53,14 @@ fn count_cpus(list: &str) -> Option<u32> {
     list.trim().split(',').map(count_range).sum()
 }
 
-fn text<'a>(host_facts: HostFacts<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
+fn last_word<'a>(host_facts: HostFacts<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
     host_facts.fact(query)?.as_ref()?.split_whitespace().last()
 }
 
 /// Reports a host that has too few CPUs or too little memory.
 fn undersized(host_facts: HostFacts<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
     let (processors, mib) =
-        (text(host_facts, &processors()).and_then(count_cpus).unwrap_or(wanted), host_facts.facts.memory_mib);
+        (last_word(host_facts, &processors()).and_then(count_cpus).unwrap_or(wanted), host_facts.facts.memory_mib);
     let note = || Note::new(code).with("processors", processors).with("mib", mib).with("wanted", wanted_mib);
     (processors < wanted || mib < wanted_mib).then(note)
 }
@@ -78,7 +78,7 @@ pub(super) fn unmet_prerequisites(host_facts: HostFacts<'_>) -> Vec<Note> {
     let found = match platform.kind {
         PlatformKind::Cloudpods if host_facts.cluster.kubernetes.is_some() => vec![],
         PlatformKind::Cloudpods => unmet_for_ocboot(host_facts, platform).into(),
-        _ if platform.by_grctl() => unmet_for_grctl(host_facts, control).into(),
+        _ if platform.is_installed_by_grctl() => unmet_for_grctl(host_facts, control).into(),
         PlatformKind::Dce => vec![undersized(host_facts, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
         // The usable memory of an 8 GB host.
         PlatformKind::Rancher if control && !platform.is_rancher_2() => {
@@ -143,7 +143,7 @@ fn unmet_for_grctl(host_facts: HostFacts<'_>, control: bool) -> [Option<Note>; 5
         root.filter(|_| first)
             .map(|gib| Note::new("platform-grctl-disk").with("gib", gib).with("wanted", GRCTL_ROOT_GIB)),
         (first && in_docker_subnet).then(|| Note::new("platform-grctl-address")),
-        (text(host_facts, &overcommit()) == Some("2"))
+        (last_word(host_facts, &overcommit()) == Some("2"))
             .then(|| Note::new("platform-grctl-overcommit").with("lines", "sysctl vm.overcommit_memory=0")),
     ]
 }

@@ -11,11 +11,11 @@ use wire::{Note, shell};
 
 use super::installer::{installer_host, is_node};
 use super::ranges;
-use super::site::{Handover, Login, SSH_KEY, Site, quoting_warning, yaml_string};
+use super::site::{DatabaseLogin, Handover, SSH_KEY, Site, quoting_warning, yaml_string};
 use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
-const PASSWORD: &str = "database-password";
+const PASSWORD_FILE: &str = "database-password";
 /// Its storage class is `nfs-client`, as the guide requires (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 pub(super) const NFS_CLASS: &str = "nfs-client";
@@ -114,7 +114,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
             shell::quote(&gateway)
         ),
         format!(
-            "  --enable-exdb true --exdb-host {} --exdb-port {} --exdb-user {} --exdb-passwd \"$(cat {PASSWORD})\"",
+            "  --enable-exdb true --exdb-host {} --exdb-port {} --exdb-user {} --exdb-passwd \"$(cat {PASSWORD_FILE})\"",
             shell::quote(&database.host),
             database.port,
             shell::quote(database.user)
@@ -143,7 +143,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
         Note::new("handover-grctl-console"),
     ];
     let steps = quoting_warning(&database).into_iter().chain(steps).collect();
-    Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
+    Ok(Handover { files: vec![(PASSWORD_FILE, database.password.clone())], steps })
 }
 
 /// The step that creates a storage class over an NFS export.
@@ -162,7 +162,7 @@ pub(super) fn provisioner_step(site: Site<'_>) -> Result<Note, Note> {
 /// The user and password of the external registry.
 fn registry_account(site: Site<'_>) -> Option<(&str, &str)> {
     let (service, _) = super::registry::registry_service(site.cluster)?;
-    let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
+    let password = site.passwords.get(&service.secret_name(model::ACCOUNT_SECRET))?;
     Some((&service.account.as_ref()?.user, password.expose()))
 }
 
@@ -186,7 +186,7 @@ pub(super) fn registry_address(cluster: &Cluster) -> Option<IpAddr> {
 /// The template variables that the charts of 5.17 and 6 have in common.
 pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
     let (cluster, endpoint) = (site.cluster, site.endpoint(model::PLATFORM)?);
-    let (region, console) = (site.login_to("region")?, site.login_to("console")?);
+    let (region, console) = (site.login_for_schema("region")?, site.login_for_schema("console")?);
     let node = |host: &Host| {
         let role_names: [(&[Role], _); 3] = [
             (&[Role::Control], "controlplane"),
@@ -199,7 +199,7 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
         }
     };
     let nodes = |hosts: Vec<&Host>| hosts.into_iter().map(node).collect::<Vec<_>>();
-    let login = |login: &Login<'_>| {
+    let login = |login: &DatabaseLogin<'_>| {
         context! { host => yaml_string(&login.host), port => login.port, user => yaml_string(login.user), password => yaml_string(login.password.expose()) }
     };
     let registry = super::registry::registry_service(cluster).map(|(_, address)| address);

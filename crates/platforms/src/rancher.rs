@@ -25,7 +25,7 @@ fn has_galera(cluster: &Cluster) -> bool {
 
 /// Reports a Rancher service that is too old for the cluster's database, by its image tag or else the platform's
 /// version.
-pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
+pub fn check_image_version(cluster: &Cluster, service: &Service) -> Option<Note> {
     let Program::Image { reference, .. } = &service.run.as_ref()?.program else { return None };
     let (_, tag) = reference
         .split('@')
@@ -47,7 +47,7 @@ pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
 
 /// The manual form of Rancher's migration `core-100`, because MariaDB parses its `ADD system` as the start of `ADD
 /// SYSTEM VERSIONING` (rancher/rancher#12087).
-fn migration() -> Note {
+fn migration_step() -> Note {
     let change = |(table, number)| {
         format!(
             "ALTER TABLE {SCHEMA}.{table} ADD COLUMN `system` BIT NOT NULL DEFAULT 0;\n\
@@ -69,7 +69,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     if galera && patch < STRICT_ENFORCING_SINCE {
         return Err(Note::new("handover-rancher-version").with("oldest", format!("1.6.{STRICT_ENFORCING_SINCE}")));
     }
-    let database = site.login_to(SCHEMA)?;
+    let database = site.login_for_schema(SCHEMA)?;
     // A container does not read its host's /etc/hosts.
     let (name, add_host) = match database.host.parse::<IpAddr>() {
         Ok(address) => (DATABASE_HOST.to_owned(), format!(" --add-host {DATABASE_HOST}:{address}")),
@@ -103,7 +103,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         database.password.expose()
     );
     let mut steps = cluster.with_role(Role::Control).into_iter().enumerate().map(step);
-    let first = steps.next().into_iter().chain((!cluster.database_members().is_empty()).then(migration));
+    let first = steps.next().into_iter().chain((!cluster.database_members().is_empty()).then(migration_step));
     let steps = quoting_warning(&database)
         .into_iter()
         .chain(first)

@@ -22,7 +22,7 @@ const VALUES: &str = "rancher-values.yaml";
 const SERVICE: &str = "rancher-service.yaml";
 /// `stable` lacks the first releases of each minor version.
 pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
-pub(super) const PASSWORD: &str = "rancher/bootstrap-password";
+pub(super) const PASSWORD_SECRET: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
 /// The first version whose webhook chart has a replica count setting.
 pub(super) const REPLICATED_WEBHOOK_SINCE: (u32, u32) = (2, 15);
@@ -31,7 +31,7 @@ const AFFINITY_PER_REVISION: u32 = 31;
 
 /// The name of the generated bootstrap password among the cluster's secrets.
 pub(super) fn secret(cluster: &Cluster) -> Option<&'static str> {
-    cluster.platform.filter(|platform| platform.is_rancher_2()).map(|_| PASSWORD)
+    cluster.platform.filter(|platform| platform.is_rancher_2()).map(|_| PASSWORD_SECRET)
 }
 
 /// Whether clients reach Rancher at the control plane nodes' own addresses, because the endpoint has no virtual IP.
@@ -43,7 +43,7 @@ pub(super) fn uses_host_addresses(cluster: &Cluster) -> bool {
 pub(super) fn hostname(cluster: &Cluster) -> Result<String, Note> {
     let missing = || Note::new("handover-needs-endpoint").with("endpoint", model::CONTROL);
     let endpoint = cluster.endpoint(model::CONTROL).ok_or_else(missing)?;
-    let name = if endpoint.names.is_empty() { addresses::address } else { addresses::known_as };
+    let name = if endpoint.names.is_empty() { addresses::address } else { addresses::preferred_name };
     Ok(name(cluster, endpoint))
 }
 
@@ -66,7 +66,7 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
     let kubernetes = cluster.kubernetes.as_ref().ok_or_else(|| Note::new("handover-needs-kubernetes"))?;
     let endpoint = site.endpoint(model::CONTROL)?;
     let password =
-        site.passwords.get(PASSWORD).ok_or_else(|| Note::new("handover-no-password").with("user", "admin"))?;
+        site.passwords.get(PASSWORD_SECRET).ok_or_else(|| Note::new("handover-no-password").with("user", "admin"))?;
     let (hostname, replicas) = (hostname(cluster)?, cluster.workers().len().min(MAX_REPLICAS));
     let registry = registry::registry_service(cluster).map(|(_, address)| address);
     // Before 2.12.3, the chart does not apply `systemDefaultRegistry` to Rancher's own image.
@@ -100,8 +100,9 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     );
     let forward = matches!(endpoint.kind, EndpointKind::External { .. })
         .then(|| Note::new("handover-rancher2-forward").with("address", site.address(endpoint)));
-    let mut steps =
-        vec![Note::new("handover-rancher2-ca").with("host", &installer_host(cluster)?.name).with("lines", ca())];
+    let mut steps = vec![
+        Note::new("handover-rancher2-ca").with("host", &installer_host(cluster)?.name).with("lines", ca_commands()),
+    ];
     steps.extend(is_air_gapped(cluster).then(|| Note::new("handover-rancher2-air-gapped")));
     steps.push(Note::new("handover-rancher2-install").with("lines", install));
     steps.extend((cluster.workers().len() < 2).then(|| Note::new("handover-console-one-node")));
@@ -111,7 +112,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
 }
 
 /// Rancher signs its certificate with `tls-rancher`, and hands `tls-ca` to its agents.
-fn ca() -> String {
+fn ca_commands() -> String {
     let kubectl = format!("kubectl -n {NAMESPACE} create secret");
     [
         "(umask 077; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 \\",

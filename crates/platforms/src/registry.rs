@@ -1,6 +1,6 @@
 //! Checks Rainbond's external image registry. Every node must reach it over HTTPS and trust its certificate (R517-11).
 
-use model::{Capability, Cluster, PlatformKind, Service, ServicePlace};
+use model::{Capability, Cluster, PlatformKind, Service, ServicePlacement};
 use wire::query::{self, Page, Query};
 use wire::{FactQuery, Note};
 
@@ -9,18 +9,20 @@ use crate::component::HostFacts;
 /// The service that represents the registry, and its address.
 pub(super) fn registry_service(cluster: &Cluster) -> Option<(&Service, &String)> {
     cluster.services.iter().find_map(|service| match &service.place {
-        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
+        ServicePlacement::External { address } if service.capability == Capability::Artifacts => {
+            Some((service, address))
+        }
         _ => None,
     })
 }
 
 /// The registry's `/v2/` URL and its query. `None` with an image proxy, because the host may have no direct route.
 fn page(cluster: &Cluster) -> Option<(String, Query<Page>)> {
-    cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.by_grctl())?;
+    cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.is_installed_by_grctl())?;
     let (_, address) =
         registry_service(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
     // containerd is configured for it, so the host's CAs do not matter.
-    if let Some(registry) = cluster.image_registry(address).filter(|registry| registry.has_own_transport()) {
+    if let Some(registry) = cluster.image_registry(address).filter(|registry| registry.has_custom_transport()) {
         let url = format!("{}/v2/", registry.url());
         return Some((url.clone(), query::page(url)));
     }

@@ -32,7 +32,7 @@ pub struct Site<'a> {
 }
 
 /// The platform's database address and credentials.
-pub(super) struct Login<'a> {
+pub(super) struct DatabaseLogin<'a> {
     pub host: String,
     pub port: u16,
     pub user: &'a str,
@@ -40,7 +40,7 @@ pub(super) struct Login<'a> {
 }
 
 impl<'a> Site<'a> {
-    pub(super) fn at(self, host: &'a Host) -> Option<HostFacts<'a>> {
+    pub(super) fn host_facts(self, host: &'a Host) -> Option<HostFacts<'a>> {
         Some(HostFacts { cluster: self.cluster, host, facts: self.facts.get(&host.name)? })
     }
 
@@ -54,7 +54,7 @@ impl<'a> Site<'a> {
     }
 
     /// The login for `account`. An external database has a single account for everything.
-    pub(super) fn login(self, account: &'a str) -> Result<Login<'a>, Note> {
+    pub(super) fn login(self, account: &'a str) -> Result<DatabaseLogin<'a>, Note> {
         let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
         let (host, port, user) = if let DatabaseMode::External { host, port, user, .. } = &database.mode {
             (host.clone(), *port, user.as_str())
@@ -63,11 +63,11 @@ impl<'a> Site<'a> {
             (self.address(endpoint), endpoint.ports.first().copied().unwrap_or(model::DATABASE_PORT), account)
         };
         let password = self.passwords.get(user).ok_or_else(|| Note::new("handover-no-password").with("user", user))?;
-        Ok(Login { host, port, user, password })
+        Ok(DatabaseLogin { host, port, user, password })
     }
 
     /// The login of the account that owns `schema`.
-    pub(super) fn login_to(self, schema: &str) -> Result<Login<'a>, Note> {
+    pub(super) fn login_for_schema(self, schema: &str) -> Result<DatabaseLogin<'a>, Note> {
         let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
         let found = database.schemas.iter().find(|s| s.name == schema);
         self.login(&found.ok_or_else(|| Note::new("handover-needs-schema").with("schema", schema))?.user)
@@ -76,7 +76,7 @@ impl<'a> Site<'a> {
 
 /// Warns about a password that needs quoting. ocboot, its chart, grctl and Rancher's image insert it unquoted into
 /// scripts and YAML.
-pub(super) fn quoting_warning(login: &Login<'_>) -> Option<Note> {
+pub(super) fn quoting_warning(login: &DatabaseLogin<'_>) -> Option<Note> {
     let password = login.password.expose();
     let is_text = !password.starts_with(['@', '%', ',']) && password.parse::<f64>().is_err();
     let harmless = is_text && password.chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));

@@ -9,18 +9,20 @@ use std::{env, fs, io};
 
 use xxhash_rust::xxh64::Xxh64;
 
-const OVERRIDE: &str = "QUORATE_BUILD_ID";
+const OVERRIDE_VARIABLE: &str = "QUORATE_BUILD_ID";
 /// The parts of a crate that are compiled into the binary.
 const CRATE_SOURCES: [&str; 4] = ["Cargo.toml", "assets", "locales", "src"];
 
 pub fn embed() -> io::Result<()> {
-    println!("cargo:rerun-if-env-changed={OVERRIDE}");
-    let id = match env::var(OVERRIDE) {
+    println!("cargo:rerun-if-env-changed={OVERRIDE_VARIABLE}");
+    let id = match env::var(OVERRIDE_VARIABLE) {
         Ok(id) if !id.is_empty() => id,
         _ => format!("{}+{:016x}", env!("CARGO_PKG_VERSION"), hash_sources()?),
     };
     if id.len() > 64 || !id.chars().all(|c| c.is_ascii_alphanumeric() || ".+-_".contains(c)) {
-        return Err(io::Error::other(format!("{OVERRIDE} may have at most 64 letters, digits and characters of .+-_")));
+        return Err(io::Error::other(format!(
+            "{OVERRIDE_VARIABLE} may have at most 64 letters, digits and characters of .+-_"
+        )));
     }
     println!("cargo:rustc-env=QUORATE_EMBEDDED_BUILD_ID={id}");
     Ok(())

@@ -10,7 +10,7 @@ use std::{env, fs, io};
 /// The libraries that Rust's standard library links on Linux with glibc, apart from `libgcc_s`.
 const LIBRARIES: [&str; 6] = ["c", "m", "rt", "util", "pthread", "dl"];
 
-pub fn statically() -> io::Result<()> {
+pub fn configure_static() -> io::Result<()> {
     let variable = |name: &str| env::var(name).unwrap_or_default();
     let is_gnu = variable("CARGO_CFG_TARGET_OS") == "linux" && variable("CARGO_CFG_TARGET_ENV") == "gnu";
     let is_static = variable("CARGO_CFG_TARGET_FEATURE").split(',').any(|feature| feature == "crt-static");
@@ -23,7 +23,7 @@ pub fn statically() -> io::Result<()> {
     if !is_gnu || is_static {
         return Ok(());
     }
-    if !there("libc.a") {
+    if !has_library("libc.a") {
         println!(
             "cargo:warning=no static C library found (libc.a, in libc6-dev on Debian and glibc-static \
              elsewhere): the binary will work only on hosts whose C library is as new as this machine's"
@@ -42,7 +42,7 @@ pub fn statically() -> io::Result<()> {
 
 /// `cc -print-file-name` prints an absolute path only if it finds the library.
 #[allow(clippy::disallowed_methods)] // runs the compiler on the build machine
-fn there(library: &str) -> bool {
+fn has_library(library: &str) -> bool {
     let result = Command::new("cc").arg(format!("-print-file-name={library}")).output();
     result.is_ok_and(|output| Path::new(String::from_utf8_lossy(&output.stdout).trim()).is_absolute())
 }

@@ -5,5 +5,5 @@ mod link;
 
 fn main() -> std::io::Result<()> {
     build_id::embed()?;
-    link::statically()
+    link::configure_static()
 }

@@ -38,7 +38,7 @@ pub fn of_state(state: State) -> ExitCode {
 }
 
 pub fn of_run(report: &Report) -> ExitCode {
-    if report.complete() { of_state(report.health.state) } else { ExitCode::from(FAILED) }
+    if report.is_complete() { of_state(report.health.state) } else { ExitCode::from(FAILED) }
 }
 
 pub fn of_removal(removed: &ops::node::Removed) -> ExitCode {

@@ -22,13 +22,13 @@ use ops::Failure;
 use wire::Note;
 
 use crate::cli::{Cli, Command};
-use crate::output::log;
+use crate::output::init_logging;
 use crate::terminal::block_on;
 
 fn main() -> ExitCode {
     // keepalived runs `quorate verdict` once a second on every host, so handle it before any other setup.
     let argv = usage::normalize_dashes(std::env::args_os());
-    if let Some(code) = linux::answer_verdict(&argv) {
+    if let Some(code) = linux::try_run_verdict(&argv) {
         return code;
     }
     // This is the only crypto provider compiled in. Installing it twice is harmless.
@@ -115,7 +115,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Export(export) => commands::export::run(&export, texts),
         Command::Service(action) => commands::service::run(&action, texts),
         Command::Storage(action) => {
-            log();
+            init_logging();
             commands::storage::run(&action, texts)
         }
         Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
@@ -133,7 +133,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Snapshot(args) => block_on(commands::snapshot::run(args.action, texts)),
         Command::Lab(args) => linux::run_lab(args, texts),
         Command::Watch { file } => {
-            log();
+            init_logging();
             commands::notify::watch(&file, texts)
         }
         Command::OnHost(command) => linux::run_on_host(command),

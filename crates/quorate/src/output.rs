@@ -45,7 +45,7 @@ pub fn err(text: Arguments<'_>) {
 }
 
 /// Whether standard output is closed. A closed pipe is detected without a write.
-pub fn closed() -> bool {
+pub fn is_closed() -> bool {
     if has_no_reader(std::io::stdout().as_fd()) {
         let _ = CLOSED.set(ErrorKind::BrokenPipe.into());
     }
@@ -68,7 +68,7 @@ pub fn write_error() -> Option<&'static Error> {
 }
 
 /// Logs to standard error without timestamps, which the journal adds.
-pub fn log() {
+pub fn init_logging() {
     let lines = tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).without_time().compact();
     lines.log_internal_errors(false).init();
 }

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::health::{ComponentHealth, Health, HostHealth, State};
 use wire::Note;
 
-use crate::status::{distinct, is_running, maintenance, possibly_lost};
+use crate::status::{is_running, maintenance_remarks, merge_similar, possibly_lost};
 use crate::words;
 
 /// The code of the remark that the observer's own host may be the one that is cut off.
@@ -36,7 +36,7 @@ pub struct Advice {
 pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> {
     let general = |note: Note| Advice { host: None, text: texts.note(&note), note };
     let in_maintenance: BTreeSet<&str> =
-        maintenance(health).filter_map(|note| Some(note.args.get("host")?.as_str())).collect();
+        maintenance_remarks(health).filter_map(|note| Some(note.args.get("host")?.as_str())).collect();
     let unreachable: Vec<&HostHealth> = health.hosts.iter().filter(|host| !host.reached).collect();
     // A host in maintenance is expected to be down, unless clients need it now.
     let missing =
@@ -107,7 +107,7 @@ fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
     let platform_notes = health.platform.iter().flat_map(|check| &check.notes);
     let mut listed = BTreeSet::new();
     let notes = component_notes.filter(|(host, _)| !yielding.contains(host)).chain(platform_notes);
-    let merged = distinct(notes.filter(|finding| listed.insert(*finding)), health, texts).into_iter();
+    let merged = merge_similar(notes.filter(|finding| listed.insert(*finding)), health, texts).into_iter();
     merged.map(|(host, note, text)| Advice { host: Some(host.clone()), note: note.clone(), text }).collect()
 }
 

@@ -1,8 +1,8 @@
 //! The results of a backup and of a restore.
 
-use messages::{Texts, clock};
+use messages::{Texts, format_utc};
 use wire::backup::{ListedBackup, Restored};
-use wire::transfer::size;
+use wire::transfer::format_size;
 
 use crate::{Line, Tone};
 
@@ -16,8 +16,8 @@ pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Li
     let arguments = [
         ("backup", record.name.clone()),
         ("host", record.host.clone()),
-        ("size", size(record.stored_bytes)),
-        ("raw", size(record.raw_bytes)),
+        ("size", format_size(record.stored_bytes)),
+        ("raw", format_size(record.raw_bytes)),
         ("seconds", (record.ended_s - record.begun_s).to_string()),
     ];
     let mut lines = vec![Line::new(Tone::Good, "backup-taken", &arguments, texts)];
@@ -48,7 +48,8 @@ pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
     if let Some(source) = &restored.binlogs_of {
         arguments.push(("binlogs", restored.binlogs.to_string()));
         arguments.push(("of", source.clone()));
-        arguments.push(("at", restored.reached_s.map_or_else(|| "-".to_owned(), |s| clock(s.saturating_mul(1000)))));
+        arguments
+            .push(("at", restored.reached_s.map_or_else(|| "-".to_owned(), |s| format_utc(s.saturating_mul(1000)))));
         add(Tone::Plain, "restore-replayed", &arguments);
     }
     if let Some(saved) = &restored.saved_as {

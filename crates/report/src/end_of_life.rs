@@ -12,22 +12,22 @@ type Series = (u32, u32);
 /// Later ones have no date yet.
 struct Schedule {
     project: &'static str,
-    ends: &'static [(Series, Date)],
+    end_of_life: &'static [(Series, Date)],
 }
 
 const KUBERNETES: Schedule = Schedule {
     project: "Kubernetes",
-    ends: &[
+    end_of_life: &[
         ((1, 33), date!(2026 - 06 - 28)),
         ((1, 34), date!(2026 - 10 - 27)),
         ((1, 35), date!(2027 - 02 - 28)),
         ((1, 36), date!(2027 - 06 - 28)),
     ],
 };
-const ETCD: Schedule = Schedule { project: "etcd", ends: &[((3, 5), date!(2027 - 07 - 08))] };
+const ETCD: Schedule = Schedule { project: "etcd", end_of_life: &[((3, 5), date!(2027 - 07 - 08))] };
 const CONTAINERD: Schedule = Schedule {
     project: "containerd",
-    ends: &[
+    end_of_life: &[
         ((1, 7), date!(2026 - 09 - 30)),
         ((2, 0), date!(2027 - 03 - 31)),
         ((2, 1), date!(2026 - 07 - 03)),
@@ -37,19 +37,19 @@ const CONTAINERD: Schedule = Schedule {
 };
 
 impl Schedule {
-    fn has_ended(&self, series: Series, today: Date) -> bool {
-        self.ends.iter().find(|(known, _)| *known >= series).is_some_and(|(_, end)| *end < today)
+    fn is_end_of_life(&self, series: Series, today: Date) -> bool {
+        self.end_of_life.iter().find(|(known, _)| *known >= series).is_some_and(|(_, end)| *end < today)
     }
 }
 
 /// One warning for all series that are past their end of life. Distribution packages are omitted, because their vendor
 /// maintains them.
 pub fn warning(cluster: &Cluster, today: Date, texts: &Texts) -> Option<String> {
-    let ended = ended(cluster, today);
+    let ended = end_of_life_series(cluster, today);
     (!ended.is_empty()).then(|| texts.get("end-of-life", &[("versions", ended.join(", "))]))
 }
 
-fn ended(cluster: &Cluster, today: Date) -> Vec<String> {
+fn end_of_life_series(cluster: &Cluster, today: Date) -> Vec<String> {
     let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
     let versions = [
         (KUBERNETES, Some((1, kubernetes.minor))),
@@ -57,7 +57,7 @@ fn ended(cluster: &Cluster, today: Date) -> Vec<String> {
         (CONTAINERD, kubernetes.upstream.runtime.map(|runtime| runtime.containerd.series())),
     ];
     let name_if_ended = |(schedule, series): (Schedule, Option<Series>)| {
-        let (major, minor) = series.filter(|series| schedule.has_ended(*series, today))?;
+        let (major, minor) = series.filter(|series| schedule.is_end_of_life(*series, today))?;
         Some(format!("{} {major}.{minor}", schedule.project))
     };
     versions.into_iter().filter_map(name_if_ended).collect()
@@ -86,8 +86,8 @@ mod tests {
             settings.upstream.etcd = Version::parse(etcd);
             settings.upstream.runtime =
                 Version::parse(containerd).map(|containerd| RuntimeVersions { containerd, ..runtime });
-            assert_eq!(ended(&cluster, today).join(", "), expected, "1.{minor} on {today}");
+            assert_eq!(end_of_life_series(&cluster, today).join(", "), expected, "1.{minor} on {today}");
         }
-        assert!(ended(&model::parse(model::preset(Preset::ThreeNode)).unwrap(), Date::MAX).is_empty());
+        assert!(end_of_life_series(&model::parse(model::preset(Preset::ThreeNode)).unwrap(), Date::MAX).is_empty());
     }
 }

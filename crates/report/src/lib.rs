@@ -113,7 +113,7 @@ impl Tone {
         }
     }
 
-    fn sign(self) -> &'static str {
+    fn symbol(self) -> &'static str {
         match self {
             Self::Good => "✓",
             Self::Warning => "▲",
@@ -126,5 +126,5 @@ impl Tone {
 /// A label with the symbol of its status.
 fn badge(tone: Tone, label: &str) -> Markup {
     let class = format!("badge {}", tone.class());
-    html! { span class=(class) { span class="sign" aria-hidden="true" { (tone.sign()) } " " (label) } }
+    html! { span class=(class) { span class="sign" aria-hidden="true" { (tone.symbol()) } " " (label) } }
 }

@@ -22,13 +22,13 @@ impl Line {
         Self { tone, code: id.to_owned(), text: texts.get(id, arguments), subject: None, commands: vec![] }
     }
 
-    pub fn of(tone: Tone, note: &Note, texts: &Texts) -> Self {
+    pub fn from_note(tone: Tone, note: &Note, texts: &Texts) -> Self {
         let commands = texts.commands(note);
         Self { tone, code: note.code.clone(), text: texts.note(note), subject: None, commands }
     }
 
     #[must_use]
-    pub fn about(self, subject: impl ToString) -> Self {
+    pub fn with_subject(self, subject: impl ToString) -> Self {
         Self { subject: Some(subject.to_string()), ..self }
     }
 }

@@ -38,8 +38,8 @@ pub fn summary_of_list(placement: &Placement) -> Vec<Note> {
 
 fn summarize(placement: &Placement, exposed: Note) -> Vec<Note> {
     let all = &placement.workloads;
-    let count = |effect| all.iter().filter(|it| it.is_exposed() && it.effect == effect).count();
-    let totals = if all.iter().any(Workload::is_exposed) {
+    let count = |effect| all.iter().filter(|it| it.is_at_risk() && it.effect == effect).count();
+    let totals = if all.iter().any(Workload::is_at_risk) {
         exposed
             .with("quorum", count(Some(Effect::QuorumLost)))
             .with("down", count(Some(Effect::Down)))

@@ -10,7 +10,7 @@ use wire::{Change, Resource};
 
 use crate::{Line, Tone};
 
-const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
+const DATABASE_KEY_PREFIXES: [&str; 3] = ["schema:", "account:", "table:"];
 
 /// The lines before the steps: skipped hosts, and whether the others are up to date. `hosts` is the cluster's size.
 pub fn introduction(plan: &Plan, hosts: usize, texts: &Texts) -> Vec<Line> {
@@ -38,7 +38,7 @@ pub fn remarks(plan: &Plan, texts: &Texts) -> Vec<Line> {
         let arguments = [("key", unchanged.key.clone()), ("differences", shown.join(", "))];
         lines.push(Line::new(Tone::Plain, "plan-differs", &arguments, texts));
     }
-    lines.extend(plan.remarks.iter().map(|note| Line::of(Tone::Warning, note, texts)));
+    lines.extend(plan.remarks.iter().map(|note| Line::from_note(Tone::Warning, note, texts)));
     lines
 }
 
@@ -47,7 +47,7 @@ pub fn total(plan: &Plan, texts: &Texts) -> Option<Line> {
     let blocked = plan.steps.iter().filter(|s| s.blocked.is_some()).count();
     let arguments = [
         ("steps", plan.steps.len().to_string()),
-        ("hosts", plan.hosts().len().to_string()),
+        ("hosts", plan.steps_per_host().len().to_string()),
         ("blocked", blocked.to_string()),
     ];
     let id = if blocked == 0 { "plan-total" } else { "plan-summary" };
@@ -70,7 +70,8 @@ pub fn kind_id(kind: ChangeKind) -> &'static str {
 
 pub fn verb(change: &PlannedChange, texts: &Texts) -> String {
     // A database server that is not running cannot be queried, and may have the object already.
-    let may_exist = change.kind == ChangeKind::Create && IN_DATABASE.iter().any(|kind| change.key.starts_with(kind));
+    let may_exist =
+        change.kind == ChangeKind::Create && DATABASE_KEY_PREFIXES.iter().any(|kind| change.key.starts_with(kind));
     texts.plain(&format!("change-{}", if may_exist { "ensure" } else { kind_id(change.kind) }))
 }
 

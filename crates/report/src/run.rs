@@ -15,7 +15,7 @@ pub fn is_run_abort(note: &Note) -> bool {
 }
 
 /// The root cause of a skipped step: the first step in its chain of dependencies that was not skipped.
-fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
+fn root_cause<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
     let mut current = step;
     // No chain is longer than the plan.
     for _ in 0..outcomes.len() {
@@ -30,7 +30,7 @@ fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r s
 /// Whether the only cause of the incomplete steps is that the operator stopped the run, so that nothing needs fixing.
 pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
     outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
-        matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
+        matches!(outcomes.get(root_cause(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
     })
 }
 
@@ -39,7 +39,7 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts)
     let mut lines = Vec::new();
     let mut counts_by_reason: BTreeMap<String, usize> = BTreeMap::new();
     for (step, outcome) in outcomes {
-        let root = root(outcomes, step);
+        let root = root_cause(outcomes, step);
         let abort_reason = match outcomes.get(root) {
             Some(StepOutcome::Blocked(note)) if is_run_abort(note) => Some(texts.note(note)),
             _ => None,
@@ -50,8 +50,10 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts)
             (StepOutcome::Skipped { .. }, None) => {
                 *counts_by_reason.entry(texts.get("step-skipped", &[("needs", root.to_owned())])).or_default() += 1;
             }
-            (StepOutcome::Failed(note), None) => lines.push(Line::of(Tone::Bad, note, texts).about(step)),
-            (StepOutcome::Blocked(note), None) => lines.push(Line::of(Tone::Warning, note, texts).about(step)),
+            (StepOutcome::Failed(note), None) => lines.push(Line::from_note(Tone::Bad, note, texts).with_subject(step)),
+            (StepOutcome::Blocked(note), None) => {
+                lines.push(Line::from_note(Tone::Warning, note, texts).with_subject(step))
+            }
         }
     }
     lines.extend(counts_by_reason.into_iter().map(|(why, steps)| {
@@ -62,7 +64,7 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts)
 
 /// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
 pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
-    let mut line = Line::of(Tone::Bad, note, texts).about(host);
+    let mut line = Line::from_note(Tone::Bad, note, texts).with_subject(host);
     if note.code == code::HOST_UNREACHABLE {
         line.text = texts.get("host-skipped", &[("reason", line.text)]);
     }
@@ -70,7 +72,7 @@ pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
 }
 
 /// The components whose poor health is already explained: by an incomplete step, or by being `deferred` to a later run.
-pub fn explained<'a>(report: &'a Report, deferred: &[&'a str]) -> BTreeSet<&'a str> {
+pub fn explained_components<'a>(report: &'a Report, deferred: &[&'a str]) -> BTreeSet<&'a str> {
     let incomplete = report.outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
     incomplete.filter_map(|(step, _)| step.split('/').next()).chain(deferred.iter().copied()).collect()
 }
@@ -92,14 +94,14 @@ impl Conclusion {
             ("seconds", format!("{:.1}", report.elapsed_ms as f64 / 1000.0)),
             ("directory", report.directory.display().to_string()),
         ];
-        let id = match (report.outcomes.is_empty(), report.complete()) {
+        let id = match (report.outcomes.is_empty(), report.is_complete()) {
             (true, _) => "apply-unchanged",
             (false, true) => "apply-done",
             (false, false) if explains_resumption => "apply-part-stopped",
             (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
             (false, false) => "apply-incomplete",
         };
-        Self { tone: if report.complete() { Tone::Good } else { Tone::Bad }, id, arguments }
+        Self { tone: if report.is_complete() { Tone::Good } else { Tone::Bad }, id, arguments }
     }
 
     pub fn line(&self, texts: &Texts) -> Line {

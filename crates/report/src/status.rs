@@ -13,13 +13,13 @@ pub fn is_unknown(health: &Health) -> bool {
 }
 
 /// The remarks about hosts that are in maintenance or drained. Each has the argument `host`.
-pub fn maintenance(health: &Health) -> impl Iterator<Item = &Note> + Clone {
+pub fn maintenance_remarks(health: &Health) -> impl Iterator<Item = &Note> + Clone {
     health.remarks.iter().filter(|note| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&note.code.as_str()))
 }
 
 /// Merges the notes that differ only in their host's name and address. Returns the first of each with its text, which
 /// lists the other hosts.
-pub fn distinct<'n>(
+pub fn merge_similar<'n>(
     notes: impl IntoIterator<Item = &'n (HostName, Note)>,
     health: &Health,
     texts: &Texts,
@@ -49,7 +49,7 @@ pub fn distinct<'n>(
 }
 
 /// The state of a component on the hosts that were reached.
-pub fn condition(component: &ComponentHealth) -> State {
+pub fn component_state(component: &ComponentHealth) -> State {
     match component.healthy {
         0 if component.total > 0 => State::Lost,
         // An unreachable host is reported once, not once for each of its components.
@@ -62,14 +62,15 @@ pub fn condition(component: &ComponentHealth) -> State {
 pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: &Texts) -> Option<String> {
     let is_unreachable = |name: &&HostName| health.hosts.iter().any(|host| host.host == **name && !host.reached);
     let hosts: Vec<_> = component.failed.iter().filter(is_unreachable).map(HostName::to_string).collect();
-    (component.healthy == 0 && !hosts.is_empty() && !is_unknown(health))
-        .then(|| texts.get("status-members-unreachable", &[("hosts", crate::warnings::listed(hosts.into_iter()))]))
+    (component.healthy == 0 && !hosts.is_empty() && !is_unknown(health)).then(|| {
+        texts.get("status-members-unreachable", &[("hosts", crate::warnings::join_abbreviated(hosts.into_iter()))])
+    })
 }
 
 /// The unreachable host for which `node replace --lost` is suggested.
 pub fn possibly_lost(health: &Health) -> Option<&HostName> {
     // During an outage, the advice on the outage comes first. A host in maintenance is expected to return.
-    let has_maintenance = maintenance(health).next().is_some();
+    let has_maintenance = maintenance_remarks(health).next().is_some();
     let removed =
         health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
     let unreachable = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(is_running))?;

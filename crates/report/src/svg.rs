@@ -3,7 +3,7 @@
 use maud::{Markup, PreEscaped, html};
 
 /// A coordinate, to a tenth of a pixel.
-pub fn at(value: f64) -> String {
+pub fn coord(value: f64) -> String {
     let text = format!("{value:.1}");
     text.strip_suffix(".0").map_or(text.clone(), str::to_owned)
 }
@@ -24,7 +24,7 @@ pub fn width(text: &str, size: f64) -> f64 {
 }
 
 /// The text, shortened to this width.
-pub fn fit(text: &str, max_width: f64, size: f64) -> String {
+pub fn ellipsize(text: &str, max_width: f64, size: f64) -> String {
     if width(text, size) <= max_width {
         return text.to_owned();
     }
@@ -42,7 +42,7 @@ pub fn fit(text: &str, max_width: f64, size: f64) -> String {
 pub fn wrap(text: &str, max_width: f64, size: f64, max_lines: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut line = String::new();
-    for piece in pieces(text) {
+    for piece in split_at_breaks(text) {
         if !line.is_empty() && width(&line, size) + width(piece.trim_end(), size) > max_width {
             lines.push(std::mem::take(&mut line));
         }
@@ -53,11 +53,11 @@ pub fn wrap(text: &str, max_width: f64, size: f64, max_lines: usize) -> Vec<Stri
         let rest = lines.split_off(max_lines.saturating_sub(1)).concat();
         lines.push(rest);
     }
-    lines.into_iter().map(|l| fit(l.trim_end(), max_width, size)).filter(|l| !l.is_empty()).collect()
+    lines.into_iter().map(|l| ellipsize(l.trim_end(), max_width, size)).filter(|l| !l.is_empty()).collect()
 }
 
 /// Splits a text where lines may break: after spaces, and after every ideograph.
-fn pieces(text: &str) -> Vec<String> {
+fn split_at_breaks(text: &str) -> Vec<String> {
     let mut pieces = vec![String::new()];
     for c in text.chars() {
         if let Some(last) = pieces.last_mut() {
@@ -72,7 +72,7 @@ fn pieces(text: &str) -> Vec<String> {
 
 /// One line of text.
 pub fn text(x: f64, y: f64, class: &str, content: &str) -> Markup {
-    html! { text x=(at(x)) y=(at(y)) class=(class) { (content) } }
+    html! { text x=(coord(x)) y=(coord(y)) class=(class) { (content) } }
 }
 
 pub fn path(d: &str, class: &str) -> Markup {
@@ -87,10 +87,10 @@ pub fn drawing(
     description: &str,
     content: &str,
 ) -> Markup {
-    let view = format!("0 0 {} {}", at(total_width), at(total_height));
+    let view = format!("0 0 {} {}", coord(total_width), coord(total_height));
     html! {
         div class="drawing" role="region" tabindex="0" aria-label=(title) {
-            svg id=(id) xmlns="http://www.w3.org/2000/svg" viewBox=(view) width=(at(total_width)) height=(at(total_height)) role="img"
+            svg id=(id) xmlns="http://www.w3.org/2000/svg" viewBox=(view) width=(coord(total_width)) height=(coord(total_height)) role="img"
                 aria-labelledby=(format!("{id}-title {id}-text")) {
                 title id=(format!("{id}-title")) { (title) }
                 desc id=(format!("{id}-text")) { (description) }
@@ -106,8 +106,8 @@ mod tests {
 
     #[test]
     fn long_texts_are_shortened_and_wrapped() {
-        assert_eq!(fit("node1", 100.0, 12.0), "node1");
-        assert!(fit(&"n".repeat(63), 100.0, 12.0).ends_with('…'));
+        assert_eq!(ellipsize("node1", 100.0, 12.0), "node1");
+        assert!(ellipsize(&"n".repeat(63), 100.0, 12.0).ends_with('…'));
         let lines = wrap("etcd galera agent haproxy keepalived nginx", 90.0, 11.0, 2);
         assert_eq!(lines.len(), 2);
         assert!(lines.iter().all(|l| width(l, 11.0) <= 90.0 + 11.0), "{lines:?}");

@@ -21,7 +21,7 @@ pub fn file_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     if !respelled.is_empty() {
         let mut warning = texts.plain("failure-domains-respelled");
         for ((written, taken), hosts) in respelled.iter().take(MAX_PER_KIND) {
-            let hosts = listed(hosts.iter().map(|host| (*host).to_owned()));
+            let hosts = join_abbreviated(hosts.iter().map(|host| (*host).to_owned()));
             let arguments = [("written", (*written).to_owned()), ("taken", (*taken).to_owned()), ("hosts", hosts)];
             warning += &format!("\n    {}", texts.get("failure-domain-respelled", &arguments));
         }
@@ -33,22 +33,22 @@ pub fn file_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     }
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
-    warnings.extend(doubts(&cluster.warnings, texts));
+    warnings.extend(first_of_each_kind(&cluster.warnings, texts));
     let disjoint = cluster.disjoint_domain_kinds();
     if !disjoint.is_empty() {
-        let kinds = listed(disjoint.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
+        let kinds = join_abbreviated(disjoint.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
         warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
     }
     warnings
 }
 
 /// The first few warnings of each kind, and the number of the others.
-pub fn doubts(all: &[model::FileWarning], texts: &Texts) -> Vec<String> {
+pub fn first_of_each_kind(all: &[model::FileWarning], texts: &Texts) -> Vec<String> {
     let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
     for warning in all {
         let (id, arguments) = match warning {
             model::FileWarning::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
-            model::FileWarning::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
+            model::FileWarning::InvalidIpAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
             model::FileWarning::NoValue(key, line) => {
                 ("no-value".to_owned(), vec![("key", key.clone()), ("line", line.to_string())])
             }
@@ -79,7 +79,7 @@ pub fn component_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
 }
 
 /// Joins the first few items, with an ellipsis if there are more.
-pub fn listed(items: impl ExactSizeIterator<Item = String>) -> String {
+pub fn join_abbreviated(items: impl ExactSizeIterator<Item = String>) -> String {
     let more = if items.len() > MAX_LISTED { ", …" } else { "" };
     items.take(MAX_LISTED).collect::<Vec<_>>().join(", ") + more
 }

@@ -7,7 +7,7 @@ use messages::Texts;
 use survival::Loss;
 
 /// A message that the catalogue may lack, such as the name of a newer component.
-fn known(texts: &Texts, id: &str) -> Option<String> {
+fn optional_message(texts: &Texts, id: &str) -> Option<String> {
     Some(texts.plain(id)).filter(|text| text != id)
 }
 
@@ -18,7 +18,7 @@ pub fn capability(texts: &Texts, capability: Capability) -> String {
 
 /// The name of a component, or its identifier if the catalogue has none.
 pub fn component(texts: &Texts, id: &str) -> String {
-    known(texts, &format!("component-{id}")).unwrap_or_else(|| id.to_owned())
+    optional_message(texts, &format!("component-{id}")).unwrap_or_else(|| id.to_owned())
 }
 
 /// Describes a failure.
@@ -57,7 +57,7 @@ pub fn capabilities(texts: &Texts, capabilities: impl IntoIterator<Item = Capabi
 
 /// The remedy for a single point of failure in this component.
 pub fn remedy(texts: &Texts, component: &str) -> Option<String> {
-    known(texts, &format!("page-remedy-{component}"))
+    optional_message(texts, &format!("page-remedy-{component}"))
 }
 
 /// The remedies for a single point of failure. `components` run only on the lost host.

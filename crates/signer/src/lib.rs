@@ -14,10 +14,10 @@ use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 const CREATION_TIME: u32 = 1_577_836_800;
 /// The same time in the format of a Release file.
 pub const RELEASE_DATE: &str = "Wed, 01 Jan 2020 00:00:00 UTC";
-const USER: &[u8] = b"Quorate bundles";
+const USER_NAME: &[u8] = b"Quorate bundles";
 const EDDSA: u8 = 22;
-const WITH_SHA256: u8 = 8;
-const CURVE: [u8; 10] = [9, 0x2b, 0x06, 0x01, 0x04, 0x01, 0xda, 0x47, 0x0f, 0x01];
+const HASH_SHA256: u8 = 8;
+const ED25519_OID: [u8; 10] = [9, 0x2b, 0x06, 0x01, 0x04, 0x01, 0xda, 0x47, 0x0f, 0x01];
 /// Signature types.
 const TEXT_SIGNATURE: u8 = 0x01;
 const USER_CERTIFICATION: u8 = 0x13;
@@ -69,7 +69,7 @@ pub fn keyring(signer: &str) -> Option<String> {
     );
     Some(armour(
         "PUBLIC KEY BLOCK",
-        &[packet(PUBLIC_KEY, &key_body(&public)), packet(USER_ID, USER), self_signature].concat(),
+        &[packet(PUBLIC_KEY, &key_body(&public)), packet(USER_ID, USER_NAME), self_signature].concat(),
     ))
 }
 
@@ -88,7 +88,7 @@ fn parse_signer(signer: &str) -> Option<(Vec<u8>, Vec<u8>)> {
 }
 
 fn key_body(public: &[u8]) -> Vec<u8> {
-    [&[4][..], &CREATION_TIME.to_be_bytes(), &[EDDSA], &CURVE, &mpi(&[&[0x40], public].concat())].concat()
+    [&[4][..], &CREATION_TIME.to_be_bytes(), &[EDDSA], &ED25519_OID, &mpi(&[&[0x40], public].concat())].concat()
 }
 
 fn hashed_key(public: &[u8]) -> Vec<u8> {
@@ -96,7 +96,7 @@ fn hashed_key(public: &[u8]) -> Vec<u8> {
 }
 
 fn certification_data(public: &[u8]) -> Vec<u8> {
-    [&hashed_key(public)[..], &[0xb4, 0, 0], &length_prefixed(USER)].concat()
+    [&hashed_key(public)[..], &[0xb4, 0, 0], &length_prefixed(USER_NAME)].concat()
 }
 
 fn fingerprint(public: &[u8]) -> Vec<u8> {
@@ -108,12 +108,12 @@ fn fingerprint(public: &[u8]) -> Vec<u8> {
 fn hashed_header(public: &[u8], kind: u8) -> Vec<u8> {
     let flags: &[u8] = if kind == USER_CERTIFICATION { &[2, 27, 3] } else { &[] };
     let subpackets = [&[5, 2][..], &CREATION_TIME.to_be_bytes(), &[22, 33, 4], &fingerprint(public), flags].concat();
-    [&[4, kind, EDDSA, WITH_SHA256][..], &length_prefixed(&subpackets)].concat()
+    [&[4, kind, EDDSA, HASH_SHA256][..], &length_prefixed(&subpackets)].concat()
 }
 
 fn hash(public: &[u8], kind: u8, data: &[u8]) -> Vec<u8> {
     let head = hashed_header(public, kind);
-    digest(&SHA256, &[data, &head, &[4, 0xff, 0, 0], &length(head.len())].concat()).as_ref().to_vec()
+    digest(&SHA256, &[data, &head, &[4, 0xff, 0, 0], &encode_length(head.len())].concat()).as_ref().to_vec()
 }
 
 fn signature(public: &[u8], kind: u8, hash: &[u8], signed: &[u8]) -> Vec<u8> {
@@ -122,19 +122,19 @@ fn signature(public: &[u8], kind: u8, hash: &[u8], signed: &[u8]) -> Vec<u8> {
     packet(SIGNATURE, &[&hashed_header(public, kind), &length_prefixed(&issuer), &hash[..2], &numbers].concat())
 }
 
-fn length(count: usize) -> [u8; 2] {
+fn encode_length(count: usize) -> [u8; 2] {
     u16::try_from(count).unwrap_or(u16::MAX).to_be_bytes()
 }
 
 fn length_prefixed(bytes: &[u8]) -> Vec<u8> {
-    [&length(bytes.len()), bytes].concat()
+    [&encode_length(bytes.len()), bytes].concat()
 }
 
 /// An OpenPGP multiprecision integer: the bit count, then the bytes without leading zeroes.
 fn mpi(bytes: &[u8]) -> Vec<u8> {
     let bytes = &bytes[bytes.iter().take_while(|byte| **byte == 0).count()..];
     let bits = bytes.len() * 8 - bytes.first().map_or(0, |byte| byte.leading_zeros() as usize);
-    [&length(bits), bytes].concat()
+    [&encode_length(bits), bytes].concat()
 }
 
 /// Uses the legacy packet format, which apt expects at the beginning of a keyring.

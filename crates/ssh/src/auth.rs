@@ -94,7 +94,7 @@ async fn offer_keys(
             Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: external_note(error) }),
             Err(AgentAuthError::Key(error)) => {
                 let (key, reason) = (identity.name.clone(), external_note(error));
-                signing_error.get_or_insert(Error::NotSigned { host: host(), key, reason });
+                signing_error.get_or_insert(Error::SigningFailed { host: host(), key, reason });
                 continue;
             }
         };

@@ -6,11 +6,11 @@ use wire::Note;
 use crate::channel::Exit;
 use crate::error::{Error, SudoReason};
 use crate::host_binaries::HostBinaries;
-use crate::program::Program;
+use crate::program::Binary;
 use crate::target::{Sudo, Target};
 
 /// The prompt given to sudo. Nothing else prints it, so the password is sent only when sudo waits for it.
-pub(crate) const PROMPT: &str = "quorate-sudo-password:";
+pub(crate) const SUDO_PROMPT: &str = "quorate-sudo-password:";
 
 const SCRIPT: &str = include_str!("bootstrap.sh");
 
@@ -28,7 +28,7 @@ pub(crate) fn command(binaries: &HostBinaries, dir: &str, sudo: Option<&Sudo>) -
     Ok(format!("{}sh -c '{script}'", as_root(sudo)))
 }
 
-fn case_branch(binary: &Program) -> String {
+fn case_branch(binary: &Binary) -> String {
     let pattern = binary.architecture().unwrap_or("*");
     let (sha256, size, hashes_itself) = (binary.sha256(), binary.size(), binary.hashes_itself());
     format!("{pattern}) sha256={sha256} size={size} hashes_itself={hashes_itself} ;;")
@@ -48,14 +48,14 @@ fn as_root(sudo: Option<&Sudo>) -> String {
     match sudo {
         None => String::new(),
         Some(Sudo::NoPassword) => "env LC_ALL=C sudo -n ".to_owned(),
-        Some(Sudo::Password(_)) => format!("env LC_ALL=C sudo -S -p {PROMPT} "),
+        Some(Sudo::Password(_)) => format!("env LC_ALL=C sudo -S -p {SUDO_PROMPT} "),
     }
 }
 
 /// The script's first line.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Ready {
-    pub root: bool,
+    pub is_root: bool,
     pub architecture: String,
     pub is_installed: bool,
 }
@@ -78,13 +78,13 @@ impl Ready {
     pub(crate) fn parse(rest: &str) -> Option<Self> {
         let mut words = rest.split_whitespace();
         let (uid, architecture, state) = (words.next()?, words.next()?, words.next()?);
-        Some(Self { root: uid == "0", architecture: architecture.to_owned(), is_installed: state == "have" })
+        Some(Self { is_root: uid == "0", architecture: architecture.to_owned(), is_installed: state == "have" })
     }
 }
 
 /// Counts sudo's prompts. A second prompt means that the password was wrong.
-pub(crate) fn prompts(stderr: &str) -> usize {
-    stderr.matches(PROMPT).count()
+pub(crate) fn count_prompts(stderr: &str) -> usize {
+    stderr.matches(SUDO_PROMPT).count()
 }
 
 /// Why the command ended before it was ready.
@@ -93,7 +93,7 @@ pub(crate) fn diagnose(target: &Target, exit: Exit, stdout: &str, stderr: &str) 
     match exit {
         Exit::Lost(reason) => return Error::Lost { host, reason },
         Exit::Refused => {
-            return Error::Refused { host, user, reason: Note::new("ssh-commands-forbidden") };
+            return Error::ExecRefused { host, user, reason: Note::new("ssh-commands-forbidden") };
         }
         Exit::Status(_) | Exit::Signal(_) => {}
     }
@@ -106,7 +106,7 @@ pub(crate) fn diagnose(target: &Target, exit: Exit, stdout: &str, stderr: &str) 
 
 fn sudo_reason(exit: &Exit, stderr: &str) -> Option<SudoReason> {
     let find_message =
-        |text: &str| stderr.lines().find(|line| line.contains(text)).map(|line| line.replace(PROMPT, ""));
+        |text: &str| stderr.lines().find(|line| line.contains(text)).map(|line| line.replace(SUDO_PROMPT, ""));
     if find_message("you must have a tty").is_some() {
         return Some(SudoReason::NeedsTty);
     }
@@ -136,7 +136,7 @@ pub(crate) fn tail(text: &str) -> String {
     const LINES: usize = 6;
     const CHARS: usize = 600;
     let lines: Vec<&str> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
-    let text = lines.get(lines.len().saturating_sub(LINES)..).unwrap_or_default().join(" | ").replace(PROMPT, "");
+    let text = lines.get(lines.len().saturating_sub(LINES)..).unwrap_or_default().join(" | ").replace(SUDO_PROMPT, "");
     let skip = text.chars().count().saturating_sub(CHARS);
     text.chars().skip(skip).filter(|c| !c.is_control()).collect()
 }
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn the_bootstrap_command_is_safely_quoted_and_contains_no_secret() {
-        let binary = Program::new(b"x".as_slice());
+        let binary = Binary::new(b"x".as_slice());
         let sudo = Sudo::Password(Secret::new("hunter2".into()));
         let command = command(&HostBinaries::from(&binary), "/var/lib/quorate/bin", Some(&sudo)).unwrap();
         assert_eq!(command.matches('\'').count(), 2);
@@ -178,7 +178,7 @@ mod tests {
     #[case("/with'quote")]
     #[case("/with$dollar")]
     fn refuses_a_directory_with_shell_metacharacters(#[case] dir: &str) {
-        let binaries = HostBinaries::from(&Program::new(b"x".as_slice()));
+        let binaries = HostBinaries::from(&Binary::new(b"x".as_slice()));
         assert!(matches!(command(&binaries, dir, None), Err(Error::Input(_))));
     }
 
@@ -191,7 +191,7 @@ mod tests {
     #[case::no_fields("quorate-ready\n", None)]
     fn ready_line_is_found(#[case] text: &str, #[case] expected: Option<(bool, bool)>) {
         let ready = find_line(text.as_bytes(), "quorate-ready").and_then(|(rest, _)| Ready::parse(&rest));
-        assert_eq!(ready.map(|r| (r.root, r.is_installed)), expected);
+        assert_eq!(ready.map(|r| (r.is_root, r.is_installed)), expected);
     }
 
     #[test]

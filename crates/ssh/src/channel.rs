@@ -138,7 +138,7 @@ impl Control {
         if sent { Ok(()) } else { Err(self.exit().await) }
     }
 
-    pub(crate) async fn end_of_input(&self) -> Result<(), Exit> {
+    pub(crate) async fn send_eof(&self) -> Result<(), Exit> {
         match self.write.eof().await {
             Ok(()) => Ok(()),
             Err(_) => Err(self.exit().await),
@@ -174,7 +174,9 @@ async fn drain(
                 shared.stderr_seen.send_modify(|seen| *seen += 1);
             }
             Some(ChannelMsg::ExitStatus { exit_status }) => exit = Some(Exit::Status(exit_status)),
-            Some(ChannelMsg::ExitSignal { signal_name, .. }) => exit = Some(Exit::Signal(signal(&signal_name))),
+            Some(ChannelMsg::ExitSignal { signal_name, .. }) => {
+                exit = Some(Exit::Signal(signal_to_string(&signal_name)))
+            }
             Some(ChannelMsg::Failure) => {
                 exit = Some(Exit::Refused);
                 break;
@@ -198,7 +200,7 @@ async fn drain(
     let _ = write.close().await;
 }
 
-fn signal(signal: &russh::Sig) -> String {
+fn signal_to_string(signal: &russh::Sig) -> String {
     match signal {
         russh::Sig::Custom(name) => name.clone(),
         known => format!("{known:?}"),
@@ -217,14 +219,14 @@ impl Stdin {
         Self { writer: Box::pin(control.write.make_writer()), closed, _control: control }
     }
 
-    fn ended(&mut self, cx: &mut Context<'_>) -> bool {
+    fn is_closed(&mut self, cx: &mut Context<'_>) -> bool {
         self.closed.as_mut().poll(cx).is_ready()
     }
 }
 
 impl AsyncWrite for Stdin {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
-        if self.ended(cx) {
+        if self.is_closed(cx) {
             return Poll::Ready(Err(io::ErrorKind::BrokenPipe.into()));
         }
         if buf.is_empty() {
@@ -238,7 +240,7 @@ impl AsyncWrite for Stdin {
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        if self.ended(cx) {
+        if self.is_closed(cx) {
             return Poll::Ready(Ok(()));
         }
         self.writer.as_mut().poll_shutdown(cx)

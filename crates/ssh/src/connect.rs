@@ -21,17 +21,17 @@ use crate::guard::Guarded;
 use crate::session::Session;
 use crate::target::{Auth, Limits, Target};
 use crate::trust::Trust;
-use crate::verifier::{Failure, Verifier, protocol};
+use crate::verifier::{HandshakeError, Verifier, protocol_error_note};
 
 /// Connects to the hosts of one cluster. Bastions are connected to once and shared.
 pub struct Connector {
     trust: Arc<Trust>,
     limits: Limits,
-    bastions: Mutex<HashMap<Vec<(String, String)>, Shared>>,
+    bastions: Mutex<HashMap<Vec<(String, String)>, BastionSlot>>,
 }
 
 /// The last attempt to connect to a bastion, and when it ended.
-type Shared = Arc<tokio::sync::Mutex<Option<(Instant, Result<Session, Error>)>>>;
+type BastionSlot = Arc<tokio::sync::Mutex<Option<(Instant, Result<Session, Error>)>>>;
 
 impl Connector {
     pub fn new(trust: Arc<Trust>, limits: Limits) -> Self {
@@ -43,7 +43,7 @@ impl Connector {
         &self.trust
     }
 
-    pub(crate) async fn connect_exactly(&self, target: &Target) -> Result<Session, Error> {
+    pub(crate) async fn connect_without_fallback(&self, target: &Target) -> Result<Session, Error> {
         if let Auth::Unavailable(error) = &target.auth {
             return Err(Error::clone(error));
         }
@@ -64,7 +64,7 @@ impl Connector {
         let started = Instant::now();
         let stream = match with_timeout(self.limits.connect, TcpStream::connect(target.socket())).await {
             Some(Ok(stream)) => stream,
-            Some(Err(error)) => return Err(unreachable(target, network(&error))),
+            Some(Err(error)) => return Err(unreachable(target, network_error_note(&error))),
             None => return Err(timeout(target, Phase::Connect, self.limits.connect)),
         };
         let round_trip = started.elapsed();
@@ -130,10 +130,10 @@ impl Connector {
         let connecting = client::connect_stream(Arc::new(self.config(target)), stream, verifier);
         let mut handle: Handle<Verifier> = match with_timeout(self.limits.exchange, connecting).await {
             Some(Ok(handle)) => handle,
-            Some(Err(Failure::Known(error))) => return Err(*error),
-            Some(Err(Failure::Ssh(error))) => {
+            Some(Err(HandshakeError::Transport(error))) => return Err(*error),
+            Some(Err(HandshakeError::Ssh(error))) => {
                 let (host, address) = (target.host.clone(), target.endpoint());
-                return Err(Error::Handshake { host, address, reason: protocol(&error) });
+                return Err(Error::Handshake { host, address, reason: protocol_error_note(&error) });
             }
             None => return Err(timeout(target, Phase::Connect, self.limits.exchange)),
         };
@@ -199,7 +199,7 @@ fn timeout(target: &Target, phase: Phase, after: Duration) -> Error {
     Error::Timeout { host: target.host.clone(), address: target.endpoint(), phase, after }
 }
 
-fn network(error: &std::io::Error) -> Note {
+fn network_error_note(error: &std::io::Error) -> Note {
     use std::io::ErrorKind;
     match error.kind() {
         ErrorKind::ConnectionRefused => Note::new(code::SSH_CONNECTION_REFUSED),

@@ -45,7 +45,7 @@ pub enum Error {
         line: usize,
     },
     /// A known_hosts line that may refer to the host is malformed, so the key cannot be verified.
-    HostKeyUnclear {
+    HostKeyUnverifiable {
         offered: Box<HostKey>,
         file: PathBuf,
         line: usize,
@@ -71,7 +71,7 @@ pub enum Error {
         partial: bool,
     },
     /// ssh-agent holds the key and did not sign with it.
-    NotSigned {
+    SigningFailed {
         host: String,
         key: String,
         reason: Note,
@@ -83,7 +83,7 @@ pub enum Error {
         source: Box<Error>,
     },
     /// The operator's SSH configuration at `path` is involved. The notes describe its settings and the other routes.
-    Configured {
+    WithSshConfig {
         host: String,
         source: Box<Error>,
         path: PathBuf,
@@ -95,7 +95,7 @@ pub enum Error {
         reason: Note,
     },
     /// The server runs no commands for this account.
-    Refused {
+    ExecRefused {
         host: String,
         user: String,
         reason: Note,
@@ -190,10 +190,10 @@ pub enum KeyFileReason {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AgentStatus {
     /// `SSH_AUTH_SOCK` is not set.
-    Agent,
-    Answer(String),
+    NoSocket,
+    Unresponsive(String),
     /// The agent does not hold the key.
-    Key,
+    KeyNotLoaded,
 }
 
 /// Why sudo failed.
@@ -219,7 +219,7 @@ impl Error {
     pub fn is_absent(&self) -> bool {
         match self {
             Self::Unreachable { .. } | Self::Timeout { .. } | Self::Lost { .. } => true,
-            Self::Bastion { source, .. } | Self::Configured { source, .. } => source.is_absent(),
+            Self::Bastion { source, .. } | Self::WithSshConfig { source, .. } => source.is_absent(),
             _ => false,
         }
     }
@@ -239,17 +239,17 @@ impl Error {
             Self::UnknownHostKey(key) => Some(&key.host),
             Self::HostKeyChanged { offered, .. }
             | Self::HostKeyRevoked { offered, .. }
-            | Self::HostKeyUnclear { offered, .. } => Some(&offered.host),
+            | Self::HostKeyUnverifiable { offered, .. } => Some(&offered.host),
             Self::KnownHosts { .. } | Self::KeyFile { .. } | Self::Input(_) => None,
             Self::Unreachable { host, .. }
             | Self::Timeout { host, .. }
             | Self::Handshake { host, .. }
             | Self::AuthRefused { host, .. }
-            | Self::NotSigned { host, .. }
+            | Self::SigningFailed { host, .. }
             | Self::Bastion { host, .. }
-            | Self::Configured { host, .. }
+            | Self::WithSshConfig { host, .. }
             | Self::Lost { host, .. }
-            | Self::Refused { host, .. }
+            | Self::ExecRefused { host, .. }
             | Self::Shell { host, .. }
             | Self::NotRoot { host, .. }
             | Self::Sudo { host, .. }
@@ -285,7 +285,7 @@ impl Error {
             Self::HostKeyRevoked { offered, file, line } => {
                 host_key_note("ssh-host-key-revoked", offered).with("file", file.display()).with("line", line)
             }
-            Self::HostKeyUnclear { offered, file, line } => {
+            Self::HostKeyUnverifiable { offered, file, line } => {
                 host_key_note("ssh-host-key-unclear", offered).with("file", file.display()).with("line", line)
             }
             Self::KnownHosts { path, reason } => {
@@ -307,17 +307,17 @@ impl Error {
                 let note = Note::new("ssh-login-refused").with("user", user).with("with", method).with("keys", keys);
                 note.with("left", remaining).with("methods", methods_left.join(", "))
             }
-            Self::NotSigned { key, reason, .. } => {
+            Self::SigningFailed { key, reason, .. } => {
                 Note::new("ssh-not-signed").with("key", key).with_note("error", reason)
             }
             Self::Bastion { bastion, source, .. } => {
                 Note::new("ssh-bastion").with("bastion", bastion).with_note("error", &source.note())
             }
-            Self::Configured { source, path, notes, .. } => {
+            Self::WithSshConfig { source, path, notes, .. } => {
                 notes.iter().fold(source.note(), |note, cause| note.caused_by(&path.to_string_lossy(), cause))
             }
             Self::Lost { reason, .. } => Note::new("ssh-lost").with_note("error", reason),
-            Self::Refused { user, reason, .. } => {
+            Self::ExecRefused { user, reason, .. } => {
                 Note::new("ssh-no-command").with("user", user).with_note("error", reason)
             }
             Self::Shell { user, exit, output, .. } => {
@@ -366,9 +366,9 @@ impl KeyFileReason {
         match self {
             Self::PublicKey(status) => {
                 let (agent, error) = match status {
-                    AgentStatus::Agent => ("none", ""),
-                    AgentStatus::Answer(error) => ("silent", error.as_str()),
-                    AgentStatus::Key => ("lacks", ""),
+                    AgentStatus::NoSocket => ("none", ""),
+                    AgentStatus::Unresponsive(error) => ("silent", error.as_str()),
+                    AgentStatus::KeyNotLoaded => ("lacks", ""),
                 };
                 Note::new("ssh-key-public").with("agent", agent).with("error", error)
             }
@@ -403,17 +403,17 @@ pub(crate) fn external_note(text: impl ToString) -> Note {
     Note::new("ssh-said").with("text", text)
 }
 
-pub(crate) fn not_text(error: &textfile::NotText) -> Note {
-    use textfile::NotText;
+pub(crate) fn encoding_error_note(error: &textfile::DecodeError) -> Note {
+    use textfile::DecodeError;
     let other = |line: usize, encoding: &str| Note::new("ssh-not-utf8").with("line", line).with("encoding", encoding);
     match error {
-        NotText::OtherEncoding { line, encoding }
-        | NotText::Mixed { line, encoding }
-        | NotText::WrongEncoding { line, encoding } => other(*line, encoding),
-        NotText::UnknownEncoding { encoding } => other(1, encoding),
-        NotText::Binary => Note::new("ssh-binary"),
-        NotText::DamagedUtf16 => Note::new("ssh-damaged-utf16"),
-        NotText::CutOff { line } => Note::new("ssh-text-cut-off").with("line", line),
+        DecodeError::OtherEncoding { line, encoding }
+        | DecodeError::Mixed { line, encoding }
+        | DecodeError::WrongEncoding { line, encoding } => other(*line, encoding),
+        DecodeError::UnknownEncoding { encoding } => other(1, encoding),
+        DecodeError::Binary => Note::new("ssh-binary"),
+        DecodeError::DamagedUtf16 => Note::new("ssh-damaged-utf16"),
+        DecodeError::Truncated { line } => Note::new("ssh-text-cut-off").with("line", line),
     }
 }
 

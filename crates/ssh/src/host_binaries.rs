@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use wire::{Architecture, Note, code};
 
 use crate::build_id::BuildId;
-use crate::program::Program;
+use crate::program::Binary;
 
 /// Where to look for host binaries, and the release that they must belong to.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ impl HostBinarySearch {
     }
 
     /// Returns the first usable file, or else the reason why the first existing one was refused.
-    fn find(&self, architecture: &str, cache: &Path) -> Result<Program, Note> {
+    fn find(&self, architecture: &str, cache: &Path) -> Result<Binary, Note> {
         let mut refusal = None;
         for directory in &self.directories {
             let path = directory.join(format!("quorate-linux-{architecture}"));
@@ -51,10 +51,10 @@ impl HostBinarySearch {
         Err(refusal.unwrap_or_else(|| Note::new("ssh-host-binary-missing").with("directories", directories.join(", "))))
     }
 
-    fn check(&self, file: File, architecture: &str, cache: &Path) -> Result<Program, Note> {
+    fn check(&self, file: File, architecture: &str, cache: &Path) -> Result<Binary, Note> {
         let metadata = file.metadata().map_err(|error| unreadable(&error))?;
         let cache = cache.join(format!("program-{architecture}"));
-        let binary = Program::open(file, cache, Some(self.build_id)).map_err(|error| unreadable(&error))?;
+        let binary = Binary::open(file, cache, Some(self.build_id)).map_err(|error| unreadable(&error))?;
         if binary.architecture() != Some(architecture) || !binary.is_complete() {
             return Err(Note::new("ssh-host-binary-invalid").with("architecture", architecture));
         }
@@ -90,16 +90,16 @@ fn unreadable(error: &std::io::Error) -> Note {
 pub struct HostBinaries(Arc<Inner>);
 
 struct Inner {
-    own: Option<Program>,
+    own: Option<Binary>,
     search: Option<HostBinarySearch>,
     cache: PathBuf,
     /// The result of the search for each architecture that `own` does not cover.
-    found: OnceLock<Vec<(&'static str, Result<Program, Note>)>>,
+    found: OnceLock<Vec<(&'static str, Result<Binary, Note>)>>,
 }
 
 impl HostBinaries {
     /// `own` is used for its architecture, and `search` finds the others. Hashes are cached in the directory `cache`.
-    pub fn new(own: Option<Program>, search: Option<HostBinarySearch>, cache: &Path) -> Self {
+    pub fn new(own: Option<Binary>, search: Option<HostBinarySearch>, cache: &Path) -> Self {
         Self(Arc::new(Inner { own, search, cache: cache.to_owned(), found: OnceLock::new() }))
     }
 
@@ -111,12 +111,12 @@ impl HostBinaries {
     }
 
     /// All usable binaries. One without a known architecture, such as a script, is last and serves any host.
-    pub(crate) fn available(&self) -> impl Iterator<Item = &Program> {
+    pub(crate) fn available(&self) -> impl Iterator<Item = &Binary> {
         self.found().iter().filter_map(|(_, found)| found.as_ref().ok()).chain(&self.0.own)
     }
 
     /// The binary for a host on which `uname -m` prints `architecture`.
-    pub(crate) fn select(&self, architecture: &str) -> Result<&Program, Note> {
+    pub(crate) fn select(&self, architecture: &str) -> Result<&Binary, Note> {
         if let Some(binary) = self.available().find(|p| p.architecture().is_none_or(|own| own == architecture)) {
             return Ok(binary);
         }
@@ -133,10 +133,10 @@ impl HostBinaries {
     }
 
     fn own_architecture(&self) -> Option<&'static str> {
-        self.0.own.as_ref().and_then(Program::architecture)
+        self.0.own.as_ref().and_then(Binary::architecture)
     }
 
-    fn found(&self) -> &[(&'static str, Result<Program, Note>)] {
+    fn found(&self) -> &[(&'static str, Result<Binary, Note>)] {
         self.0.found.get_or_init(|| {
             let Some(search) = &self.0.search else { return Vec::new() };
             let others = Architecture::ALL
@@ -148,8 +148,8 @@ impl HostBinaries {
     }
 }
 
-impl From<&Program> for HostBinaries {
-    fn from(only: &Program) -> Self {
+impl From<&Binary> for HostBinaries {
+    fn from(only: &Binary) -> Self {
         Self::new(Some(only.clone()), None, Path::new(""))
     }
 }

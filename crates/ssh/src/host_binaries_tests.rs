@@ -45,7 +45,7 @@ impl Machine {
     fn binaries(&self, own: Option<u8>) -> HostBinaries {
         let directories = ["first", "second"].map(|name| self.0.path().join(name)).to_vec();
         let search = HostBinarySearch { build_id: BuildId::from_marker(MARKER).unwrap(), directories };
-        HostBinaries::new(own.map(|machine| Program::new(elf(machine, "own"))), Some(search), self.0.path())
+        HostBinaries::new(own.map(|machine| Binary::new(elf(machine, "own"))), Some(search), self.0.path())
     }
 
     fn refusal(&self) -> String {

@@ -14,15 +14,15 @@ pub(crate) enum KeyFileContent {
     Public(PublicKey),
     Private(Box<PrivateKey>),
     /// An encrypted private key, with its public key if the format stores that unencrypted.
-    Locked(Secret, Option<PublicKey>),
+    Encrypted(Secret, Option<PublicKey>),
 }
 
 pub(crate) fn read(path: &Path) -> Result<KeyFileContent, KeyFileReason> {
-    decode(&text(path)?)
+    decode(&read_text(path)?)
 }
 
 /// Decrypts the text of [`KeyFileContent::Encrypted`]. This takes about a second of CPU by design.
-pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, KeyFileReason> {
+pub(crate) fn decrypt(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, KeyFileReason> {
     match decode_secret_key(text.expose(), Some(passphrase.expose())) {
         Ok(key) if !key.is_encrypted() => Ok(key),
         _ => Err(KeyFileReason::WrongPassphrase),
@@ -31,12 +31,12 @@ pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, K
 
 /// Reads `PATH.pub`, if it exists.
 pub(crate) fn read_public_key_file(path: &Path) -> Option<PublicKey> {
-    public(&text(&with_suffix(path, ".pub")).ok()?)
+    parse_public_key(&read_text(&with_suffix(path, ".pub")).ok()?)
 }
 
 /// Reads `PATH-cert.pub`, if it certifies this key.
 pub(crate) fn read_certificate_file(path: &Path, key: &PublicKey) -> Option<Certificate> {
-    let text = text(&with_suffix(path, "-cert.pub")).ok()?;
+    let text = read_text(&with_suffix(path, "-cert.pub")).ok()?;
     Certificate::from_openssh(text.trim()).ok().filter(|c| c.public_key() == key.key_data())
 }
 
@@ -46,7 +46,7 @@ fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-fn text(path: &Path) -> Result<String, KeyFileReason> {
+fn read_text(path: &Path) -> Result<String, KeyFileReason> {
     let bytes = std::fs::read(path).map_err(|e| match e.kind() {
         std::io::ErrorKind::NotFound => KeyFileReason::Missing,
         _ => KeyFileReason::Unreadable(e.to_string()),
@@ -65,9 +65,12 @@ fn decode(text: &str) -> Result<KeyFileContent, KeyFileReason> {
     };
     let is_private = text.contains("PRIVATE KEY-----") || text.starts_with("PuTTY-User-Key-File-");
     if !is_private {
-        let reason =
-            if looks_public(&text) { KeyFileReason::PublicKey(AgentStatus::Key) } else { KeyFileReason::NotAKey };
-        return public(&text).map(KeyFileContent::Public).ok_or(reason);
+        let reason = if looks_public(&text) {
+            KeyFileReason::PublicKey(AgentStatus::KeyNotLoaded)
+        } else {
+            KeyFileReason::NotAKey
+        };
+        return parse_public_key(&text).map(KeyFileContent::Public).ok_or(reason);
     }
     if text.contains("Proc-Type: 4,ENCRYPTED")
         && !(text.contains("BEGIN RSA PRIVATE KEY") && text.contains("DEK-Info: AES-128-CBC"))
@@ -81,7 +84,7 @@ fn decode(text: &str) -> Result<KeyFileContent, KeyFileReason> {
         Err(error) => return Err(KeyFileReason::Damaged(error.to_string())),
     }
     let public = embedded_public_key(&text);
-    Ok(KeyFileContent::Locked(Secret::new(text), public))
+    Ok(KeyFileContent::Encrypted(Secret::new(text), public))
 }
 
 /// OpenSSH's format stores the public key unencrypted.
@@ -98,7 +101,7 @@ fn looks_public(text: &str) -> bool {
 }
 
 /// Parses the first non-comment line as an OpenSSH public key.
-fn public(text: &str) -> Option<PublicKey> {
+fn parse_public_key(text: &str) -> Option<PublicKey> {
     let line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with('#'))?;
     let mut fields = line.split_whitespace();
     PublicKey::from_openssh(&format!("{} {}", fields.next()?, fields.next()?)).ok()
@@ -114,10 +117,10 @@ mod tests {
     #[rstest]
     #[case::empty("", KeyFileReason::NotAKey)]
     #[case::other("hello\n", KeyFileReason::NotAKey)]
-    #[case::truncated("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(AgentStatus::Key))]
+    #[case::truncated("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(AgentStatus::KeyNotLoaded))]
     #[case::pem(
         "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n",
-        KeyFileReason::PublicKey(AgentStatus::Key)
+        KeyFileReason::PublicKey(AgentStatus::KeyNotLoaded)
     )]
     #[case::certificate("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", KeyFileReason::NotAKey)]
     #[case::legacy_encryption(

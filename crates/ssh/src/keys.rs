@@ -16,7 +16,7 @@ use crate::error::{AgentStatus, Error, KeyFileReason};
 use crate::keyfile::{self, KeyFileContent};
 
 /// Supplies a key file's passphrase, given the number of failed attempts. `None` gives up.
-pub type Passphrase<'a> = dyn FnMut(&Path, usize) -> Result<Option<Secret>, Note> + 'a;
+pub type PassphraseProvider<'a> = dyn FnMut(&Path, usize) -> Result<Option<Secret>, Note> + 'a;
 
 /// A key to authenticate with; cheap to clone.
 #[derive(Clone)]
@@ -43,33 +43,37 @@ impl std::fmt::Debug for Identity {
 /// The keys of this machine.
 pub struct Keys {
     agent: Agent,
-    opened: BTreeMap<PathBuf, Vec<Identity>>,
+    loaded: BTreeMap<PathBuf, Vec<Identity>>,
     default_identities: Option<Result<Vec<Identity>, Error>>,
 }
 
 impl Keys {
     /// `agent` is the value of `SSH_AUTH_SOCK`.
     pub async fn new(agent: Option<PathBuf>) -> Self {
-        Self { agent: Agent::query(agent).await, opened: BTreeMap::new(), default_identities: None }
+        Self { agent: Agent::query(agent).await, loaded: BTreeMap::new(), default_identities: None }
     }
 
     /// Loads only the key of this file. The file may be the public key of a key in the agent.
-    pub fn load_file(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
-        if let Some(loaded) = self.opened.get(path) {
+    pub fn load_file(&mut self, path: &Path, passphrase: &mut PassphraseProvider<'_>) -> Result<Vec<Identity>, Error> {
+        if let Some(loaded) = self.loaded.get(path) {
             return Ok(loaded.clone());
         }
         let loaded = self.open(path, passphrase)?;
-        self.opened.insert(path.to_owned(), loaded.clone());
+        self.loaded.insert(path.to_owned(), loaded.clone());
         Ok(loaded)
     }
 
     /// The keys that `ssh` offers by default: the one at `path`, and those in the agent.
-    pub fn default_keys(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+    pub fn default_keys(
+        &mut self,
+        path: &Path,
+        passphrase: &mut PassphraseProvider<'_>,
+    ) -> Result<Vec<Identity>, Error> {
         if let Some(keys) = &self.default_identities {
             return keys.clone();
         }
         let request =
-            KeyRequest { opened: Vec::new(), files: vec![path.to_owned()], with_agent: true, may_prompt: true };
+            KeyRequest { loaded: Vec::new(), files: vec![path.to_owned()], with_agent: true, may_prompt: true };
         let keys = self.load_usable(request, passphrase);
         self.default_identities = Some(keys.clone());
         keys
@@ -79,9 +83,9 @@ impl Keys {
     pub fn load_usable(
         &mut self,
         request: KeyRequest,
-        passphrase: &mut Passphrase<'_>,
+        passphrase: &mut PassphraseProvider<'_>,
     ) -> Result<Vec<Identity>, Error> {
-        let (mut keys, mut errors) = (request.opened, Vec::new());
+        let (mut keys, mut errors) = (request.loaded, Vec::new());
         for path in &request.files {
             match self.load_file(path, passphrase) {
                 Ok(loaded) => add_new(&mut keys, loaded),
@@ -101,23 +105,24 @@ impl Keys {
         }
     }
 
-    fn open(&self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+    fn open(&self, path: &Path, passphrase: &mut PassphraseProvider<'_>) -> Result<Vec<Identity>, Error> {
         let fail = |reason| Error::KeyFile { path: path.to_owned(), reason };
         let key = match keyfile::read(path) {
             Ok(KeyFileContent::Private(key)) => *key,
             Ok(KeyFileContent::Public(public)) => {
-                let agent_keys = self.through_agent(&private_path(path).unwrap_or_else(|| path.to_owned()), &public);
+                let agent_keys =
+                    self.agent_identities_for_file(&private_key_path(path).unwrap_or_else(|| path.to_owned()), &public);
                 if !agent_keys.is_empty() {
                     return Ok(agent_keys);
                 }
-                return match private_path(path).filter(|private| private.is_file()) {
+                return match private_key_path(path).filter(|private| private.is_file()) {
                     Some(private) => self.open(&private, passphrase),
                     None => Err(fail(KeyFileReason::PublicKey(self.agent_status()))),
                 };
             }
-            Ok(KeyFileContent::Locked(text, public)) => {
+            Ok(KeyFileContent::Encrypted(text, public)) => {
                 let public = public.or_else(|| keyfile::read_public_key_file(path));
-                let agent_keys = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
+                let agent_keys = public.map(|public| self.agent_identities_for_file(path, &public)).unwrap_or_default();
                 if !agent_keys.is_empty() {
                     return Ok(agent_keys);
                 }
@@ -128,7 +133,7 @@ impl Keys {
                     let Some(secret) = passphrase(path, failed_attempts).map_err(Error::Input)? else {
                         return Err(fail(reason));
                     };
-                    match keyfile::unlock(&text, &secret) {
+                    match keyfile::decrypt(&text, &secret) {
                         Ok(key) => break key,
                         Err(_) => failed_attempts += 1,
                     }
@@ -136,7 +141,8 @@ impl Keys {
             }
             // As with `ssh`, the `.pub` file is enough if the agent has the private key.
             Err(KeyFileReason::Missing) => {
-                let agent_keys = keyfile::read_public_key_file(path).map(|public| self.through_agent(path, &public));
+                let agent_keys =
+                    keyfile::read_public_key_file(path).map(|public| self.agent_identities_for_file(path, &public));
                 return agent_keys.filter(|agent_keys| !agent_keys.is_empty()).ok_or(fail(KeyFileReason::Missing));
             }
             Err(KeyFileReason::PublicKey(_)) => return Err(fail(KeyFileReason::PublicKey(self.agent_status()))),
@@ -144,13 +150,13 @@ impl Keys {
         };
         // The agent may hold a certificate that was never saved.
         let agent_keys = self.agent_identities(Some(key.public_key()));
-        let mut keys = private(path, key);
+        let mut keys = file_identities(path, key);
         add_new(&mut keys, agent_keys);
         Ok(keys)
     }
 
     /// The agent's entries for the key at `path`. The certificate on disk comes first: it may have been renewed since.
-    fn through_agent(&self, path: &Path, public: &PublicKey) -> Vec<Identity> {
+    fn agent_identities_for_file(&self, path: &Path, public: &PublicKey) -> Vec<Identity> {
         let certified = self.agent.keys(Some(public)).pop().and_then(|(socket, entry)| {
             let certificate = Box::new(keyfile::read_certificate_file(path, public)?);
             let key = Key::Agent(socket, Box::new(entry), Some(certificate));
@@ -164,9 +170,9 @@ impl Keys {
     /// Why the agent cannot supply the private key.
     fn agent_status(&self) -> AgentStatus {
         match &self.agent {
-            Agent::None => AgentStatus::Agent,
-            Agent::Unresponsive(error) => AgentStatus::Answer(error.clone()),
-            Agent::Available(..) => AgentStatus::Key,
+            Agent::None => AgentStatus::NoSocket,
+            Agent::Unresponsive(error) => AgentStatus::Unresponsive(error.clone()),
+            Agent::Available(..) => AgentStatus::KeyNotLoaded,
         }
     }
 
@@ -185,7 +191,7 @@ impl Keys {
 }
 
 /// The file of the same name without `.pub`.
-fn private_path(path: &Path) -> Option<PathBuf> {
+fn private_key_path(path: &Path) -> Option<PathBuf> {
     path.extension().filter(|e| e.eq_ignore_ascii_case("pub"))?;
     Some(path.with_extension(""))
 }
@@ -200,7 +206,7 @@ fn add_new(keys: &mut Vec<Identity>, others: Vec<Identity>) {
 }
 
 /// The identities of a private key file: its certificate, if there is one, and then the plain key.
-fn private(path: &Path, key: PrivateKey) -> Vec<Identity> {
+fn file_identities(path: &Path, key: PrivateKey) -> Vec<Identity> {
     let name = path.display().to_string();
     let certificate = keyfile::read_certificate_file(path, key.public_key());
     let key = Arc::new(key);

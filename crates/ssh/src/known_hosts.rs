@@ -35,7 +35,7 @@ enum Marker {
     /// A plain host key.
     None,
     /// A CA key. Host certificates are never requested, and the CA key itself is not a host key.
-    Authority,
+    CertAuthority,
     Revoked,
     Unknown,
 }
@@ -44,7 +44,7 @@ enum Marker {
 enum Names {
     Patterns(String),
     Hashed { salt: Vec<u8>, hash: Vec<u8> },
-    Unreadable,
+    Malformed,
 }
 
 /// The result of looking up a host's key.
@@ -58,7 +58,7 @@ pub(crate) enum KeyMatch<'a> {
     /// The line that revokes it.
     Revoked(usize),
     /// A malformed line that may refer to the host.
-    Unreadable(usize),
+    Malformed(usize),
 }
 
 impl KnownHosts {
@@ -89,7 +89,7 @@ impl KnownHosts {
                         return KeyMatch::Revoked(entry.line);
                     }
                 }
-                _ if entry.may_refer_to(location) => return KeyMatch::Unreadable(entry.line),
+                _ if entry.may_refer_to(location) => return KeyMatch::Malformed(entry.line),
                 _ => {}
             }
         }
@@ -101,8 +101,8 @@ impl KnownHosts {
             return KeyMatch::Changed(pinned);
         }
         let malformed =
-            self.entries.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_refer_to(location));
-        malformed.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
+            self.entries.iter().find(|e| e.marker == Marker::None && e.is_malformed() && e.may_refer_to(location));
+        malformed.map_or(KeyMatch::New, |entry| KeyMatch::Malformed(entry.line))
     }
 
     /// The algorithms of the keys that are pinned for a host.
@@ -128,8 +128,8 @@ impl KnownHosts {
     }
 
     /// The line numbers of all malformed entries.
-    pub(crate) fn unreadable(&self) -> impl Iterator<Item = usize> {
-        self.entries.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
+    pub(crate) fn malformed_lines(&self) -> impl Iterator<Item = usize> {
+        self.entries.iter().filter(|e| e.is_malformed()).map(|e| e.line)
     }
 
     fn pinned(&self, location: &str) -> impl Iterator<Item = (usize, &PublicKey)> {
@@ -149,20 +149,20 @@ impl Entry {
         if text.is_empty() || text.starts_with('#') {
             return None;
         }
-        let (first, rest) = field(text);
+        let (first, rest) = split_field(text);
         let (marker, (names, rest)) = match first {
-            "@cert-authority" => (Marker::Authority, field(rest)),
-            "@revoked" => (Marker::Revoked, field(rest)),
-            _ if first.starts_with('@') => (Marker::Unknown, field(rest)),
+            "@cert-authority" => (Marker::CertAuthority, split_field(rest)),
+            "@revoked" => (Marker::Revoked, split_field(rest)),
+            _ if first.starts_with('@') => (Marker::Unknown, split_field(rest)),
             _ => (Marker::None, (first, rest)),
         };
-        let (kind, rest) = field(rest);
-        let key = PublicKey::from_openssh(&format!("{kind} {}", field(rest).0)).ok();
+        let (kind, rest) = split_field(rest);
+        let key = PublicKey::from_openssh(&format!("{kind} {}", split_field(rest).0)).ok();
         Some(Self { line, text: text.to_lowercase(), marker, names: Names::parse(names), key })
     }
 
-    fn is_unreadable(&self) -> bool {
-        self.key.is_none() || self.marker == Marker::Unknown || matches!(self.names, Names::Unreadable)
+    fn is_malformed(&self) -> bool {
+        self.key.is_none() || self.marker == Marker::Unknown || matches!(self.names, Names::Malformed)
     }
 
     /// Whether a malformed line may refer to `location`. Its fields may be split incorrectly, so any occurrence counts.
@@ -178,14 +178,14 @@ impl Names {
         let decoded = parts.and_then(|(salt, hash)| Some((STANDARD.decode(salt).ok()?, STANDARD.decode(hash).ok()?)));
         match decoded {
             Some((salt, hash)) if hash.len() == 20 => Self::Hashed { salt, hash },
-            _ => Self::Unreadable,
+            _ => Self::Malformed,
         }
     }
 
     /// Whether the names match a location; `None` if they are malformed.
     fn matches(&self, location: &str) -> Option<bool> {
         match self {
-            Self::Unreadable => None,
+            Self::Malformed => None,
             Self::Hashed { salt, hash } => {
                 let mac = Hmac::<Sha1>::new_from_slice(salt).ok()?;
                 Some(mac.chain_update(location).verify_slice(hash).is_ok())
@@ -205,7 +205,7 @@ fn fields(line: &str) -> Option<[&str; 4]> {
 }
 
 /// See [`crate::Trust::relabel_pin`]. Nothing changes until a key is pinned at the new location.
-pub(crate) fn follow(text: &str, location: &str, former_name: &str, name: &str) -> String {
+pub(crate) fn relabel(text: &str, location: &str, former_name: &str, name: &str) -> String {
     let keys: Vec<_> = text.lines().filter_map(fields).filter(|line| line[0] == location).map(|line| line[2]).collect();
     let rewrite = |line: &str| match fields(line) {
         Some([line_location, kind, key, label]) if label == former_name && keys.contains(&key) => {
@@ -219,7 +219,7 @@ pub(crate) fn follow(text: &str, location: &str, former_name: &str, name: &str) 
 const BLANK: [char; 2] = [' ', '\t'];
 
 /// Splits off the first whitespace-separated field, and returns it with the rest.
-fn field(text: &str) -> (&str, &str) {
+fn split_field(text: &str) -> (&str, &str) {
     let (field, rest) = text.split_once(BLANK).unwrap_or((text, ""));
     (field, rest.trim_start_matches(BLANK))
 }

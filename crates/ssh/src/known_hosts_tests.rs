@@ -18,7 +18,7 @@ fn key_match(text: &str, location: &str) -> &'static str {
         KeyMatch::New => "new",
         KeyMatch::Changed(_) => "changed",
         KeyMatch::Revoked(_) => "revoked",
-        KeyMatch::Unreadable(_) => "unreadable",
+        KeyMatch::Malformed(_) => "unreadable",
     }
 }
 
@@ -162,7 +162,7 @@ fn the_same_key_and_name_at_another_address_is_a_moved_host(
 fn relabelling_replaces_only_the_pins_of_the_moved_host() {
     let (former, other) = (format!("10.0.0.1 {A} node1\n"), format!("# note\n10.0.0.3 {B} node3\n"));
     let unproven = format!("{former}{other}");
-    assert_eq!(follow(&unproven, "10.0.0.2", "node1", "db1"), unproven);
+    assert_eq!(relabel(&unproven, "10.0.0.2", "node1", "db1"), unproven);
     let both = format!("{former}{other}10.0.0.2 {A} node1\n");
-    assert_eq!(follow(&both, "10.0.0.2", "node1", "db1"), format!("{other}10.0.0.2 {A} db1\n"));
+    assert_eq!(relabel(&both, "10.0.0.2", "node1", "db1"), format!("{other}10.0.0.2 {A} db1\n"));
 }

@@ -23,18 +23,18 @@ pub struct HelperPipe {
 }
 
 pub struct HelperSender {
-    link: Link,
+    link: HelperChannel,
 }
 
 pub struct HelperReceiver {
-    link: Link,
+    link: HelperChannel,
     stdout: Stdout,
     buffer: BytesMut,
     codec: LengthDelimitedCodec,
 }
 
 #[derive(Clone)]
-struct Link {
+struct HelperChannel {
     session: Session,
     control: Control,
     traffic: Arc<Counters>,
@@ -57,7 +57,7 @@ impl HelperPipe {
     pub(crate) fn new(session: Session, exec: Exec, leftover: BytesMut, uploaded: Option<u64>) -> Self {
         let traffic = Arc::new(Counters::default());
         traffic.received.store(leftover.len() as u64, Ordering::Relaxed);
-        let link = Link { session, control: exec.control, traffic };
+        let link = HelperChannel { session, control: exec.control, traffic };
         let codec = LengthDelimitedCodec::builder().max_frame_length(MAX_FRAME).new_codec();
         let receiver = HelperReceiver { link: link.clone(), stdout: exec.stdout, buffer: leftover, codec };
         Self { sender: HelperSender { link }, receiver, uploaded }
@@ -133,7 +133,7 @@ impl HelperSender {
 
     /// Sends EOF to the helper.
     pub async fn finish(&mut self) -> Result<(), Error> {
-        self.link.control.end_of_input().await.map_err(|exit| self.link.exit_error(exit))
+        self.link.control.send_eof().await.map_err(|exit| self.link.exit_error(exit))
     }
 }
 
@@ -180,7 +180,7 @@ impl HelperReceiver {
     }
 }
 
-impl Link {
+impl HelperChannel {
     fn exit_error(&self, exit: Exit) -> Error {
         let host = self.session.target().host.clone();
         match exit {

@@ -16,7 +16,7 @@ use crate::build_id::BuildId;
 
 /// An executable for the hosts; cheap to clone.
 #[derive(Clone)]
-pub struct Program(Arc<Inner>);
+pub struct Binary(Arc<Inner>);
 
 struct Inner {
     content: Content,
@@ -47,26 +47,26 @@ struct Summary {
 struct Cache {
     path: PathBuf,
     /// Changes when the file is modified or replaced.
-    state: String,
+    file_stamp: String,
 }
 
 impl Cache {
     fn read(&self) -> Option<Summary> {
         let text = fs::read_to_string(&self.path).ok()?;
-        let mut words = text.strip_prefix(&self.state)?.strip_suffix('\n')?.split(' ').map(str::to_owned);
+        let mut words = text.strip_prefix(&self.file_stamp)?.strip_suffix('\n')?.split(' ').map(str::to_owned);
         Some(Summary { sha256: words.next().filter(|hash| hash.len() == 64)?, build_id: words.next() })
     }
 
     /// A write failure only slows down the next run.
     fn write(&self, summary: &Summary) {
         let build_id = summary.build_id.as_ref().map(|id| format!(" {id}")).unwrap_or_default();
-        let text = format!("{}{}{build_id}\n", self.state, summary.sha256);
+        let text = format!("{}{}{build_id}\n", self.file_stamp, summary.sha256);
         let file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&self.path);
         let _ = file.and_then(|mut file| file.write_all(text.as_bytes()));
     }
 }
 
-impl Program {
+impl Binary {
     pub fn new(bytes: impl Into<Bytes>) -> Self {
         let bytes = bytes.into();
         let size = bytes.len() as u64;
@@ -85,7 +85,7 @@ impl Program {
     pub(crate) fn open(file: File, cache: PathBuf, release: Option<BuildId>) -> io::Result<Self> {
         let m = file.metadata()?;
         let times = [m.mtime(), m.mtime_nsec(), m.ctime(), m.ctime_nsec()].map(|t| t.to_string()).join(" ");
-        let cache = Cache { path: cache, state: format!("{} {} {} {times} ", m.dev(), m.ino(), m.size()) };
+        let cache = Cache { path: cache, file_stamp: format!("{} {} {} {times} ", m.dev(), m.ino(), m.size()) };
         let summary = cache.read().map_or_else(OnceLock::new, OnceLock::from);
         let content = Content::File { file, read: OnceLock::new(), cache, release };
         Ok(Self(Arc::new(Inner { content, size: m.size(), summary, gzip: OnceCell::new() })))
@@ -197,7 +197,7 @@ impl Program {
     }
 }
 
-impl std::fmt::Debug for Program {
+impl std::fmt::Debug for Binary {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Program").field("sha256", &self.sha256()).field("bytes", &self.0.size).finish()
     }
@@ -209,7 +209,7 @@ mod tests {
 
     #[test]
     fn a_script_has_a_hash_but_no_architecture() {
-        let script = Program::new(b"#!/bin/sh\n".as_slice());
+        let script = Binary::new(b"#!/bin/sh\n".as_slice());
         assert_eq!(script.sha256().len(), 64);
         assert_eq!(script.architecture(), None);
     }
@@ -219,15 +219,15 @@ mod tests {
     fn the_hash_is_cached_until_the_file_changes() {
         let directory = tempfile::tempdir().unwrap();
         let cache = directory.path().join("program");
-        let own = Program::current(&cache).unwrap().unwrap();
+        let own = Binary::current(&cache).unwrap().unwrap();
         assert_eq!(own.architecture(), Some(std::env::consts::ARCH));
         assert!(own.is_complete());
         let hash = own.sha256().to_owned();
-        assert_eq!(hash, Program::new(fs::read("/proc/self/exe").unwrap()).sha256());
-        let cached_hash = |binary: &Program| binary.0.summary.get().map(|summary| summary.sha256.clone());
-        assert_eq!(cached_hash(&Program::current(&cache).unwrap().unwrap()), Some(hash.clone()));
+        assert_eq!(hash, Binary::new(fs::read("/proc/self/exe").unwrap()).sha256());
+        let cached_hash = |binary: &Binary| binary.0.summary.get().map(|summary| summary.sha256.clone());
+        assert_eq!(cached_hash(&Binary::current(&cache).unwrap().unwrap()), Some(hash.clone()));
         let text = fs::read_to_string(&cache).unwrap();
         fs::write(&cache, text.replacen(' ', "1 ", 1)).unwrap();
-        assert_eq!(cached_hash(&Program::current(&cache).unwrap().unwrap()), None);
+        assert_eq!(cached_hash(&Binary::current(&cache).unwrap().unwrap()), None);
     }
 }

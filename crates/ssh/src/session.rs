@@ -79,7 +79,7 @@ impl Session {
         };
         match with_timeout(limits.start, opening).await {
             Some(Ok(channel)) => Ok(Exec::start(channel, lost.clone(), self.keep_open())),
-            Some(Err(russh::Error::ChannelOpenFailure(reason))) => Err(Error::Refused {
+            Some(Err(russh::Error::ChannelOpenFailure(reason))) => Err(Error::ExecRefused {
                 host: target.host.clone(),
                 user: target.user.clone(),
                 reason: Note::new("ssh-no-channel").with("error", format!("{reason:?}")),

@@ -11,8 +11,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
-use crate::config::memory::{Remembered, RouteMemory};
-use crate::error::{Error, external_note, not_text};
+use crate::config::memory::{CachedRoute, RouteCache};
+use crate::error::{Error, encoding_error_note, external_note};
 use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};
 use crate::target::Target;
@@ -48,7 +48,7 @@ pub struct Trust {
     path: PathBuf,
     unknown: OnUnknownKey,
     known: Mutex<KnownHosts>,
-    pub(crate) routes: RouteMemory,
+    pub(crate) routes: RouteCache,
 }
 
 impl Trust {
@@ -56,13 +56,13 @@ impl Trust {
     pub fn open(path: impl Into<PathBuf>, unknown: OnUnknownKey) -> Result<Self, Error> {
         let path = path.into();
         let known = Mutex::new(KnownHosts::parse(&read(&path)?));
-        Ok(Self { routes: RouteMemory::for_known_hosts(&path), path, unknown, known })
+        Ok(Self { routes: RouteCache::for_known_hosts(&path), path, unknown, known })
     }
 
     /// Warnings about malformed lines. Such a line trusts no key, and a host that it may refer to is refused.
     pub fn warnings(&self) -> Vec<Note> {
         let note = |line| Note::new("known-hosts-line").with("path", self.path.display()).with("line", line);
-        self.lock().unreadable().map(note).collect()
+        self.lock().malformed_lines().map(note).collect()
     }
 
     /// Pins keys that the operator has confirmed.
@@ -93,7 +93,7 @@ impl Trust {
 
     /// Whether the target has been reached with the operator's SSH configuration, which pinned the keys on that route.
     pub fn has_route_for(&self, target: &Target) -> bool {
-        matches!(self.routes.get(target.socket()), Some(Remembered::Alias(_)))
+        matches!(self.routes.get(target.socket()), Some(CachedRoute::Alias(_)))
     }
 
     pub(crate) fn may_prompt(&self) -> bool {
@@ -109,7 +109,8 @@ impl Trust {
     /// addresses.
     pub fn relabel_pin(&self, target: &Target, former_name: &str) -> Result<(), Error> {
         self.edit(|text| {
-            *text = crate::known_hosts::follow(text, &location(target.address, target.port), former_name, &target.host);
+            *text =
+                crate::known_hosts::relabel(text, &location(target.address, target.port), former_name, &target.host);
             Ok(())
         })
     }
@@ -117,7 +118,7 @@ impl Trust {
     /// Copies the keys of a file that only [`Self::pin`] has written. Hosts that already have a pinned key are skipped.
     pub fn import(&self, path: &Path) -> Result<(), Error> {
         let imported = read(path)?;
-        self.routes.import(&RouteMemory::for_known_hosts(path));
+        self.routes.import(&RouteCache::for_known_hosts(path));
         self.edit(|text| {
             let known = KnownHosts::parse(text);
             let is_new =
@@ -156,7 +157,7 @@ impl Trust {
                 Error::HostKeyChanged { offered, pinned, file }
             }
             KeyMatch::Revoked(line) => Error::HostKeyRevoked { offered, file, line },
-            KeyMatch::Unreadable(line) => Error::HostKeyUnclear { offered, file, line },
+            KeyMatch::Malformed(line) => Error::HostKeyUnverifiable { offered, file, line },
         })
     }
 
@@ -203,7 +204,7 @@ fn read(path: &Path) -> Result<String, Error> {
     let file_error = |reason| Error::KnownHosts { path: path.to_owned(), reason };
     match fs::read(path) {
         Ok(bytes) => {
-            let text = textfile::decode(&bytes).map_err(|e| file_error(not_text(&e)))?;
+            let text = textfile::decode(&bytes).map_err(|e| file_error(encoding_error_note(&e)))?;
             Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
         }
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
@@ -305,7 +306,7 @@ mod tests {
         fs::write(&path, format!("# ours\n@revoked * {B}\n10.0.0.1 ssh-ed25519 AAAA\n")).unwrap();
         let trust = Trust::open(&path, OnUnknownKey::AcceptNew).unwrap();
         assert!(matches!(trust.check(offered(B, 22)), Err(Error::HostKeyRevoked { line: 2, .. })));
-        assert!(matches!(trust.check(offered(A, 22)), Err(Error::HostKeyUnclear { line: 3, .. })));
+        assert!(matches!(trust.check(offered(A, 22)), Err(Error::HostKeyUnverifiable { line: 3, .. })));
         let remarks: Vec<_> = trust.warnings().iter().map(|n| n.args["line"].clone()).collect();
         assert_eq!(remarks, ["3"]);
         fs::write(&path, b"# \xbc\xaf\n").unwrap();

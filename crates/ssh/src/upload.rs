@@ -9,12 +9,12 @@ use bytes::{Bytes, BytesMut};
 use tokio::sync::Semaphore;
 use wire::Note;
 
-use crate::bootstrap::{self, Ready, diagnose, find_line, prompts, tail};
+use crate::bootstrap::{self, Ready, count_prompts, diagnose, find_line, tail};
 use crate::channel::{Exec, Exit, with_timeout};
 use crate::error::{Error, Phase, SudoReason};
 use crate::host_binaries::HostBinaries;
 use crate::pipe::HelperPipe;
-use crate::program::Program;
+use crate::program::Binary;
 use crate::session::Session;
 use crate::target::{Sudo, Target};
 
@@ -30,10 +30,10 @@ const CHUNK_SIZE: usize = 1024 * 1024;
 
 /// Unpacking and hashing the binary may take this multiple of the start timeout. Keepalives detect a lost host
 /// meanwhile.
-const INSTALL_FACTOR: u32 = 6;
+const INSTALL_TIMEOUT_FACTOR: u32 = 6;
 
 /// Uploads share this machine's link. With hundreds at once, none would send a chunk within the timeout.
-static UPLOADS: Semaphore = Semaphore::const_new(16);
+static UPLOAD_SLOTS: Semaphore = Semaphore::const_new(16);
 
 impl Session {
     /// Uploads the binary for the host's architecture to `dir` if it is missing, and starts it as root with the
@@ -49,7 +49,7 @@ impl Session {
         let limit = self.limits().start;
         let ready = with_timeout(limit, startup.wait_until_ready()).await.ok_or_else(|| startup.start_timeout())??;
         let host = || target.host.clone();
-        if !ready.root {
+        if !ready.is_root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
         }
         let binary =
@@ -71,7 +71,7 @@ impl Session {
             .await
             .ok_or_else(|| startup.start_timeout())??;
         startup.exec.stdout.unread(startup.output.freeze());
-        startup.exec.control.discard_stderr_through(bootstrap::PROMPT);
+        startup.exec.control.discard_stderr_through(bootstrap::SUDO_PROMPT);
         Ok(startup.exec)
     }
 }
@@ -100,7 +100,7 @@ impl Startup<'_> {
                     Some(chunk) => self.output.extend_from_slice(&chunk),
                     None => return Err(self.exit_error().await),
                 },
-                _ = stderr.changed() => match (prompts(&self.exec.stderr()), &self.target.sudo) {
+                _ = stderr.changed() => match (count_prompts(&self.exec.stderr()), &self.target.sudo) {
                     (1, Some(Sudo::Password(password))) if !answered => {
                         answered = true;
                         let line = Bytes::from(format!("{}\n", password.expose()));
@@ -108,15 +108,15 @@ impl Startup<'_> {
                         let _ = self.exec.control.send(line).await;
                     }
                     (0 | 1, _) => {}
-                    _ => return Err(self.sudo(SudoReason::PasswordWrong)),
+                    _ => return Err(self.sudo_error(SudoReason::PasswordWrong)),
                 },
             }
         }
     }
 
     /// Returns the number of bytes sent.
-    async fn upload(&mut self, binary: &Program, dir: &str) -> Result<u64, Error> {
-        let _permit = UPLOADS.acquire().await;
+    async fn upload(&mut self, binary: &Binary, dir: &str) -> Result<u64, Error> {
+        let _permit = UPLOAD_SLOTS.acquire().await;
         let is_lan = self.session.round_trip().is_some_and(|time| time < LAN_ROUND_TRIP);
         let (encoding, body) = if is_lan { ("plain", binary.bytes().clone()) } else { ("gzip", binary.gzip().await) };
         tracing::debug!(host = self.target.host, how = encoding, bytes = body.len(), "uploading the helper");
@@ -138,7 +138,7 @@ impl Startup<'_> {
             true
         };
         tokio::pin!(sending);
-        let install_limit = limit.saturating_mul(INSTALL_FACTOR);
+        let install_limit = limit.saturating_mul(INSTALL_TIMEOUT_FACTOR);
         let mut sent = false;
         loop {
             if let Some((_, used)) = find_line(&self.output, "quorate-ok") {
@@ -181,7 +181,7 @@ impl Startup<'_> {
     fn start_timeout(&self) -> Error {
         let output = tail(&format!("{}\n{}", String::from_utf8_lossy(&self.output), self.exec.stderr()));
         if self.target.sudo.is_some() && !output.is_empty() {
-            return self.sudo(SudoReason::Stuck(output));
+            return self.sudo_error(SudoReason::Stuck(output));
         }
         self.session.timeout(Phase::Start)
     }
@@ -192,7 +192,7 @@ impl Startup<'_> {
         Error::Shell { host: self.target.host.clone(), user: self.target.user.clone(), exit, output }
     }
 
-    fn sudo(&self, reason: SudoReason) -> Error {
+    fn sudo_error(&self, reason: SudoReason) -> Error {
         Error::Sudo { host: self.target.host.clone(), user: self.target.user.clone(), reason }
     }
 }

@@ -20,21 +20,21 @@ pub(crate) struct Verifier {
 
 /// A handshake error, from this crate or from russh.
 #[derive(Debug)]
-pub(crate) enum Failure {
-    Known(Box<Error>),
+pub(crate) enum HandshakeError {
+    Transport(Box<Error>),
     Ssh(russh::Error),
 }
 
-impl From<russh::Error> for Failure {
+impl From<russh::Error> for HandshakeError {
     fn from(error: russh::Error) -> Self {
         Self::Ssh(error)
     }
 }
 
 impl client::Handler for Verifier {
-    type Error = Failure;
+    type Error = HandshakeError;
 
-    async fn check_server_key(&mut self, offered: &PublicKeyOrCertificate) -> Result<bool, Failure> {
+    async fn check_server_key(&mut self, offered: &PublicKeyOrCertificate) -> Result<bool, HandshakeError> {
         let offered = HostKey::new(&self.target, &offered.public_key());
         let checked = match self.target.routing.same_key_as {
             Some(known) => {
@@ -43,26 +43,30 @@ impl client::Handler for Verifier {
             }
             None => self.trust.check(offered),
         };
-        checked.map(|()| true).map_err(|error| Failure::Known(Box::new(error)))
+        checked.map(|()| true).map_err(|error| HandshakeError::Transport(Box::new(error)))
     }
 
-    async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), Failure> {
+    async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), HandshakeError> {
         tracing::debug!(host = self.target.host, banner, "received the SSH banner");
         Ok(())
     }
 
-    async fn disconnected(&mut self, reason: DisconnectReason<Failure>) -> Result<(), Failure> {
+    async fn disconnected(&mut self, reason: DisconnectReason<HandshakeError>) -> Result<(), HandshakeError> {
         let (text, result) = match reason {
             DisconnectReason::ReceivedDisconnect(info) => (external_note(&info.message), Ok(())),
-            DisconnectReason::Error(Failure::Ssh(error)) => (protocol(&error), Err(Failure::Ssh(error))),
-            DisconnectReason::Error(Failure::Known(error)) => (error.note(), Err(Failure::Known(error))),
+            DisconnectReason::Error(HandshakeError::Ssh(error)) => {
+                (protocol_error_note(&error), Err(HandshakeError::Ssh(error)))
+            }
+            DisconnectReason::Error(HandshakeError::Transport(error)) => {
+                (error.note(), Err(HandshakeError::Transport(error)))
+            }
         };
         *self.lost.lock().unwrap_or_else(PoisonError::into_inner) = Some(text);
         result
     }
 }
 
-pub(crate) fn protocol(error: &russh::Error) -> Note {
+pub(crate) fn protocol_error_note(error: &russh::Error) -> Note {
     match error {
         russh::Error::HUP | russh::Error::Disconnect => Note::new("ssh-closed"),
         russh::Error::KeepaliveTimeout => Note::new("ssh-silent"),

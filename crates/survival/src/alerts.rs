@@ -59,7 +59,7 @@ pub struct Alert {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadingAlert {
     pub component: &'static str,
-    pub watch: AlertRule,
+    pub rule: AlertRule,
     /// The hosts whose absence makes the alert fire on the other hosts.
     members: Vec<HostName>,
 }
@@ -67,7 +67,7 @@ pub struct ReadingAlert {
 impl ReadingAlert {
     /// The ID of its message, without the `watch-` prefix.
     pub fn id(&self) -> String {
-        format!("{}-{}", self.component, self.watch.name)
+        format!("{}-{}", self.component, self.rule.name)
     }
 
     /// The name in Prometheus.
@@ -82,7 +82,7 @@ impl ReadingAlert {
 
     /// The expression of the Prometheus rule.
     pub fn expression(&self) -> String {
-        unless_in_maintenance(&self.watch.expression, &self.members)
+        unless_in_maintenance(&self.rule.expression, &self.members)
     }
 }
 
@@ -92,8 +92,8 @@ pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
     let rules = all.map(|c| (c.id(), c.monitoring().alert_rules(cluster)));
     let alert = move |component: &'static str, watch: AlertRule| ReadingAlert {
         component,
-        members: missed_members(cluster, component, watch.name),
-        watch,
+        members: members_with_symptom(cluster, component, watch.name),
+        rule: watch,
     };
     rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| alert(component, watch))).collect()
 }
@@ -107,7 +107,7 @@ fn unless_in_maintenance(condition: &str, hosts: &[HostName]) -> String {
     format!("({condition}) unless on () ({})", series.join(" or "))
 }
 
-fn missed_members(cluster: &Cluster, component: &str, alert: &str) -> Vec<HostName> {
+fn members_with_symptom(cluster: &Cluster, component: &str, alert: &str) -> Vec<HostName> {
     let hosts = match alert {
         "unwatched" | "healing" | "not-synchronous" => components::hosts_of(cluster, component),
         "size" => components::hosts_of(cluster, component).into_iter().chain(cluster.arbitrator()).collect(),
@@ -355,7 +355,7 @@ mod tests {
         for file in [model::preset(model::Preset::ThreeNode), include_str!("../../../examples/replication.yaml")] {
             let alerts = reading_alerts(&model::parse(file).unwrap());
             let is_silenced = |name: &str| {
-                let alert = alerts.iter().find(|alert| alert.watch.name == name).unwrap();
+                let alert = alerts.iter().find(|alert| alert.rule.name == name).unwrap();
                 alert.expression().contains("quorate_maintenance")
             };
             assert_eq!(["unwatched", "diverged"].map(is_silenced), [true, false]);
@@ -383,7 +383,7 @@ mod tests {
             (arbitrated, "unwatched", 2),
         ] {
             let alerts = reading_alerts(&model::parse(file).unwrap());
-            let expression = alerts.iter().find(|alert| alert.watch.name == name).unwrap().expression();
+            let expression = alerts.iter().find(|alert| alert.rule.name == name).unwrap().expression();
             let series: Vec<_> = (1..=members).map(|n| format!("quorate_maintenance{{host=\"node{n}\"}}")).collect();
             assert!(expression.ends_with(&format!("unless on () ({})", series.join(" or "))), "{expression}");
         }

@@ -47,11 +47,18 @@ pub fn capability_tree(
     // A host that has already failed is a house event.
     let hosts = failed_hosts.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
-    let mut tree_builder =
-        TreeBuilder { cluster, by_name, losses, granularity, builder: Builder::new(name), known: Vec::new(), hosts };
+    let mut tree_builder = TreeBuilder {
+        cluster,
+        by_name,
+        losses,
+        granularity,
+        builder: Builder::new(name),
+        event_losses: Vec::new(),
+        host_failures: hosts,
+    };
     let top = tree_builder.failure(rule);
     let tree = tree_builder.builder.finish(top)?;
-    Ok(CapabilityTree { tree, losses: tree_builder.known })
+    Ok(CapabilityTree { tree, losses: tree_builder.event_losses })
 }
 
 struct TreeBuilder<'a> {
@@ -60,15 +67,15 @@ struct TreeBuilder<'a> {
     losses: Losses,
     granularity: Granularity,
     builder: Builder,
-    known: Vec<Loss>,
+    event_losses: Vec<Loss>,
     /// The input that is true when a host is down for any reason.
-    hosts: HashMap<HostName, Input>,
+    host_failures: HashMap<HostName, Input>,
 }
 
 impl TreeBuilder<'_> {
     /// The input that is true when the rule does not hold.
     fn failure(&mut self, rule: &Rule) -> Input {
-        if let Some((needs, children)) = rule.needs(self.losses) {
+        if let Some((needs, children)) = rule.threshold(self.losses) {
             let inputs: Vec<Input> = children.iter().map(|r| self.failure(r)).collect();
             return match (inputs.len(), needs) {
                 (_, 0) => Input::Constant(false),
@@ -79,7 +86,7 @@ impl TreeBuilder<'_> {
             };
         }
         match rule {
-            Rule::Up { component, host } => self.down(component, host),
+            Rule::Up { component, host } => self.component_failure(component, host),
             Rule::Outside(dependency) if self.granularity != Granularity::Hosts => {
                 self.event(Loss::Outside(dependency.clone()))
             }
@@ -87,8 +94,8 @@ impl TreeBuilder<'_> {
         }
     }
 
-    fn down(&mut self, component: &str, host: &HostName) -> Input {
-        let lost = self.host(host);
+    fn component_failure(&mut self, component: &str, host: &HostName) -> Input {
+        let lost = self.host_failure(host);
         if self.granularity != Granularity::Everything {
             return lost;
         }
@@ -96,8 +103,8 @@ impl TreeBuilder<'_> {
         self.builder.or([own, lost])
     }
 
-    fn host(&mut self, name: &HostName) -> Input {
-        if let Some(known) = self.hosts.get(name) {
+    fn host_failure(&mut self, name: &HostName) -> Input {
+        if let Some(known) = self.host_failures.get(name) {
             return *known;
         }
         let mut causes = vec![self.event(Loss::Host(name.clone()))];
@@ -111,7 +118,7 @@ impl TreeBuilder<'_> {
             }
         }
         let lost = if let [only] = causes.as_slice() { *only } else { self.builder.or(causes) };
-        self.hosts.insert(name.clone(), lost);
+        self.host_failures.insert(name.clone(), lost);
         lost
     }
 
@@ -120,12 +127,12 @@ impl TreeBuilder<'_> {
             Loss::Host(name) => self.by_name.get(name).copied(),
             _ => None,
         };
-        let probability = rates::with_host(self.cluster, &loss, host).unavailability();
+        let probability = rates::rate_with_host(self.cluster, &loss, host).unavailability();
         let input = self.builder.event(loss.to_string(), probability);
         if let Input::Event(id) = input
-            && id.0 == self.known.len()
+            && id.0 == self.event_losses.len()
         {
-            self.known.push(loss);
+            self.event_losses.push(loss);
         }
         input
     }

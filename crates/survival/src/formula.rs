@@ -55,7 +55,7 @@ impl Formula {
             return holds;
         }
         // External dependencies are assumed to work.
-        let Some((needs, rules)) = rule.needs(losses) else { return true };
+        let Some((needs, rules)) = rule.threshold(losses) else { return true };
         let node = self.nodes.len();
         self.nodes.push(Node { parent: Some(parent), needs, holding: 0 });
         let holding = rules.iter().filter(|r| self.add(r, node, host_index, losses, up)).count();

@@ -13,6 +13,6 @@ mod sides;
 pub mod survey;
 
 pub use capability_tree::{CapabilityTree, Granularity, capability_tree};
-pub use loss::{Loss, Lost};
+pub use loss::{Loss, LossSet};
 pub use margin::{MAX_FATAL_SETS, Margin, margin};
 pub use sides::{CapabilitySides, Sides, domain_cuts, sides};

@@ -36,13 +36,13 @@ impl std::fmt::Display for Loss {
 
 /// A set of losses, indexed for lookups.
 #[derive(Clone, Debug, Default)]
-pub struct Lost<'a> {
+pub struct LossSet<'a> {
     hosts: BTreeSet<&'a str>,
     components: BTreeSet<(&'a str, &'a str)>,
     outside: BTreeSet<&'a str>,
 }
 
-impl<'a> Lost<'a> {
+impl<'a> LossSet<'a> {
     /// The effect of these losses for clients outside all partitioned domains.
     pub fn new(cluster: &'a Cluster, losses: &'a [Loss]) -> Self {
         let mut lost = Self::default();
@@ -61,24 +61,24 @@ impl<'a> Lost<'a> {
     }
 
     /// The view from one side of a partition: all other hosts are lost.
-    pub fn beyond(cluster: &'a Cluster, side: &BTreeSet<HostName>) -> Self {
+    pub fn from_partition_side(cluster: &'a Cluster, side: &BTreeSet<HostName>) -> Self {
         let hosts = cluster.hosts.iter().filter(|h| !side.contains(&h.name)).map(|h| h.name.as_str()).collect();
         Self { hosts, ..Self::default() }
     }
 
     /// Whether a component on a host is still up.
-    pub fn leaves(&self, component: &str, host: &HostName) -> bool {
+    pub fn is_up(&self, component: &str, host: &HostName) -> bool {
         !self.hosts.contains(host.as_str()) && !self.components.contains(&(component, host.as_str()))
     }
 
     /// Each capability, in order, with whether it is still available.
     pub fn capabilities(&self, cluster: &Cluster, losses: Losses) -> Vec<(Capability, bool)> {
-        self.holding(&components::capabilities(cluster), losses)
+        self.evaluate(&components::capabilities(cluster), losses)
     }
 
     /// Like [`Self::capabilities`], for the given rules.
-    pub fn holding(&self, rules: &[(Capability, Rule)], losses: Losses) -> Vec<(Capability, bool)> {
-        let up = |c: &str, h: &HostName| self.leaves(c, h);
+    pub fn evaluate(&self, rules: &[(Capability, Rule)], losses: Losses) -> Vec<(Capability, bool)> {
+        let up = |c: &str, h: &HostName| self.is_up(c, h);
         let holds = |rule: &Rule| rule.holds_with(losses, &up, &|dependency| !self.outside.contains(dependency));
         rules.iter().map(|(capability, rule)| (*capability, holds(rule))).collect()
     }

@@ -38,29 +38,29 @@ pub const COMPONENT: Rate = Rate { mtbf_hours: 4380.0, mttr_hours: 0.5 };
 pub const DOMAIN: Rate = Rate { mtbf_hours: 89_352.0, mttr_hours: 4.0 };
 
 /// The network path to a failure domain. Our assumption: once in five years for an hour.
-pub const CUT: Rate = Rate { mtbf_hours: 43_800.0, mttr_hours: 1.0 };
+pub const PARTITION: Rate = Rate { mtbf_hours: 43_800.0, mttr_hours: 1.0 };
 
 /// An external dependency. Our assumption: 99.9 % available, with outages of an hour.
-pub const OUTSIDE: Rate = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 };
+pub const EXTERNAL: Rate = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 };
 
 /// The rate of a loss in this cluster: the host's own, the cluster's, or the defaults above.
-pub fn of(cluster: &Cluster, loss: &Loss) -> Rate {
+pub fn rate_of(cluster: &Cluster, loss: &Loss) -> Rate {
     let host = match loss {
         Loss::Host(name) => cluster.host(name),
         _ => None,
     };
-    with_host(cluster, loss, host)
+    rate_with_host(cluster, loss, host)
 }
 
 /// Like [`rate_of`], for callers that have already looked up the host.
-pub(crate) fn with_host(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
+pub(crate) fn rate_with_host(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
     let configured = &cluster.availability;
     let (per_host, cluster_wide, default) = match loss {
         Loss::Host(_) => (host.and_then(|h| h.availability), configured.host, HOST),
         Loss::Component { .. } => (None, configured.component, COMPONENT),
         Loss::Domain { .. } => (None, configured.domain, DOMAIN),
-        Loss::Cut { .. } => (None, configured.cut, CUT),
-        Loss::Outside(_) => (None, configured.outside, OUTSIDE),
+        Loss::Cut { .. } => (None, configured.cut, PARTITION),
+        Loss::Outside(_) => (None, configured.outside, EXTERNAL),
     };
     let configured = per_host.or(cluster_wide);
     configured.map_or(default, |a| Rate { mtbf_hours: a.mtbf_hours, mttr_hours: a.mttr_hours })

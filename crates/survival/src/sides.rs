@@ -17,7 +17,7 @@ pub struct Sides {
     /// The display name of the isolated side: `rack a`, or its hosts.
     pub name: String,
     pub near: Vec<HostName>,
-    pub far: Others,
+    pub far: AllHostsExcept,
     pub capabilities: Vec<CapabilitySides>,
 }
 
@@ -33,18 +33,18 @@ pub struct CapabilitySides {
 
 /// All hosts except some. Explicit lists for thousands of partitions of a large cluster would not fit into memory.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Others {
+pub struct AllHostsExcept {
     all: Arc<[HostName]>,
     without: BTreeSet<HostName>,
 }
 
-impl Others {
+impl AllHostsExcept {
     pub fn iter(&self) -> impl Iterator<Item = &HostName> {
         self.all.iter().filter(|h| !self.without.contains(*h))
     }
 }
 
-impl Serialize for Others {
+impl Serialize for AllHostsExcept {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.iter())
     }
@@ -52,7 +52,7 @@ impl Serialize for Others {
 
 /// Evaluates every capability on both sides of a partition that isolates `near`.
 pub fn sides(cluster: &Cluster, name: &str, near: &BTreeSet<HostName>) -> Sides {
-    Cuts::new(cluster, &BTreeSet::new()).around(name.to_owned(), near.clone())
+    PartitionEvaluator::new(cluster, &BTreeSet::new()).isolate(name.to_owned(), near.clone())
 }
 
 /// One partition per failure domain that is not the whole cluster, sorted by kind and name.
@@ -68,24 +68,24 @@ pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>
             domains.entry(domain).or_default().insert(host.name.clone());
         }
     }
-    let mut cuts = Cuts::new(cluster, failed);
+    let mut cuts = PartitionEvaluator::new(cluster, failed);
     domains
         .into_iter()
         .filter(|(_, members)| members.len() < cluster.hosts.len())
-        .map(|((kind, name), members)| cuts.around(format!("{kind} {name}"), members))
+        .map(|((kind, name), members)| cuts.isolate(format!("{kind} {name}"), members))
         .collect()
 }
 
 /// Evaluates partitions of one cluster incrementally. The cost depends on the isolated hosts, not on the cluster's
 /// size.
-struct Cuts {
+struct PartitionEvaluator {
     hosts: Arc<[HostName]>,
     /// `all` has all hosts up, and `none` has all hosts down.
     all: Formulas,
     none: Formulas,
 }
 
-impl Cuts {
+impl PartitionEvaluator {
     fn new(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Self {
         let rules = components::capabilities(cluster);
         let hosts = cluster.hosts.iter().map(|h| h.name.clone()).collect();
@@ -97,28 +97,28 @@ impl Cuts {
         Self { hosts, all, none }
     }
 
-    fn around(&mut self, name: String, members: BTreeSet<HostName>) -> Sides {
-        let (near, far) = (self.none.with(&members), self.all.with(&members));
+    fn isolate(&mut self, name: String, members: BTreeSet<HostName>) -> Sides {
+        let (near, far) = (self.none.evaluate_toggled(&members), self.all.evaluate_toggled(&members));
         let both = near.into_iter().zip(far);
         let capabilities =
             both.map(|((capability, near), (_, far))| CapabilitySides { capability, near, far }).collect();
         let near = self.hosts.iter().filter(|h| members.contains(*h)).cloned().collect();
-        Sides { name, near, far: Others { all: Arc::clone(&self.hosts), without: members }, capabilities }
+        Sides { name, near, far: AllHostsExcept { all: Arc::clone(&self.hosts), without: members }, capabilities }
     }
 }
 
 /// A node of a formula. It holds if at least `threshold` of its inputs do.
 struct Node {
     parent: Option<usize>,
-    needs: usize,
-    holding: usize,
+    threshold: usize,
+    true_inputs: usize,
 }
 
 /// The capabilities' formulas, evaluated with all hosts in the state `up`. Individual hosts can be toggled.
 struct Formulas {
     nodes: Vec<Node>,
     /// The root node of each capability.
-    tops: Vec<(Capability, usize)>,
+    roots: Vec<(Capability, usize)>,
     /// A host's leaves.
     leaves: HashMap<HostName, Vec<usize>>,
     up: bool,
@@ -126,10 +126,10 @@ struct Formulas {
 
 impl Formulas {
     fn new(rules: &[(Capability, Rule)], up: bool) -> Self {
-        let mut formulas = Self { nodes: Vec::new(), tops: Vec::new(), leaves: HashMap::new(), up };
+        let mut formulas = Self { nodes: Vec::new(), roots: Vec::new(), leaves: HashMap::new(), up };
         for (capability, rule) in rules {
             let top = formulas.add(rule, None);
-            formulas.tops.push((*capability, top));
+            formulas.roots.push((*capability, top));
         }
         formulas
     }
@@ -137,8 +137,8 @@ impl Formulas {
     fn add(&mut self, rule: &Rule, parent: Option<usize>) -> usize {
         let index = self.nodes.len();
         // A partition is a simultaneous loss. A leaf is a node with one input.
-        let inner = rule.needs(Losses::AtOnce);
-        self.nodes.push(Node { parent, needs: inner.map_or(1, |(needs, _)| needs), holding: 0 });
+        let inner = rule.threshold(Losses::AtOnce);
+        self.nodes.push(Node { parent, threshold: inner.map_or(1, |(needs, _)| needs), true_inputs: 0 });
         let holding = match (rule, inner) {
             (Rule::Up { host, .. }, _) => {
                 self.leaves.entry(host.clone()).or_default().push(index);
@@ -154,18 +154,18 @@ impl Formulas {
             // External dependencies are assumed to work.
             (_, None) => 1,
         };
-        self.nodes[index].holding = holding;
+        self.nodes[index].true_inputs = holding;
         index
     }
 
     fn holds(&self, index: usize) -> bool {
-        self.nodes[index].holding >= self.nodes[index].needs
+        self.nodes[index].true_inputs >= self.nodes[index].threshold
     }
 
     /// Evaluates each capability with these hosts temporarily toggled.
-    fn with(&mut self, hosts: &BTreeSet<HostName>) -> Vec<(Capability, bool)> {
+    fn evaluate_toggled(&mut self, hosts: &BTreeSet<HostName>) -> Vec<(Capability, bool)> {
         self.set_hosts(hosts, !self.up);
-        let found = self.tops.iter().map(|(capability, top)| (*capability, self.holds(*top))).collect();
+        let found = self.roots.iter().map(|(capability, top)| (*capability, self.holds(*top))).collect();
         self.set_hosts(hosts, self.up);
         found
     }
@@ -176,7 +176,7 @@ impl Formulas {
             let mut next = Some(leaf);
             while let Some(index) = next {
                 let before = self.holds(index);
-                let holding = &mut self.nodes[index].holding;
+                let holding = &mut self.nodes[index].true_inputs;
                 *holding = if up { *holding + 1 } else { *holding - 1 };
                 // Propagate to the parent only after a change.
                 next = self.nodes[index].parent.filter(|_| self.holds(index) != before);

@@ -18,14 +18,14 @@ pub struct SurveyOptions {
     /// Cut sets up to this many losses are listed.
     pub order: usize,
     /// The maximum number of listed cut sets per capability.
-    pub most: usize,
+    pub max_cut_sets: usize,
     /// Hosts that are assumed to have failed already.
     pub without: Vec<HostName>,
 }
 
 impl Default for SurveyOptions {
     fn default() -> Self {
-        Self { order: 2, most: 200, without: Vec::new() }
+        Self { order: 2, max_cut_sets: 200, without: Vec::new() }
     }
 }
 
@@ -167,10 +167,10 @@ fn survey_capability(
             .map(|order| order.saturating_sub(1)))
     };
     let (at_once, settled) = (margin(Losses::AtOnce)?, margin(Losses::Settled)?);
-    let mut smallest = analyze(Losses::AtOnce, Granularity::Sites)?.sets(
+    let mut smallest = analyze(Losses::AtOnce, Granularity::Sites)?.smallest_cut_sets(
         options.order.max(MARGIN_SEARCH_DEPTH),
         options.order,
-        options.most,
+        options.max_cut_sets,
     )?;
     // Hosts first: a set with a rack in place of one of its hosts adds no information.
     let not_hosts = |set: &[Loss]| set.iter().filter(|l| !matches!(l, Loss::Host(_))).count();
@@ -275,7 +275,12 @@ impl LossAnalysis {
     }
 
     /// The cut sets of the smallest existing order, and all others up to `order`.
-    fn sets(&mut self, search_depth: usize, order: usize, max_sets: usize) -> Result<Vec<Vec<Loss>>, AnalysisError> {
+    fn smallest_cut_sets(
+        &mut self,
+        search_depth: usize,
+        order: usize,
+        max_sets: usize,
+    ) -> Result<Vec<Vec<Loss>>, AnalysisError> {
         let smallest = self.analysis.cut_set_counts(Some(search_depth))?.smallest().unwrap_or(0);
         let sets = self.analysis.cut_sets(Some(order.max(smallest)), max_sets)?;
         Ok(sets.into_iter().map(|set| set.into_iter().map(|e| self.losses[e.0].clone()).collect()).collect())
@@ -287,7 +292,7 @@ mod tests {
     use super::*;
 
     /// Thirty sets of three replicas, spread irregularly over shared racks.
-    fn sprawling() -> Cluster {
+    fn irregular_storage_cluster() -> Cluster {
         let host = |n: usize| {
             let rack = n * n * n / 7 % 41;
             format!(
@@ -322,7 +327,7 @@ mod tests {
     #[test]
     fn an_oversized_tree_omits_only_availability_and_importance() {
         let limits = Limits { nodes: 50_000, ..Limits::default() };
-        let found = survey_with_limits(&sprawling(), &SurveyOptions::default(), limits).unwrap();
+        let found = survey_with_limits(&irregular_storage_cluster(), &SurveyOptions::default(), limits).unwrap();
         let result_of = |capability| found.capabilities.iter().find(|c| c.capability == capability).unwrap();
         let storage = result_of(Capability::Storage);
         assert_eq!((storage.availability, storage.importance.len()), (None, 0));

@@ -35,7 +35,7 @@ fn all_states(tree: &FaultTree) -> impl Iterator<Item = u32> {
     0..1 << tree.events.len()
 }
 
-fn weight(tree: &FaultTree, state: u32) -> f64 {
+fn state_probability(tree: &FaultTree, state: u32) -> f64 {
     let factors = tree.events.iter().enumerate().map(|(index, event)| {
         let p = event.probability.unwrap();
         if state >> index & 1 == 1 { p } else { 1.0 - p }
@@ -49,11 +49,11 @@ fn probability(tree: &FaultTree, fixed: Option<(usize, bool)>) -> f64 {
     if let Some((event, happened)) = fixed {
         tree.events[event].probability = Some(f64::from(u8::from(happened)));
     }
-    all_states(&tree).filter(|state| occurs(&tree, *state)).map(|state| weight(&tree, state)).sum()
+    all_states(&tree).filter(|state| occurs(&tree, *state)).map(|state| state_probability(&tree, state)).sum()
 }
 
 /// The minimal cut sets, by brute force.
-fn minimal(tree: &FaultTree) -> Vec<Vec<EventId>> {
+fn minimal_cut_sets(tree: &FaultTree) -> Vec<Vec<EventId>> {
     let occurring: Vec<u32> = all_states(tree).filter(|state| occurs(tree, *state)).collect();
     let contains = |big: u32, small: u32| big != small && big & small == small;
     let minimal = occurring.iter().filter(|state| !occurring.iter().any(|other| contains(**state, *other)));
@@ -69,12 +69,12 @@ fn counts(sets: &[Vec<EventId>]) -> Vec<u128> {
     counts
 }
 
-fn close(a: f64, b: f64) -> bool {
+fn approx_eq(a: f64, b: f64) -> bool {
     (a - b).abs() <= 1e-9 * a.abs().max(b.abs()) + 1e-14
 }
 
-fn check(tree: &FaultTree) {
-    let sets = minimal(tree);
+fn assert_matches_brute_force(tree: &FaultTree) {
+    let sets = minimal_cut_sets(tree);
     let mut analysis = Analysis::new(tree, Limits::default()).unwrap();
     // Test the truncated sets first, because they use a different algorithm.
     for order in [0, 1, 2, 3] {
@@ -83,7 +83,7 @@ fn check(tree: &FaultTree) {
         assert_eq!(fresh.cut_set_counts(Some(order)).unwrap().by_order, counts(&small), "up to {order}: {tree:?}");
         assert_eq!(fresh.cut_sets(Some(order), usize::MAX).unwrap(), small);
         let total = fresh.probability().unwrap();
-        assert!(close(total, probability(tree, None)));
+        assert!(approx_eq(total, probability(tree, None)));
         // Once the diagram exists, the sets are derived from it.
         let mut other = Analysis::new(tree, Limits::default()).unwrap();
         other.probability().unwrap();
@@ -97,26 +97,26 @@ fn check(tree: &FaultTree) {
         sets.iter().filter(|s| s.len() == 1).flatten().copied().collect::<Vec<_>>()
     );
     let total = probability(tree, None);
-    assert!(close(analysis.probability().unwrap(), total));
+    assert!(approx_eq(analysis.probability().unwrap(), total));
     for found in analysis.importance().unwrap() {
         let event = found.event.0;
         let (with, without) = (probability(tree, Some((event, true))), probability(tree, Some((event, false))));
         let p = tree.events[event].probability.unwrap();
-        assert!(close(found.birnbaum, with - without), "{found:?} {with} {without} {tree:?}");
+        assert!(approx_eq(found.birnbaum, with - without), "{found:?} {with} {without} {tree:?}");
         let given = analysis.probability_given(&[(found.event, true)]).unwrap();
-        assert!(close(given, with), "{given} {with}");
+        assert!(approx_eq(given, with), "{given} {with}");
         if total > 1e-9 {
-            assert!(close(found.raw, with / total));
-            assert!(close(found.fussell_vesely, p * (with - without) / total));
-            assert!(close(found.diagnosis, p * with / total));
-            assert!(if without == 0.0 { found.rrw > 1e6 } else { close(found.rrw, total / without) });
+            assert!(approx_eq(found.raw, with / total));
+            assert!(approx_eq(found.fussell_vesely, p * (with - without) / total));
+            assert!(approx_eq(found.diagnosis, p * with / total));
+            assert!(if without == 0.0 { found.rrw > 1e6 } else { approx_eq(found.rrw, total / without) });
         }
     }
     for (event, happened) in [(0, true), (0, false)].into_iter().filter(|_| !tree.events.is_empty()) {
         let given = tree.given(&[(EventId(event), happened)]);
         let mut analysis = Analysis::new(&given, Limits::default()).unwrap();
-        assert!(close(analysis.probability().unwrap(), probability(tree, Some((event, happened)))));
-        assert_eq!(analysis.cut_sets(None, usize::MAX).unwrap(), minimal(&given));
+        assert!(approx_eq(analysis.probability().unwrap(), probability(tree, Some((event, happened)))));
+        assert_eq!(analysis.cut_sets(None, usize::MAX).unwrap(), minimal_cut_sets(&given));
     }
 }
 
@@ -174,17 +174,17 @@ proptest! {
     #[test]
     fn coherent_trees_match_brute_force(tree in trees(10, true)) {
         prop_assert!(Analysis::new(&tree, Limits::default()).unwrap().is_coherent());
-        check(&tree);
+        assert_matches_brute_force(&tree);
     }
 
     #[test]
     fn trees_with_all_gate_kinds_match_brute_force(tree in trees(8, false)) {
-        check(&tree);
+        assert_matches_brute_force(&tree);
     }
 }
 
 /// A tree of one gate over the given number of events, each with the probability 0.1.
-fn single(kind: GateKind, events: usize) -> FaultTree {
+fn single_gate_tree(kind: GateKind, events: usize) -> FaultTree {
     let mut tree = Builder::new("one gate");
     let inputs: Vec<Input> = (0..events).map(|index| tree.event(format!("e{index}"), 0.1)).collect();
     let top = tree.gate("top", kind, inputs);
@@ -209,11 +209,11 @@ fn every_gate_kind_yields_the_known_probability_and_cut_sets() {
         (GateKind::Imply, 2, 0.91, vec![1]),
     ];
     for (kind, events, probability, by_order) in cases {
-        let tree = single(kind, events);
+        let tree = single_gate_tree(kind, events);
         let mut analysis = Analysis::new(&tree, Limits::default()).unwrap();
-        assert!(close(analysis.probability().unwrap(), probability), "{kind:?}");
+        assert!(approx_eq(analysis.probability().unwrap(), probability), "{kind:?}");
         assert_eq!(analysis.cut_set_counts(None).unwrap().by_order, by_order, "{kind:?}");
-        check(&tree);
+        assert_matches_brute_force(&tree);
     }
 }
 
@@ -230,7 +230,7 @@ fn rare_failures_keep_their_precision() {
     let mut analysis = Analysis::new(&tree.finish(top).unwrap(), Limits::default()).unwrap();
     let probability = analysis.probability().unwrap();
     assert!((probability / 1e-54 - 1.0).abs() < 1e-12, "{probability}");
-    assert!(analysis.importance().unwrap().iter().all(|i| i.rrw.is_infinite() && close(i.fussell_vesely, 1.0)));
+    assert!(analysis.importance().unwrap().iter().all(|i| i.rrw.is_infinite() && approx_eq(i.fussell_vesely, 1.0)));
 }
 
 /// More than 10¹⁰ sets are counted, and the requested ones listed, without enumerating them all.
@@ -253,7 +253,7 @@ fn cut_sets_are_counted_without_enumeration() {
 
 #[test]
 fn cut_set_counts_saturate() {
-    let tree = single(GateKind::AtLeast(150), 300);
+    let tree = single_gate_tree(GateKind::AtLeast(150), 300);
     let mut analysis = Analysis::new(&tree, Limits::default()).unwrap();
     assert_eq!(analysis.cut_set_counts(None).unwrap().by_order[150], u128::MAX);
 }

@@ -23,7 +23,7 @@ fn cluster(hosts: usize) -> model::Cluster {
 }
 
 /// Measures only this thread's CPU time, so that a busy machine does not affect the result.
-fn processor_seconds(hosts: usize) -> f64 {
+fn cpu_seconds(hosts: usize) -> f64 {
     let cluster = cluster(hosts);
     let now = || {
         let time = clock_gettime(ClockId::ThreadCPUTime);
@@ -39,7 +39,7 @@ fn processor_seconds(hosts: usize) -> f64 {
 fn survey_time_grows_no_faster_than_n_log_n() {
     /// Allows for more CPU cache misses with more hosts.
     const CACHE_SLOWDOWN: f64 = 1.3;
-    let best = |hosts, runs| (0..runs).map(|_| processor_seconds(hosts)).fold(f64::INFINITY, f64::min);
+    let best = |hosts, runs| (0..runs).map(|_| cpu_seconds(hosts)).fold(f64::INFINITY, f64::min);
     let n_log_n = |n: f64| n * n.ln();
     let (few, many) = (best(625, 3), best(10_000, 2));
     println!("{few:.3} s for 625 hosts, {many:.3} s for 10,000");

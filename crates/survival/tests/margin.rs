@@ -21,7 +21,7 @@ fn all_up(_: &str, _: &HostName) -> bool {
 }
 
 /// The sets in one line: `n1+n2 n1+n3`.
-fn sets(margin: &Margin) -> String {
+fn format_sets(margin: &Margin) -> String {
     let set = |s: &Vec<HostName>| s.iter().map(HostName::as_str).collect::<Vec<_>>().join("+");
     margin.smallest.iter().map(set).collect::<Vec<_>>().join(" ")
 }
@@ -73,7 +73,7 @@ fn margins_match_hand_calculated_values() {
         let found = margin(&rule, &h, Losses::AtOnce, &|_, host| !down.contains(&host.as_str()), 3);
         assert!(found.works, "{case}");
         assert_eq!(found.survives, survives, "{case}");
-        assert_eq!(sets(&found), smallest, "{case}");
+        assert_eq!(format_sets(&found), smallest, "{case}");
     }
 }
 
@@ -93,7 +93,7 @@ fn a_host_whose_component_is_down_adds_no_redundancy() {
     let rule = Rule::Any(h.iter().map(|x| Rule::All(vec![Rule::up("vip", x), Rule::up("gateway", x)])).collect());
     let found =
         margin(&rule, &h, Losses::AtOnce, &|component, host| !(component == "gateway" && host.as_str() == "n1"), 3);
-    assert_eq!((found.survives, sets(&found)), (Some(0), "n2".to_owned()));
+    assert_eq!((found.survives, format_sets(&found)), (Some(0), "n2".to_owned()));
 }
 
 #[test]
@@ -124,10 +124,10 @@ fn the_number_of_reported_sets_is_limited() {
     );
 }
 
-const FEW: usize = 6;
+const HOST_COUNT: usize = 6;
 
 fn rules() -> impl Strategy<Value = Rule> {
-    let leaf = ("[ab]", 1..=FEW).prop_map(|(c, n)| Rule::up(&c, &HostName(format!("n{n}"))));
+    let leaf = ("[ab]", 1..=HOST_COUNT).prop_map(|(c, n)| Rule::up(&c, &HostName(format!("n{n}"))));
     leaf.prop_recursive(3, 24, 5, |inner| {
         let several = proptest::collection::vec(inner, 0..5);
         prop_oneof![
@@ -152,10 +152,10 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2000))]
 
     #[test]
-    fn the_search_matches_brute_force(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=FEW), 0..4)) {
-        let h = hosts(FEW);
+    fn the_search_matches_brute_force(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=HOST_COUNT), 0..4)) {
+        let h = hosts(HOST_COUNT);
         let up = |c: &str, host: &HostName| !down.iter().any(|(dc, dn)| dc == c && host.as_str() == format!("n{dn}"));
-        let found = margin(&rule, &h, Losses::AtOnce, &up, FEW);
+        let found = margin(&rule, &h, Losses::AtOnce, &up, HOST_COUNT);
         prop_assert_eq!(found.works, rule.holds(Losses::AtOnce, &up));
         if found.works {
             let expected = brute_force(&rule, &h, &up);

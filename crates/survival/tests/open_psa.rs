@@ -20,7 +20,7 @@ const EVENTS: &str = r#"
     <define-basic-event name="b"><float value="0.2"/></define-basic-event>
     <define-basic-event name="c"><float value="0.3"/></define-basic-event>"#;
 
-fn only(model: &Model) -> FaultTree {
+fn only_tree(model: &Model) -> FaultTree {
     assert_eq!(model.tops.len(), 1, "{:?}", model.tops);
     model.fault_tree(&model.tops[0])
 }
@@ -33,7 +33,7 @@ fn counts(tree: &FaultTree) -> Vec<u128> {
     Analysis::new(tree, Limits::default()).unwrap().cut_set_counts(None).unwrap().by_order
 }
 
-fn close(a: f64, b: f64) -> bool {
+fn approx_eq(a: f64, b: f64) -> bool {
     (a - b).abs() <= 1e-9 * a.abs().max(b.abs())
 }
 
@@ -58,8 +58,8 @@ fn every_connective_is_read() {
     ];
     for (formula, expected) in cases {
         let text = tree(&format!("<define-gate name=\"top\"><label>the top</label>{formula}</define-gate>{EVENTS}"));
-        let found = probability(&only(&model(&text).unwrap()));
-        assert!(close(found, expected), "{formula}: {found} instead of {expected}");
+        let found = probability(&only_tree(&model(&text).unwrap()));
+        assert!(approx_eq(found, expected), "{formula}: {found} instead of {expected}");
     }
 }
 
@@ -135,8 +135,8 @@ fn every_expression_evaluates_to_the_expected_value() {
             <define-parameter name=\"p\"><div><parameter name=\"q\"/><int value=\"2\"/></div></define-parameter>
             <define-parameter name=\"q\"><float value=\"0.05\"/></define-parameter>"
         ));
-        let found = only(&model(&text).unwrap()).events[0].probability.unwrap();
-        assert!(close(found, expected), "{expression}: {found} instead of {expected}");
+        let found = only_tree(&model(&text).unwrap()).events[0].probability.unwrap();
+        assert!(approx_eq(found, expected), "{expression}: {found} instead of {expected}");
     }
 }
 
@@ -147,7 +147,7 @@ fn a_model_may_be_spread_over_files() {
     let (gates, data) = (Source { name: "gates", text: gates }, Source { name: "data", text: data });
     for files in [[gates, data], [data, gates]] {
         let model = read(&files, Options::default()).unwrap();
-        assert!(close(probability(&only(&model)), 0.25));
+        assert!(approx_eq(probability(&only_tree(&model)), 0.25));
     }
     let error = read(&[gates], Options::default()).unwrap_err();
     assert_eq!(error.to_string(), "gates:1:75: the event `a` is not defined in any of the files");
@@ -166,7 +166,7 @@ fn names_are_looked_up_in_their_container_first() {
         <define-parameter name=\"p\"><float value=\"0.25\"/></define-parameter>
         <define-basic-event name=\"x\"><parameter name=\"p\"/></define-basic-event>",
     );
-    let found = only(&model(&text).unwrap());
+    let found = only_tree(&model(&text).unwrap());
     let mut names: Vec<_> = found.events.iter().map(|e| (e.name.as_str(), e.probability.unwrap())).collect();
     names.sort_by_key(|(name, _)| *name);
     assert_eq!(names, [("t.inner.x", 0.5), ("x", 0.25), ("y", 0.1)]);
@@ -195,7 +195,7 @@ fn all_top_gates_are_found_and_probabilities_are_optional() {
     assert!(model.notes[0].starts_with("model.xml:10:9: `define-event-tree`"), "{:?}", model.notes);
 }
 
-fn group(model: &str, members: usize, factors: &[(usize, f64)]) -> String {
+fn ccf_group(model: &str, members: usize, factors: &[(usize, f64)]) -> String {
     let names: Vec<String> = (0..members).map(|at| format!("<basic-event name=\"m{at}\"/>")).collect();
     let factors: String =
         factors.iter().map(|(l, f)| format!("<factor level=\"{l}\"><float value=\"{f}\"/></factor>")).collect();
@@ -232,14 +232,14 @@ fn common_cause_probabilities_match_each_ccf_model() {
         ("phi-factor", vec![(1, 0.7), (2, 0.2), (3, 0.1)], (q * 0.7, q * 0.2, q * 0.1)),
     ];
     for (name, factors, (one, two, three)) in cases {
-        let text = group(name, 3, &factors);
+        let text = ccf_group(name, 3, &factors);
         let files = [Source { name: "ccf", text: &text }];
         let with = read(&files, Options { common_cause: true, ..Options::default() }).unwrap();
-        let found = probability(&only(&with));
-        assert!(close(found, all_three(one, two, three)), "{name}: {found} {}", all_three(one, two, three));
-        assert!(only(&with).events.iter().any(|event| event.name == "[m0 m1 m2]"));
+        let found = probability(&only_tree(&with));
+        assert!(approx_eq(found, all_three(one, two, three)), "{name}: {found} {}", all_three(one, two, three));
+        assert!(only_tree(&with).events.iter().any(|event| event.name == "[m0 m1 m2]"));
         let without = read(&files, Options::default()).unwrap();
-        assert!(close(probability(&only(&without)), 1e-3));
+        assert!(approx_eq(probability(&only_tree(&without)), 1e-3));
     }
 }
 
@@ -309,13 +309,13 @@ fn errors_include_their_position() {
 #[test]
 fn invalid_common_cause_groups_are_rejected() {
     let cases = [
-        (group("beta-factor", 1, &[(1, 0.2)]), "two members"),
-        (group("beta-factor", 3, &[(2, 0.2)]), "expected level 3"),
-        (group("beta-factor", 3, &[]), "no factor"),
-        (group("gamma", 3, &[(1, 0.2)]), "`beta-factor`"),
-        (group("phi-factor", 3, &[(1, 0.2)]), "sum to 1"),
-        (group("alpha-factor", 3, &[(1, 1.2)]), "probability 1.2"),
-        (group("alpha-factor", 40, &(1..=40).map(|level| (level, 0.02)).collect::<Vec<_>>()), "too many events"),
+        (ccf_group("beta-factor", 1, &[(1, 0.2)]), "two members"),
+        (ccf_group("beta-factor", 3, &[(2, 0.2)]), "expected level 3"),
+        (ccf_group("beta-factor", 3, &[]), "no factor"),
+        (ccf_group("gamma", 3, &[(1, 0.2)]), "`beta-factor`"),
+        (ccf_group("phi-factor", 3, &[(1, 0.2)]), "sum to 1"),
+        (ccf_group("alpha-factor", 3, &[(1, 1.2)]), "probability 1.2"),
+        (ccf_group("alpha-factor", 40, &(1..=40).map(|level| (level, 0.02)).collect::<Vec<_>>()), "too many events"),
     ];
     for (text, expected) in cases {
         let options = Options { common_cause: true, ..Options::default() };
@@ -337,7 +337,7 @@ fn long_chains_are_read() {
     text += "<define-gate name=\"g30000\"><event name=\"a\"/></define-gate>";
     text += "<define-parameter name=\"p30000\"><float value=\"0.5\"/></define-parameter>";
     text += "<define-basic-event name=\"a\"><parameter name=\"p0\"/></define-basic-event>";
-    assert!(close(probability(&only(&model(&tree(&text)).unwrap())), 0.5));
+    assert!(approx_eq(probability(&only_tree(&model(&tree(&text)).unwrap())), 0.5));
     let cyclic = text.replace(
         "<define-gate name=\"g30000\"><event name=\"a\"/>",
         "<define-gate name=\"g30000\"><gate name=\"g0\"/>",
@@ -377,12 +377,12 @@ fn written_models_round_trip() {
     gates.push(original.gate("house", GateKind::Or, [Input::Constant(true), events[1]]));
     let top = original.gate("top", GateKind::Xor, gates);
     let original = original.finish(top).unwrap();
-    let read = only(&model(&write(&[&original])).unwrap());
+    let read = only_tree(&model(&write(&[&original])).unwrap());
     let mut probabilities =
         [&original, &read].map(|tree| tree.events.iter().filter_map(|e| e.probability).collect::<Vec<_>>());
     probabilities.iter_mut().for_each(|list| list.sort_by(f64::total_cmp));
     assert_eq!(probabilities[0], probabilities[1]);
-    assert!(close(probability(&original), probability(&read)));
+    assert!(approx_eq(probability(&original), probability(&read)));
     assert_eq!(counts(&original), counts(&read));
     let names: Vec<&str> = read.events.iter().map(|event| event.name.as_str()).collect();
     assert_eq!(names.len(), 6);
@@ -409,7 +409,7 @@ fn results_match_scram_on_its_examples() {
             files.iter().map(|file| std::fs::read_to_string(folder.join(file))).collect();
         let Ok(texts) = texts else { continue };
         let sources: Vec<Source<'_>> = files.iter().zip(&texts).map(|(name, text)| Source { name, text }).collect();
-        let found = only(&read(&sources, Options::default()).unwrap());
+        let found = only_tree(&read(&sources, Options::default()).unwrap());
         assert_eq!(counts(&found), by_order, "{files:?}");
         // SCRAM prints six digits.
         assert!((probability(&found) / expected - 1.0).abs() < 1e-5, "{files:?} {}", probability(&found));

@@ -17,24 +17,24 @@ struct Plan {
 }
 
 /// The text of an example file.
-fn text(name: &str) -> String {
+fn example_text(name: &str) -> String {
     let path = format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
     std::fs::read_to_string(path).unwrap()
 }
 
 fn plan(name: &str) -> Plan {
-    of(&text(name))
+    parse_plan(&example_text(name))
 }
 
-fn of(text: &str) -> Plan {
+fn parse_plan(text: &str) -> Plan {
     Plan { cluster: model::parse(text).unwrap_or_else(|problems| panic!("{problems}")) }
 }
 
 /// The example with one replacement.
-fn changed(name: &str, from: &str, to: &str) -> Plan {
-    let text = text(name);
+fn plan_with_replacement(name: &str, from: &str, to: &str) -> Plan {
+    let text = example_text(name);
     assert_eq!(text.matches(from).count(), 1, "{from:?} must occur once in {name}");
-    of(&text.replacen(from, to, 1))
+    parse_plan(&text.replacen(from, to, 1))
 }
 
 impl Plan {
@@ -44,7 +44,7 @@ impl Plan {
     }
 
     /// The tolerance in one line: `1: a+b a+c` is a margin of one, followed by the fatal sets.
-    fn survives(&self, capability: Capability, losses: Losses) -> String {
+    fn tolerance(&self, capability: Capability, losses: Losses) -> String {
         let hosts: Vec<HostName> = self.cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let margin = margin(&self.rule(capability), &hosts, losses, &|_, _| true, MAX_FAILURES);
         assert!(margin.works, "{} works while nothing is lost", capability.id());
@@ -60,7 +60,7 @@ impl Plan {
 
     fn external_dependencies(&self, capability: Capability) -> Vec<String> {
         let mut found = Vec::new();
-        collect(&self.rule(capability), &mut found);
+        collect_external_dependencies(&self.rule(capability), &mut found);
         found
     }
 
@@ -77,7 +77,7 @@ impl Plan {
     }
 }
 
-fn collect(rule: &Rule, found: &mut Vec<String>) {
+fn collect_external_dependencies(rule: &Rule, found: &mut Vec<String>) {
     match rule {
         Rule::Outside(name) => found.push(name.clone()),
         Rule::Up { .. } => {}
@@ -86,7 +86,7 @@ fn collect(rule: &Rule, found: &mut Vec<String>) {
         | Rule::AtLeast { of, .. }
         | Rule::Quorum { of, .. }
         | Rule::Succession { of, .. } => {
-            of.iter().for_each(|r| collect(r, found));
+            of.iter().for_each(|r| collect_external_dependencies(r, found));
         }
     }
 }
@@ -94,13 +94,13 @@ fn collect(rule: &Rule, found: &mut Vec<String>) {
 /// Asserts a capability's tolerance of simultaneous failures.
 #[track_caller]
 fn claim(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
-    assert_eq!(plan.survives(capability, Losses::AtOnce), expected, "{requirement}: {}", capability.id());
+    assert_eq!(plan.tolerance(capability, Losses::AtOnce), expected, "{requirement}: {}", capability.id());
 }
 
 /// Asserts a capability's tolerance of sequential failures.
 #[track_caller]
 fn claim_sequential(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
-    assert_eq!(plan.survives(capability, Losses::Settled), expected, "{requirement}: {} settled", capability.id());
+    assert_eq!(plan.tolerance(capability, Losses::Settled), expected, "{requirement}: {} settled", capability.id());
 }
 
 #[test]
@@ -130,7 +130,11 @@ fn cloudpods_on_three_hosts_survives_any_one_host() {
 
 #[test]
 fn an_air_gapped_site_survives_either_bootstrap_host() {
-    let by_dns = changed("offline", "vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: a.example.com }");
+    let by_dns = plan_with_replacement(
+        "offline",
+        "vip: 10.88.0.102, names: [bootstrap.example.com]",
+        "dns: { name: a.example.com }",
+    );
     let plan = plan("offline");
     claim("DCE-1", &plan, Artifacts, "1: node1+node2");
     claim("DCE-2", &by_dns, Artifacts, "1: node1+node2");
@@ -224,7 +228,7 @@ fn cloudpods_on_five_hosts_survives_a_control_and_a_database_host() {
 
 #[test]
 fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
-    let plan = changed(
+    let plan = plan_with_replacement(
         "cloudpods-5",
         "    - { name: db2, address: 10.88.0.15, roles: [database] }\n",
         "    - { name: db2, address: 10.88.0.15, roles: [database] }\n    - { name: db3, address: 10.88.0.16, roles: [database] }\n",
@@ -238,7 +242,7 @@ fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
 #[test]
 fn on_replica_loss_block_makes_both_database_hosts_single_points() {
     let block = ("replication: {}", "replication: { onReplicaLoss: block }");
-    let plan = changed("cloudpods-5", block.0, block.1);
+    let plan = plan_with_replacement("cloudpods-5", block.0, block.1);
     claim("CP-5 with block", &plan, Database, "0: db1 db2");
     claim_sequential("CP-5 with block", &plan, Database, "0: db1 db2");
 }
@@ -254,7 +258,7 @@ fn rainbond_5_1_with_shared_roles_survives_any_one_host() {
     claim("R51-2", &plan, Ingress, "2: manage1+manage2+manage3");
     claim("R51-3", &plan, Workloads, "1: compute1+compute2");
     claim("R51-4", &plan, Storage, "1: manage1+compute1 manage1+compute2 compute1+compute2");
-    let alone = changed("rainbond-5.1-shared", "{ replicas: 2 }", "{ replicas: 2, arbiters: [] }");
+    let alone = plan_with_replacement("rainbond-5.1-shared", "{ replicas: 2 }", "{ replicas: 2, arbiters: [] }");
     claim("R51-4 without an arbiter", &alone, Storage, "1: compute1+compute2");
     assert_eq!(
         plan.external_dependencies(Control),
@@ -283,15 +287,16 @@ fn rainbond_5_1_with_split_roles_survives_any_one_host() {
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
     assert_eq!(plan.external_dependencies(Control), ["database: 10.88.0.201:3306"], "R51-5");
     assert_eq!(plan.undeployable(), "");
-    let by_default = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
+    let by_default = plan_with_replacement("rainbond-5.1-split", "      portsBy: platform\n", "");
     assert_eq!(by_default.undeployable(), plan.undeployable(), "the managers' address follows who listens");
-    let by_quorate = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
+    let by_quorate =
+        plan_with_replacement("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
     assert_eq!(by_quorate.undeployable(), "vip manage1,manage2,manage3");
 }
 
 #[test]
 fn layouts_that_the_rainbond_5_1_guide_forbids_are_rejected() {
-    let shared = text("rainbond-5.1-shared");
+    let shared = example_text("rainbond-5.1-shared");
     let codes = |from: &str, to: &str| -> Vec<&str> {
         assert_eq!(shared.matches(from).count(), 1, "{from}");
         model::parse(&shared.replacen(from, to, 1)).unwrap_err().0.iter().map(|p| p.code).collect()
@@ -326,14 +331,16 @@ fn layouts_that_the_rainbond_5_1_guide_forbids_are_rejected() {
 
 #[test]
 fn storage_on_three_hosts_needs_two_of_them() {
-    let text = text("rainbond-5.1-split");
+    let text = example_text("rainbond-5.1-split");
     let third = "    - { name: storage3, address: 10.88.0.43, roles: [storage] }\n";
     let more = text.replacen("\n  endpoints:", &format!("{third}\n  endpoints:"), 1);
-    let three = of(&more.replace("glusterfs: { replicas: 2 }", "glusterfs: {}"));
+    let three = parse_plan(&more.replace("glusterfs: { replicas: 2 }", "glusterfs: {}"));
     claim("R51-4 with three", &three, Storage, "1: storage1+storage2 storage1+storage3 storage2+storage3");
-    let nfs = of(&text
-        .replace("glusterfs: { replicas: 2 }", "nfs: {}")
-        .replace("    - { name: storage2, address: 10.88.0.42, roles: [storage] }\n", ""));
+    let nfs = parse_plan(
+        &text
+            .replace("glusterfs: { replicas: 2 }", "nfs: {}")
+            .replace("    - { name: storage2, address: 10.88.0.42, roles: [storage] }\n", ""),
+    );
     claim("R51-4 with one", &nfs, Storage, "0: storage1");
 }
 
@@ -350,7 +357,7 @@ fn rainbond_5_17_with_builtin_services_has_single_points_of_failure() {
     claim("R517-1", &plan, Workloads, "2: node1+node2+node3");
     assert_eq!(plan.undeployable(), "", "nothing of it is Quorate's to deploy later");
 
-    let two = text("rainbond-5.17")
+    let two = example_text("rainbond-5.17")
         .replace("    - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute, build] }\n", "");
     let refused: Vec<_> = model::parse(&two).unwrap_err().0.iter().map(|p| p.code).collect();
     assert!(refused.contains(&"etcd-even"), "R517-1: two are refused: {refused:?}");
@@ -405,7 +412,8 @@ fn rancher_1_6_with_one_maxscale_has_a_single_point_of_failure() {
 
 #[test]
 fn rancher_1_6_with_a_maxscale_pair_survives_any_one_host() {
-    let plan = changed("rancher-1.6", "host: db1, through", "vip: 10.88.0.101, candidates: [db1, db2], through");
+    let plan =
+        plan_with_replacement("rancher-1.6", "host: db1, through", "vip: 10.88.0.101, candidates: [db1, db2], through");
     claim("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     claim_sequential("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     claim("RA16-8", &plan, Control, "1: lvs1+lvs2 nginx1+nginx2 server1+server2 db1+db2 db1+db3 db2+db3");
@@ -426,7 +434,8 @@ fn galera_on_two_hosts_with_an_arbitrator_survives_any_one_host() {
 
     // Four members and an arbitrator tolerate the loss of any two votes.
     let hosts = "    - { name: db3, address: 10.88.0.16, roles: [database] }\n    - { name: db4, address: 10.88.0.17, roles: [database] }\n";
-    let four = of(&text("galera-arbitrator").replacen("\n  endpoints:", &format!("{hosts}\n  endpoints:"), 1));
+    let four =
+        parse_plan(&example_text("galera-arbitrator").replacen("\n  endpoints:", &format!("{hosts}\n  endpoints:"), 1));
     for pair in [["db3", "db4"], ["db3", "node3"], ["node1", "db4"]] {
         assert!(four.works_without(Database, &pair), "{pair:?}");
     }
@@ -444,7 +453,7 @@ fn presets_have_the_expected_database_margin() {
     for capability in [Database, Reads] {
         claim("balanced", &balanced, capability, "1: node1+node2 node1+node3 node2+node3 node4+node5");
     }
-    let direct = changed("replication-balanced", "0.101, through: haproxy", "0.101");
+    let direct = plan_with_replacement("replication-balanced", "0.101, through: haproxy", "0.101");
     claim("the primary's own address", &direct, Database, "1: node1+node2 node1+node3 node2+node3");
     claim("the primary's own address", &direct, Reads, "1: node1+node2 node1+node3 node2+node3 node4+node5");
     for name in ["single", "three-node", "five-node", "replication", "replication-balanced"] {

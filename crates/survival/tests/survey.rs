@@ -11,17 +11,17 @@ use survival::rates::{self, Rate};
 use survival::survey::{CapabilitySurvey, Survey, SurveyOptions, survey};
 use survival::{CapabilitySides, Granularity, Loss, Sides, capability_tree, domain_cuts, margin, sides};
 
-fn text(name: &str) -> String {
+fn example_text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
 fn example(name: &str) -> Cluster {
-    model::parse(&text(name)).unwrap()
+    model::parse(&example_text(name)).unwrap()
 }
 
 /// The example with one replacement.
-fn changed(name: &str, from: &str, to: &str) -> Cluster {
-    let text = text(name);
+fn example_with_replacement(name: &str, from: &str, to: &str) -> Cluster {
+    let text = example_text(name);
     assert_eq!(text.matches(from).count(), 1, "{from:?} must occur once in {name}");
     model::parse(&text.replacen(from, to, 1)).unwrap()
 }
@@ -42,7 +42,7 @@ fn names(hosts: &[&str]) -> Vec<HostName> {
     hosts.iter().map(|h| HostName::from(*h)).collect()
 }
 
-fn without(cluster: &Cluster, lost: &[&str]) -> Survey {
+fn survey_without(cluster: &Cluster, lost: &[&str]) -> Survey {
     survey(cluster, &SurveyOptions { without: names(lost), ..SurveyOptions::default() }).unwrap()
 }
 
@@ -53,8 +53,8 @@ fn result_of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
 #[test]
 fn only_replica_memory_is_reported_as_a_data_loss_risk() {
     for (durability, expected) in [("replicaDisk", &[][..]), ("replicaMemory", &["replication-memory-risk"])] {
-        let cluster = changed("replication", "timing: safe ", &format!("durability: {durability} "));
-        let risks = without(&cluster, &[]).data_loss_risks;
+        let cluster = example_with_replacement("replication", "timing: safe ", &format!("durability: {durability} "));
+        let risks = survey_without(&cluster, &[]).data_loss_risks;
         assert_eq!(risks.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
     }
 }
@@ -77,7 +77,7 @@ fn uniform_cluster(count: usize) -> Cluster {
 
 #[test]
 fn margins_distinguish_simultaneous_from_sequential_failures() {
-    let five = without(&uniform_cluster(5), &[]);
+    let five = survey_without(&uniform_cluster(5), &[]);
     let margins = |s: &Survey, c| (result_of(s, c).margin, result_of(s, c).margin_settled);
     // Galera recounts its votes down to two; etcd never does.
     assert_eq!(margins(&five, Database), (Some(2), Some(3)));
@@ -86,12 +86,12 @@ fn margins_distinguish_simultaneous_from_sequential_failures() {
     assert_eq!(margins(&five, Ingress), (None, None));
     let five = survey(&uniform_cluster(5), &SurveyOptions { order: 5, ..SurveyOptions::default() }).unwrap();
     assert_eq!(margins(&five, Ingress), (Some(4), Some(4)));
-    let three = without(&example("three-node"), &[]);
+    let three = survey_without(&example("three-node"), &[]);
     assert_eq!(
         [Coordination, Database, Ingress].map(|c| margins(&three, c)),
         [(Some(1), Some(1)), (Some(1), Some(1)), (Some(2), Some(2))]
     );
-    let single = without(&example("single"), &[]);
+    let single = survey_without(&example("single"), &[]);
     assert_eq!([Coordination, Database, Ingress].map(|c| margins(&single, c)), [(Some(0), Some(0)); 3]);
 }
 
@@ -106,7 +106,7 @@ fn tolerance_of_one_and_two_failures_is_reported() {
         ("cloudpods-4", Coordination, true, false),
     ];
     for (name, capability, one, two) in cases {
-        let survey = without(&example(name), &[]);
+        let survey = survey_without(&example(name), &[]);
         let found = result_of(&survey, capability);
         assert_eq!((found.survives_any_one, found.survives_any_two), (one, two), "{name} {}", capability.id());
     }
@@ -117,7 +117,7 @@ fn a_survey_agrees_with_the_margins_of_status() {
     for name in EXAMPLES {
         let cluster = example(name);
         let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
-        let survey = without(&cluster, &[]);
+        let survey = survey_without(&cluster, &[]);
         for (capability, rule) in components::capabilities(&cluster) {
             let found = result_of(&survey, capability);
             for (losses, reported) in [(Losses::AtOnce, found.margin), (Losses::Settled, found.margin_settled)] {
@@ -140,12 +140,12 @@ fn single_points(survey: &Survey, capability: Capability) -> String {
 
 #[test]
 fn a_single_point_of_failure_is_reported_once() {
-    let cloudpods = without(&example("cloudpods-4"), &[]);
+    let cloudpods = survey_without(&example("cloudpods-4"), &[]);
     assert_eq!(single_points(&cloudpods, Database), "host node4 (mariadb)");
     assert_eq!(single_points(&cloudpods, Coordination), "");
-    let three = without(&example("three-node"), &[]);
+    let three = survey_without(&example("three-node"), &[]);
     assert_eq!(three.single_points, []);
-    let single = without(&example("single"), &[]);
+    let single = survey_without(&example("single"), &[]);
     assert_eq!(single_points(&single, Coordination), "host node1 (etcd)");
     assert_eq!(single_points(&single, Ingress), "host node1 (vip, gateway)");
 }
@@ -153,37 +153,37 @@ fn a_single_point_of_failure_is_reported_once() {
 #[test]
 fn a_rack_is_a_single_point_only_if_none_of_its_hosts_is() {
     // Two voters of three behind one switch.
-    let shared = changed("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
-    let found = without(&shared, &[]);
+    let shared = example_with_replacement("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
+    let found = survey_without(&shared, &[]);
     assert_eq!(single_points(&found, Coordination), "rack a");
     assert_eq!(single_points(&found, Database), "rack a");
     assert_eq!(single_points(&found, Ingress), "");
     // With one host in one rack, only the host is reported.
-    let single = changed(
+    let single = example_with_replacement(
         "single",
         "roles: [control, gateway, database]",
         "roles: [control, gateway, database], failureDomain: { rack: a }",
     );
-    assert_eq!(single_points(&without(&single, &[]), Coordination), "host node1 (etcd)");
+    assert_eq!(single_points(&survey_without(&single, &[]), Coordination), "host node1 (etcd)");
 }
 
 #[test]
 fn an_external_dependency_is_a_single_point_of_failure() {
-    let found = without(&example("rainbond-5.17-external"), &[]);
+    let found = survey_without(&example("rainbond-5.17-external"), &[]);
     let points = single_points(&found, Database);
     assert!(points.starts_with("outside database: mysql.example.com"), "{points}");
     assert!(result_of(&found, Database).works);
     // The external database depends on no host of the cluster.
     assert_eq!((result_of(&found, Database).margin, result_of(&found, Database).survives_any_two), (None, true));
     let outside = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 }.unavailability();
-    assert_eq!(rates::of(&example("single"), &Loss::Outside("x".into())).unavailability(), outside);
+    assert_eq!(rates::rate_of(&example("single"), &Loss::Outside("x".into())).unavailability(), outside);
     assert_close(1.0 - result_of(&found, Database).availability.unwrap().availability, outside, "database");
 }
 
 #[test]
 fn failed_hosts_reduce_the_margin_and_are_in_no_cut_set() {
     let three = example("three-node");
-    let one = without(&three, &["node2"]);
+    let one = survey_without(&three, &["node2"]);
     assert_eq!(one.without, names(&["node2"]));
     assert!(result_of(&one, Coordination).works);
     assert_eq!(
@@ -197,7 +197,7 @@ fn failed_hosts_reduce_the_margin_and_are_in_no_cut_set() {
 
 #[test]
 fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
-    let two = without(&example("three-node"), &["node2", "node3"]);
+    let two = survey_without(&example("three-node"), &["node2", "node3"]);
     for (capability, works) in [(Coordination, false), (Database, false), (Ingress, true)] {
         let found = result_of(&two, capability);
         assert_eq!((found.works, found.margin), (works, Some(0)), "{}", capability.id());
@@ -209,11 +209,11 @@ fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
 #[test]
 fn earlier_host_failures_shrink_the_galera_quorum() {
     // The remaining three of five form the new Galera group.
-    let found = without(&uniform_cluster(5), &["n1", "n2"]);
+    let found = survey_without(&uniform_cluster(5), &["n1", "n2"]);
     assert_eq!((result_of(&found, Database).works, result_of(&found, Database).margin), (true, Some(1)));
     assert_eq!((result_of(&found, Coordination).works, result_of(&found, Coordination).margin), (true, Some(0)));
     // Three of five failures are not assumed to have been sequential, so the database counts as lost.
-    let found = without(&uniform_cluster(5), &["n1", "n2", "n3"]);
+    let found = survey_without(&uniform_cluster(5), &["n1", "n2", "n3"]);
     let database = result_of(&found, Database);
     assert_eq!((database.works, database.margin, database.margin_settled), (false, Some(0), Some(0)));
     assert_eq!(database.availability.unwrap().availability, 0.0);
@@ -224,9 +224,9 @@ fn assert_close(found: f64, expected: f64, what: &str) {
 }
 
 /// The probability that a host is down, including failures and partitions of its failure domains.
-fn host_down(cluster: &Cluster, host: &HostName) -> f64 {
+fn host_unavailability(cluster: &Cluster, host: &HostName) -> f64 {
     let domains = &cluster.host(host).unwrap().failure_domain;
-    let unavailability = |loss: &Loss| rates::of(cluster, loss).unavailability();
+    let unavailability = |loss: &Loss| rates::rate_of(cluster, loss).unavailability();
     let racks = domains.iter().flat_map(|(kind, name)| {
         let (kind, name) = (kind.clone(), name.clone());
         [Loss::Domain { kind: kind.clone(), name: name.clone() }, Loss::Cut { kind, name }]
@@ -241,8 +241,8 @@ fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
     let mut parts: BTreeMap<(&str, &HostName), f64> = BTreeMap::new();
     for (component, host) in leaves {
         let own = Loss::Component { component: component.to_owned(), host: host.clone() };
-        parts.insert((component, host), rates::of(cluster, &own).unavailability());
-        parts.insert(("", host), host_down(cluster, host));
+        parts.insert((component, host), rates::rate_of(cluster, &own).unavailability());
+        parts.insert(("", host), host_unavailability(cluster, host));
     }
     let bit_indexes: BTreeMap<_, usize> = parts.keys().copied().zip(0..).collect();
     let probabilities: Vec<f64> = parts.values().copied().collect();
@@ -258,7 +258,7 @@ fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
 #[test]
 fn availability_equals_the_sum_over_every_state() {
     for cluster in [example("three-node"), example("single")] {
-        let survey = without(&cluster, &[]);
+        let survey = survey_without(&cluster, &[]);
         for (capability, rule) in components::capabilities(&cluster) {
             let found = result_of(&survey, capability).availability.unwrap();
             let down = brute_force_unavailability(&cluster, &rule);
@@ -281,7 +281,7 @@ fn quorum_availability_matches_the_two_of_three_formula() {
     ]
     .map(|p: f64| 1.0 - p);
     let p = 1.0 - up.iter().product::<f64>();
-    let survey = without(&example("three-node"), &[]);
+    let survey = survey_without(&example("three-node"), &[]);
     let found = survey.capabilities.iter().find(|c| c.capability == Coordination).unwrap();
     assert_close(1.0 - found.availability.unwrap().availability, 3.0 * p * p * (1.0 - p) + p.powi(3), "two of three");
 }
@@ -289,7 +289,7 @@ fn quorum_availability_matches_the_two_of_three_formula() {
 #[test]
 fn failure_rates_in_the_cluster_file_override_the_defaults() {
     let general = "  availability: { host: { mtbfHours: 90, mttrHours: 10 }, cut: { mtbfHours: 999, mttrHours: 1 } }\n  database:";
-    let text = text("three-node")
+    let text = example_text("three-node")
         .replacen(
             "failureDomain: { rack: a }",
             "failureDomain: { rack: a }, availability: { mtbfHours: 30, mttrHours: 10 }",
@@ -297,13 +297,13 @@ fn failure_rates_in_the_cluster_file_override_the_defaults() {
         )
         .replacen("  database:\n    galera", &format!("{general}\n    galera"), 1);
     let cluster = model::parse(&text).unwrap();
-    let host = |name: &str| rates::of(&cluster, &Loss::Host(name.into())).unavailability();
+    let host = |name: &str| rates::rate_of(&cluster, &Loss::Host(name.into())).unavailability();
     assert_eq!([host("node1"), host("node2"), host("node3")], [0.25, 0.1, 0.1]);
     let rack = ("rack".to_owned(), "a".to_owned());
     let cut = Loss::Cut { kind: rack.0.clone(), name: rack.1.clone() };
-    assert_eq!(rates::of(&cluster, &cut).unavailability(), 0.001);
-    assert_eq!(rates::of(&cluster, &Loss::Domain { kind: rack.0, name: rack.1 }), rates::DOMAIN);
-    let survey = without(&cluster, &[]);
+    assert_eq!(rates::rate_of(&cluster, &cut).unavailability(), 0.001);
+    assert_eq!(rates::rate_of(&cluster, &Loss::Domain { kind: rack.0, name: rack.1 }), rates::DOMAIN);
+    let survey = survey_without(&cluster, &[]);
     for (capability, rule) in components::capabilities(&cluster) {
         let found = result_of(&survey, capability);
         assert_close(
@@ -318,7 +318,7 @@ fn failure_rates_in_the_cluster_file_override_the_defaults() {
 #[test]
 fn every_example_is_surveyed_without_duplicates() {
     for name in EXAMPLES {
-        let found = without(&example(name), &[]);
+        let found = survey_without(&example(name), &[]);
         for capability in &found.capabilities {
             let case = format!("{name} {}", capability.capability.id());
             assert!(capability.works, "{case}");
@@ -352,16 +352,16 @@ fn each_side_of_a_partition_is_evaluated_separately() {
     assert_eq!(order, [Coordination, Database, Ingress]);
     assert_eq!(lines(&example("three-node")), ["a", "b", "c"].map(|r| format!("rack {r}: 1 | 2: far far both")));
     // The two voters in rack a are a majority, and the remaining one is not.
-    let shared = changed("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
+    let shared = example_with_replacement("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
     assert_eq!(lines(&shared), ["rack a: 2 | 1: near near both", "rack c: 1 | 2: far far both"]);
     // A domain that is the whole cluster cannot be cut from the rest.
-    let single = changed(
+    let single = example_with_replacement(
         "single",
         "roles: [control, gateway, database]",
         "roles: [control, gateway, database], failureDomain: { rack: a }",
     );
     assert_eq!(lines(&single), Vec::<String>::new());
-    assert_eq!(without(&shared, &[]).cuts, domain_cuts(&shared));
+    assert_eq!(survey_without(&shared, &[]).cuts, domain_cuts(&shared));
 }
 
 #[test]
@@ -393,7 +393,7 @@ fn rules() -> impl Strategy<Value = Rule> {
 }
 
 /// The fatal sets of losses that contain no other fatal set, as bit masks.
-fn minimal(count: usize, fatal: impl Fn(u32) -> bool) -> BTreeSet<u32> {
+fn minimal_fatal_sets(count: usize, fatal: impl Fn(u32) -> bool) -> BTreeSet<u32> {
     let all: Vec<u32> = (0..1 << count).filter(|set| fatal(*set)).collect();
     all.iter().copied().filter(|set| !all.iter().any(|other| other != set && other & set == *other)).collect()
 }
@@ -419,7 +419,7 @@ proptest! {
             let is_lost =
                 |set: u32, h: &HostName| candidates.iter().position(|c| *c == h).is_some_and(|p| set >> p & 1 == 1);
             let expected =
-                minimal(candidates.len(), |set| !rule.holds(losses, &|_, h| remains(h) && !is_lost(set, h)));
+                minimal_fatal_sets(candidates.len(), |set| !rule.holds(losses, &|_, h| remains(h) && !is_lost(set, h)));
             prop_assert_eq!(&found, &expected);
 
             // The margin in `status` follows from the smallest of them.
@@ -436,7 +436,7 @@ proptest! {
     fn the_probability_of_a_tree_is_that_of_its_rule(rule in rules()) {
         let cluster = uniform_cluster(5);
         // The same rule over hosts that share no rack.
-        let rule = renamed(&rule);
+        let rule = with_uniform_host_names(&rule);
         let built = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Granularity::Everything).unwrap();
         let found = Analysis::new(&built.tree, Limits::default()).unwrap().probability().unwrap();
         let expected = brute_force_unavailability(&cluster, &rule);
@@ -444,8 +444,8 @@ proptest! {
     }
 }
 
-fn renamed(rule: &Rule) -> Rule {
-    let each = |of: &[Rule]| of.iter().map(renamed).collect();
+fn with_uniform_host_names(rule: &Rule) -> Rule {
+    let each = |of: &[Rule]| of.iter().map(with_uniform_host_names).collect();
     match rule {
         Rule::Up { component, host } => Rule::up(component, &HostName(host.as_str().replace("node", "n"))),
         Rule::All(of) => Rule::All(each(of)),
@@ -460,7 +460,7 @@ fn renamed(rule: &Rule) -> Rule {
 #[test]
 fn a_host_that_has_failed_counts_on_neither_side_of_a_partition() {
     let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-    let cuts = without(&cluster, &["node1"]).cuts;
+    let cuts = survey_without(&cluster, &["node1"]).cuts;
     let database = |cut: &Sides| cut.capabilities.iter().any(|it| it.capability == Capability::Database && it.far);
     assert_eq!(cuts.iter().map(database).collect::<Vec<_>>(), [true, false, false]);
     assert!(cuts[0].capabilities.iter().all(|it| !it.near));

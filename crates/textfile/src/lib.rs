@@ -6,7 +6,7 @@ use encoding_rs::Encoding;
 
 /// Why a file's bytes are not text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotText {
+pub enum DecodeError {
     /// The probable encoding, and the first line (from 1) that is not UTF-8.
     #[error("line {line} is not in UTF-8 but probably in {encoding}: save the file as UTF-8")]
     OtherEncoding { line: usize, encoding: &'static str },
@@ -14,7 +14,7 @@ pub enum NotText {
     #[error("line {line} is probably in {encoding}, and other lines are in UTF-8: type that line again")]
     Mixed { line: usize, encoding: &'static str },
     #[error("line {line} ends in the middle of a character: the file is truncated, so copy or save it again")]
-    CutOff { line: usize },
+    Truncated { line: usize },
     #[error("it is a binary or compressed file, not text")]
     Binary,
     #[error("it holds UTF-16 that ends in the middle of a character, or is damaged")]
@@ -29,11 +29,11 @@ pub enum NotText {
 ///
 /// # Errors
 /// If the bytes are in another encoding. They are not converted, because a wrong guess would change the text.
-pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
+pub fn decode(bytes: &[u8]) -> Result<String, DecodeError> {
     if let [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] = bytes {
-        return Err(NotText::OtherEncoding { line: 1, encoding: "UTF-32" });
+        return Err(DecodeError::OtherEncoding { line: 1, encoding: "UTF-32" });
     }
-    if let Some(order) = utf16(bytes) {
+    if let Some(order) = detect_utf16(bytes) {
         return from_utf16(bytes, order);
     }
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
@@ -41,10 +41,10 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
         Ok(text) => Ok(text.to_owned()),
         // Report truncation only after valid non-ASCII text: otherwise, the last bytes may be in another encoding.
         Err(error) if error.error_len().is_none() && !bytes[..error.valid_up_to()].is_ascii() => {
-            Err(NotText::CutOff { line: line(bytes, error.valid_up_to()) })
+            Err(DecodeError::Truncated { line: line_number(bytes, error.valid_up_to()) })
         }
-        Err(_) if bytes.contains(&0) => Err(NotText::Binary),
-        Err(error) => Err(other_encoding(bytes, line(bytes, error.valid_up_to()))),
+        Err(_) if bytes.contains(&0) => Err(DecodeError::Binary),
+        Err(error) => Err(other_encoding(bytes, line_number(bytes, error.valid_up_to()))),
     }
 }
 
@@ -52,23 +52,23 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
 pub fn encode_like(original: &[u8], text: &str) -> Vec<u8> {
     let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
     let mut bytes = marks.into_iter().find(|mark| original.starts_with(mark)).unwrap_or_default().to_vec();
-    match utf16(original) {
-        Some(Order::Little) => bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes)),
-        Some(Order::Big) => bytes.extend(text.encode_utf16().flat_map(u16::to_be_bytes)),
+    match detect_utf16(original) {
+        Some(ByteOrder::Little) => bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes)),
+        Some(ByteOrder::Big) => bytes.extend(text.encode_utf16().flat_map(u16::to_be_bytes)),
         None => bytes.extend(text.bytes()),
     }
     bytes
 }
 
-fn other_encoding(bytes: &[u8], line: usize) -> NotText {
+fn other_encoding(bytes: &[u8], line: usize) -> DecodeError {
     /// Fewer bytes of another encoding may be valid UTF-8 by chance.
     const MIN_CONCLUSIVE_BYTES: usize = 12;
     let (valid, other): (Vec<_>, Vec<_>) =
         bytes.split_inclusive(|b| *b == b'\n').partition(|l| str::from_utf8(l).is_ok());
     if valid.iter().any(|line| line.iter().filter(|b| !b.is_ascii()).count() >= MIN_CONCLUSIVE_BYTES) {
-        NotText::Mixed { line, encoding: guess_encoding(&other.concat()).name() }
+        DecodeError::Mixed { line, encoding: guess_encoding(&other.concat()).name() }
     } else {
-        NotText::OtherEncoding { line, encoding: guess_encoding(bytes).name() }
+        DecodeError::OtherEncoding { line, encoding: guess_encoding(bytes).name() }
     }
 }
 
@@ -76,10 +76,10 @@ fn other_encoding(bytes: &[u8], line: usize) -> NotText {
 ///
 /// # Errors
 /// As [`decode`], or if the declared encoding is unknown or wrong.
-pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
-    let Some(label) = declared_encoding(bytes).filter(|_| utf16(bytes).is_none()) else { return decode(bytes) };
+pub fn decode_xml(bytes: &[u8]) -> Result<String, DecodeError> {
+    let Some(label) = declared_encoding(bytes).filter(|_| detect_utf16(bytes).is_none()) else { return decode(bytes) };
     let Some(encoding) = Encoding::for_label(label) else {
-        return Err(NotText::UnknownEncoding { encoding: String::from_utf8_lossy(label).into_owned() });
+        return Err(DecodeError::UnknownEncoding { encoding: String::from_utf8_lossy(label).into_owned() });
     };
     // The declaration was readable as ASCII, so a declared UTF-16 is wrong.
     if [encoding_rs::UTF_8, encoding_rs::UTF_16LE, encoding_rs::UTF_16BE].contains(&encoding) {
@@ -91,7 +91,7 @@ pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
     let mut text = String::with_capacity(bytes.len() * 3);
     let mut decoder = encoding.new_decoder_without_bom_handling();
     let (_, read) = decoder.decode_to_string_without_replacement(bytes, &mut text, true);
-    Err(NotText::WrongEncoding { line: line(bytes, read), encoding: encoding.name() })
+    Err(DecodeError::WrongEncoding { line: line_number(bytes, read), encoding: encoding.name() })
 }
 
 fn declared_encoding(bytes: &[u8]) -> Option<&[u8]> {
@@ -104,7 +104,7 @@ fn declared_encoding(bytes: &[u8]) -> Option<&[u8]> {
     value.split(|b| b == quote).next()
 }
 
-fn line(bytes: &[u8], offset: usize) -> usize {
+fn line_number(bytes: &[u8], offset: usize) -> usize {
     bytes.iter().take(offset).filter(|b| **b == b'\n').count() + 1
 }
 
@@ -125,33 +125,33 @@ fn guess_encoding(bytes: &[u8]) -> &'static Encoding {
 }
 
 #[derive(Clone, Copy)]
-enum Order {
+enum ByteOrder {
     Little,
     Big,
 }
 
-fn utf16(bytes: &[u8]) -> Option<Order> {
+fn detect_utf16(bytes: &[u8]) -> Option<ByteOrder> {
     match bytes {
-        [0xff, 0xfe, ..] => Some(Order::Little),
-        [0xfe, 0xff, ..] => Some(Order::Big),
+        [0xff, 0xfe, ..] => Some(ByteOrder::Little),
+        [0xfe, 0xff, ..] => Some(ByteOrder::Big),
         // Without a byte order mark, UTF-16 is recognized only if the first character is ASCII, as in all expected
         // files.
-        [1..=0x7f, 0, ..] => Some(Order::Little),
-        [0, 1..=0x7f, ..] => Some(Order::Big),
+        [1..=0x7f, 0, ..] => Some(ByteOrder::Little),
+        [0, 1..=0x7f, ..] => Some(ByteOrder::Big),
         _ => None,
     }
 }
 
-fn from_utf16(bytes: &[u8], order: Order) -> Result<String, NotText> {
+fn from_utf16(bytes: &[u8], order: ByteOrder) -> Result<String, DecodeError> {
     let (pairs, rest) = bytes.as_chunks::<2>();
     if !rest.is_empty() {
-        return Err(NotText::DamagedUtf16);
+        return Err(DecodeError::DamagedUtf16);
     }
     let units = pairs.iter().map(|pair| match order {
-        Order::Little => u16::from_le_bytes(*pair),
-        Order::Big => u16::from_be_bytes(*pair),
+        ByteOrder::Little => u16::from_le_bytes(*pair),
+        ByteOrder::Big => u16::from_be_bytes(*pair),
     });
-    let text: String = char::decode_utf16(units).collect::<Result<_, _>>().map_err(|_| NotText::DamagedUtf16)?;
+    let text: String = char::decode_utf16(units).collect::<Result<_, _>>().map_err(|_| DecodeError::DamagedUtf16)?;
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 
@@ -182,15 +182,15 @@ mod tests {
     fn decoding_errors_report_the_encoding_and_line() {
         let other = |encoding: &'static Encoding, text: &str| decode(&encoding.encode(text).0);
         let text = "name: demo\n# 集群文件：三台主机，每台都运行数据库\n";
-        assert_eq!(other(encoding_rs::GBK, text), Err(NotText::OtherEncoding { line: 2, encoding: "GBK" }));
+        assert_eq!(other(encoding_rs::GBK, text), Err(DecodeError::OtherEncoding { line: 2, encoding: "GBK" }));
         let pasted = [text.as_bytes(), &encoding_rs::GBK.encode(text).0].concat();
-        assert_eq!(decode(&pasted), Err(NotText::Mixed { line: 4, encoding: "GBK" }));
+        assert_eq!(decode(&pasted), Err(DecodeError::Mixed { line: 4, encoding: "GBK" }));
         let text = "name: demo\n\n# 叢集檔案：三台主機，每台都執行資料庫\n";
-        assert_eq!(other(encoding_rs::BIG5, text), Err(NotText::OtherEncoding { line: 3, encoding: "Big5" }));
-        assert_eq!(decode(b"\xff\xfe\0\0a\0\0\0"), Err(NotText::OtherEncoding { line: 1, encoding: "UTF-32" }));
-        assert_eq!(decode(b"\xff\xfea"), Err(NotText::DamagedUtf16));
-        assert_eq!(decode(b"\x1f\x8b\x08\x00\x00\x00"), Err(NotText::Binary));
-        assert_eq!(decode("a: 1\n# 集群".as_bytes().split_last().unwrap().1), Err(NotText::CutOff { line: 2 }));
+        assert_eq!(other(encoding_rs::BIG5, text), Err(DecodeError::OtherEncoding { line: 3, encoding: "Big5" }));
+        assert_eq!(decode(b"\xff\xfe\0\0a\0\0\0"), Err(DecodeError::OtherEncoding { line: 1, encoding: "UTF-32" }));
+        assert_eq!(decode(b"\xff\xfea"), Err(DecodeError::DamagedUtf16));
+        assert_eq!(decode(b"\x1f\x8b\x08\x00\x00\x00"), Err(DecodeError::Binary));
+        assert_eq!(decode("a: 1\n# 集群".as_bytes().split_last().unwrap().1), Err(DecodeError::Truncated { line: 2 }));
         assert_eq!(decode(b""), Ok(String::new()));
     }
 
@@ -199,7 +199,7 @@ mod tests {
         for word in ["密码", "测试", "副本数", "管理员：公司"] {
             let text = format!("a: 1 # {word}\n");
             let decoded = decode(&encoding_rs::GBK.encode(&text).0);
-            assert_eq!(decoded, Err(NotText::OtherEncoding { line: 1, encoding: "GBK" }), "{word}");
+            assert_eq!(decoded, Err(DecodeError::OtherEncoding { line: 1, encoding: "GBK" }), "{word}");
         }
     }
 
@@ -212,10 +212,10 @@ mod tests {
         let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         assert_eq!(decode_xml(&bytes).as_deref(), Ok(text.as_str()));
         assert_eq!(decode_xml(xml("utf-8").as_bytes()).as_deref(), Ok(xml("utf-8").as_str()));
-        let unknown = NotText::UnknownEncoding { encoding: "klingon".to_owned() };
+        let unknown = DecodeError::UnknownEncoding { encoding: "klingon".to_owned() };
         assert_eq!(decode_xml(xml("klingon").as_bytes()), Err(unknown));
         let wrong = b"<?xml version='1.0' encoding='GBK'?>\n<a>\xff\xff</a>";
-        assert_eq!(decode_xml(wrong), Err(NotText::WrongEncoding { line: 2, encoding: "GBK" }));
+        assert_eq!(decode_xml(wrong), Err(DecodeError::WrongEncoding { line: 2, encoding: "GBK" }));
         assert_eq!(decode_xml(b"<a/>").as_deref(), Ok("<a/>"));
     }
 }

@@ -34,7 +34,7 @@ pub fn check_path(path: &Path) -> Result<(), Failure> {
 }
 
 fn read(path: &Path) -> Result<Option<String>, Failure> {
-    path.exists().then(|| files::cluster(path)).transpose()
+    path.exists().then(|| files::read_cluster_file(path)).transpose()
 }
 
 fn version(text: &str) -> String {
@@ -97,21 +97,24 @@ fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
     let mut cluster = match model::parse(text) {
         Ok(cluster) => cluster,
         Err(problems) => {
-            let problems = problems.0.iter().take(MAX_PROBLEMS).map(|problem| located(problem, text, texts)).collect();
+            let problems =
+                problems.0.iter().take(MAX_PROBLEMS).map(|problem| locate_problem(problem, text, texts)).collect();
             return DraftAnalysis { problems, warnings: vec![], topology: None, survey: None };
         }
     };
-    cluster.warnings.extend(model::without_value(text));
+    cluster.warnings.extend(model::empty_key_warnings(text));
     let warnings =
         [report::warnings::file_warnings(&cluster, texts), report::warnings::component_warnings(&cluster, texts)];
     let mut warnings: Vec<_> = warnings.into_iter().flatten().map(Message::plain).collect();
-    warnings.extend(components::service_clash(&cluster).map(|(host, note)| Message::of(&note, texts).on(&host.name)));
+    warnings.extend(
+        components::service_clash(&cluster).map(|(host, note)| Message::from_note(&note, texts).with_host(&host.name)),
+    );
     let survey = survey::view(&cluster, vec![], texts);
     let survey = survey.inspect_err(|failure| warnings.extend(crate::error::messages(failure, texts))).ok();
     DraftAnalysis { problems: vec![], warnings, topology: Some(survey::topology(&cluster, texts)), survey }
 }
 
-fn located(problem: &Problem, text: &str, texts: &Texts) -> FileProblem {
+fn locate_problem(problem: &Problem, text: &str, texts: &Texts) -> FileProblem {
     let position = |offset: usize| text[..text.floor_char_boundary(offset)].encode_utf16().count();
     let [message, reason, hint] = [None, Some("reason"), Some("hint")].map(|part| texts.problem(problem, part));
     FileProblem {

@@ -15,7 +15,7 @@ use crate::api::{Errors, Message};
 use crate::language::Language;
 
 /// Enough for the messages of axum's extractors.
-const MAX_REJECTION: usize = 4096;
+const MAX_REJECTION_BYTES: usize = 4096;
 /// The limit for cluster file problems in one response. Later ones appear when these are fixed.
 pub const MAX_PROBLEMS: usize = 100;
 
@@ -64,9 +64,9 @@ pub async fn render(Language(texts): Language, request: Request, next: Next) -> 
     let errors = match parts.extensions.remove::<ApiError>() {
         Some(error) => messages(&error.failure, &texts),
         None => {
-            let body = axum::body::to_bytes(body, MAX_REJECTION).await.unwrap_or_default();
+            let body = axum::body::to_bytes(body, MAX_REJECTION_BYTES).await.unwrap_or_default();
             let error = if body.is_empty() { parts.status.to_string() } else { String::from_utf8_lossy(&body).into() };
-            vec![Message::of(&Note::new("console-bad-request").with("error", error), &texts)]
+            vec![Message::from_note(&Note::new("console-bad-request").with("error", error), &texts)]
         }
     };
     parts.headers.remove(header::CONTENT_TYPE);
@@ -79,13 +79,15 @@ pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
     let mut all = failure.cause.as_deref().map(|cause| messages(cause, texts)).unwrap_or_default();
     match &failure.reason {
         Reason::Text(text) => all.push(Message::plain(text)),
-        Reason::Note(note) | Reason::StaleFile { note, .. } => all.push(Message::of(note, texts)),
-        Reason::Notes(notes) => all.extend(notes.iter().map(|note| Message::of(note, texts))),
-        Reason::Host(host, note) => all.push(Message::of(note, texts).on(host)),
-        Reason::Hosts(errors) => all.extend(errors.iter().map(|(hosts, note)| Message::of(note, texts).on(hosts))),
+        Reason::Note(note) | Reason::StaleFile { note, .. } => all.push(Message::from_note(note, texts)),
+        Reason::Notes(notes) => all.extend(notes.iter().map(|note| Message::from_note(note, texts))),
+        Reason::Host(host, note) => all.push(Message::from_note(note, texts).with_host(host)),
+        Reason::Hosts(errors) => {
+            all.extend(errors.iter().map(|(hosts, note)| Message::from_note(note, texts).with_host(hosts)))
+        }
         Reason::Findings(findings) => all.extend(findings.iter().map(|finding| Message {
             host: finding.host.as_ref().map(ToString::to_string),
-            ..Message::of(&finding.note, texts)
+            ..Message::from_note(&finding.note, texts)
         })),
         Reason::InvalidFile(file) => {
             all.extend(file.problems.0.iter().take(MAX_PROBLEMS).map(|problem| {

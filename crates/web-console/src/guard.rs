@@ -42,7 +42,7 @@ pub(crate) fn is_api(uri: &Uri) -> bool {
 
 impl Guard {
     fn serves(&self, name: &str) -> bool {
-        self.hosts.contains(name) || self.site_chain.as_ref().is_some_and(|chain| pki::covers(chain, name))
+        self.hosts.contains(name) || self.site_chain.as_ref().is_some_and(|chain| pki::is_valid_for_name(chain, name))
     }
 
     /// Checks the `Host` header, the origin and the session. Returns the size limit for the request's body.

@@ -26,7 +26,7 @@ impl<S: Sync> FromRequestParts<S> for Language {
 }
 
 impl Message {
-    pub fn of(note: &Note, texts: &Texts) -> Self {
+    pub fn from_note(note: &Note, texts: &Texts) -> Self {
         let commands = texts.commands(note);
         Self { code: note.code.clone(), text: texts.note(note), host: None, commands }
     }
@@ -36,7 +36,7 @@ impl Message {
     }
 
     #[must_use]
-    pub fn on(self, host: impl ToString) -> Self {
+    pub fn with_host(self, host: impl ToString) -> Self {
         Self { host: Some(host.to_string()), ..self }
     }
 }

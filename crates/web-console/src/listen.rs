@@ -78,10 +78,10 @@ pub async fn serve(listener: TcpListener, router: Router, tls: Option<TlsAccepto
         tokio::spawn(async move {
             let _slot = slot;
             match tls {
-                None => answer(stream, router, client).await,
+                None => serve_connection(stream, router, client).await,
                 Some(tls) => {
                     if let Ok(Ok(Some(stream))) = timeout(HANDSHAKE_TIMEOUT, handshake(stream, &tls)).await {
-                        answer(stream, router, client).await;
+                        serve_connection(stream, router, client).await;
                     }
                 }
             }
@@ -103,7 +103,7 @@ async fn handshake(mut stream: TcpStream, tls: &TlsAcceptor) -> std::io::Result<
     Ok(None)
 }
 
-async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin, router: Router, client: IpAddr) {
+async fn serve_connection(stream: impl AsyncRead + AsyncWrite + Unpin, router: Router, client: IpAddr) {
     let service = TowerToHyperService::new(Router::new().fallback_service(router).layer(Extension(Peer(client))));
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT).max_buf_size(MAX_HEADER_BYTES);

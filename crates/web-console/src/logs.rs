@@ -16,19 +16,19 @@ use wire::text::printable;
 use crate::api::{LogLineView, LogQuery, LogsView, Message, Named, Tone};
 use crate::error::ApiResult;
 use crate::language::Language;
-use crate::source::Unobserved;
+use crate::source::ObserveError;
 use crate::ssh_source::SshSource;
-use crate::views::{LATEST_TIME_MS, exclusively, page_size, selected};
+use crate::views::{LATEST_TIME_MS, non_empty, page_size, run_exclusively};
 use crate::workspace::Workspace;
 
 /// Logs have their own connections, on which a large page cannot delay the status.
 struct Reader {
     source: OnceLock<SshSource>,
-    turn: Arc<Semaphore>,
+    semaphore: Arc<Semaphore>,
 }
 
 pub fn routes() -> OpenApiRouter<Arc<Workspace>> {
-    let reader = Arc::new(Reader { source: OnceLock::new(), turn: Arc::new(Semaphore::new(1)) });
+    let reader = Arc::new(Reader { source: OnceLock::new(), semaphore: Arc::new(Semaphore::new(1)) });
     OpenApiRouter::new().routes(routes!(read_logs)).layer(Extension(reader))
 }
 
@@ -41,34 +41,36 @@ async fn read_logs(
     Query(query): Query<LogQuery>,
 ) -> ApiResult<LogsView> {
     let filter = LogFilter {
-        component: selected(query.component),
-        hosts: selected(query.host).map(model::HostName).into_iter().collect(),
+        component: non_empty(query.component),
+        hosts: non_empty(query.host).map(model::HostName).into_iter().collect(),
         since_ms: query.since_ms.map(|ms| ms.clamp(0, LATEST_TIME_MS)),
         until_ms: None,
         lines: Some(page_size(query.lines)),
     };
-    let semaphore = Arc::clone(&reader.turn);
+    let semaphore = Arc::clone(&reader.semaphore);
     let read = async move { view(reader.source.get_or_init(|| SshSource::new(workspace)), filter, texts).await };
-    Ok(Json(exclusively(semaphore, read).await?))
+    Ok(Json(run_exclusively(semaphore, read).await?))
 }
 
 async fn view(source: &SshSource, filter: LogFilter, texts: Texts) -> Result<LogsView, Failure> {
     let hosts = source.connect().await.map_err(|why| match why {
-        Unobserved::NoFile(None) => Failure::failed(Note::new("console-no-file")),
-        Unobserved::NotDeployed => Failure::failed(Note::new("not-deployed")),
-        Unobserved::NoFile(Some(failure)) | Unobserved::NotConnected(failure) | Unobserved::Failed(failure) => failure,
+        ObserveError::NoFile(None) => Failure::failed(Note::new("console-no-file")),
+        ObserveError::NotDeployed => Failure::failed(Note::new("not-deployed")),
+        ObserveError::NoFile(Some(failure)) | ObserveError::NotConnected(failure) | ObserveError::Failed(failure) => {
+            failure
+        }
     })?;
     let logs = hosts.logs(&filter).await?;
     let sources = components::logs::sources(hosts.cluster());
     Ok(LogsView {
         truncated: logs.truncated || Some(logs.entries.len()) == filter.lines,
-        lines: logs.entries.into_iter().map(line).collect(),
+        lines: logs.entries.into_iter().map(line_view).collect(),
         components: sources.iter().map(|source| Named::component(&source.name, &texts)).collect(),
-        warnings: logs.unreachable.iter().map(|(host, why)| Message::of(why, &texts).on(host)).collect(),
+        warnings: logs.unreachable.iter().map(|(host, why)| Message::from_note(why, &texts).with_host(host)).collect(),
     })
 }
 
-fn line(LogLine { host, entry }: LogLine) -> LogLineView {
+fn line_view(LogLine { host, entry }: LogLine) -> LogLineView {
     LogLineView {
         at_ms: entry.at_ms,
         host: host.0,

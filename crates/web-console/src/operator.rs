@@ -16,7 +16,7 @@ use wire::Note;
 use crate::api::{Mode, SessionInfo};
 use crate::guard::Guard;
 use crate::runs::Runs;
-pub use crate::runs::Stopping;
+pub use crate::runs::StoppingRun;
 use crate::server::OperatorParts;
 use crate::session::Sessions;
 use crate::ssh_source::SshSource;
@@ -52,7 +52,7 @@ impl Console {
         let (watched, watched_runs) = (Arc::clone(&workspace), Arc::clone(&runs));
         let source = RunAwareSource::start(
             move || Arc::new(SshSource::new(Arc::clone(&watched))),
-            move || watched_runs.running().is_some(),
+            move || watched_runs.running_command().is_some(),
         );
         let monitor = Monitor::start(source, workspace.settings.operator.clone());
         let hosts = ["127.0.0.1", "localhost"].map(Into::into).into();
@@ -68,7 +68,7 @@ impl Console {
     }
 
     /// Refuses new operations, and stops the current one at its next safe point.
-    pub fn stop(&self) -> Option<Stopping> {
+    pub fn stop(&self) -> Option<StoppingRun> {
         self.runs.shut_down()
     }
 }

@@ -51,7 +51,7 @@ impl Sessions {
     /// Sessions that every server with this generated password accepts. Rotating the password ends them.
     pub fn with_password(info: SessionInfo, password: &Secret) -> Self {
         let sessions = Self::new(info, hmac::Key::new(hmac::HMAC_SHA256, password.expose().as_bytes()));
-        sessions.expect(password);
+        sessions.set_expected_secret(password);
         sessions
     }
 
@@ -60,14 +60,14 @@ impl Sessions {
         Self { info, key, expected: Mutex::default(), revoked: Mutex::default(), attempts }
     }
 
-    fn expect(&self, secret: &Secret) {
+    fn set_expected_secret(&self, secret: &Secret) {
         *lock(&self.expected) = Some(hmac::sign(&self.key, format!("secret {}", secret.expose()).as_bytes()));
     }
 
     /// A secret that is valid for one sign-in. It replaces the previous one.
     pub fn new_link_token(&self) -> Secret {
         let token = Secret::new(URL_SAFE_NO_PAD.encode(rand::random::<[u8; 24]>()));
-        self.expect(&token);
+        self.set_expected_secret(&token);
         token
     }
 

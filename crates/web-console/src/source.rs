@@ -23,7 +23,7 @@ pub struct Observation {
     pub at_ms: i64,
 }
 
-pub enum Unobserved {
+pub enum ObserveError {
     NoFile(Option<Failure>),
     NotConnected(Failure),
     NotDeployed,
@@ -40,7 +40,7 @@ pub trait Source: Send + Sync {
         false
     }
 
-    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>>;
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>>;
 
     /// The Prometheus metrics of each reachable agent.
     fn metrics(&self) -> BoxFuture<'_, Result<BTreeMap<HostName, String>, Failure>>;

@@ -16,7 +16,7 @@ use secret::Secret;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
 
-use crate::source::{Observation, Source, Unobserved};
+use crate::source::{Observation, ObserveError, Source};
 use crate::views::FILE_INVALID;
 use crate::workspace::{Purpose, Workspace};
 
@@ -26,19 +26,19 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct SshSource {
     workspace: Arc<Workspace>,
-    watching: tokio::sync::Mutex<Option<Watching>>,
+    watching: tokio::sync::Mutex<Option<ActiveWatcher>>,
     /// The connections of the latest observation. They are kept separately, so that slow reads do not delay the next.
     hosts: Arc<Mutex<Option<Hosts>>>,
 }
 
-struct Watching {
-    shared: Arc<tokio::sync::Mutex<InUse>>,
-    answers: Arc<Answers>,
+struct ActiveWatcher {
+    shared: Arc<tokio::sync::Mutex<WatcherState>>,
+    answers: Arc<CachedAnswersFrontend>,
 }
 
-struct InUse {
+struct WatcherState {
     watcher: Watcher,
-    used: Instant,
+    last_used: Instant,
     /// Why the saved file cannot replace the one that the watcher uses.
     file_error: Option<Failure>,
 }
@@ -49,18 +49,18 @@ impl SshSource {
     }
 
     /// The hosts that are reachable now, without probing them.
-    pub async fn connect(&self) -> Result<Hosts, Unobserved> {
-        let mut current = self.current().await?;
+    pub async fn connect(&self) -> Result<Hosts, ObserveError> {
+        let mut current = self.lock_watcher().await?;
         Ok(current.watcher.hosts().await?)
     }
 
     /// The watcher for the present file, pinned keys and answers. A new one retries all hosts at once.
     /// An error in the file does not end the observation of a deployed cluster.
-    async fn current(&self) -> Result<tokio::sync::OwnedMutexGuard<InUse>, Unobserved> {
+    async fn lock_watcher(&self) -> Result<tokio::sync::OwnedMutexGuard<WatcherState>, ObserveError> {
         let mut watching = self.watching.lock().await;
-        if let Some(Watching { shared, answers }) = watching.as_ref() {
+        if let Some(ActiveWatcher { shared, answers }) = watching.as_ref() {
             let mut current = Arc::clone(shared).lock_owned().await;
-            current.used = Instant::now();
+            current.last_used = Instant::now();
             let is_outdated = current.watcher.is_outdated() || answers.have_changed();
             let may_continue = is_outdated && current.watcher.has_found_cluster() && self.workspace.path.exists();
             current.file_error = if may_continue { self.workspace.load().err() } else { None };
@@ -71,18 +71,18 @@ impl SshSource {
         *watching = None;
         let workspace = &self.workspace;
         let file =
-            workspace.load().map_err(|failure| Unobserved::NoFile(workspace.path.exists().then_some(failure)))?;
-        let answers = Arc::new(Answers { workspace: Arc::clone(workspace), given: Mutex::default() });
+            workspace.load().map_err(|failure| ObserveError::NoFile(workspace.path.exists().then_some(failure)))?;
+        let answers = Arc::new(CachedAnswersFrontend { workspace: Arc::clone(workspace), given: Mutex::default() });
         let session = Session::new(workspace.settings.clone(), answers.clone(), CancellationToken::new());
-        let state = InUse { watcher: Watcher::new(session, file), used: Instant::now(), file_error: None };
+        let state = WatcherState { watcher: Watcher::new(session, file), last_used: Instant::now(), file_error: None };
         let shared = Arc::new(tokio::sync::Mutex::new(state));
         tokio::spawn(close_unused(Arc::downgrade(&shared), Arc::downgrade(&self.hosts)));
-        *watching = Some(Watching { shared: Arc::clone(&shared), answers });
+        *watching = Some(ActiveWatcher { shared: Arc::clone(&shared), answers });
         Ok(shared.lock_owned().await)
     }
 
-    async fn status(&self) -> Result<Status, Unobserved> {
-        let mut current = self.current().await?;
+    async fn status(&self) -> Result<Status, ObserveError> {
+        let mut current = self.lock_watcher().await?;
         let mut status = current.watcher.status().await?;
         if let Some(failure) = &current.file_error {
             status.health.remarks.insert(0, invalid_file(failure));
@@ -106,12 +106,12 @@ fn invalid_file(failure: &Failure) -> Note {
 }
 
 /// Closes idle connections. Returns when the watcher is dropped.
-async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex<Option<Hosts>>>) {
+async fn close_unused(shared: Weak<tokio::sync::Mutex<WatcherState>>, hosts: Weak<Mutex<Option<Hosts>>>) {
     loop {
         tokio::time::sleep(IDLE_TIMEOUT / 4).await;
         let (Some(shared), Some(hosts)) = (shared.upgrade(), hosts.upgrade()) else { return };
         if let Ok(mut current) = shared.try_lock()
-            && current.used.elapsed() >= IDLE_TIMEOUT
+            && current.last_used.elapsed() >= IDLE_TIMEOUT
         {
             current.watcher.disconnect();
             *hosts.lock().unwrap_or_else(PoisonError::into_inner) = None;
@@ -119,7 +119,7 @@ async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex
     }
 }
 
-impl From<WatchError> for Unobserved {
+impl From<WatchError> for ObserveError {
     fn from(why: WatchError) -> Self {
         match why {
             WatchError::NotConnected(failure) => Self::NotConnected(failure),
@@ -134,7 +134,7 @@ impl Source for SshSource {
         INTERVAL
     }
 
-    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
             let status = self.status().await;
             let hosts = status.as_ref().ok().map(|status| status.hosts.clone());
@@ -167,12 +167,12 @@ impl Source for SshSource {
 }
 
 /// Answers prompts only with the operator's earlier answers.
-struct Answers {
+struct CachedAnswersFrontend {
     workspace: Arc<Workspace>,
     given: Mutex<BTreeMap<Purpose, Option<Secret>>>,
 }
 
-impl Answers {
+impl CachedAnswersFrontend {
     fn have_changed(&self) -> bool {
         let given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
         given.iter().any(|(purpose, answer)| {
@@ -181,7 +181,7 @@ impl Answers {
     }
 }
 
-impl Frontend for Answers {
+impl Frontend for CachedAnswersFrontend {
     fn event(&self, _: Event<'_>) {}
 
     fn confirm<'a>(&'a self, _: &'a Preview, _: &'a Question) -> Answer<'a> {

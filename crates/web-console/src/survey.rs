@@ -11,7 +11,7 @@ use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
 use ops::Failure;
 use report::words;
 use survival::survey::{CapabilitySurvey, SinglePoint, SurveyOptions, survey};
-use survival::{Loss, Lost};
+use survival::{Loss, LossSet};
 use tokio::sync::Semaphore;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -90,7 +90,7 @@ async fn planned_topology(State(calculator): State<Arc<Calculator>>, Language(te
 }
 
 pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<SurveyView, Failure> {
-    texts.name_services_of(cluster);
+    texts.set_service_names(cluster);
     let survey = survey(cluster, &SurveyOptions { without, ..SurveyOptions::default() });
     let survey = survey.map_err(|error| Failure::failed(error.to_string()))?;
     let loss_view = |loss: &Loss| LossView { title: words::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
@@ -125,8 +125,8 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
         without: survey.without.iter().map(ToString::to_string).collect(),
         capabilities: survey.capabilities.iter().map(outlook).collect(),
         single_points: by_loss.into_iter().map(single_point).chain(single_parts).collect(),
-        split_brains: survey.split_brains.iter().map(|note| Message::of(note, texts)).collect(),
-        data_loss_risks: survey.data_loss_risks.iter().map(|note| Message::of(note, texts)).collect(),
+        split_brains: survey.split_brains.iter().map(|note| Message::from_note(note, texts)).collect(),
+        data_loss_risks: survey.data_loss_risks.iter().map(|note| Message::from_note(note, texts)).collect(),
     })
 }
 
@@ -134,8 +134,8 @@ fn affected_hosts(cluster: &Cluster, loss: &Loss) -> Vec<String> {
     if let Loss::Host(host) | Loss::Component { host, .. } = loss {
         return vec![host.to_string()];
     }
-    let lost = Lost::new(cluster, std::slice::from_ref(loss));
-    cluster.hosts.iter().filter(|host| !lost.leaves("", &host.name)).map(|host| host.name.to_string()).collect()
+    let lost = LossSet::new(cluster, std::slice::from_ref(loss));
+    cluster.hosts.iter().filter(|host| !lost.is_up("", &host.name)).map(|host| host.name.to_string()).collect()
 }
 
 pub fn topology(cluster: &Cluster, texts: &Texts) -> Topology {
@@ -148,7 +148,7 @@ pub fn topology(cluster: &Cluster, texts: &Texts) -> Topology {
     let host = |host: &Host| PlannedHost {
         name: host.name.to_string(),
         address: host.address.to_string(),
-        roles: host.roles.iter().map(|role| role.word().to_owned()).collect(),
+        roles: host.roles.iter().map(|role| role.as_str().to_owned()).collect(),
         domains: host.failure_domain.clone(),
         components: placed.get(&host.name).cloned().unwrap_or_default(),
     };

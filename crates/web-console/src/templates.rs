@@ -37,6 +37,6 @@ pub fn all(texts: &Texts) -> Templates {
     };
     Templates {
         templates: presets.into_iter().chain(GUIDES.map(|(id, text)| (id, text, true))).map(template).collect(),
-        roles: Role::ALL.map(|role| role.word().to_owned()).into(),
+        roles: Role::ALL.map(|role| role.as_str().to_owned()).into(),
     }
 }

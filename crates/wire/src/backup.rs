@@ -51,7 +51,7 @@ pub const RESTORE_INTERRUPTED: &str = "restoreCutOff";
 /// Reading key: the schemas in which an interrupted restore has left the replaced data.
 pub const RESTORE_REPLACED: &str = "restoreReplaced";
 /// Reading key: the data that is being restored into the live database.
-pub const RESTORE_UNDER_WAY: &str = "restoreUnderWay";
+pub const RESTORE_IN_PROGRESS: &str = "restoreUnderWay";
 /// Reading key: the note of a failed restore.
 pub const RESTORE_FAILED: &str = "restoreFailed";
 
@@ -267,7 +267,7 @@ pub struct FailedBackup {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Until {
+pub enum RecoveryTarget {
     /// Only the backup, without binary logs.
     Backup,
     /// The end of the archived binary logs.
@@ -342,7 +342,7 @@ pub enum BackupRequest {
     /// Restore into a temporary instance on this host, check it, and remove it again.
     Restore {
         backup: String,
-        until: Until,
+        until: RecoveryTarget,
         identity: Secret,
         load: Option<Load>,
         /// This host becomes the primary once the data is ready to load. Until then, it accepts no writes.
@@ -352,7 +352,7 @@ pub enum BackupRequest {
     /// Run the checks of [`Self::Restore`] that do not need the restored data.
     CheckRestore {
         backup: String,
-        until: Until,
+        until: RecoveryTarget,
         identity: Secret,
         load: Load,
         lead: bool,
@@ -581,7 +581,7 @@ pub struct FilesVerified {
 }
 
 /// A file in the root of every backup of the shared files.
-pub const MISSED: &str = ".quorate.missed";
+pub const MISSED_PATHS_FILE: &str = ".quorate.missed";
 
 /// An etcd snapshot that is stored with the backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -628,7 +628,7 @@ pub struct Restored {
     pub loaded: Option<String>,
     /// Rows whose foreign key has no parent row, after a table was replaced with an older version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub dangling: Vec<Dangling>,
+    pub dangling: Vec<OrphanedRows>,
     /// The safety backup that was taken before a live schema was replaced.
     pub saved_as: Option<String>,
     /// The accounts, in SQL notation, that can access a schema that was loaded under a new name.
@@ -664,7 +664,7 @@ pub struct Restored {
 /// Rows of a table that refer to missing rows of another table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Dangling {
+pub struct OrphanedRows {
     pub table: String,
     pub refers_to: String,
     pub rows: u64,

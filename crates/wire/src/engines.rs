@@ -20,7 +20,7 @@ pub const ENGINES: &str = "/opt/quorate/engines";
 /// The link to the image whose programs this host uses.
 pub const CURRENT: &str = "/opt/quorate/engines/current";
 /// The directory from which Quorate and operators can run the image's programs on the host.
-pub const PROGRAMS: &str = "/opt/quorate/bin";
+pub const BIN_DIR: &str = "/opt/quorate/bin";
 /// Inside an image: its description.
 pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
 /// Inside an image: every package that contributed a file, one per line with its version.
@@ -29,7 +29,7 @@ pub const CONTENTS: &str = "usr/share/quorate-packages";
 pub const SERVICES_ROOT: &str = "usr/quorate-services";
 
 /// The name of the drop-in that makes a unit run in the image.
-pub const SETTINGS: &str = "quorate-engines.conf";
+pub const DROP_IN_NAME: &str = "quorate-engines.conf";
 /// The path prefix of the file that declares a package's boot-time directories. The package name follows.
 pub const TMPFILES_PREFIX: &str = "/etc/tmpfiles.d/quorate-";
 
@@ -39,7 +39,7 @@ pub const BIND_MOUNTS: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld
 
 /// The settings that systemd 248 and later apply automatically to a unit in an image: a private `/run`, and the sockets
 /// for readiness notification and logging. A parent directory that systemd created would have the unit's umask.
-pub const OWN_RUN: [&str; 2] =
+pub const PRIVATE_RUN_SETTINGS: [&str; 2] =
     ["TemporaryFileSystem=/run /run/systemd", "BindReadOnlyPaths=-/run/systemd/notify -/run/systemd/journal"];
 
 /// Host files that the dynamic loader must not read in an image: they name the host's libraries.
@@ -106,7 +106,7 @@ pub struct Image {
     pub content_digest: Option<String>,
     #[serde(serialize_with = "debian_name")]
     pub architecture: Architecture,
-    pub packages: BTreeMap<String, Packaged>,
+    pub packages: BTreeMap<String, ImagePackage>,
     /// Those of its packages that are in [`SERVICES_ROOT`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub of_services: BTreeSet<String>,
@@ -145,7 +145,7 @@ impl Image {
 /// A package of the distribution whose programs are in the image.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Packaged {
+pub struct ImagePackage {
     pub version: String,
     /// Units by name: the package's own with their text, and Quorate's units that run its programs with `None`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -212,5 +212,5 @@ pub fn settings(digest: &str, architecture: Architecture) -> Vec<String> {
         library_path(architecture),
         "Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin".to_owned(),
     ];
-    settings.into_iter().chain(OWN_RUN.map(str::to_owned)).collect()
+    settings.into_iter().chain(PRIVATE_RUN_SETTINGS.map(str::to_owned)).collect()
 }

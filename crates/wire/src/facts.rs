@@ -44,7 +44,7 @@ pub struct Facts {
     pub selinux: String,
     /// The listening TCP ports and their processes. A wildcard address is shown as such. Collected only if the request
     /// includes [`FactQuery::Firewall`].
-    pub listening: Vec<Listening>,
+    pub listening: Vec<ListeningSocket>,
     pub root: bool,
     /// Whether systemd is the host's init.
     pub systemd: bool,
@@ -88,7 +88,7 @@ pub struct Interface {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Listening {
+pub struct ListeningSocket {
     pub address: IpAddr,
     pub port: u16,
     /// Empty if unknown.
@@ -360,8 +360,8 @@ pub struct ReplicaFacts {
 
 impl ReplicaFacts {
     /// This host's log position. `None` if it is unknown.
-    pub fn furthest(&self) -> Option<u64> {
-        let live_position = self.agent.as_ref().filter(|agent| agent.server.up).map(Status::furthest);
+    pub fn log_position(&self) -> Option<u64> {
+        let live_position = self.agent.as_ref().filter(|agent| agent.server.up).map(Status::log_position);
         live_position.or(self.log)
     }
 }

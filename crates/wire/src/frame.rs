@@ -65,7 +65,7 @@ fn payload(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
 /// Speeds up a process that will transfer many large frames. The C library returns each frame's memory to the kernel,
 /// and the next frame faults it in again, until an even larger block has been freed once (mallopt(3),
 /// `M_MMAP_THRESHOLD`).
-pub fn reuse_memory() {
+pub fn raise_mmap_threshold() {
     drop(std::hint::black_box(Vec::<u8>::with_capacity(24 << 20)));
 }
 

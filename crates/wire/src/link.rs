@@ -65,7 +65,7 @@ pub struct LinkState {
 
 impl LinkState {
     /// The state derived from the carrier alone, without probing peers.
-    pub fn of_carrier(network: Option<String>, address: IpAddr, carrier: bool) -> Self {
+    pub fn from_carrier(network: Option<String>, address: IpAddr, carrier: bool) -> Self {
         let failure = (!carrier).then_some(LinkFailure::NoCarrier);
         Self { network, address, carrier, reaches: BTreeSet::new(), failure, isolated: !carrier, unconfirmed: false }
     }

@@ -78,7 +78,7 @@ const PATH: &str = "network-path";
 const PEER: &str = "network-peer-impaired";
 
 /// The hosts whose links may be faulty according to a warning from `reporter`.
-pub fn implicated<'a>(warning: &'a Note, reporter: &'a str) -> Vec<&'a str> {
+pub fn suspect_hosts<'a>(warning: &'a Note, reporter: &'a str) -> Vec<&'a str> {
     let listed = warning.args.get("hosts").into_iter().flat_map(|hosts| hosts.split(", "));
     match warning.code.as_str() {
         IMPAIRED => vec![reporter],

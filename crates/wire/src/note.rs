@@ -59,7 +59,7 @@ impl Note {
     }
 
     /// Wraps a note about etcd, to show that it concerns Kubernetes' etcd and not the cluster's own.
-    pub fn of_kube_etcd(inner: &Self) -> Self {
+    pub fn for_kube_etcd(inner: &Self) -> Self {
         Self::new("kube-etcd").with_note("said", inner)
     }
 

@@ -79,7 +79,7 @@ pub enum Constraint {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Quorum {
-    pub basis: Basis,
+    pub basis: QuorumBasis,
     pub members: usize,
     /// The ready members that it needs for full service.
     pub needs: usize,
@@ -90,7 +90,7 @@ pub struct Quorum {
 /// How a quorum set was recognized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Basis {
+pub enum QuorumBasis {
     Annotation,
     Minio,
     Etcd,

@@ -96,7 +96,7 @@ pub fn yield_note(election: &str, other: &str, maintenance: bool, degradation: O
 }
 
 /// The note of a host that stays out of an election because the address is no longer assigned to it.
-pub fn outdated(election: &str, generation: u64) -> Note {
+pub fn outdated_note(election: &str, generation: u64) -> Note {
     Note::new("reach-outdated").with("choice", election).with("generation", generation)
 }
 

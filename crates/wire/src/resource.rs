@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use crate::database::account::{Grant, SqlAuth};
 use crate::database::external::ExternalServer;
 use crate::firewall::FirewallRule;
-use crate::kubernetes::Work;
-use crate::storage::Growth;
+use crate::kubernetes::NodeOperation;
+use crate::storage::VolumeExpansion;
 use crate::trigger::UnitTrigger;
 use crate::upload::{Entry, Upload};
 
@@ -199,7 +199,7 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         of_kubernetes: bool,
     },
-    Kubernetes(Work),
+    Kubernetes(NodeOperation),
     /// The platform's Helm release.
     Platform(crate::platform::Update),
     /// An empty directory that is not writable while nothing is mounted on it.
@@ -208,7 +208,7 @@ pub enum Resource {
     },
     /// Initialises an empty directory as a GlusterFS brick.
     NewBrick(crate::storage::NewBrick),
-    Growth(Growth),
+    Growth(VolumeExpansion),
     /// A database (schema) with its character set.
     SqlSchema {
         name: String,
@@ -532,19 +532,21 @@ impl Resource {
         matches!(
             self,
             Self::Kubernetes(
-                Work::Master { restarts: true, .. } | Work::Kubelet { .. } | Work::Enrol { rolling: true, .. }
+                NodeOperation::Master { restarts: true, .. }
+                    | NodeOperation::Kubelet { .. }
+                    | NodeOperation::Enrol { rolling: true, .. }
             )
         )
     }
 
     /// Whether the step is complete when this action ends. The probes that its component awaits depend on other steps.
     pub fn ends_step(&self) -> bool {
-        matches!(self, Self::Kubernetes(Work::Join { .. } | Work::Joined))
+        matches!(self, Self::Kubernetes(NodeOperation::Join { .. } | NodeOperation::Joined))
     }
 
     /// Whether the action uses a cluster endpoint, whose virtual IP must be assigned by then.
     pub fn uses_endpoint(&self) -> bool {
-        matches!(self, Self::Kubernetes(Work::Register { .. }))
+        matches!(self, Self::Kubernetes(NodeOperation::Register { .. }))
     }
 
     /// Whether the action is safe only in a run that includes all other actions of its kind.
@@ -554,12 +556,12 @@ impl Resource {
 
     /// Whether the action stops a service until the run's next pass.
     pub fn suspends(&self) -> bool {
-        matches!(self, Self::Growth(Growth::Hold))
+        matches!(self, Self::Growth(VolumeExpansion::Hold))
     }
 
     /// Whether the action downloads, waits for pods, or walks a whole brick.
     pub fn takes_long(&self) -> bool {
-        matches!(self, Self::Kubernetes(_) | Self::Growth(Growth::Mark { .. }))
+        matches!(self, Self::Kubernetes(_) | Self::Growth(VolumeExpansion::Mark { .. }))
     }
 
     /// For a resource that depends on the whole cluster, and so follows all other steps: the time limit of its step.

@@ -5,11 +5,11 @@
 
 use crate::database::account::SqlAuth;
 use crate::database::external::ExternalServer;
-use crate::kubernetes::Work;
+use crate::kubernetes::NodeOperation;
 use crate::platform::Update;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource};
-use crate::storage::{Growth, NewBrick};
+use crate::storage::{NewBrick, VolumeExpansion};
 use crate::upload::Upload;
 
 impl Resource {
@@ -46,33 +46,33 @@ impl Resource {
                 authority: _,
             }) => issued.is_some(),
             Self::Kubernetes(work) => match work {
-                Work::Enrol { issued, serving, node: _, address: _, rolling: _ } => {
+                NodeOperation::Enrol { issued, serving, node: _, address: _, rolling: _ } => {
                     issued.is_some() || serving.is_some()
                 }
-                Work::Manifests { update, apply: _, forget: _ } => update.is_some(),
-                Work::Fetch { release: _, from: _ }
-                | Work::Register { node: _, endpoint: _, roles: _, taints: _ }
-                | Work::Labels { node: _, wanted: _ }
-                | Work::Master { master: _, restarts: _, write_key: _ }
-                | Work::EncryptSecrets { key: _ }
-                | Work::Join { master: _ }
-                | Work::Joined
-                | Work::Kubelet { version: _, drain: _ }
-                | Work::Addons { addons: _, nodes: _, ready: _ }
-                | Work::NetworkProbe { image: _ }
-                | Work::EtcdSecret
-                | Work::StorageClass { name: _ }
-                | Work::NoStorageClass { name: _ }
-                | Work::Unenrol { node: _ }
-                | Work::Halt { node: _ }
-                | Work::Suspend { node: _, suspension: _ }
-                | Work::Resume { node: _ }
-                | Work::Readdress { node: _, master: _ }
-                | Work::AwaitControlPlane
-                | Work::ForgetAuthorities
-                | Work::TellPods
-                | Work::RestartPods
-                | Work::Leave { node: _ } => false,
+                NodeOperation::Manifests { update, apply: _, forget: _ } => update.is_some(),
+                NodeOperation::Fetch { release: _, from: _ }
+                | NodeOperation::Register { node: _, endpoint: _, roles: _, taints: _ }
+                | NodeOperation::Labels { node: _, wanted: _ }
+                | NodeOperation::Master { master: _, restarts: _, write_key: _ }
+                | NodeOperation::EncryptSecrets { key: _ }
+                | NodeOperation::Join { master: _ }
+                | NodeOperation::Joined
+                | NodeOperation::Kubelet { version: _, drain: _ }
+                | NodeOperation::Addons { addons: _, nodes: _, ready: _ }
+                | NodeOperation::NetworkProbe { image: _ }
+                | NodeOperation::EtcdSecret
+                | NodeOperation::StorageClass { name: _ }
+                | NodeOperation::NoStorageClass { name: _ }
+                | NodeOperation::Unenrol { node: _ }
+                | NodeOperation::Halt { node: _ }
+                | NodeOperation::Suspend { node: _, suspension: _ }
+                | NodeOperation::Resume { node: _ }
+                | NodeOperation::Readdress { node: _, master: _ }
+                | NodeOperation::AwaitControlPlane
+                | NodeOperation::ForgetAuthorities
+                | NodeOperation::TellPods
+                | NodeOperation::RestartPods
+                | NodeOperation::Leave { node: _ } => false,
             },
             Self::Platform(Update { job, platform: _, version: _, timeout_s: _ }) => job.is_some(),
             Self::SqlLogin { password, host: _, port: _, user: _ } => password.is_some(),
@@ -102,10 +102,10 @@ impl Resource {
             | Self::MountPoint { path: _ }
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
             | Self::Growth(
-                Growth::Place { directory: _, place: _ }
-                | Growth::Mark { directory: _ }
-                | Growth::Hold
-                | Growth::Release,
+                VolumeExpansion::Place { directory: _, place: _ }
+                | VolumeExpansion::Mark { directory: _ }
+                | VolumeExpansion::Hold
+                | VolumeExpansion::Release,
             )
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _, anew: _ }

@@ -31,13 +31,13 @@ pub fn unit(name: &str) -> String {
 }
 
 /// The inverse of [`unit()`].
-pub fn of_unit(unit: &str) -> Option<&str> {
+pub fn name_from_unit(unit: &str) -> Option<&str> {
     unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
 }
 
 /// Maps the unit of a server at a spare port to the unit of the main server.
 pub fn main_unit_of_spare(name: &str) -> Option<String> {
-    Some(unit(of_unit(name)?.strip_suffix(SPARE_MARKER)?.strip_suffix('.')?))
+    Some(unit(name_from_unit(name)?.strip_suffix(SPARE_MARKER)?.strip_suffix('.')?))
 }
 
 pub fn spec_file(name: &str) -> PathBuf {
@@ -147,7 +147,7 @@ pub enum Escape {
 }
 
 impl Escape {
-    pub fn of(self, text: &str) -> String {
+    pub fn apply(self, text: &str) -> String {
         let percent = |b: u8| match b {
             b if b.is_ascii_alphanumeric() || b"-._~".contains(&b) => char::from(b).to_string(),
             b => format!("%{b:02X}"),
@@ -179,7 +179,7 @@ pub struct AccountId {
 }
 
 impl AccountId {
-    pub fn both(number: u32) -> Self {
+    pub fn from_number(number: u32) -> Self {
         Self { uid: number, gid: number }
     }
 }

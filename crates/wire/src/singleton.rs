@@ -11,8 +11,8 @@ pub const PREFIX: &str = "quorate/once/";
 pub const FENCE_UNIT: &str = "quorate-fence.service";
 /// The configuration of a brick's fence, and its copy on hosts that mount the storage, for lease controllers and the
 /// mount's watcher.
-pub const FENCE: &str = "/etc/quorate/fence.json";
-pub const SITE: &str = "/etc/quorate/mount/once.json";
+pub const FENCE_CONFIG: &str = "/etc/quorate/fence.json";
+pub const MOUNT_FENCE_CONFIG: &str = "/etc/quorate/mount/once.json";
 
 /// The reading of a host that could take over. Its value is the active host, or empty.
 pub const STANDBY: &str = "standby";
@@ -32,7 +32,7 @@ pub fn service_of_lease_controller(unit: &str) -> Option<&str> {
 }
 
 /// The file without which the server's unit does not start.
-pub fn permit(service: &str) -> PathBuf {
+pub fn permit_file(service: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{service}.permit"))
 }
 

@@ -101,7 +101,7 @@ pub struct ClusterSecrets {
     pub forgetting: bool,
     /// Set once a host has been removed from a cluster whose servers are trusted by external clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub outside: Option<Outside>,
+    pub outside: Option<ExternalCa>,
     /// The [Kubernetes CAs](crate::kubernetes::CA_STEMS) that the next CA rotation must include.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub exposed: BTreeSet<String>,
@@ -147,7 +147,7 @@ pub struct Authority {
 
 /// A former root CA of the cluster. It remains the root of the certificates that external clients verify.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Outside {
+pub struct ExternalCa {
     /// PEM.
     pub root: String,
     pub intermediate: Authority,
@@ -300,7 +300,7 @@ mod tests {
             (r#","ends":true"#, Retirement::Due, r#","ends":true"#),
             (r#","lost":true,"ends":true"#, Retirement::Due, r#","ends":true"#),
         ] {
-            let ca: Outside = serde_json::from_str(&stored(read)).unwrap();
+            let ca: ExternalCa = serde_json::from_str(&stored(read)).unwrap();
             assert_eq!((ca.retirement, serde_json::to_string(&ca).unwrap()), (retirement, stored(written)));
         }
     }

@@ -86,24 +86,24 @@ impl Transfer {
         match (self.kind, self.total) {
             (Kind::Ist, Some(total)) => Note::new("amount-write-sets").with("left", total.saturating_sub(self.done)),
             (Kind::Ist, None) => Note::new("amount-seqno").with("seqno", self.done),
-            (_, total) => bytes_of(self.done, total),
+            (_, total) => bytes_note(self.done, total),
         }
     }
 }
 
 /// A number of bytes, with the estimated total unless that has been exceeded.
-pub fn bytes_of(done: u64, total: Option<u64>) -> Note {
+pub fn bytes_note(done: u64, total: Option<u64>) -> Note {
     match total.filter(|total| *total > 0 && done <= *total) {
         Some(total) => Note::new("amount-bytes-of")
-            .with("size", size(done))
-            .with("total", size(total))
+            .with("size", format_size(done))
+            .with("total", format_size(total))
             .with("percent", u128::from(done) * 100 / u128::from(total)),
-        None => Note::new("amount-bytes").with("size", size(done)),
+        None => Note::new("amount-bytes").with("size", format_size(done)),
     }
 }
 
 /// A size in binary units.
-pub fn size(bytes: u64) -> String {
+pub fn format_size(bytes: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
     let power = (0..units.len() - 1).rev().find(|p| bytes >= 1 << (10 * p)).unwrap_or(0);
     let value = bytes as f64 / (1u64 << (10 * power)) as f64;

@@ -49,7 +49,7 @@ const CLAIM_STAGGER: Duration = Duration::from_millis(400);
 /// The additional claim delay of a state transfer donor.
 const DONOR_CLAIM_DELAY: Duration = Duration::from_secs(1);
 /// The additional claim delay of a member whose data may have diverged. It claims after all others, including donors.
-const DOUBTFUL_CLAIM_DELAY: Duration = Duration::from_secs(5);
+const SUSPECT_DATA_CLAIM_DELAY: Duration = Duration::from_secs(5);
 /// Prevents a busy loop when writes are refused.
 const MIN_WRITE_INTERVAL: Duration = Duration::from_millis(200);
 /// After a longer gap between probe rounds, a missing heartbeat proves nothing, because this agent was not observing.
@@ -57,7 +57,7 @@ const MAX_ROUND_GAP: Duration = Duration::from_secs(1);
 
 /// The election row, as read on this member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Row {
+pub struct ElectionRow {
     /// The writer; empty before the first claim.
     pub host: String,
     pub epoch: u64,
@@ -72,14 +72,14 @@ pub enum Fitness {
     /// Like `Synced`, but donating a state transfer.
     Donor,
     /// Like `Synced`, but its data may have diverged. It becomes the writer only if no other member claims.
-    Doubtful,
+    SuspectData,
     /// Never becomes the writer.
     Unfit,
 }
 
 /// The members of the current Galera view.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct View {
+pub struct GaleraView {
     pub hosts: Vec<String>,
     /// The number of members that match no configured host. Any of them might be the writer.
     pub unknown_members: usize,
@@ -91,9 +91,9 @@ pub struct MemberState {
     /// The time on a monotonic clock that never stops.
     pub now: Duration,
     pub fitness: Fitness,
-    pub view: View,
+    pub view: GaleraView,
     /// `None` when the row could not be read.
-    pub row: Option<Row>,
+    pub row: Option<ElectionRow>,
     /// Flow control has paused all writes, because a member is too far behind.
     pub paused: bool,
     /// This member has not applied all write sets that it received, so `row` may be outdated.
@@ -120,7 +120,7 @@ pub enum Action {
     /// Become the writer, unless another claim or a heartbeat has changed the row from this epoch and beat.
     Claim { seen: u64, beat: u64 },
     /// Send a heartbeat to remain the writer of this epoch.
-    Beat { epoch: u64 },
+    Heartbeat { epoch: u64 },
     /// Stop being the writer of this epoch, so that the next writer need not wait.
     Resign { epoch: u64 },
 }
@@ -147,7 +147,7 @@ pub enum Reason {
     /// The row names this host, but no write of this epoch was acknowledged recently.
     Unconfirmed,
     /// Another host is the writer.
-    Other(String),
+    OtherWriter(String),
     /// This host yields the writer role to another host.
     Yielding,
     /// There is no writer; a claim is due or in progress.
@@ -159,7 +159,7 @@ pub enum Reason {
 pub struct Decision {
     pub reason: Reason,
     /// When this host's lease expires, on the clock of [`MemberState::now`].
-    pub until: Option<Duration>,
+    pub expires_at: Option<Duration>,
     pub action: Option<Action>,
     /// This host's grant to the current writer.
     pub grant: Option<Grant>,
@@ -171,7 +171,7 @@ pub struct Decision {
 
 impl Decision {
     fn not_writer(reason: Reason) -> Self {
-        Self { reason, until: None, action: None, grant: None, request_grants: None, check_catch_up: false }
+        Self { reason, expires_at: None, action: None, grant: None, request_grants: None, check_catch_up: false }
     }
 
     pub fn is_writer(&self) -> bool {
@@ -214,12 +214,12 @@ struct WriterLease {
 /// The last observed row. The heartbeat timeout counts from `since`, and the claim delay from `vacant_since`.
 #[derive(Clone, Debug)]
 struct ObservedRow {
-    row: Row,
+    row: ElectionRow,
     since: Duration,
     /// This member was stalled. The next write that it sees may have waited behind the same change on the writer, so it
     /// does not prove that the writer has finished that change.
     was_stalled: bool,
-    vacant: Option<Duration>,
+    vacant_since: Option<Duration>,
     /// No claim by this host can still replace this row's writer, because the row has changed since any such claim.
     unclaimed: bool,
 }
@@ -248,11 +248,11 @@ impl Election {
         let had_gap = self.last_round.is_none_or(|last| member.now.saturating_sub(last) > MAX_ROUND_GAP);
         if member.fitness == Fitness::Unfit {
             // This member's row may be outdated, so it drops its lease and restarts the heartbeat timeout.
-            self.forget();
+            self.reset_lease();
             return Decision::not_writer(Reason::Unfit);
         }
         let Some(row) = &member.row else {
-            self.forget();
+            self.reset_lease();
             return Decision::not_writer(Reason::NoRow);
         };
         self.last_round = Some(member.now);
@@ -287,7 +287,7 @@ impl Election {
             until: member.now + BALANCER_DELAY + HEARTBEAT_INTERVAL,
         };
         let grant = (until.is_some() && member.sending).then(self_grant).or_else(|| self.grant(&reason, member.now));
-        Decision { grant, reason, until, action, request_grants, check_catch_up }
+        Decision { grant, reason, expires_at: until, action, request_grants, check_catch_up }
     }
 
     /// Returns the desired write if it may start now, and marks it as in progress.
@@ -300,7 +300,7 @@ impl Election {
     }
 
     /// Fails the health check first, and resigns once the load balancers have stopped routing to this host.
-    fn yield_role(&mut self, row: &Row, is_own_row: bool, now: Duration) -> Decision {
+    fn yield_role(&mut self, row: &ElectionRow, is_own_row: bool, now: Duration) -> Decision {
         self.lease = None;
         let since = *self.yielding_since.get_or_insert(now);
         let due = is_own_row && now.saturating_sub(since) >= BALANCER_DELAY;
@@ -310,7 +310,7 @@ impl Election {
 
     /// The grant that the current writer can rely on, even if its heartbeats fail.
     fn grant(&self, reason: &Reason, now: Duration) -> Option<Grant> {
-        let observed = self.observed.as_ref().filter(|w| w.unclaimed && matches!(reason, Reason::Other(_)))?;
+        let observed = self.observed.as_ref().filter(|w| w.unclaimed && matches!(reason, Reason::OtherWriter(_)))?;
         let until = observed.since.min(now) + HEARTBEAT_TIMEOUT;
         Some(Grant { host: observed.row.host.clone(), epoch: observed.row.epoch, until })
     }
@@ -330,7 +330,7 @@ impl Election {
         let Some((action, sent)) = self.pending.take() else { return };
         match (action, outcome) {
             (Action::Claim { seen, .. }, Outcome::Done) => self.extend_lease(seen + 1, sent),
-            (Action::Beat { epoch }, Outcome::Done) => self.extend_lease(epoch, sent),
+            (Action::Heartbeat { epoch }, Outcome::Done) => self.extend_lease(epoch, sent),
             // Other outcomes prove nothing. The next read of the row identifies the writer, and the lease expires by
             // itself.
             _ => {}
@@ -355,7 +355,7 @@ impl Election {
 
     /// Drops the lease and all timers, but keeps the observed row, whose timeout restarts anyway. Otherwise this member
     /// could grant nothing until the next heartbeat.
-    fn forget(&mut self) {
+    fn reset_lease(&mut self) {
         self.pause = None;
         self.lease = None;
         self.last_round = None;
@@ -363,12 +363,12 @@ impl Election {
         self.unverified_since = None;
     }
 
-    fn observe_row(&mut self, row: &Row, now: Duration, had_gap: bool) {
+    fn observe_row(&mut self, row: &ElectionRow, now: Duration, had_gap: bool) {
         match &mut self.observed {
             Some(observed) if observed.row == *row => {
                 if had_gap {
                     observed.since = observed.since.max(now);
-                    observed.vacant = None;
+                    observed.vacant_since = None;
                 }
             }
             _ => {
@@ -377,7 +377,7 @@ impl Election {
                     |w: &&ObservedRow| w.was_stalled && (&w.row.host, w.row.epoch) == (&row.host, row.epoch);
                 let since = self.observed.as_ref().filter(stalled_in_same_epoch).map_or(now, |w| w.since.max(now));
                 self.observed =
-                    Some(ObservedRow { row: row.clone(), since, was_stalled: false, vacant: None, unclaimed });
+                    Some(ObservedRow { row: row.clone(), since, was_stalled: false, vacant_since: None, unclaimed });
             }
         }
     }
@@ -386,7 +386,7 @@ impl Election {
     /// If the row names this host in an unknown epoch, the claim preceded a restart or its reply was lost. The lease
     /// then starts with the next acknowledged write of that epoch. The same applies after the lease has expired,
     /// because the members that grant now may not know of a newer claim.
-    fn confirmed_until(&mut self, row: &Row, member: &MemberState) -> Option<Duration> {
+    fn confirmed_until(&mut self, row: &ElectionRow, member: &MemberState) -> Option<Duration> {
         let lease = self.lease.as_mut().filter(|held| held.epoch == row.epoch && member.now < held.until)?;
         if let Some(granted) = member.granted.as_ref().filter(|g| g.host == self.me && g.epoch == row.epoch) {
             lease.until = lease.until.max(granted.until);
@@ -395,14 +395,14 @@ impl Election {
     }
 
     /// The row names this host.
-    fn decide_as_writer(&self, row: &Row, until: Option<Duration>, now: Duration) -> (Reason, Option<Action>) {
+    fn decide_as_writer(&self, row: &ElectionRow, until: Option<Duration>, now: Duration) -> (Reason, Option<Action>) {
         let due = until.is_none() || self.last_write.is_none_or(|last| now.saturating_sub(last) >= HEARTBEAT_INTERVAL);
         let reason = if until.is_some() { Reason::Writer } else { Reason::Unconfirmed };
-        (reason, due.then_some(Action::Beat { epoch: row.epoch }))
+        (reason, due.then_some(Action::Heartbeat { epoch: row.epoch }))
     }
 
     /// The row names another host, or none.
-    fn decide_as_standby(&mut self, row: &Row, member: &MemberState) -> (Reason, Option<Action>) {
+    fn decide_as_standby(&mut self, row: &ElectionRow, member: &MemberState) -> (Reason, Option<Action>) {
         self.lease = None;
         let Some(observed) = &mut self.observed else { return (Reason::Vacant, None) };
         if !has_left_view(row, &member.view, &self.me, &self.order) {
@@ -421,11 +421,11 @@ impl Election {
                 self.unverified_since.get_or_insert(member.now);
             }
             if heartbeat_age < HEARTBEAT_TIMEOUT || caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY) {
-                observed.vacant = None;
-                return (Reason::Other(row.host.clone()), None);
+                observed.vacant_since = None;
+                return (Reason::OtherWriter(row.host.clone()), None);
             }
         }
-        let vacant_since = *observed.vacant.get_or_insert(member.now);
+        let vacant_since = *observed.vacant_since.get_or_insert(member.now);
         // Count the candidates that precede this host in the order and are in the view, except the old writer.
         let earlier_candidates = self
             .order
@@ -436,7 +436,7 @@ impl Election {
         let mut wait = CLAIM_STAGGER * u32::try_from(earlier_candidates).unwrap_or(u32::MAX);
         wait += match member.fitness {
             Fitness::Donor => DONOR_CLAIM_DELAY,
-            Fitness::Doubtful => DOUBTFUL_CLAIM_DELAY,
+            Fitness::SuspectData => SUSPECT_DATA_CLAIM_DELAY,
             Fitness::Synced | Fitness::Unfit => Duration::ZERO,
         };
         let due = member.now.saturating_sub(vacant_since) >= wait;
@@ -446,7 +446,7 @@ impl Election {
 
 /// Whether the row's host has certainly left the cluster. The view is trusted only if it contains this host and no
 /// unknown members.
-fn has_left_view(row: &Row, view: &View, me: &str, order: &[String]) -> bool {
+fn has_left_view(row: &ElectionRow, view: &GaleraView, me: &str, order: &[String]) -> bool {
     if row.host.is_empty() || !order.contains(&row.host) {
         return true;
     }

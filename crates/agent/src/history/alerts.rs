@@ -24,14 +24,14 @@ struct Notification {
     notes: Vec<Note>,
 }
 
-pub struct Alerts {
+pub struct AlertReader {
     /// The time and number of the latest event that was copied.
     pub last: (i64, u64),
     modified: Option<SystemTime>,
 }
 
-impl Alerts {
-    pub fn after(last: (i64, u64)) -> Self {
+impl AlertReader {
+    pub fn starting_after(last: (i64, u64)) -> Self {
         Self { last, modified: None }
     }
 
@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn only_the_host_that_raised_an_alert_copies_it_and_only_once() {
         let text = r#"{"events":[{"number":1,"seenFrom":"a","atS":5,"alerts":["X"],"notes":[{"code":"event-down"}]},{"number":2,"seenFrom":"b","atS":9,"alerts":[],"notes":[{"code":"event-well"}]}]}"#;
-        let mut alerts = Alerts::after((0, 0));
+        let mut alerts = AlertReader::starting_after((0, 0));
         let mut times =
             || Vec::from_iter(alerts.take_new(serde_json::from_str(text).unwrap(), "a", 7).iter().map(|it| it.0));
         assert_eq!((times(), times()), (vec![5007], vec![]));

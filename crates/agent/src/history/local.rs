@@ -21,7 +21,7 @@ pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
 
 /// `None` until the probes have run. `stalled` means that the writer's heartbeat is overdue.
 pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
-    let all = board.all();
+    let all = board.all_results();
     if all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
@@ -40,7 +40,7 @@ pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
             // Check the virtual IP again: the probe interval is too long to time its moves.
             let address = report.readings.get(reading::ADDRESS).filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {
-                report.readings = host_system::probes::holds::address(address).readings;
+                report.readings = host_system::probes::holds::probe_address(address).readings;
             }
             snapshot.reports.push(report);
         }

@@ -22,7 +22,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use history::record::{HeartbeatTracker, LocalMemory, LocalTracker, Observer, ObserverMemory, interrupted};
+use history::record::{HeartbeatTracker, LocalMemory, LocalTracker, Observer, ObserverMemory, missed_stop_event};
 use host_system::history::position;
 use host_system::{clock, json_file};
 use serde::{Deserialize, Serialize};
@@ -30,21 +30,21 @@ use tokio::sync::mpsc::{Receiver, channel};
 use tokio::time::MissedTickBehavior;
 use wire::history::{DIRECTORY, Event, INBOX, Position, Record};
 
-use self::alerts::Alerts;
+use self::alerts::AlertReader;
 use self::recorder::Recorder;
 use self::shared::{Shared, millis, uptime_ms};
 use self::store::{Store, StoreHandle};
 use crate::Config;
 use crate::board::Board;
-use crate::server::Handoff;
+use crate::server::TlsHandoff;
 
 const TICK: Duration = Duration::from_millis(500);
 const RESTART_DELAY: Duration = Duration::from_secs(30);
-const MEMORY: &str = "memory.json";
+const STATE_FILE: &str = "memory.json";
 /// Client probes can block until their timeout.
 const PROBE_THREADS: usize = 8;
 /// The number of records that are buffered while the disk hangs.
-const MAX_WAITING: usize = 1000;
+const MAX_BUFFERED_RECORDS: usize = 1000;
 
 /// Repair events from the other threads, each with the uptime at which it occurred.
 type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
@@ -52,13 +52,13 @@ type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
 /// The state that survives a restart. If it is lost, the current state is assumed to be recorded already.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-struct Memory {
+struct PersistentState {
     local: LocalMemory,
     observer: ObserverMemory,
     last_alert: (i64, u64),
 }
 
-pub fn start(config: &Arc<Config>, board: &Arc<Board>, repairs: Repairs) -> Handoff {
+pub fn start(config: &Arc<Config>, board: &Arc<Board>, repairs: Repairs) -> TlsHandoff {
     let (handoff, mut connections) = channel(16);
     let (config, board) = (Arc::clone(config), Arc::clone(board));
     let supervise = move || {
@@ -87,16 +87,17 @@ async fn run(
 ) -> std::io::Result<()> {
     let (host, directory) = (config.host.as_str(), Path::new(DIRECTORY));
     let position = position::read(directory);
-    let mut saved: Memory = json_file::read(directory.join(MEMORY)).unwrap_or_default();
+    let mut saved: PersistentState = json_file::read(directory.join(STATE_FILE)).unwrap_or_default();
     let store = StoreHandle::start(|| Store::open(DIRECTORY, INBOX))?;
     let shared = Shared::new(position.map(|position| position.correction_ms));
     let mut tracker = LocalTracker::new(saved.local.clone());
     let mut observer = Observer::new(saved.observer.clone(), position.and_then(|position| position.observed_until_ms));
-    let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store, board), Alerts::after(saved.last_alert));
+    let (mut recorder, mut alerts) =
+        (Recorder::new(host, &shared, &store, board), AlertReader::starting_after(saved.last_alert));
     let (started_ms, boot) = (uptime_ms(), local::Boot::read());
     let mut heartbeats = HeartbeatTracker::default();
     let (rebooted, paused) = (tracker.is_new_boot(&boot.id), host_system::pause::current().is_some());
-    let mut interruption = position.and_then(|position| interrupted(position.heartbeat?, rebooted, paused));
+    let mut interruption = position.and_then(|position| missed_stop_event(position.heartbeat?, rebooted, paused));
     let was_committing = position.is_none_or(|position| position.heartbeat.is_some());
     let mut buffered: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
@@ -128,7 +129,7 @@ async fn run(
         events.extend(interruption.take());
         events.extend(repairs.try_iter().map(|(at, event)| (millis(at) + offset_ms, event)));
         if let Some(snapshot) = snapshot {
-            events.extend(tracker.note_boot(&boot.id).then_some((boot.at_ms + offset_ms, Event::Booted)));
+            events.extend(tracker.record_boot(&boot.id).then_some((boot.at_ms + offset_ms, Event::Booted)));
             events.extend(tracker.observe(&snapshot, now_ms));
             events.extend(alerts.poll(host, correction_ms));
             events.extend(recorder.observe(&mut observer, uptime_ms));
@@ -137,10 +138,13 @@ async fn run(
         buffered.extend(
             events.into_iter().filter_map(|(at_ms, event)| Record { at_ms, host: host.to_owned(), event }.to_line()),
         );
-        buffered.drain(..buffered.len().saturating_sub(MAX_WAITING));
+        buffered.drain(..buffered.len().saturating_sub(MAX_BUFFERED_RECORDS));
 
-        let memory =
-            Memory { local: tracker.memory.clone(), observer: observer.memory.clone(), last_alert: alerts.last };
+        let memory = PersistentState {
+            local: tracker.memory.clone(),
+            observer: observer.memory.clone(),
+            last_alert: alerts.last,
+        };
         let changed = (memory != saved).then(|| serde_json::to_vec(&memory).unwrap_or_default());
         let heartbeat = writes::latest(&heartbeats, config, board, offset_ms);
         let position = Position { observed_until_ms: observer.until_ms, correction_ms, heartbeat };
@@ -148,7 +152,7 @@ async fn run(
         let accepted = store.submit(move |store| {
             store.add(&lines);
             // Errors are ignored here, because `Store::add` logs an unwritable directory.
-            let _ = changed.map(|memory| host_system::store::replace(&directory.join(MEMORY), &memory, 0o600));
+            let _ = changed.map(|memory| host_system::store::replace(&directory.join(STATE_FILE), &memory, 0o600));
             let _ = position::write(directory, &position);
         });
         if accepted {

@@ -92,7 +92,7 @@ impl Poller {
         let (middle_ms, precise) = (sent_ms.midpoint(received_ms), received_ms - sent_ms <= MAX_ROUND_TRIP_MS);
         let peer = state.peers.entry(self.name.clone()).or_default();
         let use_timestamp = precise || peer.time.is_none();
-        peer.log = status.log;
+        peer.log_digest = status.log;
         peer.time = use_timestamp.then_some((status.time_ms, middle_ms)).or(peer.time);
         // A starting agent has no snapshot yet. Reuse its last one, but record that the host may since have become the
         // writer.
@@ -116,8 +116,8 @@ impl Poller {
     fn record_connection(&self, connection: Connection, started_ms: i64) {
         let mut state = self.shared.lock();
         let peer = state.peers.entry(self.name.clone()).or_default();
-        peer.silent_since_ms =
-            (connection != Connection::Established).then(|| peer.silent_since_ms.unwrap_or(started_ms));
+        peer.unresponsive_since_ms =
+            (connection != Connection::Established).then(|| peer.unresponsive_since_ms.unwrap_or(started_ms));
         if peer.connection.replace(connection) != Some(connection) {
             state.changed_ms = uptime_ms();
         }
@@ -128,14 +128,14 @@ pub async fn probe_endpoint(shared: Shared, probe: Probe) {
     loop {
         let (failing, recent) = {
             let state = shared.lock();
-            let failing = state.as_client.get(&probe.name).is_none_or(|report| !report.ok);
+            let failing = state.client_reports.get(&probe.name).is_none_or(|report| !report.ok);
             (failing, uptime_ms() - state.changed_ms <= PROBE_WINDOW_MS)
         };
         let pause = sleep(if failing && recent { PROBE_INTERVAL } else { SLOW_PROBE_INTERVAL });
         if failing || recent {
             let probes = [probe.clone()];
             let reports = tokio::task::spawn_blocking(move || host::probes::run_all(&probes)).await.unwrap_or_default();
-            shared.lock().as_client.extend(reports.into_iter().map(|report| (report.name.clone(), report)));
+            shared.lock().client_reports.extend(reports.into_iter().map(|report| (report.name.clone(), report)));
         }
         pause.await;
     }

@@ -13,6 +13,6 @@ use tokio_rustls::client::TlsStream;
 
 pub async fn handshake(stream: TcpStream, peer: SocketAddr) -> io::Result<TlsStream<TcpStream>> {
     stream.set_nodelay(true)?;
-    let config = signed::credentials().client_despite_clock().map_err(io::Error::other)?;
+    let config = signed::credentials().skew_tolerant_client().map_err(io::Error::other)?;
     TlsConnector::from(Arc::new(config)).connect(peer.ip().into(), stream).await
 }

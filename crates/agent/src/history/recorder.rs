@@ -58,7 +58,7 @@ impl<'a> Recorder<'a> {
         let earlier = recorders(cluster).into_iter().take_while(|host| host.name.as_str() != self.host);
         let arbiter = earlier.filter_map(|host| state.peers.get(host.name.as_str())?.time).next();
         let hosts: Vec<&str> = cluster.hosts.iter().map(|host| host.name.as_str()).collect();
-        let settled = state.clock.settle(&hosts, arbiter);
+        let settled = state.clock.sync_to_median(&hosts, arbiter);
         state.clock_checked |= settled;
     }
 
@@ -66,7 +66,7 @@ impl<'a> Recorder<'a> {
         (self.config, self.tasks, self.assessed) = (config, JoinSet::new(), None);
         let mut state = self.shared.lock();
         state.is_recorder = self.config.is_some();
-        state.applied =
+        state.applied_revision =
             self.config.as_ref().map(|it| Revision { generation: it.generation, hosts: hosts_digest(&it.cluster) });
         let Some(Config { cluster, .. }) = &self.config else { return state.peers.clear() };
         net::descriptors::raise_limit();
@@ -81,7 +81,7 @@ impl<'a> Recorder<'a> {
             self.tasks.spawn(peers::poll_agent(self.shared.clone(), board, name.clone(), *address, interval));
         }
         let probes = client_probes(cluster, self.host);
-        state.as_client.retain(|name, _| probes.iter().any(|probe| probe.name == *name));
+        state.client_reports.retain(|name, _| probes.iter().any(|probe| probe.name == *name));
         for probe in probes {
             self.tasks.spawn(peers::probe_endpoint(self.shared.clone(), probe));
         }
@@ -97,38 +97,47 @@ impl<'a> Recorder<'a> {
         if are_control_agents_stopped(&config.cluster, &state.peers) {
             return vec![];
         }
-        let own_contact = Contact { state: HostState::Reachable, silent_since_ms: None };
+        let own_contact = Contact { state: HostState::Reachable, unresponsive_since_ms: None };
         let mut contacts = BTreeMap::from([(self.host.to_owned(), own_contact)]);
-        let mut current: BTreeMap<&str, _> = state.own.iter().map(|own_contact| (self.host, own_contact)).collect();
+        let mut current: BTreeMap<&str, _> =
+            state.own_snapshot.iter().map(|own_contact| (self.host, own_contact)).collect();
         let mut agentless = BTreeSet::new();
         for (name, peer) in &state.peers {
             let Some(host_state) = classify(peer, uptime_ms, changing) else { return vec![] };
             if host_state == HostState::Unresponsive && peer.connection != Some(Connection::Hung) {
                 agentless.insert(HostName::from(name.as_str()));
             }
-            let silent_since_ms = peer.silent_since_ms.map(|since_ms| state.clock.at(since_ms));
-            contacts.insert(name.clone(), Contact { state: host_state, silent_since_ms });
+            let silent_since_ms = peer.unresponsive_since_ms.map(|since_ms| state.clock.time_at(since_ms));
+            contacts.insert(name.clone(), Contact { state: host_state, unresponsive_since_ms: silent_since_ms });
             current.extend(
                 peer.snapshot.as_ref().filter(|_| host_state == HostState::Reachable).map(|it| (name.as_str(), it)),
             );
         }
         let fingerprints = current.iter().map(|(name, (fingerprint, _))| ((*name).to_owned(), *fingerprint)).collect();
-        let inputs: Inputs =
-            (fingerprints, agentless.clone(), state.as_client.values().map(|report| report.ok).collect(), changing);
+        let inputs: Inputs = (
+            fingerprints,
+            agentless.clone(),
+            state.client_reports.values().map(|report| report.ok).collect(),
+            changing,
+        );
         self.assessed.take_if(|(before, _)| *before != inputs);
         let (_, assessment) = self.assessed.get_or_insert_with(|| {
             let snapshots = current.iter().map(|(name, (_, snapshot))| (HostName::from(*name), Arc::clone(snapshot)));
-            let as_client: Vec<_> = state.as_client.values().cloned().collect();
-            let evidence = Evidence { snapshots: &snapshots.collect(), agentless: &agentless, as_client: &as_client };
+            let as_client: Vec<_> = state.client_reports.values().cloned().collect();
+            let evidence =
+                Evidence { snapshots: &snapshots.collect(), agentless: &agentless, client_reports: &as_client };
             let previous = config.previous.as_ref().filter(|_| changing);
             (inputs, assess_started(&config.cluster, previous, evidence, &observer.memory))
         });
         let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
-        let now_ms = state.clock.at(uptime_ms);
+        let now_ms = state.clock.time_at(uptime_ms);
         let configured_ms = now_ms - i64::try_from(age.as_millis()).unwrap_or_default();
         let maintenance = self.board.maintenance().hosts.into_iter().filter(|it| it.quiet).map(|it| it.host).collect();
-        let round = Round { now_ms, contacts: &contacts, assessment, maintenance, changing, configured_ms };
-        observer.inherit(config.previous.iter().flat_map(|previous| &previous.hosts).map(|host| host.name.to_string()));
+        let round =
+            Round { now_ms, contacts: &contacts, assessment, maintenance, is_applying: changing, configured_ms };
+        observer.inherit_hosts(
+            config.previous.iter().flat_map(|previous| &previous.hosts).map(|host| host.name.to_string()),
+        );
         observer.observe(&round).into_iter().map(|(at_ms, view)| (at_ms, Event::View(Box::new(view)))).collect()
     }
 }
@@ -142,7 +151,7 @@ fn are_control_agents_stopped(cluster: &model::Cluster, peers: &BTreeMap<String,
 
 /// `None` if the host may be healthy, but there is no snapshot of it.
 fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
-    let restarting = peer.silent_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
+    let restarting = peer.unresponsive_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
     match peer.connection? {
         Connection::Established => Some(HostState::Reachable),
         Connection::Unreachable => Some(HostState::Unreachable),

@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use host_system::tls::Trust;
+use host_system::tls::TlsFiles;
 use host_system::{clock, signed};
 use net::agent_tls::CONSOLE_PROTOCOL;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -69,10 +69,10 @@ impl Server {
         let (config, client, permit) = if is_console {
             drop(permit);
             let permit = Arc::clone(&self.consoles).try_acquire_owned().map_err(io::Error::other)?;
-            let trust = Trust { ca: components::console::trusted_roots(), ..signed::credentials() };
+            let trust = TlsFiles { ca: components::console::trusted_roots(), ..signed::credentials() };
             (trust.server_for_consoles(), Client::Console, permit)
         } else {
-            (signed::credentials().server_despite_clock(), Client::Agent, permit)
+            (signed::credentials().skew_tolerant_server(), Client::Agent, permit)
         };
         Ok((start.into_stream(Arc::new(config.map_err(io::Error::other)?)).await?, client, permit))
     }
@@ -80,11 +80,15 @@ impl Server {
     /// Handles requests until the connection fails or is idle.
     pub async fn serve(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin, client: Client) -> io::Result<()> {
         loop {
-            timeout(IDLE_TIMEOUT, self.answer(&mut stream, client)).await??;
+            timeout(IDLE_TIMEOUT, self.handle_request(&mut stream, client)).await??;
         }
     }
 
-    async fn answer(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin), client: Client) -> io::Result<()> {
+    async fn handle_request(
+        &self,
+        stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+        client: Client,
+    ) -> io::Result<()> {
         match receive(stream).await? {
             // This request can set the cluster time and the hosts in maintenance.
             Request::Status { .. } if client == Client::Console => Err(io::ErrorKind::PermissionDenied.into()),
@@ -106,13 +110,13 @@ impl Server {
         let maintenance = self.board.maintenance();
         let state = self.shared.lock();
         Overview {
-            time_ms: state.clock.at(uptime_ms()),
+            time_ms: state.clock.time_at(uptime_ms()),
             log: self.store.digest(),
-            snapshot: state.own.as_ref().map(|(_, snapshot)| (**snapshot).clone()),
+            snapshot: state.own_snapshot.as_ref().map(|(_, snapshot)| (**snapshot).clone()),
             maintenance,
-            as_client: state.as_client.values().filter(|_| state.is_recorder).cloned().collect(),
+            as_client: state.client_reports.values().filter(|_| state.is_recorder).cloned().collect(),
             observed_until_ms: state.observed_until_ms,
-            applied: state.applied,
+            applied: state.applied_revision,
         }
     }
 
@@ -122,12 +126,12 @@ impl Server {
             state.clock.adopt(time_ms, uptime_ms);
             state.clock_checked = true;
         }
-        let changed = state.own.as_ref().filter(|(fingerprint, _)| Some(*fingerprint) != known_fingerprint);
+        let changed = state.own_snapshot.as_ref().filter(|(fingerprint, _)| Some(*fingerprint) != known_fingerprint);
         Status {
             clock_ms: clock::now_ms(),
-            time_ms: state.clock.at(uptime_ms),
+            time_ms: state.clock.time_at(uptime_ms),
             log: self.store.digest(),
-            fingerprint: state.own.as_ref().map(|(fingerprint, _)| *fingerprint),
+            fingerprint: state.own_snapshot.as_ref().map(|(fingerprint, _)| *fingerprint),
             writer: self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok),
             maintenance: self.board.maintenance(),
             snapshot: changed.map(|(_, snapshot)| (**snapshot).clone()),

@@ -28,12 +28,12 @@ pub struct State {
     pub clock_checked: bool,
     pub is_recorder: bool,
     /// `None` unless this host is a recorder.
-    pub applied: Option<Revision>,
+    pub applied_revision: Option<Revision>,
     /// This host's snapshot with its fingerprint; `None` while the agent is starting.
-    pub own: Option<(u64, Arc<Snapshot>)>,
+    pub own_snapshot: Option<(u64, Arc<Snapshot>)>,
     pub peers: BTreeMap<String, Peer>,
     /// The latest results of the client probes, by name.
-    pub as_client: BTreeMap<String, ProbeReport>,
+    pub client_reports: BTreeMap<String, ProbeReport>,
     /// When a snapshot or the reachability of a host last changed.
     pub changed_ms: i64,
     /// The cluster time until which this recorder's latest view is valid.
@@ -46,10 +46,10 @@ pub struct Peer {
     pub snapshot: Option<(u64, Arc<Snapshot>)>,
     /// `None` until the first attempt has ended.
     pub connection: Option<Connection>,
-    pub silent_since_ms: Option<i64>,
+    pub unresponsive_since_ms: Option<i64>,
     /// The peer's cluster time, and the local uptime at which it was read.
     pub time: Option<(i64, i64)>,
-    pub log: Digest,
+    pub log_digest: Digest,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,10 +71,10 @@ impl Shared {
             clock,
             clock_checked: saved_correction_ms.is_some(),
             is_recorder: false,
-            applied: None,
-            own: None,
+            applied_revision: None,
+            own_snapshot: None,
             peers: BTreeMap::new(),
-            as_client: BTreeMap::new(),
+            client_reports: BTreeMap::new(),
             changed_ms: uptime_ms(),
             observed_until_ms: None,
         })))
@@ -87,12 +87,16 @@ impl Shared {
 
 impl State {
     pub fn time_at(&self, uptime_ms: i64) -> Option<i64> {
-        self.clock_checked.then(|| self.clock.at(uptime_ms))
+        self.clock_checked.then(|| self.clock.time_at(uptime_ms))
     }
 
     pub fn publish(&mut self, snapshot: Snapshot) -> Arc<Snapshot> {
         let (fingerprint, snapshot) = (snapshot.fingerprint(), Arc::new(snapshot));
-        if self.own.replace((fingerprint, Arc::clone(&snapshot))).is_none_or(|(before, _)| before != fingerprint) {
+        if self
+            .own_snapshot
+            .replace((fingerprint, Arc::clone(&snapshot)))
+            .is_none_or(|(before, _)| before != fingerprint)
+        {
             self.changed_ms = uptime_ms();
         }
         snapshot

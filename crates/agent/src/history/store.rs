@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use host_system::history::{Log, MAX_DAY_BYTES, Stamp};
+use host_system::history::{FileStamp, Log, MAX_DAY_BYTES};
 use wire::history::{Digest, Line, day_of};
 
 const MAX_DAYS: usize = 400;
@@ -19,15 +19,15 @@ const MAX_UNSAVED_BYTES: usize = 256 << 10;
 const REPLY_BYTES: usize = 128 << 10;
 const HOUR_MS: i64 = 3_600_000;
 const IMPORT_INTERVAL: Duration = Duration::from_secs(1);
-const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(10);
 
 pub struct Store {
     log: Log,
     inbox: Log,
     hours: BTreeMap<i64, Digest>,
     /// The stamp of each day's file when it was last indexed or imported.
-    indexed: BTreeMap<i64, Stamp>,
-    imported: BTreeMap<i64, Stamp>,
+    indexed: BTreeMap<i64, FileStamp>,
+    imported: BTreeMap<i64, FileStamp>,
     unsaved: Vec<String>,
     /// Retention has deleted the days before this one.
     first_day: i64,
@@ -38,19 +38,19 @@ impl Store {
         let (hours, indexed, imported, unsaved) = Default::default();
         let mut store =
             Self { log: Log::new(directory), inbox: Log::new(inbox), hours, indexed, imported, unsaved, first_day: 0 };
-        store.check();
+        store.maintain();
         store
     }
 
     pub fn digest(&self) -> Digest {
-        self.hours.values().fold(Digest::default(), merged)
+        self.hours.values().fold(Digest::default(), merge_digests)
     }
 
     pub fn days(&self) -> BTreeMap<i64, Digest> {
         let mut days = BTreeMap::<i64, Digest>::new();
         for (hour, digest) in &self.hours {
             let day = days.entry(day_of(hour * HOUR_MS)).or_default();
-            *day = merged(*day, digest);
+            *day = merge_digests(*day, digest);
         }
         days
     }
@@ -149,7 +149,7 @@ impl Store {
     }
 
     /// Applies the retention, reindexes externally modified files, and retries failed writes.
-    fn check(&mut self) {
+    fn maintain(&mut self) {
         if let Some(deleted) = self.log.prune(MAX_DAYS, MAX_BYTES) {
             self.first_day = self.first_day.max(deleted + 1);
         }
@@ -167,7 +167,7 @@ impl Store {
     }
 }
 
-fn merged(a: Digest, b: &Digest) -> Digest {
+fn merge_digests(a: Digest, b: &Digest) -> Digest {
     Digest { count: a.count + b.count, sum: a.sum.wrapping_add(b.sum) }
 }
 
@@ -199,8 +199,8 @@ impl StoreHandle {
                     imported = Instant::now();
                     *published.lock().unwrap_or_else(PoisonError::into_inner) = store.digest();
                 }
-                if checked.elapsed() >= CHECK_INTERVAL {
-                    store.check();
+                if checked.elapsed() >= MAINTENANCE_INTERVAL {
+                    store.maintain();
                     checked = Instant::now();
                 }
             }
@@ -249,7 +249,7 @@ pub(super) mod tests {
         assert_eq!((store.add(&lines([1, 2])), store.add(&lines([2]))), (2, 0));
         assert_eq!((store.lines_except(0, &HashSet::new()), store.accepts(0)), (lines([1, 2]), false));
         std::fs::create_dir(&directory).unwrap();
-        store.check();
+        store.maintain();
         assert!(store.accepts(0));
         assert_eq!(Store::open(&directory, root.path().join("inbox")).digest(), store.digest());
     }

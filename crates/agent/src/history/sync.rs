@@ -19,14 +19,14 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The local and a peer's digest when all of its lines had been copied. They remain different if it has fewer lines.
-type Compared = (Digest, Digest);
+type SyncedDigests = (Digest, Digest);
 
 pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketAddr)>) {
-    let mut synced: Vec<(Option<Compared>, BTreeMap<i64, Compared>)> = vec![Default::default(); peers.len()];
+    let mut synced: Vec<(Option<SyncedDigests>, BTreeMap<i64, SyncedDigests>)> = vec![Default::default(); peers.len()];
     loop {
         for ((name, address), (synced_total, days)) in peers.iter().zip(&mut synced) {
             let connected = |peer: &&super::shared::Peer| peer.connection == Some(Connection::Established);
-            let Some(peer_digest) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log) else {
+            let Some(peer_digest) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log_digest) else {
                 continue;
             };
             let compared = (store.digest(), peer_digest);
@@ -47,7 +47,7 @@ pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketA
 async fn pull(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     store: &StoreHandle,
-    synced: &mut BTreeMap<i64, Compared>,
+    synced: &mut BTreeMap<i64, SyncedDigests>,
 ) -> io::Result<()> {
     let peer_days: Digests = call(stream, &Request::Days).await?;
     let local_days = store.run(|store| store.days()).await?;

@@ -16,7 +16,7 @@ pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Ve
     let now_ms = uptime_ms();
     let Pending { commits, blocked } = board.writes.take();
     let mut events = tracker.observe(commits, now_ms);
-    events.extend(blocked.and_then(|(reason, at_ms)| tracker.blocked(reason, at_ms)));
+    events.extend(blocked.and_then(|(reason, at_ms)| tracker.observe_blocked(reason, at_ms)));
     events.into_iter().map(|(at_ms, event)| (at_ms + offset_ms, event)).collect()
 }
 
@@ -25,7 +25,11 @@ pub fn latest(tracker: &HeartbeatTracker, config: &Config, board: &Board, offset
     // While failover is paused, clients need no agent.
     let at_ms = tracker.latest_ms().filter(|_| host_system::pause::current().is_none())?;
     let serves_until_ms = if config.replication.is_some() {
-        let lease = board.all().into_iter().find(|(name, ..)| *name == DATABASE).and_then(|(.., answer)| answer.until);
+        let lease = board
+            .all_results()
+            .into_iter()
+            .find(|(name, ..)| *name == DATABASE)
+            .and_then(|(.., answer)| answer.expires_at);
         lease.map_or(at_ms, millis)
     } else {
         uptime_ms() + BALANCER_GRACE_MS

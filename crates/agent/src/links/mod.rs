@@ -34,20 +34,20 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         let mut trackers = vec![Tracker::default(); config.links.len()];
         loop {
             let started = Instant::now();
-            board.links.publish(round(&config, &mut trackers));
+            board.links.publish(probe_links(&config, &mut trackers));
             std::thread::sleep(ROUND_INTERVAL.saturating_sub(started.elapsed()));
         }
     })
 }
 
-fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<IpAddr>)> {
+fn probe_links(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<IpAddr>)> {
     let agent = |address: &IpAddr| SocketAddr::new(*address, config.listen.port());
     let peers = || config.links.iter().flat_map(|link| &link.peers);
     let open = net::probe_ports(&peers().map(|(_, address)| agent(address)).collect(), PROBE_TIMEOUT);
     let responds = |(_, address): &(&String, &IpAddr)| open.get(&agent(address)) == Some(&true);
     let observe = |monitored: &MonitoredLink| LinkState {
         reaches: monitored.peers.iter().filter(responds).map(|(host, _)| host.clone()).collect(),
-        ..LinkState::of_carrier(monitored.network.clone(), monitored.address, link::has_carrier(monitored.address))
+        ..LinkState::from_carrier(monitored.network.clone(), monitored.address, link::has_carrier(monitored.address))
     };
     let observed: Vec<_> = config.links.iter().map(observe).collect();
     let mut reported = Vec::new();

@@ -39,13 +39,13 @@ impl Links {
 
     /// Why this host must not hold a virtual IP, if a link is the reason.
     pub(crate) fn failure_for(&self, vip: IpAddr) -> Option<Note> {
-        self.needed_by(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
+        self.links_for_vip(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
     }
 
     /// Whether this host reaches no peer on the service network of an address. If so, its failed probes do not show
     /// that the holder has failed.
-    pub(crate) fn is_cut_off_from(&self, vip: IpAddr) -> bool {
-        self.needed_by(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
+    pub(crate) fn is_isolated_from(&self, vip: IpAddr) -> bool {
+        self.links_for_vip(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
     }
 
     /// The hosts that could replace this host as the primary while its link is down; otherwise empty.
@@ -57,7 +57,7 @@ impl Links {
         *self.successors.write().unwrap_or_else(PoisonError::into_inner) = hosts;
     }
 
-    fn needed_by(&self, vip: IpAddr) -> Vec<LinkState> {
+    fn links_for_vip(&self, vip: IpAddr) -> Vec<LinkState> {
         let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
         round.states.iter().filter(|(_, vips)| vips.contains(&vip)).map(|(state, _)| state.clone()).collect()
     }

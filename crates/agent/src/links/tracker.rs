@@ -85,7 +85,7 @@ mod tests {
     fn link(network: Option<&str>, reaches: &str) -> LinkState {
         LinkState {
             reaches: reaches.chars().filter(char::is_ascii_alphabetic).map(String::from).collect(),
-            ..LinkState::of_carrier(network.map(str::to_owned), [10, 0, 0, 1].into(), reaches != "-")
+            ..LinkState::from_carrier(network.map(str::to_owned), [10, 0, 0, 1].into(), reaches != "-")
         }
     }
 

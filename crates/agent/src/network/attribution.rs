@@ -13,25 +13,25 @@ use wire::network::{Impairment, NetworkReport, PathState};
 const FIRST_HOLD: Duration = Duration::from_secs(10);
 const MAX_HOLD: Duration = Duration::from_secs(320);
 /// The same kind of fault within this time is a recurrence.
-const RELAPSE_WINDOW: Duration = Duration::from_secs(600);
+const RECURRENCE_WINDOW: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Copy, Debug)]
-struct Mark {
+struct ImpairmentMark {
     impairment: Impairment,
-    confirmed: Duration,
+    confirmed_at: Duration,
     hold: Duration,
 }
 
-impl Mark {
+impl ImpairmentMark {
     fn is_active(&self, now: Duration) -> bool {
-        now < self.confirmed + self.hold
+        now < self.confirmed_at + self.hold
     }
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Marks(BTreeMap<String, Mark>);
+pub(super) struct ImpairmentMarks(BTreeMap<String, ImpairmentMark>);
 
-impl Marks {
+impl ImpairmentMarks {
     /// The impaired hosts, given this host's measurements and its peers' recent ones.
     pub(super) fn update(
         &mut self,
@@ -58,23 +58,23 @@ impl Marks {
                 Some(mark) if mark.is_active(now) => mark.hold,
                 _ if !has_witnesses => continue,
                 Some(mark)
-                    if now < mark.confirmed + RELAPSE_WINDOW
+                    if now < mark.confirmed_at + RECURRENCE_WINDOW
                         && discriminant(&mark.impairment) == discriminant(&impairment) =>
                 {
                     (2 * mark.hold).min(MAX_HOLD)
                 }
                 _ => FIRST_HOLD,
             };
-            self.0.insert((*host).clone(), Mark { impairment, confirmed: now, hold });
+            self.0.insert((*host).clone(), ImpairmentMark { impairment, confirmed_at: now, hold });
         }
         // Impaired hosts are taken out of service, so they must be a minority. Current evidence takes precedence over a
         // hold.
-        let marked = |applies: &dyn Fn(&Mark) -> bool| {
+        let marked = |applies: &dyn Fn(&ImpairmentMark) -> bool| {
             let marks = self.0.iter().filter(|(_, mark)| applies(mark));
             let marked: BTreeMap<_, _> = marks.map(|(host, mark)| (host.clone(), mark.impairment)).collect();
             (2 * marked.len() < hosts.len()).then_some(marked)
         };
-        marked(&|mark| mark.is_active(now)).or_else(|| marked(&|mark| mark.confirmed == now)).unwrap_or_default()
+        marked(&|mark| mark.is_active(now)).or_else(|| marked(&|mark| mark.confirmed_at == now)).unwrap_or_default()
     }
 }
 
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     /// One word per host `a`, `b`, …, with its path to each host: `.` clean, `?` uncertain, `x` unreachable, `M` black hole.
-    fn impaired(marks: &mut Marks, matrix: &str, second: u64) -> String {
+    fn impaired(marks: &mut ImpairmentMarks, matrix: &str, second: u64) -> String {
         let path = |(peer, state): (char, char)| {
             let state = match state {
                 '.' => PathState::Clean,
@@ -119,14 +119,14 @@ mod tests {
             ("two of five", "-..MM .-.MM ..-MM MMM-M MMMM-", "de"),
             ("between two equal racks", "-.MM .-MM MM-. MM.-", ""),
         ] {
-            assert_eq!(impaired(&mut Marks::default(), matrix, 0), expected, "{case}");
+            assert_eq!(impaired(&mut ImpairmentMarks::default(), matrix, 0), expected, "{case}");
         }
     }
 
     #[test]
     fn a_recurring_fault_doubles_the_hold_time() {
         let (healthy, faulty) = ("-.. .-. ..-", "-.M .-M ..-");
-        let mut marks = Marks::default();
+        let mut marks = ImpairmentMarks::default();
         for (second, matrix, expected, case) in [
             (0, faulty, "c", "first fault"),
             (9, "-xM --- .x-", "c", "a witness has died"),

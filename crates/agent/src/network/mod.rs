@@ -19,10 +19,10 @@ use host_system::{clock, network_quality};
 use wire::ProbeReport;
 use wire::network::{BRICK, NetworkReport, PROBE};
 
-use self::attribution::Marks;
+use self::attribution::ImpairmentMarks;
 use self::path::ROUND;
 use self::state::{MAX_FITNESS_AGE, Network};
-use crate::board::{Answer, Board};
+use crate::board::{Board, ProbeRound};
 use crate::{Error, worker};
 
 const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
@@ -39,7 +39,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         let board = Arc::clone(board);
         worker::start("network-peer", move || repeat(EXCHANGE_INTERVAL, || exchange(&peer, agent, &board.network)))?;
     }
-    let (config, board, mut marks) = (Arc::clone(config), Arc::clone(board), Marks::default());
+    let (config, board, mut marks) = (Arc::clone(config), Arc::clone(board), ImpairmentMarks::default());
     worker::start("network", move || {
         repeat(ROUND, || {
             measure(&config, &board.network);
@@ -68,7 +68,7 @@ fn exchange(peer: &str, agent: SocketAddr, network: &Network) {
 }
 
 fn measure(config: &Config, network: &Network) {
-    let probes = |(peer, agent): (&String, &SocketAddr)| vec![*agent; network.lock().path(peer).probes()];
+    let probes = |(peer, agent): (&String, &SocketAddr)| vec![*agent; network.lock().path(peer).probe_count()];
     let targets: Vec<_> = config.network_peers.iter().flat_map(probes).collect();
     // An error means a lack of local resources, not a network fault.
     let Ok(results) = net::handshakes(&targets, ROUND) else { return };
@@ -79,7 +79,7 @@ fn measure(config: &Config, network: &Network) {
     }
 }
 
-fn update_report(config: &Config, board: &Board, marks: &mut Marks) {
+fn update_report(config: &Config, board: &Board, marks: &mut ImpairmentMarks) {
     let mut fit: BTreeSet<String> = board.reach_report().map(|report| report.fit).unwrap_or_default();
     let serves = |report: &ProbeReport| report.ok && report.note.as_ref().is_none_or(|note| note.code != STALLING);
     let brick_serves =
@@ -89,7 +89,7 @@ fn update_report(config: &Config, board: &Board, marks: &mut Marks) {
     let paths = state.paths.iter().map(|(peer, path)| (peer.clone(), path.state())).collect();
     let mut own = NetworkReport { host: config.host.clone(), paths, fit, ..NetworkReport::default() };
     own.impaired = marks.update(&own, &state.reports(MAX_MEASUREMENT_AGE).collect::<Vec<_>>(), now);
-    if !own.impaired.keys().eq(state.own.impaired.keys()) {
+    if !own.impaired.keys().eq(state.own_report.impaired.keys()) {
         tracing::warn!(impaired = ?own.impaired, "the set of hosts with an impaired network changed");
     }
     let is_unreported = |host: &&String| {
@@ -98,8 +98,8 @@ fn update_report(config: &Config, board: &Board, marks: &mut Marks) {
         !has_report && state.paths.get(*host).is_some_and(|path| path.state().impairment().is_some())
     };
     own.unreported = own.impaired.keys().filter(is_unreported).cloned().collect();
-    state.own = own;
-    state.own.bricks = state.fit_peers(BRICK).into_iter().collect();
+    state.own_report = own;
+    state.own_report.bricks = state.fit_peers(BRICK).into_iter().collect();
     let reached = 1 + state.paths.values().filter(|path| !path.is_unreachable()).count();
     state.majority_since = (2 * reached > 1 + state.paths.len()).then(|| state.majority_since.unwrap_or(now));
 }
@@ -118,5 +118,5 @@ fn publish(config: &Config, board: &Board) {
         took_ms: 0,
     };
     let gauges = [("quorate_network_impaired", u64::from(own.own_impairment().is_some()))].into();
-    board.publish(PROBE, Answer { ok: note.is_none(), note, reports: vec![report], gauges, until: None });
+    board.publish(PROBE, ProbeRound { ok: note.is_none(), note, reports: vec![report], gauges, expires_at: None });
 }

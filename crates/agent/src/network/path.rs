@@ -11,21 +11,21 @@ use wire::network::{Impairment, PathState};
 pub(super) const ROUND: Duration = Duration::from_millis(250);
 const ROUNDS_PER_SECOND: usize = 4;
 /// Probes per round, normally and after a recent loss.
-const PROBES: usize = 2;
-const BURST: usize = 4;
+const NORMAL_PROBES: usize = 2;
+const BURST_PROBES: usize = 4;
 const LOSS_WINDOW: usize = 10 * ROUNDS_PER_SECOND;
 /// A path is lossy if this many rounds in `LOSS_WINDOW` have a loss, which is about 5 % of the probes.
-const LOSSY_ROUNDS: usize = 8;
+const MIN_LOSSY_ROUNDS: usize = 8;
 /// This many consecutive unanswered rounds are an outage, not packet loss.
 const OUTAGE_ROUNDS: usize = 2;
 /// A longer outage is a failure that the failover mechanisms handle.
 const MAX_FLAP_ROUNDS: usize = 8 * ROUNDS_PER_SECOND;
-const FLAPS: usize = 3;
+const MIN_FLAPS: usize = 3;
 const FLAP_WINDOW: usize = 60 * ROUNDS_PER_SECOND;
 /// A path without an outage for this long has stopped flapping.
 const STABLE_ROUNDS: usize = 20 * ROUNDS_PER_SECOND;
 /// This many consecutive dropped full-size segments indicate an MTU black hole.
-const DROPPED_SEGMENTS: usize = 3;
+const MIN_DROPPED_SEGMENTS: usize = 3;
 
 #[derive(Clone, Copy, Debug)]
 struct Round {
@@ -48,8 +48,8 @@ pub(super) struct Path {
 
 impl Path {
     /// The number of probes for the next round.
-    pub(super) fn probes(&self) -> usize {
-        if self.rounds.iter().take(LOSS_WINDOW).any(|round| round.lost > 0) { BURST } else { PROBES }
+    pub(super) fn probe_count(&self) -> usize {
+        if self.rounds.iter().take(LOSS_WINDOW).any(|round| round.lost > 0) { BURST_PROBES } else { NORMAL_PROBES }
     }
 
     pub(super) fn record_round(&mut self, results: &[Handshake]) {
@@ -61,7 +61,7 @@ impl Path {
         self.rounds.push_front(Round { sent: results.len(), lost });
         self.rounds.truncate(FLAP_WINDOW);
         // Dropped segments indicate a black hole only while small packets arrive and the segment test can be repeated.
-        if !results.contains(&Handshake::Accepted) || (lost > 0 && self.dropped_segments < DROPPED_SEGMENTS) {
+        if !results.contains(&Handshake::Accepted) || (lost > 0 && self.dropped_segments < MIN_DROPPED_SEGMENTS) {
             self.dropped_segments = 0;
         }
     }
@@ -86,18 +86,18 @@ impl Path {
             age += run.len();
         }
         let lossy = samples.iter().filter(|round| round.lost > 0).count();
-        if lossy >= LOSSY_ROUNDS {
+        if lossy >= MIN_LOSSY_ROUNDS {
             // Rounds from before the first loss would understate it.
             let affected = samples.iter().rev().skip_while(|round| round.lost == 0);
             let (lost, sent) = affected.fold((0, 0), |(lost, sent), round| (lost + round.lost, sent + round.sent));
             PathState::Impaired(Impairment::Loss(u8::try_from(100 * lost / sent).unwrap_or(100)))
-        } else if self.dropped_segments >= DROPPED_SEGMENTS {
+        } else if self.dropped_segments >= MIN_DROPPED_SEGMENTS {
             PathState::Impaired(Impairment::Mtu)
-        } else if flap_ages.len() >= FLAPS && flap_ages.iter().any(|age| *age < STABLE_ROUNDS) {
+        } else if flap_ages.len() >= MIN_FLAPS && flap_ages.iter().any(|age| *age < STABLE_ROUNDS) {
             PathState::Impaired(Impairment::Flapping)
         } else if self.is_unreachable() {
             PathState::Unreachable
-        } else if samples.len() < LOSSY_ROUNDS
+        } else if samples.len() < MIN_LOSSY_ROUNDS
             || lossy > 1
             || self.dropped_segments > 0
             || (flap_ages.len() > 1 && flap_ages.iter().any(|age| *age < STABLE_ROUNDS))

@@ -27,7 +27,7 @@ pub(super) struct State {
     pub(super) paths: BTreeMap<String, Path>,
     /// Each peer's last report, and when it arrived.
     pub(super) received: BTreeMap<String, (NetworkReport, Duration)>,
-    pub(super) own: NetworkReport,
+    pub(super) own_report: NetworkReport,
     pub(super) majority_since: Option<Duration>,
 }
 
@@ -42,7 +42,8 @@ impl State {
 
     /// The healthy peers that could take over a role.
     pub(super) fn fit_peers(&self, role: &str) -> Vec<String> {
-        let is_fit = |peer: &&NetworkReport| peer.fit.contains(role) && !self.own.impaired.contains_key(&peer.host);
+        let is_fit =
+            |peer: &&NetworkReport| peer.fit.contains(role) && !self.own_report.impaired.contains_key(&peer.host);
         self.reports(MAX_FITNESS_AGE).filter(is_fit).map(|peer| peer.host.clone()).collect()
     }
 }
@@ -53,11 +54,11 @@ impl Network {
     }
 
     pub(crate) fn report(&self) -> NetworkReport {
-        self.lock().own.clone()
+        self.lock().own_report.clone()
     }
 
     pub(crate) fn is_impaired(&self) -> bool {
-        self.lock().own.own_impairment().is_some()
+        self.lock().own_report.own_impairment().is_some()
     }
 
     /// If this host is impaired, the healthy hosts that could take over a role.
@@ -66,7 +67,7 @@ impl Network {
     }
 
     /// Whether this host reaches a majority of the measured hosts, and has not just returned from a partition.
-    pub(crate) fn is_with_majority(&self) -> bool {
+    pub(crate) fn reaches_majority(&self) -> bool {
         self.lock().majority_since.is_some_and(|since| clock::now() >= since + RECONNECT_DELAY)
     }
 

@@ -20,11 +20,11 @@ const CONFIRMATION_DELAY: Duration = Duration::from_secs(3);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Evidence {
     /// No other agent reports, or no port listens on this host.
-    Nothing,
+    Inconclusive,
     /// No other agent reports, but another host accepts connections at the election's address.
     ServedElsewhere,
     /// No other candidate is more reachable.
-    Reached,
+    Reachable,
     /// The named candidate is healthy and preferable to this host.
     YieldTo(String),
 }
@@ -32,7 +32,7 @@ pub enum Evidence {
 /// Combines the reports of all agents, including this one. `avoided` are the hosts to use last, such as those in
 /// maintenance.
 pub fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
-    let Some(own_candidate) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
+    let Some(own_candidate) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Inconclusive };
     let reaches = |prober: &ReachReport, target: &Candidate, endpoint: usize| {
         target.doors.get(endpoint).and_then(|d| prober.tried.get(d)) == Some(&true)
     };
@@ -53,7 +53,7 @@ pub fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport], avo
     };
     let open: Vec<usize> = (0..own_candidate.doors.len()).filter(listens).filter(is_probed).collect();
     if open.is_empty() {
-        return Evidence::Nothing;
+        return Evidence::Inconclusive;
     }
     let reachable_ports = |candidate: &Candidate| -> BTreeSet<usize> {
         let by_others = |endpoint: &usize| {
@@ -71,7 +71,7 @@ pub fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport], avo
             && candidate_ports.is_superset(&own_ports)
             && (candidate_ports.len() > own_ports.len() || preferred)
     };
-    election.candidates.iter().find(is_better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
+    election.candidates.iter().find(is_better).map_or(Evidence::Reachable, |c| Evidence::YieldTo(c.host.clone()))
 }
 
 fn is_served_elsewhere(election: &ElectionGroup, own: &ReachReport) -> bool {
@@ -83,7 +83,7 @@ fn is_served_elsewhere(election: &ElectionGroup, own: &ReachReport) -> bool {
 /// this host. A host that was offline while the address moved would claim it again after booting, and clients would
 /// reach two clusters. An outdated host may still hold an address that remains assigned to it, because that is better
 /// than no holder.
-pub fn outdated(election: &ElectionGroup, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
+pub fn newer_generation(election: &ElectionGroup, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
     let address = election.address?;
     let newest =
         reports.iter().filter(|report| report.generation > generation).max_by_key(|report| report.generation)?;
@@ -111,7 +111,7 @@ pub fn is_port_reachable(endpoint: SocketAddr, me: &str, reports: &[ReachReport]
 pub struct VipBackoff {
     blocked_since: Option<Duration>,
     until: Duration,
-    times: u32,
+    count: u32,
 }
 
 impl VipBackoff {
@@ -124,8 +124,8 @@ impl VipBackoff {
         self.blocked_since = is_blocked.then(|| self.blocked_since.unwrap_or(now));
         if now >= self.until && self.blocked_since.is_some_and(|since| now.saturating_sub(since) >= Self::GRACE_PERIOD)
         {
-            self.until = now + Self::FIRST_PERIOD * 4_u32.pow(self.times.min(5));
-            self.times += 1;
+            self.until = now + Self::FIRST_PERIOD * 4_u32.pow(self.count.min(5));
+            self.count += 1;
         }
         now < self.until
     }
@@ -191,7 +191,7 @@ impl CandidacyTracker {
     /// Records the evidence of one round.
     pub fn observe(&mut self, evidence: Evidence, now: Duration) {
         let next = match (&self.candidacy, evidence) {
-            (Candidacy::Unknown | Candidacy::Isolated, Evidence::Reached) => {
+            (Candidacy::Unknown | Candidacy::Isolated, Evidence::Reachable) => {
                 self.candidacy = Candidacy::Eligible;
                 None
             }
@@ -205,9 +205,9 @@ impl CandidacyTracker {
                 self.candidacy = Candidacy::Yields(host);
                 None
             }
-            (Candidacy::Eligible, Evidence::Nothing | Evidence::Reached) => None,
+            (Candidacy::Eligible, Evidence::Inconclusive | Evidence::Reachable) => None,
             (_, Evidence::YieldTo(host)) => Some(Candidacy::Yields(host)),
-            (_, Evidence::Nothing | Evidence::Reached) => Some(Candidacy::Eligible),
+            (_, Evidence::Inconclusive | Evidence::Reachable) => Some(Candidacy::Eligible),
         };
         let Some(next) = next else {
             self.pending_change = None;

@@ -42,7 +42,7 @@ fn reports(hosts: &[&str], is_blocked: &dyn Fn(&str, &str, u16) -> bool) -> Vec<
 }
 
 /// A firewall on these hosts that blocks all other hosts.
-fn filtered(hosts: &'static [&str]) -> impl Fn(&str, &str, u16) -> bool {
+fn firewalled_hosts(hosts: &'static [&str]) -> impl Fn(&str, &str, u16) -> bool {
     move |source, target, _| source != target && hosts.contains(&target)
 }
 
@@ -54,12 +54,12 @@ fn yield_to(host: &str) -> Evidence {
 fn an_unreachable_host_yields_to_a_reachable_one() {
     let all = election(&HOSTS);
     let with = |reports: &[ReachReport]| HOSTS.map(|me| evaluate(&all, me, reports));
-    let reached = || Evidence::Reached;
-    assert_eq!(with(&reports(&HOSTS, &filtered(&[]))), [reached(), reached(), reached()]);
-    assert_eq!(with(&reports(&HOSTS, &filtered(&["a"]))), [yield_to("b"), reached(), reached()]);
-    assert_eq!(with(&reports(&HOSTS, &filtered(&["a", "b"]))), [yield_to("c"), yield_to("c"), reached()]);
+    let reached = || Evidence::Reachable;
+    assert_eq!(with(&reports(&HOSTS, &firewalled_hosts(&[]))), [reached(), reached(), reached()]);
+    assert_eq!(with(&reports(&HOSTS, &firewalled_hosts(&["a"]))), [yield_to("b"), reached(), reached()]);
+    assert_eq!(with(&reports(&HOSTS, &firewalled_hosts(&["a", "b"]))), [yield_to("c"), yield_to("c"), reached()]);
     assert_eq!(
-        with(&reports(&HOSTS, &filtered(&["a", "b", "c"]))),
+        with(&reports(&HOSTS, &firewalled_hosts(&["a", "b", "c"]))),
         [reached(), reached(), reached()],
         "the firewalls may admit only clients"
     );
@@ -72,28 +72,28 @@ fn a_host_yields_only_to_a_strict_superset_of_its_reachable_ports() {
     assert_eq!(evaluate(&|source, target, port| source != target && target == "a" && port == 443), yield_to("b"));
     let disjoint_ports =
         |source: &str, target: &str, port| source != target && port == if target == "a" { 443 } else { 80 };
-    assert_eq!(evaluate(&disjoint_ports), Evidence::Reached);
+    assert_eq!(evaluate(&disjoint_ports), Evidence::Reachable);
 }
 
 #[test]
 fn in_a_pair_a_host_yields_only_if_the_fault_is_asymmetric() {
     let pair = election(&["a", "b"]);
     let evaluate = |me, reports: &[ReachReport]| evaluate(&pair, me, reports);
-    let peer_reports = reports(&["a", "b"], &filtered(&["a"]));
-    assert_eq!((evaluate("a", &peer_reports), evaluate("b", &peer_reports)), (yield_to("b"), Evidence::Reached));
+    let peer_reports = reports(&["a", "b"], &firewalled_hosts(&["a"]));
+    assert_eq!((evaluate("a", &peer_reports), evaluate("b", &peer_reports)), (yield_to("b"), Evidence::Reachable));
     // Neither host reaches the other, so the fault may be the peer's.
-    let partitioned = reports(&["a", "b"], &filtered(&["a", "b"]));
-    assert_eq!(evaluate("a", &partitioned), Evidence::Reached);
+    let partitioned = reports(&["a", "b"], &firewalled_hosts(&["a", "b"]));
+    assert_eq!(evaluate("a", &partitioned), Evidence::Reachable);
 }
 
 #[test]
 fn a_host_without_peer_probes_does_not_yield() {
     let all = election(&HOSTS);
-    assert_eq!(evaluate(&all, "a", &reports(&["a"], &filtered(&["a"]))), Evidence::Nothing);
+    assert_eq!(evaluate(&all, "a", &reports(&["a"], &firewalled_hosts(&["a"]))), Evidence::Inconclusive);
     // Agents of an earlier release reply, but have probed nothing.
-    let mut peer_reports = reports(&HOSTS, &filtered(&["a"]));
+    let mut peer_reports = reports(&HOSTS, &firewalled_hosts(&["a"]));
     peer_reports.iter_mut().filter(|report| report.host != "a").for_each(|report| report.tried.clear());
-    assert_eq!(evaluate(&all, "a", &peer_reports), Evidence::Nothing);
+    assert_eq!(evaluate(&all, "a", &peer_reports), Evidence::Inconclusive);
 }
 
 #[test]
@@ -102,45 +102,48 @@ fn a_host_in_maintenance_yields_if_another_can_serve() {
     let with = |reports: &[ReachReport], maintained: &[&str]| {
         HOSTS.map(|me| super::evaluate(&election(&HOSTS), me, reports, &in_maintenance(maintained)))
     };
-    let reached = || Evidence::Reached;
-    let all = reports(&HOSTS, &filtered(&[]));
+    let reached = || Evidence::Reachable;
+    let all = reports(&HOSTS, &firewalled_hosts(&[]));
     assert_eq!(with(&all, &["a"]), [yield_to("b"), reached(), reached()]);
     assert_eq!(with(&all, &["a", "b"]), [yield_to("c"), yield_to("c"), reached()]);
     assert_eq!(with(&all, &HOSTS), [reached(), reached(), reached()], "one host must serve");
     // The other hosts are unreachable, and a host in maintenance is better than none.
-    assert_eq!(with(&reports(&HOSTS, &filtered(&["b", "c"])), &["a"]), [reached(), yield_to("a"), yield_to("a")]);
+    assert_eq!(
+        with(&reports(&HOSTS, &firewalled_hosts(&["b", "c"])), &["a"]),
+        [reached(), yield_to("a"), yield_to("a")]
+    );
 }
 
 #[test]
 fn a_port_that_peers_do_not_probe_yet_is_ignored() {
-    let mut peer_reports = reports(&HOSTS, &filtered(&[]));
+    let mut peer_reports = reports(&HOSTS, &firewalled_hosts(&[]));
     peer_reports
         .iter_mut()
         .filter(|report| report.host != "a")
         .for_each(|report| report.tried.retain(|endpoint, _| endpoint.port() == 80));
-    assert_eq!(evaluate(&election(&HOSTS), "a", &peer_reports), Evidence::Reached);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &peer_reports), Evidence::Reachable);
 }
 
 #[test]
 fn a_host_is_reachable_if_any_peer_reaches_it() {
     let only_c = |source: &str, target: &str, _| target == "a" && source == "b";
-    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &only_c)), Evidence::Reached);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &only_c)), Evidence::Reachable);
 }
 
 #[test]
 fn no_host_yields_to_an_unfit_host() {
-    let mut peer_reports = reports(&HOSTS, &filtered(&["a"]));
+    let mut peer_reports = reports(&HOSTS, &firewalled_hosts(&["a"]));
     peer_reports.iter_mut().filter(|report| report.host == "b").for_each(|report| report.fit.clear());
     assert_eq!(evaluate(&election(&HOSTS), "a", &peer_reports), yield_to("c"));
     peer_reports.iter_mut().for_each(|report| report.fit.clear());
-    assert_eq!(evaluate(&election(&HOSTS), "a", &peer_reports), Evidence::Reached);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &peer_reports), Evidence::Reachable);
 }
 
 #[test]
 fn ports_without_a_listener_are_ignored() {
     // This host's database is down, but the load balancer at the virtual IP is up.
     let down = |_: &str, target: &str, _| target == "a";
-    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &down)), Evidence::Nothing);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &down)), Evidence::Inconclusive);
 }
 
 #[test]
@@ -148,9 +151,9 @@ fn a_port_is_unreachable_only_if_all_peer_probes_fail() {
     let reachability = |is_blocked: &dyn Fn(&str, &str, u16) -> bool, hosts: &[&str]| {
         is_port_reachable(endpoint("a", 80), "a", &reports(hosts, is_blocked))
     };
-    assert_eq!(reachability(&filtered(&["b"]), &HOSTS), Some(true));
-    assert_eq!(reachability(&filtered(&["a"]), &HOSTS), Some(false));
-    assert_eq!(reachability(&filtered(&["a"]), &["a"]), None);
+    assert_eq!(reachability(&firewalled_hosts(&["b"]), &HOSTS), Some(true));
+    assert_eq!(reachability(&firewalled_hosts(&["a"]), &HOSTS), Some(false));
+    assert_eq!(reachability(&firewalled_hosts(&["a"]), &["a"]), None);
     assert_eq!(reachability(&|_, target, _| target == "a", &HOSTS), None, "nothing listens");
 }
 
@@ -166,15 +169,15 @@ fn candidacies(evidence: &[(u64, Evidence)]) -> Vec<Candidacy> {
 #[test]
 fn a_candidacy_changes_only_after_the_confirmation_delay() {
     use Candidacy::{Eligible, Unknown};
-    use Evidence::{Nothing, Reached};
+    use Evidence::{Inconclusive, Reachable};
     let yields = || Candidacy::Yields("b".to_owned());
     let unreachable = || yield_to("b");
     assert_eq!(
-        candidacies(&[(0, Reached), (1, unreachable()), (3, unreachable()), (4, unreachable())]),
+        candidacies(&[(0, Reachable), (1, unreachable()), (3, unreachable()), (4, unreachable())]),
         [Eligible, Eligible, Eligible, yields()]
     );
     assert_eq!(
-        candidacies(&[(0, Reached), (1, unreachable()), (3, Reached), (4, unreachable())]),
+        candidacies(&[(0, Reachable), (1, unreachable()), (3, Reachable), (4, unreachable())]),
         [Eligible, Eligible, Eligible, Eligible]
     );
     // The host starts behind a firewall, and never takes the address.
@@ -183,11 +186,11 @@ fn a_candidacy_changes_only_after_the_confirmation_delay() {
         [Unknown, Unknown, yields()]
     );
     // The host starts alone, and becomes eligible after a short wait.
-    assert_eq!(candidacies(&[(0, Nothing), (2, Nothing), (3, Nothing)]), [Unknown, Unknown, Eligible]);
+    assert_eq!(candidacies(&[(0, Inconclusive), (2, Inconclusive), (3, Inconclusive)]), [Unknown, Unknown, Eligible]);
     // Its server has just started, and the peers' reports predate that.
-    assert_eq!(candidacies(&[(0, Nothing), (3, unreachable()), (4, Reached)]), [Unknown, Unknown, Eligible]);
+    assert_eq!(candidacies(&[(0, Inconclusive), (3, unreachable()), (4, Reachable)]), [Unknown, Unknown, Eligible]);
     // The firewall rule is removed, or the preferred host fails.
-    let recovery = [(0, unreachable()), (3, unreachable()), (4, Reached), (6, Nothing), (7, Reached)];
+    let recovery = [(0, unreachable()), (3, unreachable()), (4, Reachable), (6, Inconclusive), (7, Reachable)];
     assert_eq!(candidacies(&recovery), [Unknown, yields(), yields(), yields(), Eligible]);
     assert_eq!(CandidacyTracker::new(&election(&["a"])).candidacy, Eligible, "a sole candidate is eligible");
 }
@@ -195,26 +198,30 @@ fn a_candidacy_changes_only_after_the_confirmation_delay() {
 #[test]
 fn a_host_that_starts_isolated_does_not_claim_a_vip_that_is_in_use() {
     use Candidacy::{Eligible, Isolated, Unknown};
-    use Evidence::{Nothing, Reached, ServedElsewhere};
+    use Evidence::{Inconclusive, Reachable, ServedElsewhere};
     let vip_port: SocketAddr = "10.0.0.100:80".parse().unwrap();
     let election = ElectionGroup { address: Some(vip_port.ip()), ..election(&HOSTS) };
     for (reporting, is_open, holds, expected) in [
         (&HOSTS[..1], true, false, ServedElsewhere),
-        (&HOSTS[..1], false, false, Nothing),
-        (&HOSTS[..1], true, true, Nothing),
-        (&HOSTS[..2], true, false, Reached),
+        (&HOSTS[..1], false, false, Inconclusive),
+        (&HOSTS[..1], true, true, Inconclusive),
+        (&HOSTS[..2], true, false, Reachable),
     ] {
         let mut reports = reports(reporting, &|_, _, _| false);
         reports[0].tried.insert(vip_port, is_open);
         reports[0].leads.extend(holds.then(|| election.name.clone()));
         assert_eq!(evaluate(&election, "a", &reports), expected, "{reporting:?} {is_open} {holds}");
     }
-    let fails_over = [(0, Nothing), (1, ServedElsewhere), (9, Nothing), (11, ServedElsewhere), (12, Nothing)];
+    let fails_over =
+        [(0, Inconclusive), (1, ServedElsewhere), (9, Inconclusive), (11, ServedElsewhere), (12, Inconclusive)];
     assert_eq!(candidacies(&fails_over), [Unknown, Isolated, Isolated, Isolated, Isolated]);
-    assert_eq!(candidacies(&[(0, ServedElsewhere), (9, Nothing), (12, Nothing)]), [Isolated, Isolated, Eligible]);
-    assert_eq!(candidacies(&[(0, ServedElsewhere), (1, Reached)]), [Isolated, Eligible]);
     assert_eq!(
-        candidacies(&[(0, Reached), (1, ServedElsewhere), (9, ServedElsewhere)]),
+        candidacies(&[(0, ServedElsewhere), (9, Inconclusive), (12, Inconclusive)]),
+        [Isolated, Isolated, Eligible]
+    );
+    assert_eq!(candidacies(&[(0, ServedElsewhere), (1, Reachable)]), [Isolated, Eligible]);
+    assert_eq!(
+        candidacies(&[(0, Reachable), (1, ServedElsewhere), (9, ServedElsewhere)]),
         [Eligible, Eligible, Eligible]
     );
 }
@@ -274,13 +281,21 @@ fn a_host_with_an_outdated_generation_releases_a_reassigned_vip() {
     };
     let (old, new) = ("10.0.0.100", "10.0.0.110");
     let others = [report("b", 3, new, &HOSTS), report("c", 2, old, &HOSTS)];
-    assert_eq!(outdated(&election(old), "a", 2, &others), Some(3));
-    assert_eq!(outdated(&election(old), "a", 0, &others), Some(3), "its generation was never recorded");
-    assert_eq!(outdated(&election(new), "a", 2, &others), None, "the address is still assigned to it");
-    assert_eq!(outdated(&election(new), "a", 2, &[report("b", 3, new, &["b", "c"])]), Some(3), "no candidate any more");
-    assert_eq!(outdated(&election(old), "a", 3, &others), None, "as new as the others");
-    assert_eq!(outdated(&election(old), "a", 2, &[]), None, "no reports");
-    assert_eq!(outdated(&ElectionGroup { address: None, ..election(old) }, "a", 2, &others), None, "no address");
+    assert_eq!(newer_generation(&election(old), "a", 2, &others), Some(3));
+    assert_eq!(newer_generation(&election(old), "a", 0, &others), Some(3), "its generation was never recorded");
+    assert_eq!(newer_generation(&election(new), "a", 2, &others), None, "the address is still assigned to it");
+    assert_eq!(
+        newer_generation(&election(new), "a", 2, &[report("b", 3, new, &["b", "c"])]),
+        Some(3),
+        "no candidate any more"
+    );
+    assert_eq!(newer_generation(&election(old), "a", 3, &others), None, "as new as the others");
+    assert_eq!(newer_generation(&election(old), "a", 2, &[]), None, "no reports");
+    assert_eq!(
+        newer_generation(&ElectionGroup { address: None, ..election(old) }, "a", 2, &others),
+        None,
+        "no address"
+    );
 }
 
 #[test]
@@ -289,8 +304,8 @@ fn the_platform_vip_moves_only_to_a_host_with_a_listener() {
     let with = |listens: &[&str]| {
         HOSTS.map(|me| evaluate(&external, me, &reports(&HOSTS, &|_, target, _| !listens.contains(&target))))
     };
-    assert_eq!(with(&[]), [Evidence::Reached, Evidence::Reached, Evidence::Reached]);
-    assert_eq!(with(&["c"]), [yield_to("c"), yield_to("c"), Evidence::Reached]);
+    assert_eq!(with(&[]), [Evidence::Reachable, Evidence::Reachable, Evidence::Reachable]);
+    assert_eq!(with(&["c"]), [yield_to("c"), yield_to("c"), Evidence::Reachable]);
 }
 
 #[test]
@@ -298,7 +313,7 @@ fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
     let vip_port: SocketAddr = "10.0.0.100:80".parse().unwrap();
     let election = ElectionGroup { address: Some(vip_port.ip()), ..election(&HOSTS) };
     let is_blocked = |firewalled: &'static [&str], reach: [bool; 3]| {
-        let mut peer_reports = reports(&HOSTS, &filtered(firewalled));
+        let mut peer_reports = reports(&HOSTS, &firewalled_hosts(firewalled));
         for (report, open) in peer_reports.iter_mut().zip(reach) {
             report.tried.insert(vip_port, open);
         }
@@ -306,8 +321,8 @@ fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
     };
     assert!(is_blocked(&[], [true, false, false]) && !is_blocked(&[], [true, false, true]));
     assert!(!is_blocked(&["a"], [true, false, false]), "packet filters that admit clients alone");
-    assert_eq!(find_successor(&election, "a", &reports(&["a", "c"], &filtered(&[]))), Some(yield_to("c")));
-    assert_eq!(find_successor(&election, "a", &reports(&["a"], &filtered(&[]))), None);
+    assert_eq!(find_successor(&election, "a", &reports(&["a", "c"], &firewalled_hosts(&[]))), Some(yield_to("c")));
+    assert_eq!(find_successor(&election, "a", &reports(&["a"], &firewalled_hosts(&[]))), None);
 
     let mut backoff = VipBackoff::default();
     let is_blocked_at = |second| (0..9).contains(&second) || (20..35).contains(&second) || (200..215).contains(&second);

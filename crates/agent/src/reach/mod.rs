@@ -13,7 +13,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use components::agent_config::{Config, PublishedAddress, Reach, Witness};
+use components::agent_config::{Config, PublishedAddress, ReachabilityConfig, Witness};
 use host_system::{clock, json_file};
 use wire::ProbeReport;
 use wire::maintenance::Maintenance;
@@ -23,12 +23,12 @@ use wire::watchdog::{STALLING, Stalling};
 use evaluation::{CandidacyTracker, Evidence, evaluate};
 use handover::Handover;
 
-use crate::board::{Answer, Board, DATABASE};
+use crate::board::{Board, DATABASE, ProbeRound};
 use crate::candidacy::{Candidacy, ElectionGroupState, isolation_note};
 use crate::{Error, client, worker};
 
 /// The name of the election for the Galera writer or the primary.
-pub const WRITER: &str = "writer";
+pub const WRITER_ELECTION: &str = "writer";
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval while the candidacy of any election is unknown, because this host cannot serve that election until then.
@@ -51,7 +51,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         board: Arc::clone(board),
         maintenance: Maintenance::default(),
         was_withdrawn: false,
-        handicaps: BTreeMap::new(),
+        degradations: BTreeMap::new(),
         handover: Handover::default(),
     };
     // Published before the server accepts requests.
@@ -59,7 +59,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     worker::start("reach", move || {
         loop {
             let started = Instant::now();
-            monitor.round();
+            monitor.run_round();
             let interval = if monitor.candidacies.iter().any(|(r, _)| r.candidacy == Candidacy::Unknown) {
                 STARTUP_ROUND_INTERVAL
             } else {
@@ -86,7 +86,7 @@ struct Monitor {
     /// The virtual IP that a replicated database's primary holds itself.
     primary_vip: Option<IpAddr>,
     endpoints: BTreeSet<SocketAddr>,
-    reach: Reach,
+    reach: ReachabilityConfig,
     board: Arc<Board>,
     /// The maintenance list that all candidates use in this round. It comes from unauthenticated reports, so it is not
     /// published on the board.
@@ -94,15 +94,15 @@ struct Monitor {
     /// This host was in maintenance or impaired in the previous round.
     was_withdrawn: bool,
     /// This host's degradations in the current round, by election.
-    handicaps: BTreeMap<String, Degradation>,
+    degradations: BTreeMap<String, Degradation>,
     handover: Handover,
 }
 
 impl Monitor {
-    fn round(&mut self) {
-        self.handicaps = self.find_handicaps();
+    fn run_round(&mut self) {
+        self.degradations = self.find_degradations();
         let mut probe_results = net::probe_ports(&self.endpoints, PROBE_TIMEOUT);
-        probe_results.retain(|endpoint, open| *open || !self.board.links.is_cut_off_from(endpoint.ip()));
+        probe_results.retain(|endpoint, open| *open || !self.board.links.is_isolated_from(endpoint.ip()));
         let own_report = self.build_report(probe_results);
         // Even a sole candidate needs the reports, because other hosts may know that its address has moved.
         let needs_reports =
@@ -110,8 +110,9 @@ impl Monitor {
         let mut reports = if needs_reports { self.fetch_reports(&own_report) } else { vec![] };
         reports.push(own_report.clone());
         let now = clock::now();
-        let outdated =
-            |election: &ElectionGroup| evaluation::outdated(election, &self.me, own_report.generation, &reports);
+        let outdated = |election: &ElectionGroup| {
+            evaluation::newer_generation(election, &self.me, own_report.generation, &reports)
+        };
         self.outdated =
             Some(self.candidacies.iter().filter_map(|(_, c)| Some((c.name.clone(), outdated(c)?))).collect());
         // The newest list wins, because this host may have missed changes while it was offline.
@@ -128,17 +129,18 @@ impl Monitor {
             }
             tracker.track_incumbency(&election.name, &self.me, &reports);
             // This host may have claimed the address only because its service link is down.
-            tracker.incumbent &= election.address.is_some_and(|address| !self.board.links.is_cut_off_from(address));
+            tracker.incumbent &= election.address.is_some_and(|address| !self.board.links.is_isolated_from(address));
             if let Some(healthy) = self.board.network.successors(&election.name).into_iter().next() {
                 tracker.yield_to(healthy);
                 continue;
             }
-            let is_stalling = matches!(self.handicaps.get(&election.name), Some(Degradation::Stalling(_)));
+            let is_stalling = matches!(self.degradations.get(&election.name), Some(Degradation::Stalling(_)));
             let mut fit = reports.iter().filter(|it| it.host != self.me && it.fit.contains(&election.name));
             if tracker.avoid_stalls(fit.next().filter(|_| is_stalling).map(|it| it.host.clone())) {
                 continue;
             }
-            let held = election.address.or(self.primary_vip).filter(|address| host_system::probes::holds(*address));
+            let held =
+                election.address.or(self.primary_vip).filter(|address| host_system::probes::has_address(*address));
             let is_blocked =
                 held.is_some_and(|address| blocked_vip::is_vip_blocked(election, address, &self.me, &reports));
             let backoff_successor = tracker
@@ -146,7 +148,8 @@ impl Monitor {
                 .observe(is_blocked, now)
                 .then(|| blocked_vip::find_successor(election, &self.me, &reports))
                 .flatten();
-            let connected = successors.first().filter(|_| election.name == WRITER).cloned().map(Evidence::YieldTo);
+            let connected =
+                successors.first().filter(|_| election.name == WRITER_ELECTION).cloned().map(Evidence::YieldTo);
             tracker.observe(
                 connected
                     .or(backoff_successor)
@@ -166,13 +169,13 @@ impl Monitor {
             shut: blocked_ports,
             yields,
             maintenance,
-            handicaps: self.handicaps.clone(),
+            handicaps: self.degradations.clone(),
             ..own_report
         });
-        self.board.publish("reach", self.answer(&port_statuses));
+        self.board.publish("reach", self.metrics_round(&port_statuses));
     }
 
-    fn find_handicaps(&self) -> BTreeMap<String, Degradation> {
+    fn find_degradations(&self) -> BTreeMap<String, Degradation> {
         let stalling = json_file::read::<Stalling>(STALLING).filter(|it| clock::now() < it.until).unwrap_or_default();
         let degradation_of = |election: &ElectionGroup| {
             let unit = stalling
@@ -191,19 +194,20 @@ impl Monitor {
     /// If this host has lost the link for the primary's virtual IP, the members that could hold it.
     fn connected_successors(&self, reports: &[ReachReport]) -> Vec<String> {
         let is_lost = self.primary_vip.is_some_and(|address| self.board.links.failure_for(address).is_some());
-        let fit = reports.iter().filter(|report| is_lost && report.host != self.me && report.fit.contains(WRITER));
+        let fit =
+            reports.iter().filter(|report| is_lost && report.host != self.me && report.fit.contains(WRITER_ELECTION));
         fit.map(|report| report.host.clone()).collect()
     }
 
     /// If this host is a diverged writer, an intact member that is equally reachable, even if it is drained.
     fn intact_successor(&self, own_report: &ReachReport, reports: &[ReachReport]) -> Option<String> {
-        let (_, election) = self.candidacies.iter().find(|(_, election)| election.name == WRITER)?;
-        if !own_report.leads.contains(WRITER) || !self.board.galera().doubtful {
+        let (_, election) = self.candidacies.iter().find(|(_, election)| election.name == WRITER_ELECTION)?;
+        if !own_report.leads.contains(WRITER_ELECTION) || !self.board.galera().has_suspect_data {
             return None;
         }
         match evaluate(election, &self.me, reports, &BTreeSet::from([self.me.clone()])) {
             Evidence::YieldTo(host) => Some(host),
-            Evidence::Nothing | Evidence::ServedElsewhere | Evidence::Reached => None,
+            Evidence::Inconclusive | Evidence::ServedElsewhere | Evidence::Reachable => None,
         }
     }
 
@@ -217,7 +221,7 @@ impl Monitor {
             own_candidate.doors.iter().find(|d| d.port() == published.address.port()).copied()
         };
         let status_of = |published: &PublishedAddress| {
-            let held = host_system::probes::holds(published.address.ip());
+            let held = host_system::probes::has_address(published.address.ip());
             let open = if held {
                 evaluation::is_port_reachable(endpoint(published)?, &self.me, reports)?
             } else {
@@ -250,14 +254,15 @@ impl Monitor {
                 self.board.maintenance(),
                 self.maintenance.clone(),
             ]),
-            leads: self.leads(),
+            leads: self.held_elections(),
             ..ReachReport::default()
         }
     }
 
-    fn leads(&self) -> BTreeSet<String> {
+    fn held_elections(&self) -> BTreeSet<String> {
         let is_writer = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
-        let leads = |election: &&ElectionGroup| election.address.map_or_else(is_writer, host_system::probes::holds);
+        let leads =
+            |election: &&ElectionGroup| election.address.map_or_else(is_writer, host_system::probes::has_address);
         self.candidacies
             .iter()
             .map(|(_, election)| election)
@@ -282,10 +287,10 @@ impl Monitor {
         };
         // A drained member with intact data is a better writer than a member that may have diverged.
         let galera = self.board.galera();
-        let is_excluded = election.name == WRITER && (galera.doubtful || galera.read_only);
+        let is_excluded = election.name == WRITER_ELECTION && (galera.has_suspect_data || galera.read_only);
         is_healthy(&election.verdict, &|_| true)
             && !is_excluded
-            && !matches!(self.handicaps.get(&election.name), Some(Degradation::Stalling(_)))
+            && !matches!(self.degradations.get(&election.name), Some(Degradation::Stalling(_)))
             && election
                 .address
                 .or(self.primary_vip)
@@ -316,11 +321,11 @@ impl Monitor {
                     verdict: election.verdict.clone(),
                     address: election.address,
                     candidacy,
-                    outdated,
+                    newer_generation: outdated,
                     maintenance: self.maintenance.has(&self.me),
-                    handicap: self.handicaps.get(&election.name).cloned(),
+                    degradation: self.degradations.get(&election.name).cloned(),
                     incumbent: tracker.incumbent,
-                    successor: self.handover.successor(clock::now()).filter(|_| election.name == WRITER),
+                    successor: self.handover.successor(clock::now()).filter(|_| election.name == WRITER_ELECTION),
                 },
             )
         };
@@ -328,7 +333,7 @@ impl Monitor {
     }
 
     /// The result for the metrics: the state of the published ports, and the addresses that this host yields.
-    fn answer(&self, port_statuses: &[PortStatus]) -> Answer {
+    fn metrics_round(&self, port_statuses: &[PortStatus]) -> ProbeRound {
         let report = |component: &str, name: &str, ok| ProbeReport {
             component: component.to_owned(),
             name: name.to_owned(),
@@ -345,13 +350,14 @@ impl Monitor {
             report("vip", &format!("reached-{}", election.name), is_eligible)
         }));
         let newer = self.outdated.iter().flatten().next();
-        let note = newer.map(|(election, generation)| wire::reach::outdated(election, *generation)).or_else(|| {
-            self.yields().next().map(|(c, other)| {
-                wire::reach::yield_note(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
-            })
-        });
+        let note =
+            newer.map(|(election, generation)| wire::reach::outdated_note(election, *generation)).or_else(|| {
+                self.yields().next().map(|(c, other)| {
+                    wire::reach::yield_note(&c, &other, self.maintenance.has(&self.me), self.degradations.get(&c))
+                })
+            });
         let isolated = self.candidacies.iter().find(|(tracker, _)| tracker.candidacy == Candidacy::Isolated);
         let note = note.or_else(|| isolated.map(|(_, election)| isolation_note(&election.name)));
-        Answer { ok: note.is_none(), note, reports, ..Answer::default() }
+        ProbeRound { ok: note.is_none(), note, reports, ..ProbeRound::default() }
     }
 }

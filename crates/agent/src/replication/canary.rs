@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use host_database::replication::{Beat, Site, beat, ensure_accounts};
+use host_database::replication::{HeartbeatOutcome, Site, ensure_accounts, write_heartbeat};
 use host_system::{clock, disk};
 
 use crate::board::Board;
@@ -24,44 +24,48 @@ const PROVISION_INTERVAL: Duration = Duration::from_secs(60);
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Canary {
     /// When the last heartbeat committed, or else when heartbeats were enabled; `None` while they are disabled.
-    active: Option<Duration>,
-    began: Option<Duration>,
-    last: Option<Beat>,
+    last_commit: Option<Duration>,
+    write_started: Option<Duration>,
+    last_outcome: Option<HeartbeatOutcome>,
 }
 
 impl Canary {
-    pub fn set(&mut self, active: bool, now: Duration) {
-        if self.active.is_some() != active {
-            *self = Self { active: active.then_some(now), began: self.began.and(Some(now)), last: None };
+    pub fn set_active(&mut self, active: bool, now: Duration) {
+        if self.last_commit.is_some() != active {
+            *self = Self {
+                last_commit: active.then_some(now),
+                write_started: self.write_started.and(Some(now)),
+                last_outcome: None,
+            };
         }
     }
 
-    pub fn committed(&self) -> Option<Duration> {
-        self.active
+    pub fn last_commit(&self) -> Option<Duration> {
+        self.last_commit
     }
 
     /// Whether the server completes writes; `None` while that is unknown.
     pub fn can_commit(&self, now: Duration) -> Option<bool> {
-        self.active?;
-        match self.last {
+        self.last_commit?;
+        match self.last_outcome {
             _ if self.write_duration(now) > WRITE_TIME_LIMIT => Some(false),
-            Some(Beat::Committed) => Some(true),
-            Some(Beat::Locked | Beat::Failed) => Some(false),
-            Some(Beat::Rejected(_)) | None => None,
+            Some(HeartbeatOutcome::Committed) => Some(true),
+            Some(HeartbeatOutcome::Locked | HeartbeatOutcome::Failed) => Some(false),
+            Some(HeartbeatOutcome::Rejected(_)) | None => None,
         }
     }
 
     pub fn waits_for_lock(&self, now: Duration) -> bool {
-        self.last == Some(Beat::Locked) && self.write_duration(now) < LOCK_WAIT_LIMIT
+        self.last_outcome == Some(HeartbeatOutcome::Locked) && self.write_duration(now) < LOCK_WAIT_LIMIT
     }
 
     /// The server's error, if it rejects heartbeats.
     pub fn rejection(&self) -> Option<&str> {
-        if let Some(Beat::Rejected(error)) = &self.last { Some(error) } else { None }
+        if let Some(HeartbeatOutcome::Rejected(error)) = &self.last_outcome { Some(error) } else { None }
     }
 
     fn write_duration(&self, now: Duration) -> Duration {
-        now.saturating_sub(self.began.unwrap_or(now))
+        now.saturating_sub(self.write_started.unwrap_or(now))
     }
 }
 
@@ -72,7 +76,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
         loop {
             std::thread::sleep(MIN_PAUSE);
             let started = Instant::now();
-            if lock(&canary).active.is_none() {
+            if lock(&canary).last_commit.is_none() {
                 (session, provisioned) = (None, None);
                 continue;
             }
@@ -84,20 +88,20 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
                 // This host may have stopped being the primary meanwhile.
                 continue;
             }
-            lock(&canary).began = Some(clock::now());
-            let outcome = beat(&site, &mut session);
+            lock(&canary).write_started = Some(clock::now());
+            let outcome = write_heartbeat(&site, &mut session);
             // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
             let outcome = if disk::usage_of_mount(&site.data_dir).is_some_and(|disk| disk.full()) {
-                Beat::Failed
+                HeartbeatOutcome::Failed
             } else {
                 outcome
             };
             let mut state = lock(&canary);
-            if outcome == Beat::Committed {
+            if outcome == HeartbeatOutcome::Committed {
                 board.writes.heartbeat_committed();
-                state.active = state.active.and(Some(clock::now()));
+                state.last_commit = state.last_commit.and(Some(clock::now()));
             }
-            (state.began, state.last) = (None, state.active.and(Some(outcome)));
+            (state.write_started, state.last_outcome) = (None, state.last_commit.and(Some(outcome)));
             drop(state);
             std::thread::sleep(HEARTBEAT_INTERVAL.saturating_sub(started.elapsed() + MIN_PAUSE));
         }
@@ -117,23 +121,27 @@ mod tests {
         let mut canary = Canary::default();
         let at = Duration::from_millis;
         assert_eq!(canary.can_commit(at(0)), None);
-        canary.set(true, at(0));
+        canary.set_active(true, at(0));
         assert_eq!(canary.can_commit(at(0)), None);
-        canary.began = Some(at(1000));
+        canary.write_started = Some(at(1000));
         assert_eq!((canary.can_commit(at(2500)), canary.can_commit(at(2501))), (None, Some(false)));
-        canary.last = Some(Beat::Committed);
+        canary.last_outcome = Some(HeartbeatOutcome::Committed);
         assert_eq!((canary.can_commit(at(2500)), canary.can_commit(at(2501))), (Some(true), Some(false)));
-        canary.began = None;
+        canary.write_started = None;
         assert_eq!(canary.can_commit(at(9999)), Some(true));
         // Results from an earlier term as primary are discarded.
-        canary.set(false, at(9999));
-        canary.set(true, at(9999));
+        canary.set_active(false, at(9999));
+        canary.set_active(true, at(9999));
         assert_eq!(canary.can_commit(at(9999)), None);
     }
 
     #[test]
     fn a_heartbeat_beyond_the_lock_wait_limit_is_not_treated_as_a_lock_wait() {
-        let canary = Canary { active: Some(Duration::ZERO), began: Some(Duration::ZERO), last: Some(Beat::Locked) };
+        let canary = Canary {
+            last_commit: Some(Duration::ZERO),
+            write_started: Some(Duration::ZERO),
+            last_outcome: Some(HeartbeatOutcome::Locked),
+        };
         assert_eq!([1, 4].map(|seconds| canary.waits_for_lock(Duration::from_secs(seconds))), [true, false]);
     }
 }

@@ -31,9 +31,9 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 pub enum Command {
     Open(Duration),
     /// Like `Open`, but without the virtual IP.
-    Read(Duration),
+    OpenReadOnly(Duration),
     Close,
-    Withdraw,
+    ReleaseVip,
     Admit(BTreeSet<String>),
 }
 
@@ -52,7 +52,7 @@ pub struct ClientPort {
 struct State {
     /// When the virtual IP was acquired, and how many times it has been announced since.
     held: Option<(Duration, usize)>,
-    announced: Duration,
+    announced_at: Duration,
     /// The interface that each address was last assigned to.
     interfaces: BTreeMap<IpAddr, String>,
     /// The replicas that still have to be admitted through the gate.
@@ -68,7 +68,7 @@ impl ClientPort {
     pub fn run(&self, commands: &Receiver<Command>) {
         let mut state = State::default();
         loop {
-            let next = state.next(clock::now());
+            let next = state.time_until_next_action(clock::now());
             match commands.recv_timeout(next) {
                 Ok(command) => self.execute(command, &mut state),
                 Err(RecvTimeoutError::Timeout) => {}
@@ -87,11 +87,11 @@ impl ClientPort {
     fn execute(&self, command: Command, state: &mut State) {
         match command {
             Command::Open(until) => self.open(until, state),
-            Command::Read(until) => {
+            Command::OpenReadOnly(until) => {
                 self.open_gate(|gate| gate.open_without_address(until), state);
             }
             Command::Close => self.close(state),
-            Command::Withdraw => {
+            Command::ReleaseVip => {
                 state.held = None;
                 for error in self.vips.iter().filter_map(|vip| release_address(vip, &self.gate).err()) {
                     tracing::warn!(%error, "cannot release the virtual IP; it will expire");
@@ -116,7 +116,7 @@ impl ClientPort {
         false
     }
 
-    fn placed_vips(&self) -> impl Iterator<Item = Vip> {
+    fn vips_with_interfaces(&self) -> impl Iterator<Item = Vip> {
         let host_address =
             |vip: &Vip| self.service_addresses.get(&vip.address).or(self.site.addresses.get(&self.site.me)).copied();
         self.vips.iter().map(move |vip| vip.on_current_interface(host_address(vip)))
@@ -126,7 +126,7 @@ impl ClientPort {
         if !self.open_gate(|gate| gate.open(until), state) {
             return;
         }
-        for vip in self.placed_vips() {
+        for vip in self.vips_with_interfaces() {
             // A bridge may have another MAC address, so the announcements begin again.
             if state
                 .interfaces
@@ -157,7 +157,7 @@ impl ClientPort {
 
     fn close(&self, state: &mut State) {
         state.close_failed = false;
-        if let Err(error) = self.gate.shut() {
+        if let Err(error) = self.gate.close() {
             tracing::error!(%error, "cannot block client access to the database; access will expire with the lease");
             state.close_failed = true;
         }
@@ -168,7 +168,7 @@ impl ClientPort {
         match self.gate.admit(&addresses) {
             Ok(()) => {
                 state.admitted = Some(hosts.clone());
-                self.inbox.event(Event::Admitted(hosts));
+                self.inbox.send_event(Event::ReplicasAdmitted(hosts));
             }
             Err(error) => {
                 tracing::error!(%error, "cannot allow replicas through the database's nftables rules");
@@ -190,8 +190,8 @@ impl ClientPort {
     }
 
     fn send_announcement(&self, state: &mut State) {
-        state.announced = clock::now();
-        for error in self.placed_vips().filter_map(|vip| announce(&vip).err()) {
+        state.announced_at = clock::now();
+        for error in self.vips_with_interfaces().filter_map(|vip| announce(&vip).err()) {
             tracing::warn!(%error, "cannot announce the virtual IP");
         }
     }
@@ -200,10 +200,10 @@ impl ClientPort {
 impl State {
     fn needs_refresh(&self, now: Duration) -> bool {
         self.held.is_some_and(|(_, times)| times > ANNOUNCEMENT_SCHEDULE.len())
-            && now >= self.announced + REFRESH_INTERVAL
+            && now >= self.announced_at + REFRESH_INTERVAL
     }
 
-    fn next(&self, now: Duration) -> Duration {
+    fn time_until_next_action(&self, now: Duration) -> Duration {
         if self.pending_admission.is_some() || self.close_failed {
             return RETRY_INTERVAL;
         }
@@ -220,17 +220,17 @@ mod tests {
     #[test]
     fn scheduled_vip_announcements_end_after_a_few_seconds() {
         let state = |times| State { held: Some((Duration::from_secs(10), times)), ..State::default() };
-        let next = |times, ms| state(times).next(Duration::from_millis(ms)).as_millis();
+        let next = |times, ms| state(times).time_until_next_action(Duration::from_millis(ms)).as_millis();
         assert_eq!(next(1, 10_050), 150);
         assert_eq!(next(5, 12_500), 1500);
         assert_eq!(next(6, 15_000), 60_000);
-        assert_eq!(State { close_failed: true, ..state(6) }.next(Duration::ZERO), RETRY_INTERVAL);
+        assert_eq!(State { close_failed: true, ..state(6) }.time_until_next_action(Duration::ZERO), RETRY_INTERVAL);
     }
 
     #[test]
     fn vip_announcements_are_refreshed_only_while_the_vip_is_held() {
         let announced = Duration::from_secs(14);
-        let state = State { held: Some((Duration::from_secs(10), 6)), announced, ..State::default() };
+        let state = State { held: Some((Duration::from_secs(10), 6)), announced_at: announced, ..State::default() };
         assert!(!state.needs_refresh(announced + REFRESH_INTERVAL / 2));
         assert!(state.needs_refresh(announced + REFRESH_INTERVAL));
         assert!(!State { held: None, ..state }.needs_refresh(announced + REFRESH_INTERVAL));

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use failover::coordination::{EtcdMemberStatus, successor};
 use host_database::replication::Site;
-use host_etcd::{Access, Client, EtcdError};
+use host_etcd::{Client, EtcdAccess, EtcdError};
 use host_system::clock;
 
 use crate::board::Board;
@@ -26,12 +26,12 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(6);
 pub type SettledSince = Arc<Mutex<Option<Duration>>>;
 
 /// Starts monitoring, if this host has an etcd member.
-pub fn start(access: Access, site: &Site, settled: SettledSince, board: Arc<Board>) -> Result<(), Error> {
+pub fn start(access: EtcdAccess, site: &Site, settled: SettledSince, board: Arc<Board>) -> Result<(), Error> {
     let own_address = site.addresses.get(&site.me).copied();
     let Some(own_index) = access.endpoints.iter().position(|e| Some(e.ip()) == own_address) else { return Ok(()) };
     let databases: Vec<IpAddr> = site.addresses.values().copied().collect();
     worker::start("etcd-lead", move || {
-        let mut members = Members { access, own_index, databases, own: None };
+        let mut members = EtcdMembers { access, own_index, databases, local_client: None };
         loop {
             std::thread::sleep(POLL_INTERVAL);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
@@ -50,28 +50,31 @@ pub fn start(access: Access, site: &Site, settled: SettledSince, board: Arc<Boar
     })
 }
 
-struct Members {
-    access: Access,
+struct EtcdMembers {
+    access: EtcdAccess,
     /// The index of the local member among the endpoints.
     own_index: usize,
     databases: Vec<IpAddr>,
-    own: Option<Client>,
+    local_client: Option<Client>,
 }
 
-impl Members {
+impl EtcdMembers {
     /// Transfers the etcd leadership if necessary, and returns whether it did.
     fn transfer_if_needed(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, EtcdError> {
         let Some(endpoint) = self.access.endpoints.get(self.own_index).copied() else { return Ok(false) };
-        let client = match self.own.take() {
+        let client = match self.local_client.take() {
             Some(client) => client,
             None => self.client(endpoint)?,
         };
         // An unresponsive member soon loses the leadership anyway.
         let Ok(own_status) = self.query(&client, endpoint) else { return Ok(false) };
-        let others =
-            if own_status.leader == own_status.id { self.others(&avoided_members(&client, avoided)?) } else { vec![] };
+        let others = if own_status.leader == own_status.id {
+            self.query_other_members(&avoided_members(&client, avoided)?)
+        } else {
+            vec![]
+        };
         let Some(to) = successor(Some(primary_for), &own_status, &others) else {
-            self.own = Some(client);
+            self.local_client = Some(client);
             return Ok(false);
         };
         client.transfer_leadership(to, Instant::now() + TRANSFER_TIMEOUT)?;
@@ -79,26 +82,26 @@ impl Members {
         Ok(true)
     }
 
-    fn others(&self, avoided_ids: &[String]) -> Vec<Option<EtcdMemberStatus>> {
+    fn query_other_members(&self, avoided_ids: &[String]) -> Vec<Option<EtcdMemberStatus>> {
         let other_endpoints = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
         let others = other_endpoints.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
         others
-            .map(|other| other.map(|other| EtcdMemberStatus { avoided: avoided_ids.contains(&other.id), ..other }))
+            .map(|other| other.map(|other| EtcdMemberStatus { is_avoided: avoided_ids.contains(&other.id), ..other }))
             .collect()
     }
 
     fn client(&self, endpoint: SocketAddr) -> Result<Client, EtcdError> {
-        Client::new(&Access { endpoints: vec![endpoint], ..self.access.clone() })
+        Client::new(&EtcdAccess { endpoints: vec![endpoint], ..self.access.clone() })
     }
 
     fn query(&self, client: &Client, endpoint: SocketAddr) -> Result<EtcdMemberStatus, EtcdError> {
         let status = client.status(Instant::now() + REQUEST_TIMEOUT)?;
         Ok(EtcdMemberStatus {
-            id: status.member().to_owned(),
+            id: status.member_id().to_owned(),
             leader: status.leader.clone(),
             index: status.raft_index.parse().unwrap_or(0),
-            database: self.databases.contains(&endpoint.ip()),
-            avoided: false,
+            has_database: self.databases.contains(&endpoint.ip()),
+            is_avoided: false,
         })
     }
 }

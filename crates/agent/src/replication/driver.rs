@@ -15,13 +15,16 @@ use wire::database::replication::{AWAITS_REPLACEMENT, AgentReply, AgentRequest, 
 use super::canary::{self, Canary};
 use super::coordination::{self, SettledSince};
 use super::events::{self, WriterEpoch};
-use super::lanes::{ReportUpdate, StoreWork, manual_start_lane, renewal_lane, report_lane, store_lane, task_lane};
+use super::lanes::{
+    ReportUpdate, StoreRequest, start_manual_start_executor, start_renewal_executor, start_report_executor,
+    start_store_executor, start_task_executor,
+};
 use super::lease::{self, HeldLease};
-use super::notices::{self, Notices};
+use super::notices::{self, InterventionRecorder};
 use super::status::{self, Observations};
 use super::store::Store;
 use super::verifier::Verifier;
-use super::watch::{self, Pace};
+use super::watch::{self, PollTimer};
 use super::{Inbox, Input, Replication, client_port, failsafe, socket, start_copy_server};
 use crate::board::Board;
 use crate::{Error, reach, worker};
@@ -49,25 +52,25 @@ pub struct Driver {
     node: Node,
     me: String,
     unit: String,
-    held: Option<HeldLease>,
+    held_lease: Option<HeldLease>,
     observations: Observations,
     board: Arc<Board>,
     inbox: Inbox,
     canary: Arc<Mutex<Canary>>,
     client_port: Sender<client_port::Command>,
-    store: Sender<StoreWork>,
+    store: Sender<StoreRequest>,
     renewals: Sender<HeldLease>,
     reports: Sender<ReportUpdate>,
     tasks: Sender<Task>,
-    peers: Sender<()>,
+    confirmation_requests: Sender<()>,
     manual_start: SyncSender<Role>,
     gate: Gate,
-    notices: Notices,
+    notices: InterventionRecorder,
     impaired: BTreeSet<String>,
-    etcd_pace: Pace,
-    probe_pace: Pace,
+    etcd_timer: PollTimer,
+    probe_timer: PollTimer,
     last_watchdog_ping: Duration,
-    published: Duration,
+    last_published: Duration,
     last_switchover: Duration,
     in_maintenance: BTreeSet<String>,
     node_state: NodeState,
@@ -81,8 +84,8 @@ impl Driver {
     pub fn start(dependencies: Dependencies<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
         let Dependencies { config, site, gate, inbox, board } = dependencies;
         let canary = Arc::new(Mutex::new(Canary::default()));
-        let (etcd_timer, etcd_wakeups) = Pace::new(node.etcd_read_interval());
-        let (probe_timer, probe_wakeups) = Pace::new(node.probe_interval());
+        let (etcd_timer, etcd_wakeups) = PollTimer::new(node.etcd_read_interval());
+        let (probe_timer, probe_wakeups) = PollTimer::new(node.probe_interval());
         let (client_port, commands) = channel();
         let port_controller = client_port::ClientPort {
             gate,
@@ -95,23 +98,30 @@ impl Driver {
         // The etcd clients share their endpoint order, so a claim does not wait for a member that a read has already
         // found unreachable.
         let endpoint_order = board.network.etcd_endpoints();
-        let store = store_lane(config, &endpoint_order, &inbox, &etcd_timer)?;
-        let renewals = renewal_lane(config, &endpoint_order, &inbox)?;
-        let reports = report_lane(config, &endpoint_order, &inbox)?;
+        let store = start_store_executor(config, &endpoint_order, &inbox, &etcd_timer)?;
+        let renewals = start_renewal_executor(config, &endpoint_order, &inbox)?;
+        let reports = start_report_executor(config, &endpoint_order, &inbox)?;
         let peers = failsafe::start(site.clone(), inbox.clone())?;
         let tasks = super::tasks(config, site.clone(), gate);
         let inspector = Inspector::new(site.clone(), tasks.settings);
-        let tasks = task_lane(tasks, &inbox, &probe_timer)?;
-        watch::store(
+        let tasks = start_task_executor(tasks, &inbox, &probe_timer)?;
+        watch::start_etcd_poller(
             Store::new(config.etcd.clone(), &endpoint_order),
             inbox.clone(),
             etcd_timer.clone(),
             etcd_wakeups,
         )?;
-        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), probe_timer.clone(), probe_wakeups)?;
-        watch::process(&site, probe_timer.clone())?;
+        watch::start_server_prober(
+            site.clone(),
+            inspector,
+            Arc::clone(&canary),
+            inbox.clone(),
+            probe_timer.clone(),
+            probe_wakeups,
+        )?;
+        watch::start_process_watcher(&site, probe_timer.clone())?;
         if config.vip.is_none() {
-            watch::orphans()?;
+            watch::start_orphan_closer()?;
         }
         canary::start(site.clone(), Arc::clone(&canary), Arc::clone(board))?;
         let settled = SettledSince::default();
@@ -128,7 +138,7 @@ impl Driver {
             node,
             me,
             unit,
-            held,
+            held_lease: held,
             observations: Observations::default(),
             board: Arc::clone(board),
             inbox,
@@ -138,15 +148,15 @@ impl Driver {
             renewals,
             reports,
             tasks,
-            peers,
-            manual_start: manual_start_lane()?,
+            confirmation_requests: peers,
+            manual_start: start_manual_start_executor()?,
             gate,
-            notices: Notices::default(),
+            notices: InterventionRecorder::default(),
             impaired: BTreeSet::new(),
-            etcd_pace: etcd_timer,
-            probe_pace: probe_timer,
+            etcd_timer,
+            probe_timer,
             last_watchdog_ping: Duration::ZERO,
-            published: Duration::ZERO,
+            last_published: Duration::ZERO,
             last_switchover: Duration::ZERO,
             in_maintenance: BTreeSet::new(),
             node_state,
@@ -181,7 +191,7 @@ impl Driver {
             Input::Claimed { event, lease } => {
                 if let Event::Claimed { stored: failover::WriteOutcome::Done(epoch), sent } = &event {
                     // The lease's terms are placeholders until the protocol sends them with `Action::PersistLease`.
-                    self.held = Some(HeldLease {
+                    self.held_lease = Some(HeldLease {
                         lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
                         id: lease,
                     });
@@ -189,7 +199,7 @@ impl Driver {
                 self.step(event);
             }
             Input::LeaseReplaced { epoch, lease } => {
-                if let Some(held) = self.held.as_mut().filter(|held| held.lease.epoch == epoch) {
+                if let Some(held) = self.held_lease.as_mut().filter(|held| held.lease.epoch == epoch) {
                     held.id = lease;
                 }
             }
@@ -239,13 +249,15 @@ impl Driver {
         // Send errors are ignored, because an executor that panics aborts the process.
         match action {
             Action::OpenGate { until } => drop(self.client_port.send(client_port::Command::Open(until))),
-            Action::OpenGateReadOnly { until } => drop(self.client_port.send(client_port::Command::Read(until))),
+            Action::OpenGateReadOnly { until } => {
+                drop(self.client_port.send(client_port::Command::OpenReadOnly(until)))
+            }
             Action::CloseGate => {
                 self.set_canary(false);
                 self.set_writer_epoch(None);
                 drop(self.client_port.send(client_port::Command::Close));
             }
-            Action::ReleaseVip => drop(self.client_port.send(client_port::Command::Withdraw)),
+            Action::ReleaseVip => drop(self.client_port.send(client_port::Command::ReleaseVip)),
             Action::AdmitReplicas(hosts) => drop(self.client_port.send(client_port::Command::Admit(hosts))),
             Action::Kill => self.kill(),
             Action::RunTask(task) => {
@@ -253,27 +265,27 @@ impl Driver {
                 self.notices.task_started(&self.node, &task);
                 drop(self.tasks.send(task));
             }
-            Action::Claim { record } => drop(self.store.send(StoreWork::Claim { record })),
-            Action::RequestConfirmations => drop(self.peers.send(())),
-            Action::Renew => match self.held {
+            Action::Claim { record } => drop(self.store.send(StoreRequest::Claim { record })),
+            Action::RequestConfirmations => drop(self.confirmation_requests.send(())),
+            Action::Renew => match self.held_lease {
                 Some(held) => drop(self.renewals.send(held)),
-                None => self.inbox.event(Event::NotRenewed { gone: true }),
+                None => self.inbox.send_event(Event::RenewalFailed { gone: true }),
             },
             Action::Release { epoch } => {
-                let lease = self.held.filter(|h| h.lease.epoch == epoch).map(|h| h.id);
-                drop(self.store.send(StoreWork::Release { epoch, lease }));
+                let lease = self.held_lease.filter(|h| h.lease.epoch == epoch).map(|h| h.id);
+                drop(self.store.send(StoreRequest::Release { epoch, lease }));
             }
-            Action::Depose { epoch, unchanged } => drop(self.store.send(StoreWork::Depose { epoch, unchanged })),
+            Action::Depose { epoch, unchanged } => drop(self.store.send(StoreRequest::Depose { epoch, unchanged })),
             Action::UpdateRecord(amendment) => {
                 tracing::info!(record = ?amendment.record, "updating the replication state in etcd");
-                drop(self.store.send(StoreWork::Amend(amendment)));
+                drop(self.store.send(StoreRequest::UpdateRecord(amendment)));
             }
             Action::PublishReport { report, seen, record } => {
-                drop(self.reports.send(ReportUpdate { report, seen, record }))
+                drop(self.reports.send(ReportUpdate { report, report_revision: seen, record_revision: record }))
             }
             Action::PersistLease(Some(lease)) => {
-                self.held = self.held.map(|held| HeldLease { lease, ..held });
-                lease::save(self.held);
+                self.held_lease = self.held_lease.map(|held| HeldLease { lease, ..held });
+                lease::save(self.held_lease);
             }
             // The lease ID stays in memory for a release that may follow.
             Action::PersistLease(None) => lease::save(None),
@@ -284,11 +296,11 @@ impl Driver {
     fn kill(&self) {
         let why = if let NodeState::Fencing { why } = self.node.state() { why } else { "server-silent" };
         let gate = self.gate;
-        let (unit, inbox, timer) = (self.unit.clone(), self.inbox.clone(), self.probe_pace.clone());
+        let (unit, inbox, timer) = (self.unit.clone(), self.inbox.clone(), self.probe_timer.clone());
         let spawned = worker::start("kill", move || {
-            if host_system::processes::runs(&unit) {
+            if host_system::processes::has_processes(&unit) {
                 tracing::warn!(why, "killing the database server");
-                notices::server_killed(why);
+                notices::record_server_killed(why);
                 if let Err(error) = gate.disconnect_clients() {
                     tracing::warn!(%error, "cannot disconnect the clients before the server is killed");
                 }
@@ -299,13 +311,13 @@ impl Driver {
                 // Stop the server cleanly: it has the only copy of its data, and some tables may not survive a crash.
                 host_system::processes::stop(&unit);
             }
-            inbox.event(Event::Killed);
+            inbox.send_event(Event::Killed);
             timer.wake();
         });
         if let Err(error) = spawned {
             tracing::error!(%error, "cannot start a thread to kill the database server");
             host_system::processes::kill(&self.unit);
-            self.inbox.event(Event::Killed);
+            self.inbox.send_event(Event::Killed);
         }
     }
 
@@ -320,7 +332,7 @@ impl Driver {
                 self.verifier.request();
                 return AgentReply::Accepted;
             }
-            AgentRequest::Pause {} | AgentRequest::Resume {} if !self.observations.reads_etcd(clock::now()) => {
+            AgentRequest::Pause {} | AgentRequest::Resume {} if !self.observations.is_etcd_reachable(clock::now()) => {
                 return AgentReply::Refused(Note::new("replication-no-etcd"));
             }
             AgentRequest::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => {
@@ -341,12 +353,12 @@ impl Driver {
             AgentRequest::Rebuild {} => OperatorCommand::Rebuild,
         };
         tracing::warn!(order = ?command, "received an operator command");
-        self.step(Event::Ordered(command));
+        self.step(Event::Command(command));
         AgentReply::Accepted
     }
 
     fn prepare_to_stop(&mut self) -> AgentReply {
-        self.step(Event::Ordered(OperatorCommand::PrepareStop));
+        self.step(Event::Command(OperatorCommand::PrepareStop));
         let why = match self.node.stop_blocker(clock::now()) {
             None => return AgentReply::Accepted,
             Some(StopBlocker::HoldsLease) => LEADS,
@@ -365,7 +377,7 @@ impl Driver {
         // Without free inodes, the server commits until the next log rotation. Without free blocks, it cannot complete
         // a switchover.
         let lacks_inodes = |server: &Server| matches!(server, Server::Up(status) if status.out_of_space && status.canary == Some(true));
-        if self.board.yield_note(reach::WRITER).is_some() {
+        if self.board.yield_note(reach::WRITER_ELECTION).is_some() {
             Some("other hosts cannot reach this primary")
         } else {
             let full = self.node.local().is_some_and(|local| lacks_inodes(&local.server));
@@ -374,7 +386,7 @@ impl Driver {
     }
 
     fn set_canary(&self, active: bool) {
-        canary::lock(&self.canary).set(active, clock::now());
+        canary::lock(&self.canary).set_active(active, clock::now());
     }
 
     fn set_writer_epoch(&self, epoch: Option<u64>) {
@@ -408,13 +420,13 @@ impl Driver {
         let changed = node_state != self.node_state;
         let settled = matches!(node_state, NodeState::Primary { asynchronous: false, .. });
         self.node_state = node_state;
-        if changed || now.saturating_sub(self.published) >= PUBLISH_INTERVAL {
-            self.published = now;
-            self.board.publish("database", status::answer(&self.node, &self.me, &self.observations, now));
+        if changed || now.saturating_sub(self.last_published) >= PUBLISH_INTERVAL {
+            self.last_published = now;
+            self.board.publish("database", status::probe_round(&self.node, &self.me, &self.observations, now));
             if self.observations.blocked.is_none() && status::awaits_replica(&self.node, now) {
                 self.board.writes.blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
             }
-            self.board.set_following(status::following(&self.node, &self.observations));
+            self.board.set_lag(status::lag_sample(&self.node, &self.observations));
             self.set_canary(primary);
             self.set_writer_epoch(
                 self.node.view().and_then(EtcdFacts::current_record).filter(|_| primary).map(|record| record.epoch),
@@ -442,11 +454,11 @@ impl Driver {
         {
             self.last_switchover = now;
             tracing::warn!("{why}; starting a switchover");
-            self.step(Event::Ordered(OperatorCommand::Switchover { to: self.connected_successor() }));
+            self.step(Event::Command(OperatorCommand::Switchover { to: self.connected_successor() }));
         }
-        self.etcd_pace.set(self.node.etcd_read_interval());
-        self.probe_pace.set(self.node.probe_interval());
-        self.probe_pace.set_commit_wait(self.node.commit_wait(now));
+        self.etcd_timer.set_interval(self.node.etcd_read_interval());
+        self.probe_timer.set_interval(self.node.probe_interval());
+        self.probe_timer.set_commit_wait(self.node.commit_wait(now));
         if now.saturating_sub(self.last_watchdog_ping) >= WATCHDOG_INTERVAL {
             self.last_watchdog_ping = now;
             let _ = sd_notify::notify(&[NotifyState::Watchdog]);

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use host_database::mariadb::{Session, SessionError};
-use host_database::replication::{EventSyncState, lead};
+use host_database::replication::{EventSyncState, sync_events_on_primary};
 
 use crate::{Error, worker};
 
@@ -25,7 +25,7 @@ pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(
             let started = Instant::now();
             let epoch = *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner);
             let result = Session::reuse_or_open(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
-                Some(epoch) => lead(session, epoch, &mut sync_state),
+                Some(epoch) => sync_events_on_primary(session, epoch, &mut sync_state),
                 None => on_standby(session),
             });
             if let Err(error) = result {

@@ -22,12 +22,12 @@ pub const ROUTE: &str = "/failsafe";
 const PROMISE_FILE: &str = "/run/quorate/database-promise.json";
 const REPLY_TIMEOUT: Duration = Duration::from_millis(400);
 
-static DRIVER: OnceLock<Inbox> = OnceLock::new();
+static DRIVER_INBOX: OnceLock<Inbox> = OnceLock::new();
 
 /// Handles a primary's request for confirmation, and returns how long the confirmation is valid.
 pub fn confirm() -> Option<Duration> {
     let (reply_tx, reply_rx) = sync_channel(1);
-    DRIVER.get()?.put(Input::Confirm(reply_tx));
+    DRIVER_INBOX.get()?.send(Input::Confirm(reply_tx));
     reply_rx.recv_timeout(REPLY_TIMEOUT).ok()?
 }
 
@@ -43,7 +43,7 @@ pub(super) fn promise(node: &mut Node) -> Option<Duration> {
 
 /// Starts the thread that requests confirmations from all other members in parallel, once per message that it receives.
 pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
-    let _ = DRIVER.set(inbox.clone());
+    let _ = DRIVER_INBOX.set(inbox.clone());
     let (sender, requests) = channel();
     worker::start("failsafe", move || {
         for () in requests {
@@ -56,7 +56,7 @@ pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
                 let pending: Vec<_> = others.map(|(host, address)| (host, spawn_request(*address))).collect();
                 pending.into_iter().filter_map(|(host, handle)| Some((host.clone(), handle.join().ok()??))).collect()
             });
-            inbox.event(Event::PeersAnswered { sent, confirmed });
+            inbox.send_event(Event::PeersAnswered { sent, confirmed });
         }
     })?;
     Ok(sender)

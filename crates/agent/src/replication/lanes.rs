@@ -14,7 +14,7 @@ use wire::database::replication::ROLE_FILE;
 
 use super::lease::HeldLease;
 use super::store::Store;
-use super::watch::Pace;
+use super::watch::PollTimer;
 use super::{Inbox, Input, Replication};
 use crate::{Error, worker};
 
@@ -24,9 +24,9 @@ const RECONFIGURE_INTERVAL: Duration = Duration::from_secs(2);
 const FAILURE_DELAY: Duration = Duration::from_millis(100);
 
 /// A change to the leader key or the record in etcd.
-pub enum StoreWork {
+pub enum StoreRequest {
     Claim { record: u64 },
-    Amend(RecordUpdate),
+    UpdateRecord(RecordUpdate),
     Release { epoch: u64, lease: Option<u64> },
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
 }
@@ -34,16 +34,16 @@ pub enum StoreWork {
 /// A report to write, with the revisions that the write requires.
 pub struct ReportUpdate {
     pub report: Report,
-    pub seen: u64,
-    pub record: Option<u64>,
+    pub report_revision: u64,
+    pub record_revision: Option<u64>,
 }
 
-pub fn store_lane(
+pub fn start_store_executor(
     config: &Replication,
     endpoint_order: &EndpointPreference,
     inbox: &Inbox,
-    etcd_timer: &Pace,
-) -> Result<Sender<StoreWork>, Error> {
+    etcd_timer: &PollTimer,
+) -> Result<Sender<StoreRequest>, Error> {
     let (sender, work) = channel();
     let (mut store, inbox, etcd_timer) =
         (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), etcd_timer.clone());
@@ -51,24 +51,24 @@ pub fn store_lane(
     worker::start("store", move || {
         while let Ok(work) = work.recv() {
             match work {
-                StoreWork::Claim { record } => {
+                StoreRequest::Claim { record } => {
                     // Taken before the request is sent, so that the local deadline cannot outlast the lease in etcd.
                     let sent = clock::now();
                     let claim = store.claim(&me, record, ttl);
                     let event = Event::Claimed { stored: claim.stored, sent };
-                    inbox.put(Input::Claimed { event, lease: claim.lease });
+                    inbox.send(Input::Claimed { event, lease: claim.lease });
                 }
-                StoreWork::Amend(update) => {
-                    let stored = store.amend(&update);
-                    inbox.event(Event::RecordUpdated(stored));
+                StoreRequest::UpdateRecord(update) => {
+                    let stored = store.update_record(&update);
+                    inbox.send_event(Event::RecordUpdated(stored));
                 }
-                StoreWork::Release { epoch, lease } => {
+                StoreRequest::Release { epoch, lease } => {
                     store.release(epoch, lease);
-                    inbox.event(Event::Released);
+                    inbox.send_event(Event::Released);
                 }
-                StoreWork::Depose { epoch, unchanged } => {
+                StoreRequest::Depose { epoch, unchanged } => {
                     store.depose(epoch, &unchanged);
-                    inbox.event(Event::Released);
+                    inbox.send_event(Event::Released);
                 }
             }
             etcd_timer.wake();
@@ -77,7 +77,7 @@ pub fn store_lane(
     Ok(sender)
 }
 
-pub fn renewal_lane(
+pub fn start_renewal_executor(
     config: &Replication,
     endpoint_order: &EndpointPreference,
     inbox: &Inbox,
@@ -91,19 +91,19 @@ pub fn renewal_lane(
         while let Ok(HeldLease { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
             let sent = clock::now();
             match store.renew(id, limit) {
-                Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
-                Ok(granted) if granted >= ttl => inbox.event(Event::Renewed { sent }),
+                Ok(Duration::ZERO) => inbox.send_event(Event::RenewalFailed { gone: true }),
+                Ok(granted) if granted >= ttl => inbox.send_event(Event::Renewed { sent }),
                 // The lease was granted with a shorter TTL, and would expire before this host fences itself.
                 Ok(_) => match store.replace_lease(&me, epoch, ttl) {
                     Some(lease) => {
-                        inbox.put(Input::LeaseReplaced { epoch, lease });
-                        inbox.event(Event::Renewed { sent });
+                        inbox.send(Input::LeaseReplaced { epoch, lease });
+                        inbox.send_event(Event::Renewed { sent });
                     }
-                    None => inbox.event(Event::NotRenewed { gone: false }),
+                    None => inbox.send_event(Event::RenewalFailed { gone: false }),
                 },
                 Err(error) => {
                     tracing::warn!(trouble = %error, "cannot renew the primary lease");
-                    inbox.event(Event::NotRenewed { gone: error.is_not_found() });
+                    inbox.send_event(Event::RenewalFailed { gone: error.is_not_found() });
                 }
             }
         }
@@ -111,7 +111,7 @@ pub fn renewal_lane(
     Ok(sender)
 }
 
-pub fn report_lane(
+pub fn start_report_executor(
     config: &Replication,
     endpoint_order: &EndpointPreference,
     inbox: &Inbox,
@@ -120,15 +120,15 @@ pub fn report_lane(
     let (mut store, inbox, me) =
         (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), config.settings.me.clone());
     worker::start("reports", move || {
-        while let Ok(ReportUpdate { report, seen, record }) = reports.recv() {
+        while let Ok(ReportUpdate { report, report_revision: seen, record_revision: record }) = reports.recv() {
             let stored = store.put_report(&me, &report, seen, record);
-            inbox.event(Event::ReportPublished(stored));
+            inbox.send_event(Event::ReportPublished(stored));
         }
     })?;
     Ok(sender)
 }
 
-pub fn task_lane(runner: Tasks, inbox: &Inbox, probe_timer: &Pace) -> Result<Sender<Task>, Error> {
+pub fn start_task_executor(runner: Tasks, inbox: &Inbox, probe_timer: &PollTimer) -> Result<Sender<Task>, Error> {
     let (sender, tasks) = channel::<Task>();
     let (inbox, probe_timer) = (inbox.clone(), probe_timer.clone());
     worker::start("server", move || {
@@ -146,7 +146,7 @@ pub fn task_lane(runner: Tasks, inbox: &Inbox, probe_timer: &Pace) -> Result<Sen
                 Err(RecvTimeoutError::Disconnected) => return,
             };
             let (ended, error) = run_task(&task, |task| runner.run(task));
-            inbox.put(Input::TaskEnded { event: Event::TaskEnded { task, ended }, error });
+            inbox.send(Input::TaskEnded { event: Event::TaskEnded { task, ended }, error });
             probe_timer.wake();
         }
     })?;
@@ -168,7 +168,7 @@ fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Erro
 }
 
 /// Lets an operator start the server while failover is paused.
-pub fn manual_start_lane() -> Result<SyncSender<Role>, Error> {
+pub fn start_manual_start_executor() -> Result<SyncSender<Role>, Error> {
     let (sender, roles) = sync_channel(0);
     worker::start("manual-start", move || {
         for role in roles.iter().filter(|_| !Path::new(ROLE_FILE).exists()) {
@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn a_failed_task_returns_only_after_the_failure_delay() {
-        let (task, since) = (Task::SemiPrimary(true), clock::now());
+        let (task, since) = (Task::SetSemiSyncPrimary(true), clock::now());
         let (ended, error) = run_task(&task, |_| Err(host_system::Error::Sql("access denied".into())));
         assert!(clock::now() >= since + FAILURE_DELAY);
         assert!(ended == TaskOutcome::Failed && error.is_some());

@@ -38,8 +38,8 @@ use crate::{Error, worker};
 use components::agent_config::Config;
 pub use host_database::replication::before_shutdown;
 use host_database::replication::{Gate, Settings, Site, Tasks};
-use host_etcd::Access;
-use host_system::tls::Trust;
+use host_etcd::EtcdAccess;
+use host_system::tls::TlsFiles;
 
 /// The delay before a failed setup step or `accept` is retried.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
@@ -85,11 +85,11 @@ enum Input {
 struct Inbox(Sender<Input>);
 
 impl Inbox {
-    fn event(&self, event: Event) {
-        self.put(Input::Event(event));
+    fn send_event(&self, event: Event) {
+        self.send(Input::Event(event));
     }
 
-    fn put(&self, input: Input) {
+    fn send(&self, input: Input) {
         // The receiver is dropped only when the process exits.
         let _ = self.0.send(input);
     }
@@ -112,7 +112,7 @@ fn run(config: &Replication, board: &Arc<Board>) {
         tracing::error!(%error, "cannot set up the database's nftables rules");
         std::thread::sleep(RETRY_INTERVAL);
     }
-    if let Err(error) = host_database::replication::end_move(&vips(config), &gate) {
+    if let Err(error) = host_database::replication::finish_vip_change(&vips(config), &gate) {
         tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
     let saved = lease::load();
@@ -140,13 +140,13 @@ fn site(config: &Replication) -> Site {
     }
 }
 
-fn trust(config: &Replication) -> Trust {
-    let Access { ca, certificate, key, .. } = config.etcd.clone();
-    Trust { ca, certificate, key }
+fn trust(config: &Replication) -> TlsFiles {
+    let EtcdAccess { ca, certificate, key, .. } = config.etcd.clone();
+    TlsFiles { ca, certificate, key }
 }
 
 fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
-    let certificates = PathBuf::from(components::server::CERTIFICATES);
+    let certificates = PathBuf::from(components::server::CERTIFICATE_DIR);
     // If no server ID is configured, 1 is safe, because no other host is assigned it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
     let sync_relay_log = config.durability == model::Durability::ReplicaDisk;

@@ -7,12 +7,12 @@ use wire::Note;
 
 /// Ensures that a lasting or retried condition is recorded only once.
 #[derive(Default)]
-pub struct Notices {
+pub struct InterventionRecorder {
     fenced: Option<&'static str>,
     cloning: bool,
 }
 
-impl Notices {
+impl InterventionRecorder {
     /// Records when clients are blocked although the server keeps running.
     pub fn observe(&mut self, node: &Node) {
         let lacks_lease = node.state() == NodeState::Promoting { waits: "lease" };
@@ -40,7 +40,7 @@ impl Notices {
     }
 }
 
-pub fn server_killed(why: &str) {
+pub fn record_server_killed(why: &str) {
     record(Note::new("history-server-killed").with("trigger", why));
 }
 

@@ -14,18 +14,18 @@ const MAX_STALL: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 pub struct Progress {
-    healthy: Duration,
+    healthy_at: Duration,
     /// When the current window began, and the byte counter then.
     window: Option<(Duration, u64)>,
-    until: Duration,
+    deadline: Duration,
 }
 
 impl Progress {
     /// Whether the server is making progress. `healthy_at` is when it was last known to work, and `written` is its
     /// count of bytes written.
     pub fn observe(&mut self, now: Duration, healthy_at: Duration, written: u64) -> bool {
-        if std::mem::replace(&mut self.healthy, healthy_at) != healthy_at {
-            self.until = now;
+        if std::mem::replace(&mut self.healthy_at, healthy_at) != healthy_at {
+            self.deadline = now;
         }
         let (since, before) = *self.window.get_or_insert((now, written));
         let mib = written.saturating_sub(before) / MIB;
@@ -33,8 +33,8 @@ impl Progress {
             self.window = Some((now, written));
         }
         let extension = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
-        self.until = (self.until.max(now) + extension).min(now + MAX_FLUSH);
-        now < self.until && now < healthy_at + MAX_STALL
+        self.deadline = (self.deadline.max(now) + extension).min(now + MAX_FLUSH);
+        now < self.deadline && now < healthy_at + MAX_STALL
     }
 }
 

@@ -59,7 +59,7 @@ fn handle_request(stream: UnixStream, inbox: &Inbox) -> io::Result<()> {
     let response = match serde_json::from_str::<AgentRequest>(&line) {
         Ok(request) => {
             let (reply, replies) = sync_channel(1);
-            inbox.put(Input::Request { request, reply });
+            inbox.send(Input::Request { request, reply });
             replies.recv_timeout(REPLY_TIMEOUT).unwrap_or_else(|_| AgentReply::Refused(Note::new("agent-starting")))
         }
         Err(error) => AgentReply::Refused(Note::new("agent-question").with("error", error)),

@@ -7,7 +7,7 @@ use failover::{EtcdFacts, Node, NodeState, Position, Server, Source, Task, TaskO
 use wire::database::replication as wire_db;
 use wire::{Note, ProbeReport};
 
-use crate::board::{Answer, Following};
+use crate::board::{LagSample, ProbeRound};
 
 /// etcd is considered unreachable after this long without a successful read.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(3);
@@ -21,7 +21,7 @@ const MAX_RECONNECT_GAP: Duration = Duration::from_secs(1);
 
 /// A server that has tried to connect to the primary for this long is considered disconnected. MariaDB keeps retrying
 /// for a day, and reports no lag meanwhile.
-const CUT_OFF_THRESHOLD: Duration = Duration::from_secs(5);
+const DISCONNECTED_THRESHOLD: Duration = Duration::from_secs(5);
 
 /// How long a connection must last to count as accepted. A primary that lacks the required logs rejects the replica
 /// only after it has connected.
@@ -39,22 +39,22 @@ pub struct Observations {
     pub blocked: Option<Note>,
     /// The lag that the server itself reports.
     lag: Option<Duration>,
-    seen: Duration,
-    streak: Option<Streak>,
+    probed_at: Duration,
+    period: Option<ReplicationPeriod>,
     /// Since when the server has had no connection to the primary that it should follow.
-    unconnected: Option<Duration>,
+    disconnected_since: Option<Duration>,
     /// A position of the primary that this server has not received yet, and when it was first reported.
-    awaited: Option<(Position, Duration)>,
+    pending_position: Option<(Position, Duration)>,
     /// The last failed attempt to start or clone the server, and its error.
-    failed: Option<(Attempt, Note)>,
+    last_failure: Option<(Attempt, Note)>,
     /// Where the server stopped applying, and why.
-    halted: Option<(Position, Note)>,
-    joining: Joining,
+    applier_error: Option<(Position, Note)>,
+    joining: JoinState,
 }
 
 /// The progress of a server's first connection to a primary. After a long absence, it may need a clone instead.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Joining {
+enum JoinState {
     #[default]
     Untried,
     Requested,
@@ -72,11 +72,11 @@ enum Attempt {
 
 /// A period of continuous replication from one source.
 #[derive(Clone, Debug)]
-struct Streak {
+struct ReplicationPeriod {
     source: String,
     since: Duration,
     /// Since when the server has received nothing.
-    paused: Option<Duration>,
+    paused_since: Option<Duration>,
 }
 
 /// The replication state, in one probe, of a server that should follow the current primary.
@@ -85,43 +85,43 @@ pub enum ReplicationState<'a> {
     From(&'a str),
     /// The applier runs, but the server is not receiving.
     Paused(&'a str),
-    No,
+    NotReplicating,
 }
 
 impl Observations {
-    pub fn reads_etcd(&self, now: Duration) -> bool {
+    pub fn is_etcd_reachable(&self, now: Duration) -> bool {
         self.last_etcd_read.is_some_and(|at| now.saturating_sub(at) <= MAX_VIEW_AGE)
     }
 
     /// Records a probe's replication state and lag.
     pub fn record_probe(&mut self, at: Duration, replication_state: ReplicationState<'_>, lag: Option<Duration>) {
-        self.seen = at;
+        self.probed_at = at;
         self.lag = lag;
-        self.unconnected =
-            matches!(replication_state, ReplicationState::Paused(_)).then(|| self.unconnected.unwrap_or(at));
+        self.disconnected_since =
+            matches!(replication_state, ReplicationState::Paused(_)).then(|| self.disconnected_since.unwrap_or(at));
         let (ReplicationState::From(source) | ReplicationState::Paused(source)) = replication_state else {
-            self.streak = None;
+            self.period = None;
             return;
         };
-        let period = self.streak.take().filter(|period| period.source == source);
-        let period =
-            period.filter(|period| period.paused.is_none_or(|since| at.saturating_sub(since) <= MAX_RECONNECT_GAP));
-        self.streak = match replication_state {
+        let period = self.period.take().filter(|period| period.source == source);
+        let period = period
+            .filter(|period| period.paused_since.is_none_or(|since| at.saturating_sub(since) <= MAX_RECONNECT_GAP));
+        self.period = match replication_state {
             ReplicationState::From(_) => {
                 let since = period.map_or(at, |period| period.since);
                 if at.saturating_sub(since) >= ACCEPTANCE_DELAY {
-                    self.joining = Joining::Accepted;
+                    self.joining = JoinState::Accepted;
                 }
-                Some(Streak { source: source.to_owned(), since, paused: None })
+                Some(ReplicationPeriod { source: source.to_owned(), since, paused_since: None })
             }
-            _ => period.map(|period| Streak { paused: period.paused.or(Some(at)), ..period }),
+            _ => period.map(|period| ReplicationPeriod { paused_since: period.paused_since.or(Some(at)), ..period }),
         };
     }
 
     /// Records the primary's reported position and this server's received position; `None` if it does not follow.
     pub fn record_positions(&mut self, now: Duration, positions: Option<(&Position, Position)>) {
-        self.awaited = positions.and_then(|(reported, received)| {
-            let awaited = self.awaited.take().filter(|(position, _)| !received.covers(position));
+        self.pending_position = positions.and_then(|(reported, received)| {
+            let awaited = self.pending_position.take().filter(|(position, _)| !received.covers(position));
             awaited.or_else(|| (!received.covers(reported)).then(|| (reported.clone(), now)))
         });
     }
@@ -129,14 +129,14 @@ impl Observations {
     /// Records the applied position, and the applier's error if it has stopped. The error is kept until the position
     /// advances, because the applier is restarted every second and looks healthy until it fails again.
     pub fn record_applied(&mut self, written: &Position, halted: Option<Note>) {
-        let before = self.halted.take().filter(|(at, _)| at == written);
-        self.halted = halted.map(|why| (written.clone(), why)).or(before);
+        let before = self.applier_error.take().filter(|(at, _)| at == written);
+        self.applier_error = halted.map(|why| (written.clone(), why)).or(before);
     }
 
     /// Records the outcome of a task on the server.
     pub fn record_task(&mut self, task: &Task, ended: TaskOutcome, error: Option<Note>) {
-        if matches!(task, Task::Follow(_)) && self.joining == Joining::Untried {
-            self.joining = Joining::Requested;
+        if matches!(task, Task::Follow(_)) && self.joining == JoinState::Untried {
+            self.joining = JoinState::Requested;
         }
         let attempt = match (task, ended) {
             (Task::Start(_), TaskOutcome::RecoveryFailed) => Attempt::Recovery,
@@ -144,38 +144,39 @@ impl Observations {
             (Task::Rebuild(_), _) => Attempt::Copy,
             _ => return,
         };
-        self.failed = error.map(|error| (attempt, error));
+        self.last_failure = error.map(|error| (attempt, error));
     }
 
     /// The lag behind the primary, if known. The server's own value is zero once it has applied all that it received,
     /// even if it can receive nothing more, as with a full disk.
     fn effective_lag(&self) -> Option<Duration> {
-        let awaited = self.awaited.as_ref().map_or(Duration::ZERO, |(_, since)| self.seen.saturating_sub(*since));
+        let awaited =
+            self.pending_position.as_ref().map_or(Duration::ZERO, |(_, since)| self.probed_at.saturating_sub(*since));
         self.lag.map(|lag| lag.max(awaited))
     }
 
-    fn is_cut_off(&self) -> bool {
-        self.unconnected.is_some_and(|since| self.seen.saturating_sub(since) > CUT_OFF_THRESHOLD)
+    fn is_disconnected(&self) -> bool {
+        self.disconnected_since.is_some_and(|since| self.probed_at.saturating_sub(since) > DISCONNECTED_THRESHOLD)
     }
 
     fn may_be_refused(&self) -> bool {
-        self.joining == Joining::Requested && self.awaited.is_some()
+        self.joining == JoinState::Requested && self.pending_position.is_some()
     }
 
     /// Why the server does not replicate although its replication threads are running.
     fn replication_error(&self, node: &Node) -> Option<Note> {
-        let halted = self.halted.as_ref().map(|(_, why)| why.clone());
-        let unreached = source(node).filter(|_| self.is_cut_off());
+        let halted = self.applier_error.as_ref().map(|(_, why)| why.clone());
+        let unreached = source(node).filter(|_| self.is_disconnected());
         halted.or_else(|| unreached.map(|source| Note::new("replication-not-receiving").with("leader", &source.host)))
     }
 
     fn is_steady(&self) -> bool {
-        self.streak.as_ref().is_some_and(|streak| self.seen.saturating_sub(streak.since) >= MIN_STEADY_DURATION)
+        self.period.as_ref().is_some_and(|streak| self.probed_at.saturating_sub(streak.since) >= MIN_STEADY_DURATION)
     }
 }
 
 /// The result for the `database` verdict: whether this host is the writable primary.
-pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration) -> Answer {
+pub fn probe_round(node: &Node, me: &str, observations: &Observations, now: Duration) -> ProbeRound {
     let state = node.state();
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str());
     let (ok, until, note) = match &state {
@@ -184,7 +185,7 @@ pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration)
         }
         _ => (false, None, Some(not_primary_reason(node, leader, me))),
     };
-    let follows = follows(node) && observations.replication_error(node).is_none();
+    let follows = is_following(node) && observations.replication_error(node).is_none();
     let blocked = awaits_replica(node, now).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
     let report = ProbeReport {
         component: "replication".to_owned(),
@@ -194,7 +195,7 @@ pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration)
         readings: BTreeMap::from_iter(blocked),
         took_ms: 0,
     };
-    Answer { ok, note, until, reports: vec![report], gauges: gauges(node, me, observations) }
+    ProbeRound { ok, note, expires_at: until, reports: vec![report], gauges: gauges(node, me, observations) }
 }
 
 /// Whether commits have waited for an acknowledgement for so long that the history counts the database as down.
@@ -211,8 +212,8 @@ fn not_primary_reason(node: &Node, leader: Option<&str>, me: &str) -> Note {
 }
 
 /// Whether the server replicates from the current primary, with both the I/O and the SQL thread.
-pub fn follows(node: &Node) -> bool {
-    source(node).is_some_and(|s| s.io)
+pub fn is_following(node: &Node) -> bool {
+    source(node).is_some_and(|s| s.io_running)
 }
 
 /// The replication state in the last probe, given the server's reported lag; `None` if the server was unresponsive.
@@ -221,21 +222,21 @@ pub fn replication_state(node: &Node, lag: Option<Duration>) -> Option<Replicati
         return None;
     }
     Some(match source(node) {
-        Some(source) if source.io && lag.is_some() => ReplicationState::From(&source.host),
+        Some(source) if source.io_running && lag.is_some() => ReplicationState::From(&source.host),
         Some(source) => ReplicationState::Paused(&source.host),
-        None => ReplicationState::No,
+        None => ReplicationState::NotReplicating,
     })
 }
 
 /// The server's source, if that is the current primary and its transactions are being applied.
 fn source(node: &Node) -> Option<&Source> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
-    let primary = owner(view);
-    up.source.as_ref().filter(|s| primary == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
+    let primary = lease_holder(view);
+    up.source.as_ref().filter(|s| primary == Some(s.host.as_str()) && s.sql_running && !s.diverged && !s.rows_differ)
 }
 
 /// The lease holder, if the record is of its epoch and its log is not broken.
-fn owner(view: &EtcdFacts) -> Option<&str> {
+fn lease_holder(view: &EtcdFacts) -> Option<&str> {
     let (leader, record) = (view.leader.as_ref()?, view.current_record()?);
     (leader.epoch == record.epoch && record.log_broken_at.is_none()).then_some(leader.host.as_str())
 }
@@ -243,16 +244,16 @@ fn owner(view: &EtcdFacts) -> Option<&str> {
 /// The primary's reported position and this host's received position, if this host follows the primary.
 pub fn positions(node: &Node) -> Option<(&Position, Position)> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
-    let source = up.source.as_ref().filter(|_| follows(node))?;
+    let source = up.source.as_ref().filter(|_| is_following(node))?;
     Some((&view.report(&source.host)?.applied, source.received.clone().max_per_domain(&up.written)))
 }
 
 /// This host's lag behind the current primary; `None` if it does not follow it, or not yet for long enough. A briefly
 /// unresponsive server keeps its last lag.
-pub fn following(node: &Node, observations: &Observations) -> Option<Following> {
-    let (period, primary) = (observations.streak.as_ref()?, owner(node.view()?)?);
+pub fn lag_sample(node: &Node, observations: &Observations) -> Option<LagSample> {
+    let (period, primary) = (observations.period.as_ref()?, lease_holder(node.view()?)?);
     let lag = observations.effective_lag().filter(|_| observations.is_steady() && period.source == primary)?;
-    Some(Following { lag, at: observations.seen })
+    Some(LagSample { lag, at: observations.probed_at })
 }
 
 fn gauges(node: &Node, me: &str, observations: &Observations) -> BTreeMap<&'static str, u64> {
@@ -261,11 +262,11 @@ fn gauges(node: &Node, me: &str, observations: &Observations) -> BTreeMap<&'stat
     gauges.insert("quorate_replication_primary", u64::from(primary));
     gauges.insert(
         "quorate_replication_following",
-        u64::from(follows(node) && observations.replication_error(node).is_none()),
+        u64::from(is_following(node) && observations.replication_error(node).is_none()),
     );
     gauges.insert("quorate_replication_writes_blocked", u64::from(observations.blocked.is_some()));
     let diverged = observations
-        .halted
+        .applier_error
         .as_ref()
         .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT, wire_db::SKIPPED].contains(&why.code.as_str()));
     gauges.insert("quorate_replication_diverged", u64::from(diverged));
@@ -297,7 +298,7 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
         state,
         why,
         asynchronous,
-        coordinated: observations.reads_etcd(now),
+        coordinated: observations.is_etcd_reachable(now),
         failsafe: node.is_confirmed_by_peers(now),
         blocked: observations.blocked.clone(),
         pausable: true,
@@ -311,7 +312,7 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
             primary: r.primary.host.clone(),
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),
         }),
-        server: server(node, observations),
+        server: server_status(node, observations),
         trouble: service_error(node, me, observations),
         writes_stalled: node.commit_wait(now) >= STALLED_THRESHOLD,
         ..wire_db::Status::default()
@@ -333,7 +334,7 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     }
     if let Some(record) =
         node.view().and_then(EtcdFacts::current_record).filter(|record| record.log_broken_at.is_some())
-        && (record.primary.host != me || observations.failed.is_none())
+        && (record.primary.host != me || observations.last_failure.is_none())
     {
         return Some(Note::new("replication-log-broken").with("host", &record.primary.host));
     }
@@ -344,13 +345,14 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
     // The clone's note replaces that of a failed start, which it repairs. The other failures' notes already mention the
     // clone.
-    let explains_copy = retries_copy && matches!(observations.failed, Some((Attempt::Copy | Attempt::Recovery, _)));
+    let explains_copy =
+        retries_copy && matches!(observations.last_failure, Some((Attempt::Copy | Attempt::Recovery, _)));
     if let Some(source) = node.clone_source().filter(|_| !explains_copy) {
         return Some(Note::new(wire::COPYING).with("leader", source));
     }
-    let Some((attempt, error)) = &observations.failed else { return observations.replication_error(node) };
+    let Some((attempt, error)) = &observations.last_failure else { return observations.replication_error(node) };
     let up = matches!(node.local().map(|s| &s.server), Some(Server::Up(_)));
-    if follows(node) || (up && !(*attempt == Attempt::Copy && retries_copy)) {
+    if is_following(node) || (up && !(*attempt == Attempt::Copy && retries_copy)) {
         return observations.replication_error(node);
     }
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str()).filter(|host| *host != me);
@@ -365,7 +367,7 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     Some(Note::new(code).with("host", me).with("leader", leader.unwrap_or("-")).with("error", server_error))
 }
 
-fn server(node: &Node, observations: &Observations) -> wire_db::Server {
+fn server_status(node: &Node, observations: &Observations) -> wire_db::Server {
     let Some(Server::Up(up)) = node.local().map(|s| &s.server) else { return wire_db::Server::default() };
     let source = up.source.as_ref();
     wire_db::Server {
@@ -373,8 +375,8 @@ fn server(node: &Node, observations: &Observations) -> wire_db::Server {
         instance: up.instance.clone(),
         writable: up.writable,
         source: source.map(|s| s.host.clone()),
-        io: source.is_some_and(|s| s.io) && !observations.is_cut_off() && !observations.may_be_refused(),
-        sql: source.is_some_and(|s| s.sql) && observations.halted.is_none(),
+        io: source.is_some_and(|s| s.io_running) && !observations.is_disconnected() && !observations.may_be_refused(),
+        sql: source.is_some_and(|s| s.sql_running) && observations.applier_error.is_none(),
         position: up.written.to_string(),
         received: source.map(|s| s.received.to_string()).unwrap_or_default(),
         lag_ms: observations.effective_lag().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
@@ -400,7 +402,7 @@ mod tests {
         assert!(probe(2000, a));
         // The applier is restarted every second, and fails again.
         let again: Vec<bool> =
-            (11..30).map(|i| probe(i * 200, if i % 5 == 0 { ReplicationState::No } else { a })).collect();
+            (11..30).map(|i| probe(i * 200, if i % 5 == 0 { ReplicationState::NotReplicating } else { a })).collect();
         assert!(again[..4].iter().all(|steady| *steady));
         assert!(!again[4..].iter().any(|steady| *steady), "{again:?}");
     }
@@ -424,7 +426,7 @@ mod tests {
     #[test]
     fn a_lagging_replica_is_unconfirmed_until_the_acceptance_delay_has_passed() {
         let mut observations =
-            Observations { awaited: Some((Position::default(), Duration::ZERO)), ..Observations::default() };
+            Observations { pending_position: Some((Position::default(), Duration::ZERO)), ..Observations::default() };
         let mut follow = |ms| {
             observations.record_task(&Task::Follow("a".to_owned()), TaskOutcome::Done, None);
             observations.record_probe(Duration::from_millis(ms), ReplicationState::From("a"), None);
@@ -438,7 +440,7 @@ mod tests {
         let mut observations = Observations::default();
         let mut probe = |seconds, replication_state| {
             observations.record_probe(Duration::from_secs(seconds), replication_state, None);
-            observations.is_cut_off()
+            observations.is_disconnected()
         };
         let (connected, trying) = (ReplicationState::From("a"), ReplicationState::Paused("a"));
         assert_eq!(
@@ -446,7 +448,7 @@ mod tests {
             [false, false, false, true]
         );
         assert_eq!(
-            [probe(8, connected), probe(9, trying), probe(20, ReplicationState::No), probe(21, trying)],
+            [probe(8, connected), probe(9, trying), probe(20, ReplicationState::NotReplicating), probe(21, trying)],
             [false; 4]
         );
     }
@@ -456,7 +458,7 @@ mod tests {
         let mut observations = Observations::default();
         let mut probe = |written, fails: bool| {
             observations.record_applied(&Position::at(1, written), fails.then(|| Note::new("replication-apply-fails")));
-            observations.halted.is_some()
+            observations.applier_error.is_some()
         };
         assert_eq!([probe(7, false), probe(7, true), probe(7, false), probe(8, false)], [false, true, true, false]);
     }

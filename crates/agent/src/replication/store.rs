@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use failover::{EtcdFacts, Leader, RecordUpdate, Report, WriteOutcome};
-use host_etcd::{Access, Change, Client, Compare, EndpointPreference, EtcdError, Range, Swap, Txn};
+use host_etcd::{Change, Client, Compare, EndpointPreference, EtcdAccess, EtcdError, Range, Txn, TxnOutcome};
 use serde::{Deserialize, Serialize};
 
-const PREFIX: &str = wire::database::replication::KEYS;
-const LEADER: &str = "quorate/database/leader";
-const RECORD: &str = wire::database::replication::RECORD_KEY;
-const HOSTS: &str = wire::database::replication::REPORT_KEYS;
+const PREFIX: &str = wire::database::replication::KEY_PREFIX;
+const LEADER_KEY: &str = "quorate/database/leader";
+const RECORD_KEY: &str = wire::database::replication::RECORD_KEY;
+const REPORT_KEY_PREFIX: &str = wire::database::replication::REPORT_KEYS;
 
 /// Longer than an etcd leader election usually takes.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -27,11 +27,11 @@ struct LeaderValue {
 
 /// A connection to etcd for one kind of work. Certificates are read when they are first needed.
 pub struct Store {
-    access: Access,
+    access: EtcdAccess,
     endpoint_order: EndpointPreference,
     client: Option<Client>,
     /// The ID of the etcd cluster that last replied. A restored etcd has a different one.
-    cluster: String,
+    cluster_id: String,
     /// How long the last report took.
     report_latency: Duration,
 }
@@ -46,12 +46,12 @@ pub struct Claim {
 
 impl Store {
     /// Does not connect yet.
-    pub fn new(access: Access, endpoint_order: &EndpointPreference) -> Self {
+    pub fn new(access: EtcdAccess, endpoint_order: &EndpointPreference) -> Self {
         Self {
             access,
             endpoint_order: endpoint_order.clone(),
             client: None,
-            cluster: String::new(),
+            cluster_id: String::new(),
             report_latency: Duration::ZERO,
         }
     }
@@ -64,14 +64,14 @@ impl Store {
     }
 
     /// The ID of the etcd cluster that supplied the last view.
-    pub fn cluster(&self) -> &str {
-        &self.cluster
+    pub fn cluster_id(&self) -> &str {
+        &self.cluster_id
     }
 
     /// Reads the whole state at one revision.
-    pub fn view(&mut self) -> Result<EtcdFacts, EtcdError> {
+    pub fn read_facts(&mut self) -> Result<EtcdFacts, EtcdError> {
         let range = self.client()?.range(PREFIX, Instant::now() + READ_TIMEOUT)?;
-        self.cluster.clone_from(&range.cluster);
+        self.cluster_id.clone_from(&range.cluster);
         parse(&range).map_err(|key| EtcdError::Indeterminate(format!("cannot parse the value of etcd key {key}")))
     }
 
@@ -79,8 +79,8 @@ impl Store {
     /// before this returns.
     pub fn claim(&mut self, host: &str, record_revision: u64, ttl: Duration) -> Claim {
         let compares = vec![
-            Compare::Created { key: LEADER.to_owned(), revision: 0 },
-            Compare::Modified { key: RECORD.to_owned(), revision: record_revision },
+            Compare::Created { key: LEADER_KEY.to_owned(), revision: 0 },
+            Compare::Modified { key: RECORD_KEY.to_owned(), revision: record_revision },
         ];
         let claim = self.put_leader(host, ttl, compares);
         if claim.stored == WriteOutcome::Unknown {
@@ -92,7 +92,7 @@ impl Store {
 
     /// Moves this host's leader key to a new lease, and returns that lease. The epoch does not change.
     pub fn replace_lease(&mut self, host: &str, epoch: u64, ttl: Duration) -> Option<u64> {
-        let claim = self.put_leader(host, ttl, vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }]);
+        let claim = self.put_leader(host, ttl, vec![Compare::Created { key: LEADER_KEY.to_owned(), revision: epoch }]);
         matches!(claim.stored, WriteOutcome::Done(_)).then_some(claim.lease)
     }
 
@@ -107,17 +107,18 @@ impl Store {
             }
         };
         let value = json(&LeaderValue { host: host.to_owned() });
-        let txn = Txn { compares, changes: vec![Change::Put { key: LEADER.to_owned(), value, lease: Some(lease) }] };
-        let stored = self.change(&txn, deadline);
+        let txn =
+            Txn { compares, changes: vec![Change::Put { key: LEADER_KEY.to_owned(), value, lease: Some(lease) }] };
+        let stored = self.commit(&txn, deadline);
         if stored == WriteOutcome::Refused {
             self.revoke(lease);
         }
         Claim { stored, lease }
     }
 
-    pub fn amend(&mut self, update: &RecordUpdate) -> WriteOutcome {
-        let txn = amendment_txn(update);
-        self.change(&txn, Instant::now() + WRITE_TIMEOUT)
+    pub fn update_record(&mut self, update: &RecordUpdate) -> WriteOutcome {
+        let txn = record_update_txn(update);
+        self.commit(&txn, Instant::now() + WRITE_TIMEOUT)
     }
 
     /// Writes a host's report if the previous one is still at `expected_revision`. With `record`, the record must also
@@ -129,19 +130,19 @@ impl Store {
         expected_revision: u64,
         record: Option<u64>,
     ) -> WriteOutcome {
-        let key = format!("{HOSTS}{host}");
+        let key = format!("{REPORT_KEY_PREFIX}{host}");
         let mut compares = vec![Compare::Modified { key: key.clone(), revision: expected_revision }];
-        compares.extend(record.map(|revision| Compare::Modified { key: RECORD.to_owned(), revision }));
+        compares.extend(record.map(|revision| Compare::Modified { key: RECORD_KEY.to_owned(), revision }));
         let txn = Txn { compares, changes: vec![Change::Put { key, value: json(report), lease: None }] };
         let sent = Instant::now();
-        let stored = self.change(&txn, sent + report_timeout(self.report_latency));
+        let stored = self.commit(&txn, sent + report_timeout(self.report_latency));
         self.report_latency = sent.elapsed();
         stored
     }
 
     /// Deletes the leader key of an epoch, and revokes its lease if the ID is known.
     pub fn release(&mut self, epoch: u64, lease: Option<u64>) {
-        self.change(&leader_deletion(epoch, &BTreeMap::new()), Instant::now() + WRITE_TIMEOUT);
+        self.commit(&leader_deletion(epoch, &BTreeMap::new()), Instant::now() + WRITE_TIMEOUT);
         if let Some(lease) = lease {
             self.revoke(lease);
         }
@@ -149,7 +150,7 @@ impl Store {
 
     /// Deletes another host's leader key, unless one of these reports has changed.
     pub fn depose(&mut self, epoch: u64, unchanged: &BTreeMap<String, u64>) {
-        if let WriteOutcome::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
+        if let WriteOutcome::Done(_) = self.commit(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
             tracing::warn!(epoch, "deposed the primary, which sent no heartbeat for the duration of its lease");
         }
     }
@@ -165,10 +166,10 @@ impl Store {
         }
     }
 
-    fn change(&mut self, txn: &Txn, deadline: Instant) -> WriteOutcome {
+    fn commit(&mut self, txn: &Txn, deadline: Instant) -> WriteOutcome {
         match self.client().and_then(|client| client.txn(txn, deadline)) {
-            Ok(Swap::Done(revision)) => WriteOutcome::Done(revision),
-            Ok(Swap::Changed) => WriteOutcome::Refused,
+            Ok(TxnOutcome::Committed(revision)) => WriteOutcome::Done(revision),
+            Ok(TxnOutcome::CompareFailed) => WriteOutcome::Refused,
             Err(error) => {
                 tracing::warn!(trouble = %error, "cannot update the replication state in etcd");
                 if error.is_not_applied() { WriteOutcome::Refused } else { WriteOutcome::Unknown }
@@ -182,22 +183,22 @@ fn report_timeout(previous_latency: Duration) -> Duration {
 }
 
 fn reports_unchanged(revisions: &BTreeMap<String, u64>) -> impl Iterator<Item = Compare> {
-    revisions.iter().map(|(host, at)| Compare::Modified { key: format!("{HOSTS}{host}"), revision: *at })
+    revisions.iter().map(|(host, at)| Compare::Modified { key: format!("{REPORT_KEY_PREFIX}{host}"), revision: *at })
 }
 
 fn leader_deletion(epoch: u64, unchanged: &BTreeMap<String, u64>) -> Txn {
-    let mut compares = vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }];
+    let mut compares = vec![Compare::Created { key: LEADER_KEY.to_owned(), revision: epoch }];
     compares.extend(reports_unchanged(unchanged));
-    Txn { compares, changes: vec![Change::Delete { key: LEADER.to_owned() }] }
+    Txn { compares, changes: vec![Change::Delete { key: LEADER_KEY.to_owned() }] }
 }
 
-fn amendment_txn(RecordUpdate { record, expected_revision, epoch, unchanged }: &RecordUpdate) -> Txn {
+fn record_update_txn(RecordUpdate { record, expected_revision, epoch, unchanged }: &RecordUpdate) -> Txn {
     let mut compares = vec![
-        Compare::Modified { key: RECORD.to_owned(), revision: *expected_revision },
-        Compare::Created { key: LEADER.to_owned(), revision: epoch.unwrap_or(0) },
+        Compare::Modified { key: RECORD_KEY.to_owned(), revision: *expected_revision },
+        Compare::Created { key: LEADER_KEY.to_owned(), revision: epoch.unwrap_or(0) },
     ];
     compares.extend(reports_unchanged(unchanged));
-    Txn { compares, changes: vec![Change::Put { key: RECORD.to_owned(), value: json(record), lease: None }] }
+    Txn { compares, changes: vec![Change::Put { key: RECORD_KEY.to_owned(), value: json(record), lease: None }] }
 }
 
 fn json(value: &impl Serialize) -> Vec<u8> {
@@ -210,12 +211,12 @@ fn parse(range: &Range) -> Result<EtcdFacts, String> {
     let mut view = EtcdFacts { revision: range.revision, ..EtcdFacts::default() };
     for entry in &range.entries {
         let invalid_key = |_| entry.key.clone();
-        if entry.key == LEADER {
+        if entry.key == LEADER_KEY {
             let LeaderValue { host } = serde_json::from_slice(&entry.value).map_err(invalid_key)?;
             view.leader = Some(Leader { host, epoch: entry.create_revision });
-        } else if entry.key == RECORD {
+        } else if entry.key == RECORD_KEY {
             view.record = Some((serde_json::from_slice(&entry.value).map_err(invalid_key)?, entry.mod_revision));
-        } else if let Some(host) = entry.key.strip_prefix(HOSTS) {
+        } else if let Some(host) = entry.key.strip_prefix(REPORT_KEY_PREFIX) {
             let report = serde_json::from_slice(&entry.value).map_err(invalid_key)?;
             view.reports.insert(host.to_owned(), (report, entry.mod_revision));
         }
@@ -273,12 +274,12 @@ mod tests {
     #[test]
     fn a_takeover_transaction_compares_the_epoch_and_both_report_revisions() {
         let txn = leader_deletion(7, &[("a".to_owned(), 20), ("b".to_owned(), 23)].into());
-        let report = |host: &str, revision| Compare::Modified { key: format!("{HOSTS}{host}"), revision };
+        let report = |host: &str, revision| Compare::Modified { key: format!("{REPORT_KEY_PREFIX}{host}"), revision };
         assert_eq!(
             txn.compares,
-            [Compare::Created { key: LEADER.into(), revision: 7 }, report("a", 20), report("b", 23)]
+            [Compare::Created { key: LEADER_KEY.into(), revision: 7 }, report("a", 20), report("b", 23)]
         );
-        assert_eq!(txn.changes, [Change::Delete { key: LEADER.into() }]);
+        assert_eq!(txn.changes, [Change::Delete { key: LEADER_KEY.into() }]);
     }
 
     #[test]
@@ -290,19 +291,24 @@ mod tests {
     #[test]
     fn a_record_update_compares_the_record_the_epoch_and_the_reports() {
         let unchanged = [("b".to_owned(), 0), ("c".to_owned(), 5)].into();
-        let txn = amendment_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: Some(7), unchanged });
+        let txn =
+            record_update_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: Some(7), unchanged });
         let modified = |key: &str, revision| Compare::Modified { key: format!("quorate/database/{key}"), revision };
         assert_eq!(
             txn.compares,
             [
                 modified("record", 9),
-                Compare::Created { key: LEADER.into(), revision: 7 },
+                Compare::Created { key: LEADER_KEY.into(), revision: 7 },
                 modified("hosts/b", 0),
                 modified("hosts/c", 5),
             ]
         );
-        let forced =
-            amendment_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: None, unchanged: [].into() });
-        assert_eq!(forced.compares[1], Compare::Created { key: LEADER.into(), revision: 0 });
+        let forced = record_update_txn(&RecordUpdate {
+            record: record(),
+            expected_revision: 9,
+            epoch: None,
+            unchanged: [].into(),
+        });
+        assert_eq!(forced.compares[1], Compare::Created { key: LEADER_KEY.into(), revision: 0 });
     }
 }

@@ -12,7 +12,7 @@ use host_database::replication::{
     COMPONENT, Inspection, Inspector, Site, close_dead_connections, close_stale_connections,
 };
 use host_system::clock;
-use host_system::processes::{bytes_written, observe};
+use host_system::processes::{bytes_written, watch_unit};
 use wire::Note;
 use wire::database::replication::BOOTSTRAP_FLAG;
 
@@ -34,13 +34,13 @@ const BLOCKED_THRESHOLD: Duration = Duration::from_secs(3);
 
 /// A polling interval that other threads can change or cut short.
 #[derive(Clone)]
-pub struct Pace {
+pub struct PollTimer {
     interval: Arc<AtomicU64>,
     reconnects: Arc<AtomicU64>,
     waker: SyncSender<()>,
 }
 
-impl Pace {
+impl PollTimer {
     /// Also returns the receiver of the wakeups, for the polling thread.
     pub fn new(interval: Duration) -> (Self, Receiver<()>) {
         let (waker, wakeups) = sync_channel(1);
@@ -48,7 +48,7 @@ impl Pace {
     }
 
     /// Sets the interval. A shorter one takes effect at once.
-    pub fn set(&self, interval: Duration) {
+    pub fn set_interval(&self, interval: Duration) {
         let before = self.interval.swap(millis(interval), Ordering::Relaxed);
         if before > millis(interval) {
             self.wake();
@@ -82,22 +82,22 @@ fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-pub fn store(mut store: Store, inbox: Inbox, timer: Pace, wakeups: Receiver<()>) -> Result<(), Error> {
+pub fn start_etcd_poller(mut store: Store, inbox: Inbox, timer: PollTimer, wakeups: Receiver<()>) -> Result<(), Error> {
     worker::start("store-view", move || {
         let (mut is_reachable, mut flag_seen, mut last) = (true, None, None);
         loop {
             let as_of = clock::now();
-            match store.view() {
+            match store.read_facts() {
                 Ok(view) => {
                     if !is_reachable {
                         tracing::info!("etcd is reachable again");
                     }
                     is_reachable = true;
-                    let seen = (store.cluster().to_owned(), view.revision);
+                    let seen = (store.cluster_id().to_owned(), view.revision);
                     restart_if_restored(last.as_ref(), &seen);
                     last = Some(seen);
                     let exists = view.record.is_some();
-                    inbox.event(Event::EtcdFacts { view, as_of });
+                    inbox.send_event(Event::EtcdFacts { view, as_of });
                     check_bootstrap_flag(exists, &mut flag_seen, &inbox);
                 }
                 Err(error) => {
@@ -129,12 +129,12 @@ fn check_bootstrap_flag(record_exists: bool, flag_seen: &mut Option<SystemTime>,
         let _ = std::fs::remove_file(flag);
     } else if *flag_seen != Some(written) && written.elapsed().unwrap_or_default() < MAX_BOOTSTRAP_FLAG_AGE {
         *flag_seen = Some(written);
-        inbox.event(Event::Ordered(OperatorCommand::Bootstrap));
+        inbox.send_event(Event::Command(OperatorCommand::Bootstrap));
     }
 }
 
 /// Closes the sessions of a failed load balancer.
-pub fn orphans() -> Result<(), Error> {
+pub fn start_orphan_closer() -> Result<(), Error> {
     worker::start("orphans", || {
         let mut cached_session = None;
         loop {
@@ -150,18 +150,18 @@ pub fn orphans() -> Result<(), Error> {
 }
 
 /// Triggers a probe as soon as the server's processes start or exit.
-pub fn process(site: &Site, timer: Pace) -> Result<(), Error> {
+pub fn start_process_watcher(site: &Site, timer: PollTimer) -> Result<(), Error> {
     let unit = site.unit.clone();
-    worker::start("server-end", move || observe(&unit, || timer.wake()))
+    worker::start("server-end", move || watch_unit(&unit, || timer.wake()))
 }
 
 /// Starts the threads that probe the server and close the connections of dead replicas.
-pub fn server(
+pub fn start_server_prober(
     site: Site,
     mut inspector: Inspector,
     canary: Arc<Mutex<Canary>>,
     inbox: Inbox,
-    timer: Pace,
+    timer: PollTimer,
     wakeups: Receiver<()>,
 ) -> Result<(), Error> {
     let port = site.replication_port;
@@ -196,16 +196,16 @@ pub fn server(
             if let Server::Up(up) = &mut local.server {
                 // A lock on the heartbeat's own tables does not stop clients.
                 let has_advanced = std::mem::replace(&mut last_sequence, up.written.sequence()) != last_sequence;
-                client_committed = has_advanced && up.waiting == 0 && canary.waits_for_lock(now);
+                client_committed = has_advanced && up.waiting_commits == 0 && canary.waits_for_lock(now);
                 client_commit = if client_committed { now } else { client_commit };
                 (up.canary, last_reply, can_finish) = (canary.can_commit(now), now, !up.out_of_space);
             }
             let makes_progress =
-                progress.observe(now, canary.committed().unwrap_or(last_reply), bytes_written(&site.unit));
-            let commits = commits_while_silent(&local.server, as_of, canary.committed());
+                progress.observe(now, canary.last_commit().unwrap_or(last_reply), bytes_written(&site.unit));
+            let commits = commits_while_unresponsive(&local.server, as_of, canary.last_commit());
             local.busy = canary.waits_for_lock(now) || ((makes_progress || commits) && can_finish);
             let blocked =
-                canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED_THRESHOLD).and_then(|_| {
+                canary.last_commit().filter(|at| now >= client_commit.max(*at) + BLOCKED_THRESHOLD).and_then(|_| {
                     match canary.rejection() {
                         Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
                         None => local
@@ -213,7 +213,7 @@ pub fn server(
                             .then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy"))),
                     }
                 });
-            inbox.put(Input::ServerFacts {
+            inbox.send(Input::ServerFacts {
                 event: Event::ServerFacts { local, as_of },
                 lag,
                 halted,
@@ -226,7 +226,7 @@ pub fn server(
 }
 
 /// A long `PURGE BINARY LOGS` blocks the inspection that began at `as_of`, but not commits.
-fn commits_while_silent(server: &Server, as_of: Duration, last_commit: Option<Duration>) -> bool {
+fn commits_while_unresponsive(server: &Server, as_of: Duration, last_commit: Option<Duration>) -> bool {
     *server == Server::Unresponsive && last_commit.is_some_and(|at| at >= as_of)
 }
 
@@ -250,13 +250,13 @@ mod tests {
     #[test]
     fn an_unresponsive_server_is_busy_only_if_it_commits_during_the_probe() {
         let at = Duration::from_secs;
-        let is_busy = |last_commit| commits_while_silent(&Server::Unresponsive, at(5), last_commit);
+        let is_busy = |last_commit| commits_while_unresponsive(&Server::Unresponsive, at(5), last_commit);
         assert_eq!([Some(at(6)), Some(at(4)), None].map(is_busy), [true, false, false]);
     }
 
     #[test]
     fn blocked_commits_make_the_probe_reconnect_once_a_second() {
-        let (timer, _wakeups) = Pace::new(Duration::from_secs(1));
+        let (timer, _wakeups) = PollTimer::new(Duration::from_secs(1));
         let mut handled = 0;
         let mut should_reconnect = |waited| {
             timer.set_commit_wait(Duration::from_millis(waited));

@@ -9,18 +9,20 @@ use std::io::{self, Read, Write};
 use flate2::read::ZlibDecoder;
 
 use super::tokens::Quoting;
-use crate::window::{ENCRYPTION, FORMAT, GTID, GTID_LIST, Gtid, GtidPosition, HEADER, MAGIC, invalid_log};
+use crate::window::{
+    ENCRYPTION_EVENT, FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, Gtid, GtidPosition, HEADER_BYTES, MAGIC, invalid_log,
+};
 
-const QUERY: u8 = 2;
+const QUERY_EVENT: u8 = 2;
 /// A query event that was written with `log_bin_compress`.
-const COMPRESSED_QUERY: u8 = 165;
+const COMPRESSED_QUERY_EVENT: u8 = 165;
 /// The fields are: thread ID, duration, schema name length, error code and status variables length.
-const QUERY_HEADER: usize = 13;
-const CHECKSUM: usize = 4;
+const QUERY_HEADER_BYTES: usize = 13;
+const CHECKSUM_BYTES: usize = 4;
 /// The upper four bits of a GTID list's count are flags.
-const LIST_COUNT: u64 = (1 << 28) - 1;
+const LIST_COUNT_MASK: u64 = (1 << 28) - 1;
 /// The fields are: domain ID, server ID and sequence number.
-const LIST_ENTRY: usize = 16;
+const LIST_ENTRY_BYTES: usize = 16;
 /// Only this much of an event is examined. That is enough for a `DROP TABLE` of thousands of tables.
 const MAX_EXAMINED_BYTES: usize = 1 << 20;
 
@@ -58,7 +60,7 @@ pub(super) struct Scanner<F> {
     before: GtidPosition,
 }
 
-fn number(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
+fn read_le(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
     Some(bytes.get(from..from + length)?.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
 }
 
@@ -76,15 +78,17 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
     /// Examines the gathered bytes, or waits for more of the event.
     fn advance(&mut self) -> io::Result<()> {
         if self.has_magic {
-            let length = number(&self.event, 9, 4).and_then(|length| usize::try_from(length).ok());
-            let length = length.filter(|length| *length >= HEADER);
+            let length = read_le(&self.event, 9, 4).and_then(|length| usize::try_from(length).ok());
+            let length = length.filter(|length| *length >= HEADER_BYTES);
             let (length, kind) = length
                 .zip(self.event.get(4).copied())
                 .ok_or_else(|| invalid_log("an event is shorter than its header"))?;
             let wanted = match kind {
-                FORMAT | GTID_LIST | GTID | QUERY | COMPRESSED_QUERY => length.min(MAX_EXAMINED_BYTES),
-                ENCRYPTION => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
-                _ => HEADER,
+                FORMAT_EVENT | GTID_LIST_EVENT | GTID_EVENT | QUERY_EVENT | COMPRESSED_QUERY_EVENT => {
+                    length.min(MAX_EXAMINED_BYTES)
+                }
+                ENCRYPTION_EVENT => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
+                _ => HEADER_BYTES,
             };
             if self.event.len() < wanted {
                 self.needed = wanted;
@@ -96,42 +100,45 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
             return Err(invalid_log("the file is not a binary log"));
         }
         self.event.clear();
-        (self.has_magic, self.needed) = (true, HEADER);
+        (self.has_magic, self.needed) = (true, HEADER_BYTES);
         Ok(())
     }
 
     fn examine(&mut self, kind: u8, length: usize) -> Option<()> {
         let event = self.event.as_slice();
-        let read_u32 = |from| u32::try_from(number(event, from, 4)?).ok();
+        let read_u32 = |from| u32::try_from(read_le(event, from, 4)?).ok();
         match kind {
             // This event ends with the checksum algorithm and a checksum, even if the other events have none.
-            FORMAT => self.has_checksums = *event.get(length - CHECKSUM - 1)? == 1,
+            FORMAT_EVENT => self.has_checksums = *event.get(length - CHECKSUM_BYTES - 1)? == 1,
             // The state at the start of the log. Of a domain's servers, the one that wrote last is listed last.
-            GTID_LIST => {
-                for index in 0..usize::try_from(number(event, HEADER, 4)? & LIST_COUNT).ok()? {
-                    let at = HEADER + 4 + index * LIST_ENTRY;
+            GTID_LIST_EVENT => {
+                for index in 0..usize::try_from(read_le(event, HEADER_BYTES, 4)? & LIST_COUNT_MASK).ok()? {
+                    let at = HEADER_BYTES + 4 + index * LIST_ENTRY_BYTES;
                     let gtid =
-                        Gtid { domain: read_u32(at)?, server: read_u32(at + 4)?, number: number(event, at + 8, 8)? };
+                        Gtid { domain: read_u32(at)?, server: read_u32(at + 4)?, number: read_le(event, at + 8, 8)? };
                     self.before.insert(gtid.domain, gtid);
                 }
             }
-            GTID => {
-                let gtid =
-                    Gtid { domain: read_u32(HEADER + 8)?, server: read_u32(5)?, number: number(event, HEADER, 8)? };
+            GTID_EVENT => {
+                let gtid = Gtid {
+                    domain: read_u32(HEADER_BYTES + 8)?,
+                    server: read_u32(5)?,
+                    number: read_le(event, HEADER_BYTES, 8)?,
+                };
                 self.before.extend(self.transaction.map(|last| (last.gtid.domain, last.gtid)));
                 self.before.entry(gtid.domain).or_insert(gtid).number = gtid.number.saturating_sub(1);
                 self.transaction = Some(Transaction { at_s: read_u32(0)?.into(), gtid });
             }
-            QUERY | COMPRESSED_QUERY => {
+            QUERY_EVENT | COMPRESSED_QUERY_EVENT => {
                 let Some(transaction) = self.transaction else { return Some(()) };
-                let end = if self.has_checksums { length - CHECKSUM } else { length };
-                let body = event.get(HEADER..end.min(event.len()))?;
-                let variables_length = usize::try_from(number(body, 11, 2)?).ok()?;
-                let (variables, rest) = body.get(QUERY_HEADER..)?.split_at_checked(variables_length)?;
+                let end = if self.has_checksums { length - CHECKSUM_BYTES } else { length };
+                let body = event.get(HEADER_BYTES..end.min(event.len()))?;
+                let variables_length = usize::try_from(read_le(body, 11, 2)?).ok()?;
+                let (variables, rest) = body.get(QUERY_HEADER_BYTES..)?.split_at_checked(variables_length)?;
                 let (schema, rest) = rest.split_at_checked(usize::from(*body.get(8)?))?;
                 // The schema's name ends with a zero byte.
                 let logged = rest.get(1..)?;
-                let inflated = if kind == COMPRESSED_QUERY { Some(inflate(logged)?) } else { None };
+                let inflated = if kind == COMPRESSED_QUERY_EVENT { Some(inflate(logged)?) } else { None };
                 let sql = String::from_utf8_lossy(inflated.as_deref().unwrap_or(logged));
                 let schema = String::from_utf8_lossy(schema);
                 (self.on_query)(Query {
@@ -160,7 +167,7 @@ fn inflate(compressed: &[u8]) -> Option<Vec<u8>> {
 /// The server writes the flags (code 0, four bytes) first, and `sql_mode` (code 1, eight bytes) second.
 fn quoting(variables: &[u8]) -> Quoting {
     let mode = match variables {
-        [0, _, _, _, _, 1, mode @ ..] | [1, mode @ ..] => number(mode, 0, 8).unwrap_or(0),
+        [0, _, _, _, _, 1, mode @ ..] | [1, mode @ ..] => read_le(mode, 0, 8).unwrap_or(0),
         _ => 0,
     };
     Quoting { ansi_quotes: mode & ANSI_QUOTES != 0, no_backslash_escapes: mode & NO_BACKSLASH_ESCAPES != 0 }

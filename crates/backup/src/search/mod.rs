@@ -9,24 +9,24 @@ mod tokens;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
-use wire::backup::{FoundStatement, ListedBackup, Period, SearchFilter, SearchResult, Until};
+use wire::backup::{FoundStatement, ListedBackup, Period, RecoveryTarget, SearchFilter, SearchResult};
 
 use self::events::{Query, Scanner, Transaction};
 use self::statement::{Object, Statement};
-use crate::window::{Gtid, GtidPosition, is_past, position_text};
-use crate::{Binlog, Ownership, replay};
+use crate::window::{Gtid, GtidPosition, is_past_target, position_text};
+use crate::{Binlog, Ownership, select_binlogs};
 
 /// Keeps the result well within one message from a host.
 pub const MAX_MATCHES: usize = 1000;
 
 /// Quorate's restores create and drop these schemas themselves.
-const STAGING_SCHEMAS: [&str; 2] = ["quorate_loading_", "quorate_replaced_"];
+const STAGING_SCHEMA_PREFIXES: [&str; 2] = ["quorate_loading_", "quorate_replaced_"];
 /// The temporary triggers, views and events of restores and imports.
-const OWN_OBJECTS: [&str; 3] = ["quorate_guard_", "quorate_old_", "quorate_reset_zone"];
+const INTERNAL_OBJECT_PREFIXES: [&str; 3] = ["quorate_guard_", "quorate_old_", "quorate_reset_zone"];
 
 /// Identifies a statement across the logs of all hosts, and sorts by time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Key {
+struct MatchKey {
     at_s: i64,
     domain: u32,
     number: u64,
@@ -40,11 +40,11 @@ struct Match {
 }
 
 /// The latest matches. One more than the limit is kept, to know whether there are earlier ones.
-type Matches = BTreeMap<Key, Match>;
+type Matches = BTreeMap<MatchKey, Match>;
 
 /// Keeps the highest GTID sequence number per domain, because a Galera member's logs are current only for its own local
 /// domain. With a lower number, that member's backups would seem to be later than the statement.
-fn add_match(matches: &mut Matches, key: Key, Match { gtid, before }: Match) {
+fn add_match(matches: &mut Matches, key: MatchKey, Match { gtid, before }: Match) {
     let known = &mut matches.entry(key).or_insert(Match { gtid, before: GtidPosition::new() }).before;
     for (domain, last) in before {
         if known.get(&domain).is_none_or(|known| known.number < last.number) {
@@ -62,14 +62,14 @@ fn keep_latest(matches: &mut Matches, limit: usize) {
 /// The state of a search. Call [`Search::scan`] for each log of [`Search::order`] while [`Search::needs`] returns true.
 pub struct Search<'s> {
     filter: &'s SearchFilter,
-    own: Ownership<'s>,
+    ownership: Ownership<'s>,
     matches: Matches,
     searched: Vec<Period>,
 }
 
 impl<'s> Search<'s> {
     pub fn new(filter: &'s SearchFilter, ownership: Ownership<'s>) -> Self {
-        Self { filter, own: ownership, matches: Matches::new(), searched: vec![] }
+        Self { filter, ownership, matches: Matches::new(), searched: vec![] }
     }
 
     /// Newest first. The logs of all hosts are read, because each may lack transactions that its server received by a
@@ -99,12 +99,12 @@ impl<'s> Search<'s> {
         read: impl FnOnce(&mut dyn Write) -> Result<(), E>,
     ) -> Result<(), E> {
         let (filter, limit, mut found) = (self.filter, self.limit(), Matches::new());
-        let cluster = log.cluster.as_deref().or(self.own.cluster);
+        let cluster = log.cluster.as_deref().or(self.ownership.cluster);
         let mut scanner = Scanner::new(|query: Query<'_>| {
-            if let Some(statement) = matching(filter, &query) {
+            if let Some(statement) = matching_statement(filter, &query) {
                 let Transaction { at_s, gtid } = query.transaction;
                 let cluster = cluster.map(str::to_owned);
-                let key = Key { at_s, domain: gtid.domain, number: gtid.number, statement, cluster };
+                let key = MatchKey { at_s, domain: gtid.domain, number: gtid.number, statement, cluster };
                 found.insert(key, Match { gtid, before: query.before.clone() });
                 keep_latest(&mut found, limit);
             }
@@ -125,25 +125,25 @@ impl<'s> Search<'s> {
         if limited {
             self.matches.pop_first();
         }
-        let ownership = self.own;
-        let found = |(key, Match { gtid, before }): (Key, Match)| {
+        let ownership = self.ownership;
+        let found = |(key, Match { gtid, before }): (MatchKey, Match)| {
             let until = position_text(&before);
             FoundStatement {
                 at_s: key.at_s,
                 gtid: gtid.to_string(),
-                backup: base_backup(&key, &Until::Gtid(until.clone()), ownership, backups, logs),
+                backup: base_backup(&key, &RecoveryTarget::Gtid(until.clone()), ownership, backups, logs),
                 until,
                 of_another: key.cluster.as_deref() != ownership.cluster,
                 statement: key.statement,
             }
         };
-        let (statements, searched) = (self.matches.into_iter().map(found).collect(), merge(self.searched));
+        let (statements, searched) = (self.matches.into_iter().map(found).collect(), merge_periods(self.searched));
         SearchResult { statements, limited, searched, ..SearchResult::default() }
     }
 }
 
 /// The rebuilt statement, with only the objects that the filter selects.
-fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
+fn matching_statement(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
     let at_s = query.transaction.at_s;
     if filter.since_s.is_some_and(|since_s| at_s < since_s) || filter.before_s.is_some_and(|end_s| at_s >= end_s) {
         return None;
@@ -152,10 +152,12 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
     let selected = |object: &Object| {
         let in_schema = match &filter.schema {
             Some(schema) => same(schema, &object.schema),
-            None => !STAGING_SCHEMAS.iter().any(|prefix| object.schema.starts_with(prefix)),
+            None => !STAGING_SCHEMA_PREFIXES.iter().any(|prefix| object.schema.starts_with(prefix)),
         };
-        let is_internal =
-            object.name.as_ref().is_some_and(|name| OWN_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
+        let is_internal = object
+            .name
+            .as_ref()
+            .is_some_and(|name| INTERNAL_OBJECT_PREFIXES.iter().any(|prefix| name.starts_with(prefix)));
         // Dropping a schema drops every table in it.
         in_schema
             && !is_internal
@@ -168,18 +170,18 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
 
 /// The latest backup of the statement's cluster that precedes it, and whose logs reach it without a gap.
 fn base_backup(
-    key: &Key,
-    until: &Until,
+    key: &MatchKey,
+    until: &RecoveryTarget,
     ownership: Ownership<'_>,
     backups: &[ListedBackup],
     logs: &[Binlog],
 ) -> Option<String> {
     let usable = |backup: &&ListedBackup| {
         let record = &backup.record;
-        let precedes = record.ended_s <= key.at_s && !is_past(record, until);
+        let precedes = record.ended_s <= key.at_s && !is_past_target(record, until);
         let same_cluster = record.cluster.as_deref().or(ownership.cluster) == key.cluster.as_deref();
         let reaches = || {
-            let chain = replay(record, until, &ownership.logs_for(record, logs.to_vec())).unwrap_or_default();
+            let chain = select_binlogs(record, until, &ownership.logs_for(record, logs.to_vec())).unwrap_or_default();
             chain.last().is_some_and(|log| log.to_s >= key.at_s)
         };
         backup.failed.is_none() && same_cluster && precedes && reaches()
@@ -187,7 +189,7 @@ fn base_backup(
     backups.iter().rev().find(usable).map(|backup| backup.record.name.clone())
 }
 
-fn merge(mut periods: Vec<Period>) -> Vec<Period> {
+fn merge_periods(mut periods: Vec<Period>) -> Vec<Period> {
     periods.sort_by_key(|period| period.from_s);
     periods.dedup_by(|next, merged| {
         let touches = next.from_s <= merged.to_s;

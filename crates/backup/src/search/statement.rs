@@ -31,18 +31,18 @@ impl Statement {
     /// `None` for a statement that destroys no data. `schema` is the session's default schema.
     pub fn parse(sql: &str, schema: &str, quoting: Quoting) -> Option<Self> {
         let mut parser = Parser { tokens: Tokens::new(sql, quoting).peekable(), schema };
-        if parser.keyword("SET") {
-            parser.keyword("STATEMENT").then_some(())?;
+        if parser.accept_keyword("SET") {
+            parser.accept_keyword("STATEMENT").then_some(())?;
             parser.skip_past(|token| is_keyword(token, "FOR")).then_some(())?;
         }
-        match parser.one_of(&["DROP", "TRUNCATE", "CREATE", "ALTER"])? {
+        match parser.accept_one_of(&["DROP", "TRUNCATE", "CREATE", "ALTER"])? {
             "TRUNCATE" => {
-                parser.keyword("TABLE");
+                parser.accept_keyword("TABLE");
                 Some(Self { verb: "TRUNCATE TABLE".to_owned(), objects: vec![parser.object()?], clauses: vec![] })
             }
             "ALTER" => parser.alter(),
             // Replacing a view or a routine is how they are normally changed.
-            "CREATE" if parser.keyword("OR") && parser.keyword("REPLACE") => {
+            "CREATE" if parser.accept_keyword("OR") && parser.accept_keyword("REPLACE") => {
                 parser.objects("CREATE OR REPLACE", &["TABLE", "DATABASE", "SCHEMA"])
             }
             "DROP" => parser.objects(
@@ -78,21 +78,21 @@ struct Parser<'s> {
 }
 
 impl Parser<'_> {
-    fn keyword(&mut self, keyword: &str) -> bool {
+    fn accept_keyword(&mut self, keyword: &str) -> bool {
         self.tokens.next_if(|token| is_keyword(token, keyword)).is_some()
     }
 
-    fn one_of(&mut self, keywords: &[&'static str]) -> Option<&'static str> {
-        keywords.iter().copied().find(|keyword| self.keyword(keyword))
+    fn accept_one_of(&mut self, keywords: &[&'static str]) -> Option<&'static str> {
+        keywords.iter().copied().find(|keyword| self.accept_keyword(keyword))
     }
 
-    fn symbol(&mut self, symbol: char) -> bool {
+    fn accept_symbol(&mut self, symbol: char) -> bool {
         self.tokens.next_if_eq(&Token::Symbol(symbol)).is_some()
     }
 
     fn skip_if_exists(&mut self) {
-        if self.keyword("IF") {
-            self.keyword("EXISTS");
+        if self.accept_keyword("IF") {
+            self.accept_keyword("EXISTS");
         }
     }
 
@@ -118,7 +118,7 @@ impl Parser<'_> {
 
     fn object(&mut self) -> Option<Object> {
         let first = self.name()?;
-        Some(if self.symbol('.') {
+        Some(if self.accept_symbol('.') {
             Object { schema: first, name: Some(self.name()?) }
         } else {
             Object { schema: self.schema.to_owned(), name: Some(first) }
@@ -127,24 +127,24 @@ impl Parser<'_> {
 
     /// Parses one of `kinds` and a list of names. `TEMPORARY` is never among them, so temporary tables are ignored.
     fn objects(&mut self, verb: &str, kinds: &[&'static str]) -> Option<Statement> {
-        let kind = if self.keyword("TABLES") { "TABLE" } else { self.one_of(kinds)? };
+        let kind = if self.accept_keyword("TABLES") { "TABLE" } else { self.accept_one_of(kinds)? };
         self.skip_if_exists();
         let mut objects = vec![match kind {
             "DATABASE" | "SCHEMA" => Object { schema: self.name()?, name: None },
             _ => self.object()?,
         }];
-        while self.symbol(',') {
+        while self.accept_symbol(',') {
             objects.extend(self.object());
         }
         Some(Statement { verb: format!("{verb} {kind}"), objects, clauses: vec![] })
     }
 
     fn alter(&mut self) -> Option<Statement> {
-        while self.one_of(&["ONLINE", "IGNORE"]).is_some() {}
-        self.keyword("TABLE").then_some(())?;
+        while self.accept_one_of(&["ONLINE", "IGNORE"]).is_some() {}
+        self.accept_keyword("TABLE").then_some(())?;
         self.skip_if_exists();
         let objects = vec![self.object()?];
-        if self.one_of(&["WAIT", "NOWAIT"]) == Some("WAIT") {
+        if self.accept_one_of(&["WAIT", "NOWAIT"]) == Some("WAIT") {
             self.tokens.next();
         }
         let mut clauses = Vec::from_iter(self.clause());
@@ -156,26 +156,26 @@ impl Parser<'_> {
 
     /// Parses the beginning of a clause of `ALTER TABLE`, if it destroys data. Indexes and constraints hold no data.
     fn clause(&mut self) -> Option<String> {
-        let verb = self.one_of(&["DROP", "TRUNCATE"])?;
-        if self.keyword("PARTITION") {
+        let verb = self.accept_one_of(&["DROP", "TRUNCATE"])?;
+        if self.accept_keyword("PARTITION") {
             self.skip_if_exists();
-            if self.keyword("ALL") {
+            if self.accept_keyword("ALL") {
                 return Some(format!("{verb} PARTITION ALL"));
             }
             let mut names = vec![quote(&self.name()?)];
-            while self.symbol(',') {
+            while self.accept_symbol(',') {
                 names.extend(self.name().as_deref().map(quote));
             }
             return Some(format!("{verb} PARTITION {}", shorten(names.into_iter())));
         }
-        if self.one_of(&["INDEX", "KEY", "PRIMARY", "FOREIGN", "CONSTRAINT", "CHECK"]).is_some() {
+        if self.accept_one_of(&["INDEX", "KEY", "PRIMARY", "FOREIGN", "CONSTRAINT", "CHECK"]).is_some() {
             return None;
         }
-        self.keyword("COLUMN");
+        self.accept_keyword("COLUMN");
         self.skip_if_exists();
         // `PERIOD` and `SYSTEM` are not reserved, so only the next word distinguishes them from a column.
         let name = self.name()?;
-        match self.one_of(&["FOR", "VERSIONING"]) {
+        match self.accept_one_of(&["FOR", "VERSIONING"]) {
             Some("FOR") => None,
             Some(_) => Some("DROP SYSTEM VERSIONING".to_owned()),
             None => Some(format!("DROP COLUMN {}", quote(&name))),

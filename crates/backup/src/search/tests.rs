@@ -4,20 +4,20 @@ use flate2::write::ZlibEncoder;
 use proptest::prelude::*;
 
 use super::*;
-use crate::window::{FORMAT, GTID, GTID_LIST, HEADER, MAGIC};
-use crate::{BinlogFilter, Position, Window, latest, parse_until};
+use crate::window::{FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, HEADER_BYTES, MAGIC};
+use crate::{BinlogFilter, Position, ReplayRange, latest_backup, parse_until};
 
 const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };
 const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
 
 /// The event's checksum is text, which would become part of a name if the parser did not remove it.
 fn event(at_s: u32, kind: u8, body: &[u8]) -> Vec<u8> {
-    let length = (HEADER + body.len() + 4) as u32;
+    let length = (HEADER_BYTES + body.len() + 4) as u32;
     [&at_s.to_le_bytes()[..], &[kind], &1_u32.to_le_bytes(), &length.to_le_bytes(), &[0; 6], body, b"CRCX"].concat()
 }
 
 fn transaction(at_s: u32, number: u64, kind: u8, body: &[u8]) -> Vec<u8> {
-    [event(at_s, GTID, &[&number.to_le_bytes()[..], &[0; 11]].concat()), event(at_s, kind, body)].concat()
+    [event(at_s, GTID_EVENT, &[&number.to_le_bytes()[..], &[0; 11]].concat()), event(at_s, kind, body)].concat()
 }
 
 /// The body of a query event in the schema `app`, with `ANSI_QUOTES`.
@@ -30,7 +30,7 @@ fn statement(at_s: u32, number: u64, sql: &str) -> Vec<u8> {
 }
 
 fn file(transactions: &[Vec<u8>]) -> Vec<u8> {
-    [MAGIC.to_vec(), event(100, FORMAT, b"format\x01"), transactions.concat()].concat()
+    [MAGIC.to_vec(), event(100, FORMAT_EVENT, b"format\x01"), transactions.concat()].concat()
 }
 
 fn log(host: &str, from_s: i64, to_s: i64) -> Binlog {
@@ -92,15 +92,15 @@ fn each_statement_is_found_once_and_filters_narrow_the_result() {
 #[test]
 fn the_recovery_target_keeps_the_earlier_transactions_of_the_same_second() {
     let found = search(&ALL, &[(log("a", 100, 200), example())], &[]).statements.remove(0);
-    let position = Position { at: None, gtid: "0-1-6".into() };
-    let mut window = Window::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
+    let position = Position { file_position: None, gtid: "0-1-6".into() };
+    let mut window = ReplayRange::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
     BinlogFilter::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
-    assert_eq!((window.gtid().as_str(), window.transactions, window.missed()), ("0-1-8", 2, false));
+    assert_eq!((window.gtid().as_str(), window.transactions, window.missed_target()), ("0-1-8", 2, false));
 }
 
 fn in_domain(domain: u32, number: u64, sql: &str) -> Vec<u8> {
     let gtid = [&number.to_le_bytes()[..], &domain.to_le_bytes(), &[0; 7]].concat();
-    [event(170, GTID, &gtid), event(170, 2, &query(sql.as_bytes()))].concat()
+    [event(170, GTID_EVENT, &gtid), event(170, 2, &query(sql.as_bytes()))].concat()
 }
 
 /// A GTID list event with a flag set in its count field.
@@ -109,7 +109,7 @@ fn gtid_list(entries: &[(u32, u32, u64)]) -> Vec<u8> {
     for (domain, server, number) in entries {
         body.extend([&domain.to_le_bytes()[..], &server.to_le_bytes(), &number.to_le_bytes()].concat());
     }
-    event(100, GTID_LIST, &body)
+    event(100, GTID_LIST_EVENT, &body)
 }
 
 #[test]
@@ -124,10 +124,10 @@ fn the_recovery_target_has_the_last_transaction_of_every_domain() {
     ] {
         let bytes = file(&events);
         assert_eq!(search(&ALL, &[(log("a", 100, 200), bytes.clone())], &[]).statements[0].until, until);
-        let position = Position { at: None, gtid: "100-2-5".into() };
-        let mut window = Window::new(&position, false, &parse_until(until).unwrap()).unwrap();
+        let position = Position { file_position: None, gtid: "100-2-5".into() };
+        let mut window = ReplayRange::new(&position, false, &parse_until(until).unwrap()).unwrap();
         BinlogFilter::new(io::sink(), &mut window, 0).write_all(&bytes).unwrap();
-        assert_eq!((window.transactions, window.missed()), (replayed, false), "{until}");
+        assert_eq!((window.transactions, window.missed_target()), (replayed, false), "{until}");
     }
 }
 
@@ -152,7 +152,7 @@ fn the_suggested_backup_precedes_the_statement_without_a_binlog_gap() {
     let chosen = |backups: &[ListedBackup]| search(&ALL, &files, backups).statements.remove(0).backup;
     let backups = [backup(100, "0-1-2"), backup(105, "0-1-8"), backup(110, "0-1-9"), backup(190, "0-1-13")];
     assert_eq!(chosen(&backups), Some(backups[1].record.name.clone()));
-    assert_eq!(latest(&Until::Gtid("0-1-8".into()), &backups), Some(&backups[1]));
+    assert_eq!(latest_backup(&RecoveryTarget::Gtid("0-1-8".into()), &backups), Some(&backups[1]));
     assert_eq!(chosen(&[backup(10, "0-1-1")]), None, "there is a gap after it");
     let mut foreign = backup(100, "0-1-2");
     foreign.record.cluster = Some("other".into());

@@ -21,8 +21,8 @@ use crate::bundles::recipe::Chart;
 use crate::bundles::reference::Reference;
 use crate::bundles::{helm, images};
 
-const CONFIG: &str = "application/vnd.cncf.helm.config.v1+json";
-const CONTENT: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
+const CONFIG_MEDIA_TYPE: &str = "application/vnd.cncf.helm.config.v1+json";
+const CONTENT_MEDIA_TYPE: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
 /// Helm's size limit for a chart, packed or unpacked. Also applies to a repository's index.
 const MAX_CHART_BYTES: u64 = 100 << 20;
 
@@ -70,15 +70,15 @@ struct Index {
     entries: BTreeMap<String, Vec<IndexEntry>>,
 }
 
-fn no_chart(error: impl ToString) -> Note {
+fn invalid_chart(error: impl ToString) -> Note {
     Note::new("bundle-no-chart").with("error", error)
 }
 
-fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
+fn parse_yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
     // The largest public repositories have indexes of millions of values.
     let budget = serde_saphyr::budget! { max_events: 20_000_000, max_nodes: 10_000_000, };
     let options = serde_saphyr::options! { budget: budget, with_snippet: false, };
-    serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(no_chart)
+    serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(invalid_chart)
 }
 
 /// Reads a packed chart's Chart.yaml. The whole archive is read, so that an oversized chart fails here, not on a host.
@@ -102,9 +102,9 @@ fn read_metadata(packed: &[u8]) -> Result<IndexEntry, Note> {
     if unpacked.limit() == 0 {
         return Err(Note::new("bundle-chart-bursts").with("mib", MAX_CHART_BYTES >> 20));
     }
-    let text = found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?;
-    let CatalogueFields { keywords, annotations } = yaml(&text).unwrap_or_default();
-    Ok(IndexEntry { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
+    let text = found.map_err(invalid_chart)?.ok_or_else(|| invalid_chart("Chart.yaml"))?;
+    let CatalogueFields { keywords, annotations } = parse_yaml(&text).unwrap_or_default();
+    Ok(IndexEntry { keywords, annotations, urls: vec![], digest: None, ..parse_yaml(&text)? })
 }
 
 fn fetch(collector: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
@@ -133,7 +133,7 @@ fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
 fn from_index(collector: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
     let (client, repository) = helm::client_for(collector, repository)?;
     let index = fetch(collector, &client, &resolve_link(&repository, "index.yaml")?, None)?;
-    let versions = yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
+    let versions = parse_yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
     let listed =
         versions.iter().find(|listed| listed.version.trim_start_matches('v') == version.trim_start_matches('v'));
     let (listed, location) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
@@ -155,8 +155,11 @@ fn from_registry(collector: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, N
     let reference = Reference::parse(&name.replace('+', "_"))?;
     collector.with_repository(&reference, |collector, repository| {
         let manifest = Manifest::read(&images::resolve(collector, repository, &reference)?)?;
-        let digest =
-            &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
+        let digest = &manifest
+            .blobs()
+            .find(|layer| layer.media_type == CONTENT_MEDIA_TYPE)
+            .ok_or_else(|| invalid_chart(CONTENT_MEDIA_TYPE))?
+            .digest;
         collector.fetch(
             &mut |headers| repository.get(&format!("blobs/{digest}"), headers),
             Some(digest),
@@ -183,7 +186,7 @@ pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart)
             )?
         }
         (None, None, None) if collector.resolve_path(from).is_dir() => {
-            return Err(no_chart(format!("{}/", from.trim_end_matches('/'))));
+            return Err(invalid_chart(format!("{}/", from.trim_end_matches('/'))));
         }
         (None, Some(name), Some(version)) if is_url(from) => from_index(collector, from, name, version)?,
         (None, None, None) if is_url(from) => {
@@ -205,16 +208,17 @@ pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart)
         );
     }
     let (blob, file) = (collector.add_bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
-    let config = Descriptor::new(CONFIG, collector.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
-    let manifest =
-        collector.store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    let config =
+        Descriptor::new(CONFIG_MEDIA_TYPE, collector.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
+    let manifest = collector
+        .store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT_MEDIA_TYPE, blob.clone())]).bytes())?;
     collector.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
     collector.register_file(format!("{CHARTS}{file}"), blob.clone())?;
     Ok(IndexEntry { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
 }
 
 /// Writes `index.yaml` as JSON, which is valid YAML, and which Helm parses faster.
-pub fn index(collector: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Result<(), Note> {
+pub fn write_index(collector: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Result<(), Note> {
     let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
     for chart in charts {
         let versions = index.entries.entry(chart.name.clone()).or_default();

@@ -23,7 +23,7 @@ const MAX_SILENT_PAUSE: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct Client<'o> {
     downloader: Downloader,
-    authorities: Vec<u8>,
+    ca_pem: Vec<u8>,
     pub login: Option<BasicLogin>,
     /// Servers that did not recover in time. The remaining items do not wait for them again.
     exhausted: Rc<RefCell<HashSet<Origin>>>,
@@ -40,12 +40,12 @@ pub fn invalid_url(error: url::ParseError) -> Note {
 
 impl<'o> Client<'o> {
     pub fn new(warn: &'o dyn Fn(Note)) -> Self {
-        Self { downloader: downloader(&[]), authorities: Vec::new(), login: None, exhausted: Rc::default(), warn }
+        Self { downloader: downloader(&[]), ca_pem: Vec::new(), login: None, exhausted: Rc::default(), warn }
     }
 
     pub fn trust(&mut self, pem: &[u8]) {
-        self.authorities.extend(pem.iter().chain(b"\n"));
-        self.downloader = downloader(&self.authorities);
+        self.ca_pem.extend(pem.iter().chain(b"\n"));
+        self.downloader = downloader(&self.ca_pem);
     }
 
     pub fn get(&self, url: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {

@@ -12,7 +12,7 @@ use crate::bundles::recipe::{Kubernetes, Recipe, Upstream};
 impl Recipe {
     /// An empty recipe that is named after the cluster and its platform.
     pub fn named_after(cluster: &Cluster) -> Self {
-        let platform = components::release::of(cluster);
+        let platform = components::release::definition_of(cluster);
         let suffix = platform.map(|(definition, version)| format!(" ({} {version})", definition.profile().title));
         Self { name: format!("{}{}", cluster.name, suffix.unwrap_or_default()), ..Self::default() }
     }
@@ -47,9 +47,9 @@ impl Recipe {
         for entry in self.kubernetes.iter_mut().filter(|entry| is_same(entry)) {
             let Upstream { etcd, containerd, runc, cni_plugins, from } = &mut entry.upstream;
             for (key, derived) in [
-                (&mut entry.programs, mirror(wanted.programs.as_deref())),
+                (&mut entry.programs, mirror_url(wanted.programs.as_deref())),
                 (&mut entry.image_repository, Some(wanted.image_repository.clone())),
-                (from, mirror(wanted.upstream.from.as_deref())),
+                (from, mirror_url(wanted.upstream.from.as_deref())),
                 (etcd, wanted.upstream.etcd.map(|version| version.to_string())),
                 (containerd, runtime.map(|it| it.containerd.to_string())),
                 (runc, runtime.map(|it| it.runc.to_string())),
@@ -62,7 +62,7 @@ impl Recipe {
 }
 
 /// The URL of a download source in the cluster file; `None` if the source is a directory on the hosts.
-pub(super) fn mirror(source: Option<&str>) -> Option<String> {
+pub(super) fn mirror_url(source: Option<&str>) -> Option<String> {
     source.filter(|source| source.starts_with("https://")).map(str::to_owned)
 }
 
@@ -76,7 +76,7 @@ fn packages(cluster: &Cluster) -> BTreeSet<String> {
     let (mut names, facts) = (BTreeSet::new(), Facts::default());
     components::memoized(cluster, || {
         for host in &cluster.hosts {
-            for component in components::on(cluster, host) {
+            for component in components::components_on_host(cluster, host) {
                 let declared = component.descriptor().packages.iter();
                 let needed = declared.filter(|package| package.only_for.is_none_or(|needs| needs(cluster)));
                 names.extend(needed.map(|package| package.name.to_owned()));

@@ -29,13 +29,13 @@ pub struct Collector<'o> {
     /// The mirror of each registry.
     pub mirrors: BTreeMap<String, Mirror>,
     /// The directory for partial downloads.
-    pub work: PathBuf,
+    pub work_dir: PathBuf,
     pub platforms: Vec<String>,
     pub writer: Writer,
     /// Whether to hash a local file before copying it, because the bundle may already have it.
     pub hashes_before_copy: bool,
     pub stored: BTreeSet<Digest>,
-    pub left_out: BTreeSet<Digest>,
+    pub omitted: BTreeSet<Digest>,
     /// Keyed by the name under which the bootstrap pair serves each image.
     pub images: BTreeMap<String, Descriptor>,
     pub files: BTreeMap<String, Blob>,
@@ -78,7 +78,7 @@ impl Collector<'_> {
         let before =
             self.options.previous.and_then(|previous_bundle| previous_bundle.catalogue.sizes.get(digest)).copied();
         let size = before.or_else(|| self.writer.size(digest))?;
-        if before.is_some() { &mut self.left_out } else { &mut self.stored }.insert(digest.clone());
+        if before.is_some() { &mut self.omitted } else { &mut self.stored }.insert(digest.clone());
         Some((digest.clone(), size))
     }
 
@@ -122,7 +122,7 @@ impl Collector<'_> {
         if let Some(blob) = expected.and_then(|digest| self.reuse_blob(digest)) {
             return Ok(blob);
         }
-        let spool = self.work.join(expected.map_or("download", Digest::hex));
+        let spool = self.work_dir.join(expected.map_or("download", Digest::hex));
         download::to_file(request, &spool, expected.is_some(), max_bytes)?;
         let added =
             File::open(&spool).map_err(write_error).and_then(|mut file| self.add_stream(&mut file, &spool, expected));
@@ -134,7 +134,7 @@ impl Collector<'_> {
 
     /// Downloads a small file into memory.
     pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, max_bytes: u64) -> Result<Vec<u8>, Note> {
-        let spool = self.work.join("download");
+        let spool = self.work_dir.join("download");
         let _ = fs::remove_file(&spool);
         // Resuming is safe only if a digest verifies the result.
         download::to_file(request, &spool, expected.is_some(), max_bytes)?;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use bundle::archive::{INDEX, LAYOUT, SIGNATURE};
 use bundle::parts::Parts;
-use bundle::{Bundle, LEFT_OUT, Signature, read_error};
+use bundle::{Bundle, OMITTED_ANNOTATION, Signature, read_error};
 use engine_image::Key;
 use net::oci::{self, Descriptor, Manifest};
 use wire::{Architecture, Note, code};
@@ -80,7 +80,7 @@ fn build(options: &CreateOptions<'_>, errors: &mut ItemErrors) -> Result<Bundle,
         fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
     let lock = lock.map_err(write_error)?;
     lock.try_lock().map_err(|_| busy())?;
-    let mut collector = collector(options, &work, mirrors)?;
+    let mut collector = new_collector(options, &work, mirrors)?;
     collect(&mut collector, errors)?;
     if !errors.0.is_empty() {
         return Err(Note::new("bundle-incomplete").with("count", errors.0.len()).with("work", work.display()));
@@ -90,7 +90,7 @@ fn build(options: &CreateOptions<'_>, errors: &mut ItemErrors) -> Result<Bundle,
     Bundle::open(output, None)
 }
 
-fn collector<'o>(
+fn new_collector<'o>(
     options: &'o CreateOptions<'o>,
     work: &Path,
     mirrors: BTreeMap<String, Mirror>,
@@ -108,16 +108,16 @@ fn collector<'o>(
         options,
         client: Client::new(options.on_warning),
         mirrors,
-        work: work.to_owned(),
+        work_dir: work.to_owned(),
         platforms: if options.recipe.platforms.is_empty() {
             vec![native_platform]
         } else {
-            options.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
+            options.recipe.platforms.iter().map(|name| oci::normalize_platform(name)).collect()
         },
         hashes_before_copy: options.previous.is_some() || !writer.is_empty(),
         writer,
         stored: BTreeSet::new(),
-        left_out: BTreeSet::new(),
+        omitted: BTreeSet::new(),
         images: BTreeMap::new(),
         files: BTreeMap::new(),
     };
@@ -157,7 +157,7 @@ fn collect(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(),
     }
     for image in &image_names {
         begin(image);
-        let alternative_name = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
+        let alternative_name = wire::kubernetes::nested_coredns_image(image).filter(|_| !recipe.images.contains(image));
         let pulled = images::pull(collector, image);
         errors.record(
             image,
@@ -169,7 +169,7 @@ fn collect(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(),
     for archive in &recipe.archives {
         let item = archive.from.display().to_string();
         begin(&item);
-        errors.record(&item, images::load(collector, archive))?;
+        errors.record(&item, images::add_from_layout(collector, archive))?;
     }
     platform.map(|platform| release::keep_previous(collector, platform)).transpose()?;
     let mut listed = Vec::new();
@@ -182,7 +182,7 @@ fn collect(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(),
         begin(&item);
         listed.extend(errors.record(&item, charts::add(collector, chart))?);
     }
-    charts::index(collector, listed)?;
+    charts::write_index(collector, listed)?;
     for file in &recipe.files {
         begin(&file.from);
         errors.record(&file.from, files::add(collector, file))?;
@@ -190,7 +190,7 @@ fn collect(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(),
     if !recipe.engines.is_empty() {
         let item = recipe.engines.join(", ");
         begin(&item);
-        errors.record(&item, files::engines(collector, &recipe.engines))?;
+        errors.record(&item, files::add_engine_images(collector, &recipe.engines))?;
     }
     collect_packages(collector, errors)
 }
@@ -213,7 +213,7 @@ fn collect_packages(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> R
         let fetched = fetch_packages(collector, &wanted, architecture, errors);
         listed.extend(errors.record(&item, fetched)?.into_iter().flatten());
     }
-    packages::repository(collector, &listed)
+    packages::add_repository_index(collector, &listed)
 }
 
 /// The supported architectures among these platforms, or else this machine's.
@@ -249,14 +249,16 @@ fn fetch_packages(
 fn write_index(mut collector: Collector<'_>) -> Result<Parts, Note> {
     let CreateOptions { recipe, key, now_s, previous: previous_bundle, .. } = collector.options;
     let file = |(path, blob): (&String, &_)| {
-        Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
+        Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE_ANNOTATION, path)
     };
     let layers = collector.files.iter().map(file).collect();
-    let files = Manifest::for_image(Descriptor::new(oci::FILES, collector.store_blob(b"{}")?), layers).bytes();
+    let files =
+        Manifest::for_image(Descriptor::new(oci::FILES_MEDIA_TYPE, collector.store_blob(b"{}")?), layers).bytes();
     let files = Descriptor::new(oci::MANIFEST, collector.store_blob(&files)?);
-    let images = std::mem::take(&mut collector.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
+    let images =
+        std::mem::take(&mut collector.images).into_iter().map(|(name, image)| image.with(oci::NAME_ANNOTATION, &name));
     let annotations = [
-        (oci::TITLE, recipe.name.clone()),
+        (oci::TITLE_ANNOTATION, recipe.name.clone()),
         // Later than the previous bundle, even with clock skew.
         (
             oci::CREATED,
@@ -264,8 +266,8 @@ fn write_index(mut collector: Collector<'_>) -> Result<Parts, Note> {
         ),
         (oci::PLATFORMS, collector.platforms.join(" ")),
         (
-            LEFT_OUT,
-            collector.left_out.difference(&collector.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" "),
+            OMITTED_ANNOTATION,
+            collector.omitted.difference(&collector.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" "),
         ),
     ];
     let index = Manifest {

@@ -49,7 +49,7 @@ fn add_local(
     let identity = |path: &Path| fs::metadata(path).map(|file| (file.dev(), file.ino()));
     let (file, file_id) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(read_error(from))?;
     // Skip the work directory, or the bundle would contain itself.
-    if identity(&collector.work).is_ok_and(|work| work == file_id) {
+    if identity(&collector.work_dir).is_ok_and(|work| work == file_id) {
         return Ok(());
     }
     if identity(collector.options.key_file).is_ok_and(|key| key == file_id) {
@@ -84,7 +84,7 @@ fn add_local(
     Ok(())
 }
 
-pub fn engines(collector: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
+pub fn add_engine_images(collector: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
     let paths: Vec<_> = from.iter().map(|path| collector.resolve_path(path)).collect();
     for file in engine_image::open_all(&paths).map_err(|error| error.note())? {
         let blob = collector.add_file(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;

@@ -20,10 +20,10 @@ use crate::bundles::registry::Repository;
 use crate::bundles::write_error;
 
 /// The annotation in which `docker save` and containerd store an image's full name.
-const FULL_NAME: &str = "io.containerd.image.name";
+const FULL_NAME_ANNOTATION: &str = "io.containerd.image.name";
 
 fn manifest_path(collector: &Collector<'_>, digest: &Digest) -> PathBuf {
-    collector.work.join(format!("manifest-{}", digest.hex()))
+    collector.work_dir.join(format!("manifest-{}", digest.hex()))
 }
 
 /// A manifest from this run, an interrupted run or the previous bundle.
@@ -64,8 +64,8 @@ pub fn resolve(
 pub fn pull(collector: &mut Collector<'_>, name: &str) -> Result<(), Note> {
     let reference = Reference::parse(name)?;
     let top = collector.with_repository(&reference, |collector, repository| copy(collector, repository, &reference))?;
-    compare_platforms(collector, name, &top);
-    collector.register_image(reference.served(&top.digest), top)
+    warn_about_missing_platforms(collector, name, &top);
+    collector.register_image(reference.served_name(&top.digest), top)
 }
 
 fn copy(
@@ -74,7 +74,7 @@ fn copy(
     reference: &Reference,
 ) -> Result<Descriptor, Note> {
     let first = resolve(collector, repository, reference)?;
-    let top = Descriptor::new(Manifest::read(&first)?.kind(), collector.store_blob(&first)?);
+    let top = Descriptor::new(Manifest::read(&first)?.effective_media_type(), collector.store_blob(&first)?);
     let (_, blobs) = oci::walk(&top, &collector.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let bytes = resolve(collector, repository, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
         collector.store_blob(&bytes).map(|_| bytes)
@@ -87,7 +87,7 @@ fn copy(
 
 /// Warns if an image lacks a platform of the recipe. This is not an error, because few sites run every image on every
 /// host.
-fn compare_platforms(collector: &Collector<'_>, name: &str, top: &Descriptor) {
+fn warn_about_missing_platforms(collector: &Collector<'_>, name: &str, top: &Descriptor) {
     let Some(manifest) = collector.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else {
         return;
     };
@@ -99,7 +99,7 @@ fn compare_platforms(collector: &Collector<'_>, name: &str, top: &Descriptor) {
     let missing: Vec<_> = collector
         .platforms
         .iter()
-        .filter(|name| !available.iter().any(|platform| platform.is(name)))
+        .filter(|name| !available.iter().any(|platform| platform.has_name(name)))
         .cloned()
         .collect();
     if !available.is_empty() && !missing.is_empty() {
@@ -117,7 +117,7 @@ enum Layout {
 }
 
 impl Layout {
-    fn at(path: &Path) -> Result<Self, Note> {
+    fn from_path(path: &Path) -> Result<Self, Note> {
         if path.is_dir() {
             return Ok(Self::Directory(path.to_owned()));
         }
@@ -132,35 +132,41 @@ impl Layout {
             Self::Directory(path) => Box::new(File::open(path.join(name))?),
             Self::Archive(parts, entries) => {
                 let entry = entries.get(name).ok_or(io::ErrorKind::NotFound)?;
-                Box::new(parts.read(entry.at, entry.size))
+                Box::new(parts.read(entry.offset, entry.size))
             }
         })
     }
 }
 
-pub fn load(collector: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
+pub fn add_from_layout(collector: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
     let (reference, path) = (Reference::parse(&archive.name)?, collector.resolve_path(&archive.from));
-    let layout = Layout::at(&path)?;
+    let layout = Layout::from_path(&path)?;
     let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::MAX_INDEX_BYTES, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
     let named = |text: &str| Reference::parse(text).as_ref() == Ok(&reference);
-    let by_name =
-        all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.annotation(key)).any(named));
+    let by_name = all.iter().find(|image| {
+        [FULL_NAME_ANNOTATION, oci::NAME_ANNOTATION].iter().filter_map(|key| image.annotation(key)).any(named)
+    });
     let by_tag = || {
         all.iter().find(|image| {
-            image.annotation(FULL_NAME).is_none() && image.annotation(oci::NAME) == reference.tag.as_deref()
+            image.annotation(FULL_NAME_ANNOTATION).is_none()
+                && image.annotation(oci::NAME_ANNOTATION) == reference.tag.as_deref()
         })
     };
     let top = by_name.or_else(by_tag).or(all.first().filter(|_| all.len() == 1));
     let top =
         top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
-            let names = all
-                .iter()
-                .map(|image| image.annotation(FULL_NAME).or(image.annotation(oci::NAME)).unwrap_or("-").to_owned());
+            let names = all.iter().map(|image| {
+                image
+                    .annotation(FULL_NAME_ANNOTATION)
+                    .or(image.annotation(oci::NAME_ANNOTATION))
+                    .unwrap_or("-")
+                    .to_owned()
+            });
             Note::new("bundle-which-image").with("names", wire::registry::abbreviated_list(&names.collect::<Vec<_>>()))
         })?;
     let (_, blobs) = oci::walk(top, &collector.platforms.clone(), &mut |Descriptor { digest, .. }| {
-        let name = archive::name_of(digest);
+        let name = archive::blob_path(digest);
         let bytes = layout
             .open(&name)
             .and_then(|blob| read_limited(oci::MAX_MANIFEST_BYTES, blob))
@@ -168,7 +174,7 @@ pub fn load(collector: &mut Collector<'_>, archive: &Archive) -> Result<(), Note
         verify_digest(bytes, Some(digest)).and_then(|bytes| collector.store_blob(&bytes).map(|_| bytes))
     })?;
     for Descriptor { digest, .. } in blobs {
-        let name = archive::name_of(&digest);
+        let name = archive::blob_path(&digest);
         if collector.reuse_blob(&digest).is_none() {
             collector.add_stream(
                 &mut layout.open(&name).map_err(read_error(&path.join(&name)))?,
@@ -177,7 +183,9 @@ pub fn load(collector: &mut Collector<'_>, archive: &Archive) -> Result<(), Note
             )?;
         }
     }
-    compare_platforms(collector, &archive.name, top);
-    collector
-        .register_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
+    warn_about_missing_platforms(collector, &archive.name, top);
+    collector.register_image(
+        reference.served_name(&top.digest),
+        Descriptor::new(&top.media_type, (top.digest.clone(), top.size)),
+    )
 }

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use bundle::read_error;
 use wire::Note;
-use wire::kubernetes::{FOLDER, PROGRAMS, images, list_images_arguments, program};
+use wire::kubernetes::{BINARIES, FOLDER, binary_path, images, list_images_arguments};
 use wire::registry::{Digest, FILES};
 
 use crate::bundles::collector::Collector;
@@ -24,15 +24,15 @@ pub fn add(collector: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<Str
     if !matches!(numbers[..], [Ok(1), Ok(minor), Ok(_)] if model::Kubernetes::MINORS.contains(&minor)) {
         return Err(Note::new("kubernetes-lacks").with("why", "version"));
     }
-    let from = wanted.programs.as_deref().unwrap_or(model::Kubernetes::PROGRAMS).trim_end_matches('/');
+    let from = wanted.programs.as_deref().unwrap_or(model::Kubernetes::BINARIES_URL).trim_end_matches('/');
     if from.starts_with("http://") {
         return Err(Note::new("bundle-kubernetes-plain"));
     }
     let repository = wanted.image_repository.as_deref().unwrap_or(model::Kubernetes::IMAGES).trim_end_matches('/');
     Reference::parse(&format!("{repository}/{}", wire::kubernetes::PAUSE))?;
     for platform in collector.platforms.clone() {
-        for name in PROGRAMS {
-            let path = program(&version, platform.split('/').nth(1).unwrap_or_default(), name);
+        for name in BINARIES {
+            let path = binary_path(&version, platform.split('/').nth(1).unwrap_or_default(), name);
             let (source, client) = (format!("{from}/{path}"), collector.client.clone());
             let checksum = fetch_checksum(collector, &source)?;
             let blob = if is_url(from) {
@@ -47,7 +47,7 @@ pub fn add(collector: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<Str
     }
     let listed = list_images(
         collector,
-        &format!("{from}/{}", program(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
+        &format!("{from}/{}", binary_path(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
         &version,
         repository,
     )?;
@@ -71,7 +71,7 @@ fn fetch_checksum(collector: &Collector<'_>, binary: &str) -> Result<Digest, Not
 
 /// Verifies the kubeadm for this machine, and runs it to list the images.
 fn list_images(collector: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
-    let (expected, kubeadm) = (fetch_checksum(collector, source)?, collector.work.join("kubeadm"));
+    let (expected, kubeadm) = (fetch_checksum(collector, source)?, collector.work_dir.join("kubeadm"));
     let _ = fs::remove_file(&kubeadm);
     if is_url(source) {
         download::to_file(&mut |headers| collector.client.get(source, headers), &kubeadm, false, u64::MAX)?;

@@ -32,7 +32,7 @@ impl Stanza {
     }
 
     /// `NAME=VERSION`, as an argument for apt.
-    fn exact(&self) -> String {
+    fn name_and_version(&self) -> String {
         format!("{}={}", self.field("Package"), self.field("Version"))
     }
 }
@@ -55,7 +55,8 @@ fn local_sources(_: Option<&str>) -> Result<String, Note> {
 impl Apt {
     pub fn new(collector: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
         let architecture = architecture.debian();
-        let directory = std::path::absolute(collector.work.join(format!("apt-{architecture}"))).map_err(write_error)?;
+        let directory =
+            std::path::absolute(collector.work_dir.join(format!("apt-{architecture}"))).map_err(write_error)?;
         let (name, sources) = match wanted.sources.as_ref().map(|path| collector.resolve_path(path)) {
             Some(path) => {
                 let text = fs::read_to_string(&path).map_err(read_error(&path))?;
@@ -117,14 +118,17 @@ impl Apt {
         let shown =
             self.run("apt-cache", &["show"], &versioned.iter().cloned().collect::<Vec<_>>(), &self.directory)?;
         let all = shown.split("\n\n").map(|paragraph| Stanza(paragraph.trim().to_owned()));
-        let all: BTreeMap<_, _> =
-            all.map(|stanza| (stanza.exact(), stanza)).filter(|(name, _)| versioned.contains(name)).collect();
-        let digest =
-            |stanza: &Stanza| Digest::from_hex(stanza.field("SHA256")).ok_or_else(|| apt_error(stanza.exact()));
+        let all: BTreeMap<_, _> = all
+            .map(|stanza| (stanza.name_and_version(), stanza))
+            .filter(|(name, _)| versioned.contains(name))
+            .collect();
+        let digest = |stanza: &Stanza| {
+            Digest::from_hex(stanza.field("SHA256")).ok_or_else(|| apt_error(stanza.name_and_version()))
+        };
         let (mut batch, mut bytes) = (Vec::new(), 0);
         for stanza in all.values() {
             if collector.reuse_blob(&digest(stanza)?).is_none() {
-                batch.push(stanza.exact());
+                batch.push(stanza.name_and_version());
                 bytes += stanza.field("Size").parse().unwrap_or(BATCH_BYTES);
             }
             if bytes >= BATCH_BYTES {
@@ -134,7 +138,7 @@ impl Apt {
         }
         self.download(collector, &batch)?;
         let register = |stanza: Stanza| {
-            let blob = collector.reuse_blob(&digest(&stanza)?).ok_or_else(|| apt_error(stanza.exact()))?;
+            let blob = collector.reuse_blob(&digest(&stanza)?).ok_or_else(|| apt_error(stanza.name_and_version()))?;
             let (upstream_path, version) =
                 (stanza.field("Filename"), stanza.field("Version").rsplit(':').next().unwrap_or_default());
             let pool_path = format!("pool/{}_{version}_{}.deb", stanza.field("Package"), stanza.field("Architecture"));
@@ -161,7 +165,7 @@ impl Apt {
 }
 
 /// Adds the repository's index. Every bundle has one, even without packages, because apt on the hosts requests it.
-pub fn repository(collector: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), Note> {
+pub fn add_repository_index(collector: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), Note> {
     // A package for all architectures is listed once.
     let mut seen = BTreeSet::new();
     let unique = packages.iter().filter(|stanza| seen.insert(stanza.field("Filename").to_owned()));

@@ -11,7 +11,7 @@ const ARCHITECTURES: [&str; 14] = [
 
 /// A misspelled platform would leave its packages out of the bundle, which is noticed only at the air-gapped site.
 pub(super) fn check(platforms: &[String]) -> Result<(), Note> {
-    let unknown = platforms.iter().find(|input| !is_known(&oci::platform(input)));
+    let unknown = platforms.iter().find(|input| !is_known(&oci::normalize_platform(input)));
     unknown.map_or(Ok(()), |input| Err(Note::new("bundle-bad-platform").with("platform", input.escape_debug())))
 }
 

@@ -32,19 +32,22 @@ impl Reference {
             if registry == DOCKER_HUB && !path.contains('/') { format!("library/{path}") } else { path.to_owned() };
         let reference =
             Self { registry: registry.to_ascii_lowercase(), repository, tag: tag.map(str::to_owned), digest };
-        (is_repository(&reference.place()) && tag.is_none_or(is_tag)).then_some(reference).ok_or_else(invalid)
+        (is_repository(&reference.served_repository()) && tag.is_none_or(is_tag))
+            .then_some(reference)
+            .ok_or_else(invalid)
     }
 
     /// The image's repository on the bootstrap pair.
-    pub fn place(&self) -> String {
-        format!("{}/{}", components::registry::folder(&self.registry), self.repository)
+    pub fn served_repository(&self) -> String {
+        format!("{}/{}", components::registry::repository_prefix(&self.registry), self.repository)
     }
 
     /// The name under which the bootstrap pair serves the image with this manifest.
-    pub fn served(&self, manifest: &Digest) -> String {
-        self.tag
-            .as_ref()
-            .map_or_else(|| format!("{}@{manifest}", self.place()), |tag| format!("{}:{tag}", self.place()))
+    pub fn served_name(&self, manifest: &Digest) -> String {
+        self.tag.as_ref().map_or_else(
+            || format!("{}@{manifest}", self.served_repository()),
+            |tag| format!("{}:{tag}", self.served_repository()),
+        )
     }
 
     pub fn server(&self) -> &str {
@@ -59,7 +62,7 @@ mod tests {
     #[test]
     fn references_are_normalized_like_container_runtimes_do() {
         let digest = Digest::new([1; 32]);
-        let served = |text: &str| Reference::parse(text).ok().map(|reference| reference.served(&digest));
+        let served = |text: &str| Reference::parse(text).ok().map(|reference| reference.served_name(&digest));
         for (input, expected) in [
             ("web".to_owned(), format!("{DOCKER_HUB}/library/web:latest")),
             ("team/web:1".to_owned(), format!("{DOCKER_HUB}/team/web:1")),
@@ -80,7 +83,7 @@ mod tests {
         #[test]
         fn every_parsed_reference_has_a_valid_served_name(text in "[a-cA0:/@._-]{0,12}|\\PC{0,8}") {
             let Ok(reference) = Reference::parse(&text) else { return Ok(()) };
-            let name = reference.served(&Digest::new([1; 32]));
+            let name = reference.served_name(&Digest::new([1; 32]));
             let (repository, tag) = wire::registry::Image::split(&name);
             assert!(is_repository(repository) && tag.is_some_and(is_tag), "{name}");
         }

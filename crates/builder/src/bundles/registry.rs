@@ -25,12 +25,12 @@ pub struct Repository<'c> {
     /// Appended to each request for a manifest or blob.
     query: String,
     /// The encoded credentials for Basic authentication.
-    account: Option<Secret>,
+    credentials: Option<Secret>,
     authorization: Option<Secret>,
 }
 
 /// The credentials that `docker login` or `podman login` has saved.
-fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
+fn saved_credentials(logins: &[PathBuf], registry: &str) -> Option<Secret> {
     let matches_registry = |key: &str| {
         let server = key.rsplit("://").next().unwrap_or_default().split('/').next().unwrap_or_default();
         server == registry
@@ -48,7 +48,7 @@ fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
 }
 
 /// Parses a `WWW-Authenticate` header into its scheme and parameters. Quoted values may contain commas.
-fn challenge(header: &str) -> (String, BTreeMap<String, String>) {
+fn parse_challenge(header: &str) -> (String, BTreeMap<String, String>) {
     let (scheme, mut rest) = header.trim().split_once(' ').unwrap_or((header, ""));
     let mut parameters = BTreeMap::new();
     while let Some((name, remainder)) = rest.split_once('=') {
@@ -75,7 +75,7 @@ impl<'c> Repository<'c> {
             registry: reference.registry.clone(),
             scope: format!("repository:{}:pull", reference.repository),
             query: String::new(),
-            account: account(logins, &reference.registry),
+            credentials: saved_credentials(logins, &reference.registry),
             authorization: None,
         }
     }
@@ -117,13 +117,13 @@ impl<'c> Repository<'c> {
     }
 
     fn access_denied_error(&self) -> Note {
-        let account = if self.account.is_some() { "yes" } else { "no" };
+        let account = if self.credentials.is_some() { "yes" } else { "no" };
         Note::new("bundle-denied").with("registry", &self.registry).with("account", account)
     }
 
     fn log_in(&self, header: &str) -> Result<Secret, Note> {
-        let basic = self.account.as_ref().map(|account| format!("Basic {}", account.expose()));
-        let (scheme, mut parameters) = challenge(header);
+        let basic = self.credentials.as_ref().map(|account| format!("Basic {}", account.expose()));
+        let (scheme, mut parameters) = parse_challenge(header);
         if scheme != "bearer" {
             return basic.map(Secret::new).ok_or_else(|| self.access_denied_error());
         }
@@ -150,7 +150,7 @@ mod tests {
     #[test]
     fn a_www_authenticate_header_with_quoted_commas_is_parsed() {
         let (scheme, parameters) =
-            challenge(r#"Bearer realm="https://a.example/t?x=1", Service=hub,scope="repository:a:pull,push""#);
+            parse_challenge(r#"Bearer realm="https://a.example/t?x=1", Service=hub,scope="repository:a:pull,push""#);
         let parameters: Vec<_> = parameters.iter().map(|(name, value)| format!("{name} {value}")).collect();
         assert_eq!(scheme, "bearer");
         assert_eq!(parameters, ["realm https://a.example/t?x=1", "scope repository:a:pull,push", "service hub"]);

@@ -16,8 +16,8 @@ use crate::bundles::create::sign;
 use crate::bundles::writer::Writer;
 use crate::bundles::{CreateOptions, Recipe, create, recipe};
 
-fn cause(note: &Note) -> String {
-    note.inner("why").map_or_else(|| note.code.clone(), |why| cause(&why))
+fn root_cause_code(note: &Note) -> String {
+    note.inner("why").map_or_else(|| note.code.clone(), |why| root_cause_code(&why))
 }
 
 /// Opens a bundle with one manifest, whose only layer `change` modifies. Returns the error code.
@@ -28,12 +28,12 @@ fn open_modified(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
     let mut add = |bytes: &[u8]| {
         let (digest, size) = writer.add(&mut &*bytes).unwrap().unwrap();
         referenced.insert(digest.clone());
-        json!({ "digest": digest, "size": size, "annotations": { oci::TITLE: "files/a" } })
+        json!({ "digest": digest, "size": size, "annotations": { oci::TITLE_ANNOTATION: "files/a" } })
     };
     let (config, mut layer) = (add(b"{}"), add(b"text"));
     change(&mut layer);
     let mut top = add(json!({ "schemaVersion": 2, "config": config, "layers": [layer] }).to_string().as_bytes());
-    top["annotations"] = name.map_or(Value::Null, |name| json!({ oci::NAME: name }));
+    top["annotations"] = name.map_or(Value::Null, |name| json!({ oci::NAME_ANNOTATION: name }));
     let index = json!({ "schemaVersion": 2, "manifests": [top], "annotations": { oci::CREATED: "1" } });
     sign(
         writer,
@@ -42,14 +42,14 @@ fn open_modified(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
         &Key::load_or_create(&temp_dir.path().join("key")).unwrap(),
     )
     .unwrap();
-    Bundle::open(&path, None).err().map(|note| cause(&note)).unwrap_or_default()
+    Bundle::open(&path, None).err().map(|note| root_cause_code(&note)).unwrap_or_default()
 }
 
 #[test]
 fn a_signed_but_malformed_bundle_is_rejected() {
     assert_eq!([open_modified(None, |_| ()), open_modified(Some("a:1"), |_| ())], ["", ""]);
     assert_eq!(
-        open_modified(None, |layer| layer["annotations"][oci::TITLE] = "files/../../../etc/passwd".into()),
+        open_modified(None, |layer| layer["annotations"][oci::TITLE_ANNOTATION] = "files/../../../etc/passwd".into()),
         "bundle-name-refused"
     );
     assert_eq!(open_modified(Some("../../a:1"), |_| ()), "bundle-name-refused");
@@ -84,7 +84,7 @@ fn build(temp_dir: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bun
     })
 }
 
-fn of_files(names: &[&str]) -> Recipe {
+fn recipe_with_files(names: &[&str]) -> Recipe {
     let file = |name: &&str| recipe::File { from: (*name).to_owned(), name: None, sha256: None };
     Recipe { files: names.iter().map(file).collect(), ..Recipe::default() }
 }
@@ -102,11 +102,12 @@ fn an_interrupted_build_resumes_to_identical_bytes() {
         bundle.files().iter().for_each(|path| fs::remove_file(path).unwrap());
         bytes
     };
-    let recipe = of_files(&["a", "b", "c"]);
+    let recipe = recipe_with_files(&["a", "b", "c"]);
     let expected = joined(build(temp_dir, &recipe, None).unwrap());
     for cut in (0..6000).step_by(333) {
-        let failed = build(temp_dir, &of_files(&["dropped", "absent", "a", "b", "c"]), Some(1000)).unwrap_err();
-        assert_eq!(failed.iter().map(cause).collect::<Vec<_>>(), ["bundle-unreadable", "bundle-incomplete"]);
+        let failed =
+            build(temp_dir, &recipe_with_files(&["dropped", "absent", "a", "b", "c"]), Some(1000)).unwrap_err();
+        assert_eq!(failed.iter().map(root_cause_code).collect::<Vec<_>>(), ["bundle-unreadable", "bundle-incomplete"]);
         Parts::new(&temp_dir.join(".b.tar.quorate-building/parts-1000"), Some(1000)).truncate(cut).unwrap();
         assert!(joined(build(temp_dir, &recipe, Some(1000)).unwrap()) == expected, "cut at {cut}");
     }
@@ -116,7 +117,7 @@ fn an_interrupted_build_resumes_to_identical_bytes() {
 fn corruption_and_truncation_are_detected() {
     let temp_dir = tempfile::tempdir().unwrap();
     fs::write(temp_dir.path().join("a"), "some text").unwrap();
-    let intact = build(temp_dir.path(), &of_files(&["a"]), None).unwrap();
+    let intact = build(temp_dir.path(), &recipe_with_files(&["a"]), None).unwrap();
     let path = temp_dir.path().join("b.tar");
     let bytes = fs::read(&path).unwrap();
     let is_accepted = |bytes: &[u8]| {
@@ -147,9 +148,9 @@ fn an_oversized_chart_and_the_signing_key_are_rejected() {
     let bomb = [packed(archive::header("c/big", 101 << 20).unwrap().as_bytes()), packed(&vec![0; 1 << 20]).repeat(101)];
     fs::write(temp_dir.path().join("c.tgz"), bomb.concat()).unwrap();
     let charts = vec![recipe::Chart { from: "c.tgz".to_owned(), name: None, version: None }];
-    let failed = build(temp_dir.path(), &Recipe { charts, ..of_files(&["key"]) }, None).unwrap_err();
+    let failed = build(temp_dir.path(), &Recipe { charts, ..recipe_with_files(&["key"]) }, None).unwrap_err();
     assert_eq!(
-        failed.iter().map(cause).collect::<Vec<_>>(),
+        failed.iter().map(root_cause_code).collect::<Vec<_>>(),
         ["bundle-chart-bursts", "bundle-own-key", "bundle-incomplete"]
     );
 }

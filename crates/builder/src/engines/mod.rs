@@ -8,10 +8,10 @@ use std::path::Path;
 use std::process::{ChildStdout, Command, Stdio};
 
 use components::installed;
-use engine_image::{Error, ImageFile, Key, begin, content_digest, end, open};
+use engine_image::{Error, ImageFile, Key, append_signature_and_trailer, content_digest, open, write_header};
 use lab::Release;
 use model::Cluster;
-use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, Packaged, SERVICES_ROOT};
+use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, ImagePackage, SERVICES_ROOT};
 use wire::{Architecture, Note};
 
 /// Packages that the hooks in a service's unit need.
@@ -63,8 +63,8 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
     let tree = work_dir.join("tree");
     let packages = installed::packages_for(recipe.clusters);
     let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BASE_PACKAGES.iter().copied()).collect();
-    let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
-    if packages.iter().any(|package| !package.fit.is_empty()) {
+    let script: String = packages.iter().map(|p| p.adapt_script).chain([include_str!("prune.sh")]).collect();
+    if packages.iter().any(|package| !package.adapt_script.is_empty()) {
         extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &work_dir.join(TOOLS))?;
     }
     let mut versions = extract(recipe, &names, &script, &tree)?;
@@ -76,14 +76,15 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
     fs::write(tree.join(CONTENTS), contents).map_err(Error::file("cannot write", &tree.join(CONTENTS)))?;
 
     let version = |name: &str| versions.get(name).cloned().unwrap_or_default();
-    let service_entry = |name: &String| (name.clone(), Packaged { version: version(name), ..Packaged::default() });
+    let service_entry =
+        |name: &String| (name.clone(), ImagePackage { version: version(name), ..ImagePackage::default() });
     let package = |package: &installed::Package| {
         let units = package.units.iter().map(|unit| {
             let text = fs::read_to_string(tree.join("usr/lib/systemd/system").join(unit)).ok();
             ((*unit).to_owned(), text)
         });
         let version = version(package.name);
-        (package.name.to_owned(), Packaged { version, units: units.collect(), setup: package.setup() })
+        (package.name.to_owned(), ImagePackage { version, units: units.collect(), setup: package.setup() })
     };
     let mut image = Image {
         architecture: recipe.architecture,
@@ -105,7 +106,7 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
         let _ = to.parent().map(fs::create_dir_all);
         fs::rename(from, &to).map_err(Error::file("cannot keep", &to))?;
     }
-    for (name, text) in packages.iter().flat_map(|p| p.written) {
+    for (name, text) in packages.iter().flat_map(|p| p.generated_files) {
         let to = tree.join("usr/share/quorate/etc").join(name);
         fs::write(&to, text).map_err(Error::file("cannot write", &to))?;
     }
@@ -145,7 +146,7 @@ fn explain_apt_error(error: lab::Error, release: Release) -> Error {
     let unknown: Vec<_> =
         message.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
     if unknown.is_empty() {
-        return Error::Tree(message);
+        return Error::Packages(message);
     }
     Error::Noted(
         Note::new("engines-unknown-packages").with("release", release.suite()).with("packages", unknown.join(", ")),
@@ -156,12 +157,12 @@ fn pack(work_dir: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> R
     let path = work_dir.join("image");
     let failed = || Error::file("cannot write", &path);
     let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
-    begin(&mut file, image).map_err(failed())?;
+    write_header(&mut file, image).map_err(failed())?;
     let mut packed = zstd::Encoder::new(file, level).map_err(failed())?;
     packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
     archive(tree, |tar| io::copy(tar, &mut packed)).map_err(failed())?;
     packed.finish().and_then(|mut file| file.flush()).map_err(failed())?;
-    end(&path, key).map_err(failed())?;
+    append_signature_and_trailer(&path, key).map_err(failed())?;
     Ok(path)
 }
 

@@ -15,7 +15,7 @@ pub fn endpoint_name(cluster: &Cluster, endpoint: &str) -> String {
 }
 
 /// The preferred name of an endpoint in host configuration.
-pub fn known_as(cluster: &Cluster, endpoint: &Endpoint) -> String {
+pub fn preferred_name(cluster: &Cluster, endpoint: &Endpoint) -> String {
     match &endpoint.kind {
         EndpointKind::Dns { name } => name.clone(),
         EndpointKind::External { address } if address.parse::<IpAddr>().is_err() => address.clone(),
@@ -34,8 +34,8 @@ pub fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
 
 /// The name and port of the bootstrap pair.
 pub fn pair_service(cluster: &Cluster) -> Option<wire::registry::Service> {
-    let endpoint = cluster.pair_endpoint()?;
-    Some(wire::registry::Service { name: known_as(cluster, endpoint), port: *endpoint.ports.first()? })
+    let endpoint = cluster.bootstrap_pair_endpoint()?;
+    Some(wire::registry::Service { name: preferred_name(cluster, endpoint), port: *endpoint.ports.first()? })
 }
 
 pub fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
@@ -50,7 +50,7 @@ pub fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
 }
 
 /// The addresses of the endpoints, each with its names.
-pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
+pub fn endpoint_host_entries(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
     // While an address changes, names point to the former address until the new one answers.
     let has_former_address = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
     cluster.endpoints.iter().filter(move |e| e.former || !has_former_address(&e.name)).filter_map(|e| {

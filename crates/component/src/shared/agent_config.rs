@@ -32,7 +32,7 @@ pub struct Config {
     pub replication: Option<Replication>,
     /// Set if this agent takes part in the reachability checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reach: Option<Reach>,
+    pub reach: Option<ReachabilityConfig>,
     /// The links of a host with service networks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<MonitoredLink>,
@@ -97,16 +97,16 @@ pub struct ReservedAccess {
 
 /// The endpoints and client credentials for etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Access {
+pub struct EtcdAccess {
     pub endpoints: Vec<SocketAddr>,
     pub ca: PathBuf,
     pub certificate: PathBuf,
     pub key: PathBuf,
 }
 
-impl Access {
+impl EtcdAccess {
     /// Access to a single member.
-    pub fn one(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Self {
+    pub fn for_member(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Self {
         let [ca, certificate, key] = [ca, certificate, key].map(Path::to_owned);
         Self { endpoints: vec![address], ca, certificate, key }
     }
@@ -123,7 +123,7 @@ pub struct Replication {
     pub server_ids: BTreeMap<String, u32>,
     /// The address of each database host's server and agent.
     pub addresses: BTreeMap<String, IpAddr>,
-    pub etcd: Access,
+    pub etcd: EtcdAccess,
     /// The primary's virtual IP; `None` if clients find it in another way.
     #[serde(default)]
     pub vip: Option<Vip>,
@@ -153,7 +153,7 @@ pub struct Vip {
 
 /// The reachability checks that agents run against each other's published ports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reach {
+pub struct ReachabilityConfig {
     /// The hosts whose agents exchange their results.
     #[serde(default)]
     pub witnesses: Vec<Witness>,
@@ -176,7 +176,7 @@ pub struct PublishedAddress {
     pub address: SocketAddr,
 }
 
-impl Reach {
+impl ReachabilityConfig {
     /// The elections in which a host is a candidate.
     pub fn elections_of(&self, host: &str) -> Vec<ElectionGroup> {
         self.choices.iter().filter(|c| c.candidates.iter().any(|c| c.host == host)).cloned().collect()
@@ -192,18 +192,18 @@ impl Reach {
 
 /// Configuration of the daemon that recovers Galera after a full outage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Recovery {
+pub struct GaleraRecoveryConfig {
     pub host: String,
     /// All members, in the cluster file's order.
     pub members: Vec<String>,
-    pub etcd: Access,
+    pub etcd: EtcdAccess,
     /// The flag file that makes the unit's next start bootstrap the group. `lead` is the file's content.
     pub flag: PathBuf,
     pub lead: String,
 }
 
 /// A configuration as pretty-printed JSON, sorted by key.
-pub fn text(configuration: &impl Serialize) -> String {
+pub fn to_json(configuration: &impl Serialize) -> String {
     let text = serde_json::to_value(configuration).and_then(|value| serde_json::to_string_pretty(&value));
     text.map_or_else(|error| error.to_string(), |text| text + "\n")
 }
@@ -218,6 +218,6 @@ mod tests {
         let text = r#"{"host":"a","listen":"10.0.0.1:9346","gateway":[],"later":{"x":1}}"#;
         let config: Config = serde_json::from_str(text).unwrap();
         assert_eq!(config.verdicts.keys().collect::<Vec<_>>(), ["gateway"]);
-        assert_eq!(serde_json::from_str::<Config>(&super::text(&config)).unwrap(), config);
+        assert_eq!(serde_json::from_str::<Config>(&super::to_json(&config)).unwrap(), config);
     }
 }

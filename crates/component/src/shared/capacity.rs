@@ -9,13 +9,13 @@ pub const MESSAGES: Messages =
     Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
 
 /// A probe of the free space in a component's data directory.
-pub fn disk(component: &str, directory: &str) -> Probe {
+pub fn disk_probe(component: &str, directory: &str) -> Probe {
     let kind = ProbeKind::Disk { directory: directory.into() };
     Probe { component: component.to_owned(), name: "disk".to_owned(), kind }
 }
 
 /// A probe of the number of database connections in use.
-pub fn connections(component: &str) -> Probe {
+pub fn connections_probe(component: &str) -> Probe {
     Probe { component: component.to_owned(), name: "connections".to_owned(), kind: ProbeKind::Connections }
 }
 

@@ -15,7 +15,11 @@ impl Catalog {
     }
 
     /// The components that run on a host.
-    pub fn on<'a>(self, cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'static dyn Component> + 'a {
+    pub fn on_host<'a>(
+        self,
+        cluster: &'a Cluster,
+        host: &'a Host,
+    ) -> impl Iterator<Item = &'static dyn Component> + 'a {
         self.all().iter().copied().filter(|c| runs_on(*c, cluster, host))
     }
 

@@ -12,7 +12,7 @@ pub fn queries() -> [FactQuery; 2] {
 }
 
 /// Reports the controllers that `program` needs and the host lacks.
-pub fn lacking(at: HostFacts<'_>, needed: &[&str], program: &str) -> Option<Note> {
+pub fn missing_controllers_note(at: HostFacts<'_>, needed: &[&str], program: &str) -> Option<Note> {
     let available_controllers = available_controllers(FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
     let missing: Vec<_> = needed.iter().copied().filter(|name| !available_controllers.contains(name)).collect();
     let note = Note::new("preflight-cgroups").with("program", program).with("controllers", missing.join(", "));

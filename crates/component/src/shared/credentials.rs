@@ -22,11 +22,11 @@ pub fn agent_certificate() -> (PathBuf, PathBuf, PathBuf) {
 }
 
 /// Access to etcd with the agent's certificate.
-pub fn etcd_access(cluster: &Cluster) -> agent_config::Access {
+pub fn etcd_access(cluster: &Cluster) -> agent_config::EtcdAccess {
     let (ca, certificate, key) = agent_certificate();
     let endpoints =
         cluster.etcd_members().iter().map(|h| SocketAddr::new(h.address, cluster.etcd.client_port)).collect();
-    agent_config::Access { endpoints, ca, certificate, key }
+    agent_config::EtcdAccess { endpoints, ca, certificate, key }
 }
 
 /// A host certificate, by directory and file stem, for a program that reads it at startup.
@@ -42,7 +42,7 @@ pub fn certificate(
         name: name.to_owned(),
         owner: owner.to_owned(),
         common_name,
-        subjects: subjects(at),
+        subjects: subject_alt_names(at),
         touches: triggers,
         issued: None,
         root: String::new(),
@@ -56,7 +56,7 @@ pub fn certificate(
 }
 
 /// The names and addresses of the host, for its certificates.
-pub fn subjects(at: HostFacts<'_>) -> Vec<String> {
+pub fn subject_alt_names(at: HostFacts<'_>) -> Vec<String> {
     let mut subjects = vec![
         at.host.name.to_string(),
         format!("{}.{}", at.host.name, at.cluster.name),

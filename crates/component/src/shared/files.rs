@@ -40,7 +40,7 @@ pub fn directory(path: &str, owner: &str, group: &str, mode: u32) -> Resource {
     Resource::Directory { path: path.into(), owner: owner.to_owned(), group: group.to_owned(), mode }
 }
 
-pub fn running(unit: &str) -> Resource {
+pub fn running_unit(unit: &str) -> Resource {
     Resource::Unit { name: unit.to_owned(), enabled: true, active: true }
 }
 
@@ -49,6 +49,6 @@ pub fn trigger(unit: &str, effect: UnitEffect) -> Vec<UnitTrigger> {
 }
 
 /// A unit file and its running unit. A change of the file triggers `effect`.
-pub fn own_unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
-    [plain_file(&format!("/etc/systemd/system/{name}"), text, trigger(name, effect)), running(name)]
+pub fn unit_with_file(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
+    [plain_file(&format!("/etc/systemd/system/{name}"), text, trigger(name, effect)), running_unit(name)]
 }

@@ -13,7 +13,7 @@ pub fn finding(at: HostFacts<'_>) -> Option<Finding> {
     let line = disabling_line(at.fact(&sysctl_conf())?.as_deref()?)?;
     let fix = format!("sed -i '{line}s/^/# /' /etc/sysctl.conf");
     let note = Note::new("kubernetes-forwarding-overridden").with("lines", fix);
-    Some(Finding { severity: Severity::Warning, note, of_cluster: false })
+    Some(Finding { severity: Severity::Warning, note, is_cluster_wide: false })
 }
 
 /// The number of the last line that sets forwarding, if it disables it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use wire::engines::{ENGINES, HostLinks, Image, SETTINGS, TMPFILES_PREFIX, library_path};
+use wire::engines::{DROP_IN_NAME, ENGINES, HostLinks, Image, TMPFILES_PREFIX, library_path};
 use wire::{Resource, UnitEffect, UnitTrigger};
 
 use super::files::{self, deferred_file};
@@ -20,7 +20,7 @@ pub fn is_standard(name: &str, packages: &[Package]) -> bool {
 
 /// Whether a host gets its engines from an image, based on the resources that Quorate owns there.
 pub fn uses_image(owned: &[String]) -> bool {
-    owned.iter().any(|key| key.ends_with(SETTINGS))
+    owned.iter().any(|key| key.ends_with(DROP_IN_NAME))
 }
 
 /// Converts resources so that packages come from the image and their units run in it.
@@ -141,7 +141,7 @@ fn unit_resources(
             &path,
             content,
             vec![UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }],
-            if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
+            if package.host_root_settings.is_some() { vec![] } else { deferred_settings(unit) },
         )
     };
     let mut resources = Vec::new();
@@ -151,8 +151,10 @@ fn unit_resources(
             resources.push(file(format!("/etc/systemd/system/{unit}"), text.clone(), unit));
         }
         resources.push(files::directory(&directory, "root", "root", 0o755));
-        let settings =
-            package.in_hosts_root.map(|settings| settings(digest) + &image_mount_dependency()).unwrap_or_else(|| {
+        let settings = package
+            .host_root_settings
+            .map(|settings| settings(digest) + &image_mount_dependency())
+            .unwrap_or_else(|| {
                 let own = package.settings.iter().find(|(name, _)| name == unit).map_or("", |(_, settings)| settings);
                 format!("{in_image}\nBindPaths=-/tmp\n{own}")
             });
@@ -161,7 +163,7 @@ fn unit_resources(
             text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
         let unit_settings = if has_executable_condition { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
         let content = format!("{MANAGED_HEADER}\n{unit_settings}[Service]\n{settings}");
-        resources.push(file(format!("{directory}/{SETTINGS}"), content, unit));
+        resources.push(file(format!("{directory}/{DROP_IN_NAME}"), content, unit));
     }
     resources
 }

@@ -9,7 +9,7 @@ use super::ids::link_leaf;
 use crate::Rule;
 
 /// The rule leaf ID of the link over which a host holds or reaches a virtual IP; `None` outside service networks.
-pub fn link_to(cluster: &Cluster, host: &HostName, vip: IpAddr) -> Option<String> {
+pub fn link_leaf_for_vip(cluster: &Cluster, host: &HostName, vip: IpAddr) -> Option<String> {
     // Avoids a lookup for each host in the common case.
     if cluster.networks.len() < 2 {
         return None;
@@ -19,7 +19,7 @@ pub fn link_to(cluster: &Cluster, host: &HostName, vip: IpAddr) -> Option<String
 
 /// A host's rule, together with the service links that it needs for these virtual IPs.
 pub fn with_links(rule: Rule, cluster: &Cluster, host: &HostName, vips: &[IpAddr]) -> Rule {
-    let mut leaves: Vec<_> = vips.iter().filter_map(|vip| link_to(cluster, host, *vip)).collect();
+    let mut leaves: Vec<_> = vips.iter().filter_map(|vip| link_leaf_for_vip(cluster, host, *vip)).collect();
     leaves.dedup();
     if leaves.is_empty() {
         return rule;

@@ -25,9 +25,9 @@ thread_local! {
 }
 
 /// Restores the enclosing memo, also after a panic.
-struct Restore(Option<Memo>);
+struct RestoreGuard(Option<Memo>);
 
-impl Drop for Restore {
+impl Drop for RestoreGuard {
     fn drop(&mut self) {
         CURRENT.set(self.0.take());
     }
@@ -38,7 +38,7 @@ pub fn memoized<R>(cluster: &Cluster, work: impl FnOnce() -> R) -> R {
     if is_active(cluster) {
         return work();
     }
-    let _restore = Restore(CURRENT.replace(Some(Memo { cluster, values: HashMap::new() })));
+    let _restore = RestoreGuard(CURRENT.replace(Some(Memo { cluster, values: HashMap::new() })));
     work()
 }
 

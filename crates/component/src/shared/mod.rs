@@ -24,6 +24,8 @@ pub mod site_certificate;
 pub mod units;
 
 pub use catalog::Catalog;
-pub use files::{deferred_file, directory, kernel_settings, own_unit, plain_file, running, secret_resource, trigger};
+pub use files::{
+    deferred_file, directory, kernel_settings, plain_file, running_unit, secret_resource, trigger, unit_with_file,
+};
 pub use probes::probe;
 pub use render::render;

@@ -6,30 +6,30 @@ use wire::storage::nfs::Export;
 /// The export that the hosts mount, from the cluster's own NFS server or an external one.
 pub fn mounted_export(cluster: &Cluster) -> Option<Export> {
     match cluster.nfs_server() {
-        Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),
+        Some(server) => Some(ganesha_export(cluster.host(&server.host)?.address.to_string())),
         None => external(cluster),
     }
 }
 
 /// An export that Quorate serves. NFS 4.1 clients report when they have reclaimed their locks, which ends the grace period
 /// after a restart or failover.
-fn of_ganesha(server: String) -> Export {
-    Export { server, path: "/".to_owned(), version: NfsVersion::V41.word().to_owned(), options: vec![] }
+fn ganesha_export(server: String) -> Export {
+    Export { server, path: "/".to_owned(), version: NfsVersion::V41.as_str().to_owned(), options: vec![] }
 }
 
 pub fn external(cluster: &Cluster) -> Option<Export> {
-    let (server, model::Export { path, version, options, .. }) = cluster.export()?;
+    let (server, model::Export { path, version, options, .. }) = cluster.external_export()?;
     Some(Export {
         server: server.to_owned(),
         path: path.clone(),
-        version: version.word().to_owned(),
+        version: version.as_str().to_owned(),
         options: options.clone(),
     })
 }
 
 pub fn for_containers(cluster: &Cluster) -> Option<Export> {
     let own = cluster.service_vips().find(|(service, _)| service.is_export());
-    let own = own.map(|(_, vip)| of_ganesha(vip.to_string()));
+    let own = own.map(|(_, vip)| ganesha_export(vip.to_string()));
     own.or_else(|| mounted_export(cluster))
 }
 

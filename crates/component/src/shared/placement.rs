@@ -73,5 +73,5 @@ pub fn replica_sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
 
 /// Whether the cluster file prepares hosts for the platform's installer, rather than only naming the platform.
 pub fn prepares_for_installer(cluster: &Cluster) -> bool {
-    cluster.left_to_platform().next().is_some() || cluster.kubernetes.is_some()
+    cluster.platform_served_endpoints().next().is_some() || cluster.kubernetes.is_some()
 }

@@ -18,7 +18,7 @@ pub fn has_unmanaged(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// Whether this is the unit of a health-checked service on the host.
-pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
+pub fn is_health_checked_unit(cluster: &Cluster, host: &Host, unit: &str) -> bool {
     with_health_check(cluster, host).filter_map(self::unit).any(|own| own == unit)
 }
 
@@ -31,6 +31,6 @@ pub fn unit(service: &Service) -> Option<String> {
 }
 
 /// The unit that is enabled on each of its hosts: the server's own, or a singleton's lease controller.
-pub fn enabled(service: &Service) -> Option<String> {
+pub fn enabled_unit(service: &Service) -> Option<String> {
     if service.is_singleton() { Some(wire::singleton::lease_controller_unit(&service.name)) } else { unit(service) }
 }

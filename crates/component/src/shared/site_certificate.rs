@@ -23,7 +23,7 @@ pub fn files(
         let pieces = names.iter().map(|name| SecretPiece::Secret(name.clone(), Escape::None)).collect();
         secret_resource(path, group, mode, &names.join(", "), pieces, touches)
     };
-    let (secrets, mode) = (site.secrets(), if group.is_some() { 0o640 } else { 0o600 });
+    let (secrets, mode) = (site.secret_names(), if group.is_some() { 0o640 } else { 0o600 });
     [
         file(private, group.unwrap_or("root"), mode, &secrets, touches),
         file(public, "root", 0o644, &secrets[..1], vec![]),
@@ -36,7 +36,7 @@ pub fn alert(seconds_left: &Metric) -> AlertRule {
 }
 
 /// Adds the date to `remark` if the certificate expires soon. It is only a remark, because no run could renew it.
-pub fn expiring(report: &ProbeReport, remark: Note) -> Option<Note> {
+pub fn expiry_note(report: &ProbeReport, remark: Note) -> Option<Note> {
     let left_s: u64 = report.number(SECONDS_LEFT)?;
     (left_s < WARNING_S).then_some(remark.with("until", report.text(reading::EXPIRY_DATE)?))
 }

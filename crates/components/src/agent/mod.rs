@@ -60,7 +60,7 @@ impl Component for Agent {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
-        let runs_recovery = recovery::runs(at.cluster, at.host);
+        let runs_recovery = recovery::runs_on(at.cluster, at.host);
         let has_external_servers = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
             || services::has_unmanaged(at.cluster, at.host);
         let mut binary_triggers = restart();
@@ -85,7 +85,7 @@ impl Component for Agent {
                 render(
                     include_str!("quorate-agent.service.j2"),
                     context! {
-                        replicated => replication::agent_settings(at).is_some(), data_dir => server::DATA,
+                        replicated => replication::agent_settings(at).is_some(), data_dir => server::DATA_DIR,
                         reset_s => WATCHDOG_TIMEOUT_S, notes => has_external_servers,
                         witness => servers::witness_settings(at).is_some(),
                     },
@@ -122,10 +122,14 @@ impl Membership for Agent {
         let former_single = membership::former_single_server(view);
         starts.retain(|host, start| match start {
             Start::Refused(_) => foreign(host),
-            Start::Waits(_) => former_single.as_ref() == Some(host),
+            Start::Deferred(_) => former_single.as_ref() == Some(host),
             _ => false,
         });
-        MembershipPlan { starts, when_ready: former_single.map(|_| &[ids::ETCD][..]), ..MembershipPlan::default() }
+        MembershipPlan {
+            starts,
+            start_prerequisites: former_single.map(|_| &[ids::ETCD][..]),
+            ..MembershipPlan::default()
+        }
     }
 }
 
@@ -181,7 +185,7 @@ impl Monitoring for Agent {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Any probe warning makes `status` report a degraded cluster. A missing Galera member has alerts of its own.
-        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
+        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP_CODE);
         let mut rules = vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }];
         if cluster.hosts.len() >= network::SMALLEST_GROUP {
             let expression = "quorate_network_impaired == 1".to_owned();
@@ -197,7 +201,7 @@ impl Monitoring for Agent {
 
 /// The agent's configuration: the same probes that `status` uses, grouped by the health check that they decide.
 fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
-    let components: Vec<_> = catalog.on(at.cluster, at.host).collect();
+    let components: Vec<_> = catalog.on_host(at.cluster, at.host).collect();
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
         // The agent tests its own reachability, database contents need root, and an interface note is not a metric.
@@ -238,7 +242,7 @@ fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
         let (ca, certificate, key) = agent_certificate();
         agent_config::ReservedAccess { address, account: account.to_owned(), ca, certificate, key }
     });
-    agent_config::text(&Config {
+    agent_config::to_json(&Config {
         host: at.host.name.to_string(),
         cluster: at.cluster.name.to_string(),
         listen: SocketAddr::new(at.host.address, AGENT_PORT),

@@ -9,11 +9,11 @@ use crate::component::HostFacts;
 use crate::database::galera::group;
 use crate::database::mode;
 use crate::shared::credentials::etcd_access;
-use crate::shared::{agent_config, own_unit, plain_file, render};
+use crate::shared::{agent_config, plain_file, render, unit_with_file};
 
 pub const UNIT: &str = "quorate-galera-recover.service";
 
-pub fn runs(cluster: &Cluster, host: &Host) -> bool {
+pub fn runs_on(cluster: &Cluster, host: &Host) -> bool {
     mode::galera_members(cluster).iter().any(|h| h.name == host.name)
 }
 
@@ -26,16 +26,16 @@ pub fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let unit = render(include_str!("quorate-galera-recover.service"), context! {});
     let mut resources =
         vec![plain_file("/etc/quorate/galera-recover.json", configuration(at), vec![restart_trigger()])];
-    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+    resources.extend(unit_with_file(UNIT, unit, UnitEffect::Restart));
     resources
 }
 
 fn configuration(at: HostFacts<'_>) -> String {
-    agent_config::text(&agent_config::Recovery {
+    agent_config::to_json(&agent_config::GaleraRecoveryConfig {
         host: at.host.name.to_string(),
         members: mode::galera_members(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         etcd: etcd_access(at.cluster),
-        flag: group::FLAG.into(),
+        flag: group::BOOTSTRAP_ENV_FILE.into(),
         lead: group::BOOTSTRAP_OPTION.to_owned(),
     })
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use model::{Cluster, Host};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, FILES_JOB, folder, has_no_backup_yet, target_config, timer_probe, without_timers};
+use super::jobs::{self, FILES_JOB, cluster_backup_dir, has_no_backup_yet, target_config, timer_probe, without_timers};
 use super::placement::{self, local_backup_dir};
 use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
@@ -33,7 +33,12 @@ impl Component for Files {
         let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
         let config = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| target_config(at));
         let schedule = format!("OnCalendar={}", settings.schedule.on_calendar());
-        config.into_iter().flatten().chain(FILES_JOB.files(&schedule, &used_dirs)).chain([FILES_JOB.timer()]).collect()
+        config
+            .into_iter()
+            .flatten()
+            .chain(FILES_JOB.unit_files(&schedule, &used_dirs))
+            .chain([FILES_JOB.timer()])
+            .collect()
     }
 }
 
@@ -42,7 +47,10 @@ impl Monitoring for Files {
         let probe = |settings: &model::FilesBackup| Probe {
             component: ID.to_owned(),
             name: "fresh".to_owned(),
-            kind: ProbeKind::FilesBackup { interval_s: settings.schedule.interval_s(), directory: folder(cluster) },
+            kind: ProbeKind::FilesBackup {
+                interval_s: settings.schedule.interval_s(),
+                directory: cluster_backup_dir(cluster),
+            },
         };
         cluster.files_backup.iter().map(probe).chain([timer_probe(ID, FILES_JOB.unit)]).collect()
     }

@@ -7,7 +7,7 @@ use model::{BackupDestination, Cluster, Host};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Retention};
 use wire::{FactQuery, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
-use super::placement::{self, local_backup_dir, masters, settings};
+use super::placement::{self, control_plane_backup_hosts, local_backup_dir, settings};
 use crate::component::{HealthCheck, HostFacts, Reports};
 use crate::shared::{credentials, directory, plain_file, render};
 
@@ -36,7 +36,7 @@ impl Job {
     }
 
     /// The service and timer units. `used_dirs` are the operator's directories that the job reads or writes.
-    pub fn files(&self, schedule: &str, used_dirs: &[&Path]) -> [Resource; 2] {
+    pub fn unit_files(&self, schedule: &str, used_dirs: &[&Path]) -> [Resource; 2] {
         let description = format!("Quorate: {}", self.description);
         // The unit's sandbox must not hide these directories.
         let below = |roots: &[&str]| used_dirs.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
@@ -103,7 +103,7 @@ fn configuration(at: HostFacts<'_>) -> Option<String> {
         keep: Retention { daily, weekly },
         interval_s: settings.map_or(0, |it| it.schedule.interval_s()),
         etcd: credentials::etcd_access(cluster).endpoints,
-        masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
+        masters: control_plane_backup_hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         shared_etcd: cluster.shares_etcd(),
         files: cluster.files_backup_hosts().iter().map(ToString::to_string).collect(),
         makers: makers.iter().map(|h| h.name.to_string()).collect(),
@@ -113,7 +113,7 @@ fn configuration(at: HostFacts<'_>) -> Option<String> {
 }
 
 /// The cluster's subdirectory of the backup directory.
-pub(super) fn folder(cluster: &Cluster) -> Option<PathBuf> {
+pub(super) fn cluster_backup_dir(cluster: &Cluster) -> Option<PathBuf> {
     match cluster.backup_destination()? {
         BackupDestination::Directory { path, .. } => Some(path.join(&cluster.name)),
         BackupDestination::S3 { .. } => None,

@@ -17,8 +17,8 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
 use jobs::{
-    BACKUP_UNIT, BINLOG_UNIT, FILES_JOB, Job, folder, has_no_backup_yet, queries, target_config, timer_interval,
-    timer_probe, without_timers,
+    BACKUP_UNIT, BINLOG_UNIT, FILES_JOB, Job, cluster_backup_dir, has_no_backup_yet, queries, target_config,
+    timer_interval, timer_probe, without_timers,
 };
 use placement::{database_hosts, local_backup_dir, settings};
 
@@ -74,7 +74,7 @@ impl Component for Backup {
         for (job, schedule) in &jobs {
             let source_dir = mount.filter(|_| job.unit == FILES_JOB.unit).map(Path::new);
             let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(source_dir).collect();
-            resources.extend(job.files(schedule, &used_dirs));
+            resources.extend(job.unit_files(schedule, &used_dirs));
         }
         resources.extend(jobs.iter().map(|(job, _)| job.timer()));
         resources
@@ -112,7 +112,7 @@ fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
         kind: ProbeKind::Backup {
             status: STATUS.into(),
             interval_s: settings.schedule.interval_s(),
-            directory: folder(cluster),
+            directory: cluster_backup_dir(cluster),
             binlogs_every_s: Some(u64::from(settings.binlog_every) * 60),
         },
     }

@@ -52,7 +52,7 @@ pub fn backup_hosts(cluster: &Cluster) -> Vec<&Host> {
 }
 
 /// The control plane nodes among [`backup_hosts`], which have Kubernetes' etcd and its CAs.
-pub fn masters(cluster: &Cluster) -> Vec<&Host> {
+pub fn control_plane_backup_hosts(cluster: &Cluster) -> Vec<&Host> {
     let nodes = cluster.control_plane_nodes();
     backup_hosts(cluster).into_iter().filter(|host| nodes.iter().any(|node| node.name == host.name)).collect()
 }
@@ -64,7 +64,7 @@ pub fn kubernetes_not_backed_up(cluster: &Cluster) -> Option<Note> {
         Some(_) if cluster.shares_etcd() => "shared",
         Some(_) => "apart",
     };
-    let is_missing = cluster.kubernetes.is_some() && masters(cluster).is_empty();
+    let is_missing = cluster.kubernetes.is_some() && control_plane_backup_hosts(cluster).is_empty();
     is_missing.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
 }
 

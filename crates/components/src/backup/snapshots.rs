@@ -3,7 +3,7 @@
 use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, Job, folder, target_config, timer_interval, timer_probe, without_timers};
+use super::jobs::{self, Job, cluster_backup_dir, target_config, timer_interval, timer_probe, without_timers};
 use super::placement::{local_backup_dir, snapshot_hosts};
 use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
@@ -40,13 +40,13 @@ impl Component for Snapshots {
         let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
         // Take the first snapshot immediately.
         let schedule = format!("OnActiveSec=0\n{}", timer_interval(CHECK_INTERVAL_MINUTES));
-        target_config(at).into_iter().chain(JOB.files(&schedule, &used_dirs)).chain([JOB.timer()]).collect()
+        target_config(at).into_iter().chain(JOB.unit_files(&schedule, &used_dirs)).chain([JOB.timer()]).collect()
     }
 }
 
 impl Monitoring for Snapshots {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let kind = ProbeKind::Snapshots { directory: folder(cluster) };
+        let kind = ProbeKind::Snapshots { directory: cluster_backup_dir(cluster) };
         vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }, timer_probe(ID, JOB.unit)]
     }
 

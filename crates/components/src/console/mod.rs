@@ -16,8 +16,8 @@ use wire::{Note, Probe, ProbeKind, Resource, UnitEffect};
 use crate::component::*;
 use crate::shared::ids::{self, CONSOLE as ID};
 use crate::shared::{
-    Catalog, addresses, agent_config, credentials, directory, own_unit, plain_file, probe, render, secret_resource,
-    site_certificate, trigger,
+    Catalog, addresses, agent_config, credentials, directory, plain_file, probe, render, secret_resource,
+    site_certificate, trigger, unit_with_file,
 };
 use crate::{identity, notify};
 
@@ -83,7 +83,7 @@ fn port(cluster: &Cluster) -> u16 {
 }
 
 fn names(at: HostFacts<'_>) -> BTreeSet<String> {
-    let mut names = credentials::subjects(at);
+    let mut names = credentials::subject_alt_names(at);
     if let Some((endpoint, vip)) = shared_vip(at.cluster) {
         names.extend([vip.address.to_string(), addresses::endpoint_name(at.cluster, &endpoint.name)]);
         names.extend(endpoint.names.iter().cloned());
@@ -92,14 +92,15 @@ fn names(at: HostFacts<'_>) -> BTreeSet<String> {
 }
 
 /// The first host on which another component listens on the console's port.
-pub(crate) fn clash(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
-    hosts(cluster).into_iter().find_map(|host| Some((host, clash_on(catalog, cluster, host)?)))
+pub(crate) fn port_conflict(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
+    hosts(cluster).into_iter().find_map(|host| Some((host, port_conflict_on(catalog, cluster, host)?)))
 }
 
-fn clash_on(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Note> {
+fn port_conflict_on(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Note> {
     let wanted = port(cluster);
-    let is_wanted = |port: &Port| matches!(port, Port::Tcp(port, _) | Port::Theirs(port, _) if *port == wanted);
-    let other = catalog.on(cluster, host).find(|c| c.id() != ID && c.ports(cluster, host).iter().any(is_wanted))?;
+    let is_wanted = |port: &Port| matches!(port, Port::Tcp(port, _) | Port::ExternalTcp(port, _) if *port == wanted);
+    let other =
+        catalog.on_host(cluster, host).find(|c| c.id() != ID && c.ports(cluster, host).iter().any(is_wanted))?;
     Some(Note::new("console-port-clash").with("port", wanted).with("component", other.id()))
 }
 
@@ -139,8 +140,8 @@ impl Component for Console {
         if let Some(site) = at.cluster.console_certificate() {
             resources.extend(site_certificate::files(site, (SITE_CERTIFICATE, SITE_CHAIN), Some(ACCOUNT), restart()));
         }
-        resources.push(plain_file(CONFIGURATION, agent_config::text(&config), restart()));
-        resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+        resources.push(plain_file(CONFIGURATION, agent_config::to_json(&config), restart()));
+        resources.extend(unit_with_file(UNIT, unit, UnitEffect::Restart));
         resources
     }
 
@@ -176,7 +177,8 @@ impl Preflight for Console {
 
 impl Membership for Console {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        let refusal = |host: &Host| Some((host.name.clone(), Start::Refused(clash_on(self.0, view.cluster, host)?)));
+        let refusal =
+            |host: &Host| Some((host.name.clone(), Start::Refused(port_conflict_on(self.0, view.cluster, host)?)));
         MembershipPlan { starts: hosts(view.cluster).into_iter().filter_map(refusal).collect(), ..Default::default() }
     }
 }
@@ -212,6 +214,6 @@ impl Monitoring for Console {
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let own = reports.values().flatten().filter(|report| report.component == ID);
-        own.filter_map(|report| site_certificate::expiring(report, Note::new("console-tls-expiring"))).collect()
+        own.filter_map(|report| site_certificate::expiry_note(report, Note::new("console-tls-expiring"))).collect()
     }
 }

@@ -19,11 +19,11 @@ pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
-pub const DATA: &str = model::reserved::DATABASE_DATA;
+pub const DATA_DIR: &str = model::reserved::DATABASE_DATA;
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 /// The default option files, in the order in which the server reads them.
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
-pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
+pub const OPTIONS_DIR: &str = "/etc/mysql/mariadb.conf.d";
 pub(crate) const DROP_IN_DIR: &str = "/etc/systemd/system/mariadb.service.d";
 /// Settings that define the storage format. If they change, the server does not start or finds no tables.
 pub const STORAGE_FORMAT_SETTINGS: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
@@ -54,8 +54,8 @@ pub(crate) const PACKAGES: &[Package] = &[
         directories: "d /var/lib/mysql 0755 mysql mysql -\nd /var/log/mysql 2750 mysql adm -\n\
                       d /run/mysqld 0755 mysql root -\nL /etc/mysql/my.cnf - - - - /etc/mysql/mariadb.cnf\n",
         configuration: &["mysql"],
-        written: &[("mysql/debian.cnf", MAINTENANCE_OPTIONS)],
-        first: Some(("/var/lib/mysql/mysql", INSTALL_DB)),
+        generated_files: &[("mysql/debian.cnf", MAINTENANCE_OPTIONS)],
+        data_init: Some(("/var/lib/mysql/mysql", INSTALL_DB)),
         ..Package::plain("mariadb-server")
     },
     Package { programs: &["mariadb", "mariadb-admin", "mariadb-dump"], ..Package::plain("mariadb-client") },
@@ -69,24 +69,24 @@ pub const PORT: u16 = model::DATABASE_PORT;
 pub const ENGINE: Engine = Engine {
     package: "mariadb-server",
     oldest: (10, 6),
-    run: &[(10, 11), (11, 8)],
-    steps: UpgradePath::Any,
-    noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
+    tested: &[(10, 11), (11, 8)],
+    upgrade_path: UpgradePath::Any,
+    version_files: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
 };
 /// The account with which Galera members compare their tables.
 pub const CHECKSUM_ACCOUNT: &str = "quorate_checksum";
-pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
-pub const CERTIFICATE: &str = "server";
-pub(crate) const MAX_CONNECTIONS: u32 = 151;
+pub const CERTIFICATE_DIR: &str = "/etc/quorate/mariadb";
+pub const CERTIFICATE_NAME: &str = "server";
+pub(crate) const DEFAULT_MAX_CONNECTIONS: u32 = 151;
 
 /// Queries whether another database server on the host would conflict with this one.
 pub(crate) fn other_server_query(cluster: &Cluster) -> FactQuery {
     FactQuery::OtherServer { from_image: matches!(cluster.engines, Some(Engines::Image { .. })) }
 }
 
-pub(crate) fn inherited_options(at: HostFacts<'_>) -> Option<Finding> {
+pub(crate) fn inherited_options_warning(at: HostFacts<'_>) -> Option<Finding> {
     let note = at.fact(&wire::query::inherited_options())?.clone()?;
-    Some(Finding { severity: Severity::Warning, note, of_cluster: false })
+    Some(Finding { severity: Severity::Warning, note, is_cluster_wide: false })
 }
 
 /// The release among `fixes` that is in the series of `version`, if `version` is older.
@@ -125,12 +125,12 @@ pub(crate) fn units() -> Vec<Resource> {
 
 /// `is_galera`: Galera's group traffic uses the certificate too, and trusts the old CAs until the server restarts.
 pub(crate) fn certificate(at: HostFacts<'_>, is_galera: bool) -> Resource {
-    let mut subjects = credentials::subjects(at);
+    let mut subjects = credentials::subject_alt_names(at);
     subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
     let read = at.cluster.endpoint(model::DATABASE_READ);
     subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
     let (name, reload) = (common_name(at.cluster, at.host), trigger(UNIT, UnitEffect::Reload));
-    let certificate = credentials::certificate(at, (CERTIFICATES, CERTIFICATE), "mysql", name, reload);
+    let certificate = credentials::certificate(at, (CERTIFICATE_DIR, CERTIFICATE_NAME), "mysql", name, reload);
     let distrust = if is_galera { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
     Resource::Certificate(Certificate { subjects, with_root: true, distrust, ..certificate })
 }
@@ -213,7 +213,7 @@ pub(crate) fn max_connections(cluster: &Cluster) -> Option<u32> {
     match &cluster.database.as_ref()?.mode {
         DatabaseMode::Galera(settings) => Some(settings.max_connections),
         DatabaseMode::Replication(settings) => Some(settings.max_connections),
-        DatabaseMode::Single => Some(MAX_CONNECTIONS),
+        DatabaseMode::Single => Some(DEFAULT_MAX_CONNECTIONS),
         DatabaseMode::External { .. } => None,
     }
 }
@@ -227,7 +227,7 @@ pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
     for schema in &database.schemas {
         resources.push(Resource::SqlSchema {
             name: schema.name.clone(),
-            charset: schema.charset.word().to_owned(),
+            charset: schema.charset.as_str().to_owned(),
             collation: schema.collation.clone(),
             held: schema.held,
         });

@@ -6,27 +6,27 @@ use std::path::Path;
 use model::{Cluster, Database, Host};
 use wire::{FactQuery, Resource, UnitEffect, UnitTrigger};
 
-use super::server::{OPTIONS, UNIT};
+use super::server::{OPTIONS_DIR, UNIT};
 use crate::component::HostFacts;
 use crate::shared::directory;
 
 const FILE: &str = "95-quorate-settings.cnf";
 /// The distribution rotates logs in this directory, but Debian 13 no longer creates it.
-const LOGS: &str = "/var/log/mysql";
+const LOG_DIR: &str = "/var/log/mysql";
 
 /// The option file and the log directory. If all settings were removed, the file is emptied so that the server drops
 /// them.
 pub(crate) fn files(at: HostFacts<'_>) -> Vec<Resource> {
     let Some(database) = &at.cluster.database else { return vec![] };
     let resource = |content| Resource::ServerSettings {
-        path: Path::new(OPTIONS).join(FILE),
+        path: Path::new(OPTIONS_DIR).join(FILE),
         content,
         touches: vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
     };
     let file = resource(content(database));
     let wanted = !database.settings.is_empty() || at.facts.owned.contains(&file.key());
     // The file comes first, so that rejected settings leave nothing behind.
-    if wanted { vec![file, directory(LOGS, "mysql", "adm", 0o2750)] } else { vec![] }
+    if wanted { vec![file, directory(LOG_DIR, "mysql", "adm", 0o2750)] } else { vec![] }
 }
 
 fn content(database: &Database) -> String {
@@ -43,7 +43,7 @@ fn content(database: &Database) -> String {
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     let database = cluster.database.as_ref().filter(|d| !d.settings.is_empty())?;
     cluster.database_members().iter().find(|h| h.name == host.name)?;
-    Some(FactQuery::ServerSettings { path: Path::new(OPTIONS).join(FILE), content: content(database) })
+    Some(FactQuery::ServerSettings { path: Path::new(OPTIONS_DIR).join(FILE), content: content(database) })
 }
 
 #[cfg(test)]

@@ -13,18 +13,18 @@ const MAX_LISTED: usize = 5;
 
 /// A check for tables of certain storage engines, and its warning.
 #[derive(Clone, Copy)]
-pub struct Tables {
+pub struct TableEngineCheck {
     /// A condition on `information_schema.tables`.
-    pub engines: &'static str,
+    pub engine_condition: &'static str,
     pub note: fn() -> Note,
 }
 
-impl Tables {
+impl TableEngineCheck {
     pub fn statement(self) -> String {
         format!(
             "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_type = 'BASE TABLE' \
              AND {} AND table_schema NOT IN ('{}') AND INSTR(table_schema, '{STAGING_PREFIX}') <> 1 ORDER BY 1 LIMIT {}",
-            self.engines,
+            self.engine_condition,
             SYSTEM_SCHEMAS.join("', '"),
             MAX_LISTED + 1
         )
@@ -39,7 +39,7 @@ impl Tables {
         // The query fails if no server is running yet.
         let output = at.fact(&self.query())?.as_ref().ok()?;
         let note = self.report(output.lines().filter(|l| !l.is_empty()).map(str::to_owned).collect())?;
-        Some(Finding { severity: Severity::Warning, note, of_cluster: true })
+        Some(Finding { severity: Severity::Warning, note, is_cluster_wide: true })
     }
 
     /// The note for the result of [`Self::statement`].

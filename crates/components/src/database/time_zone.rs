@@ -65,7 +65,7 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
     }
     if existing().any(|member| member.zones.server.offsets != common.offsets) {
         let zones = differences(existing().map(|member| (member.host, member.zones.server.name.clone())));
-        agreement.warnings.extend(zones.map(members_differ));
+        agreement.warnings.extend(zones.map(zones_differ_note));
     } else if let Some(other) = members.iter().find(|member| member.zones.host.offsets != common.offsets) {
         let note = Note::new("database-zone-kept").with("zone", &common.name);
         agreement.warnings.push(note.with("host", other.host).with("other", &other.zones.host.name));
@@ -73,12 +73,12 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
     agreement
 }
 
-fn members_differ(zones: String) -> Note {
+fn zones_differ_note(zones: String) -> Note {
     Note::new("database-zones-differ").with("zones", zones)
 }
 
 /// Reports differing time zones among the servers, in any database mode.
 pub(super) fn remarks(reports: &Reports) -> Vec<Note> {
     let servers = [ids::GALERA, ids::MARIADB, ids::REPLICATION];
-    servers.into_iter().filter_map(|id| differing_readings(reports, id, OFFSETS)).map(members_differ).collect()
+    servers.into_iter().filter_map(|id| differing_readings(reports, id, OFFSETS)).map(zones_differ_note).collect()
 }

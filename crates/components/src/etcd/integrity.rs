@@ -8,9 +8,9 @@ use model::{Cluster, HostName};
 use wire::query::{self, Query};
 use wire::{Note, Resource};
 
-use super::instance::{ETCD_MEMBERS, Etcd};
+use super::instance::{Etcd, INITIAL_CLUSTER_PREFIX};
 use crate::component::ClusterFacts;
-use crate::shared::agent_config::Access;
+use crate::shared::agent_config::EtcdAccess;
 use crate::shared::{plain_file, render};
 
 /// A file that prevents a member from starting and contains the evidence of corruption. The path is relative to the
@@ -20,7 +20,7 @@ pub const DAMAGE_MARKER: &str = "member/quorate-damaged";
 /// The local etcd member's settings for the integrity checks.
 pub struct LocalMember {
     pub unit: &'static str,
-    pub access: Access,
+    pub access: EtcdAccess,
     /// The client addresses of the other members in the cluster file.
     pub peers: Vec<SocketAddr>,
     pub damage_marker: PathBuf,
@@ -31,12 +31,12 @@ pub struct LocalMember {
 impl LocalMember {
     /// `read` returns the contents of a file on the host.
     pub fn load(unit: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
-        let etcd = [Etcd::Own, Etcd::OfKubernetes].into_iter().find(|etcd| etcd.unit() == unit)?;
-        let settings = read(etcd.settings())?;
+        let etcd = [Etcd::Own, Etcd::Kubernetes].into_iter().find(|etcd| etcd.unit() == unit)?;
+        let settings = read(etcd.env_file())?;
         let value = |prefix: &str| settings.lines().find_map(|line| line.strip_prefix(prefix));
         let address = |url: &str| url.rsplit_once("//")?.1.parse::<SocketAddr>().ok();
         let own = address(value("ETCD_ADVERTISE_CLIENT_URLS=")?)?;
-        let members = value(ETCD_MEMBERS)?.split(',').filter_map(address);
+        let members = value(INITIAL_CLUSTER_PREFIX)?.split(',').filter_map(address);
         Some(Self {
             unit: etcd.unit(),
             access: etcd.access(&[own]),
@@ -61,7 +61,7 @@ impl Etcd {
     }
 
     /// The reason why a host's member was stopped as damaged, if it was.
-    pub(super) fn damage(self, view: ClusterFacts<'_>, host: &HostName) -> Option<Note> {
+    pub(super) fn damage_note(self, view: ClusterFacts<'_>, host: &HostName) -> Option<Note> {
         let evidence = view.fact(host, &self.damage_query(view.cluster))?.as_ref()?;
         Some(Note::new("etcd-damaged").with("evidence", evidence))
     }

@@ -13,25 +13,25 @@ use std::path::Path;
 
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::facts::EtcdMember;
-use wire::kubernetes::Work;
+use wire::kubernetes::NodeOperation;
 use wire::{EtcdChange, Note, Resource};
 
 use super::group::{Group, MemberState};
-use super::instance::{Etcd, LOCAL_ONLY};
+use super::instance::{Etcd, LOCAL_ONLY_FILE};
 use crate::component::{ClusterFacts, HostWork, MembershipPlan, Start};
 use crate::shared::placement;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
-const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
+const INITIAL_STATE_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
 /// A member that has data ignores this setting.
-const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
+const INITIAL_STATE_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
 /// Starts a member as a new single-member cluster with its existing data.
 pub(super) const FORCE_NEW_CLUSTER: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
 /// Decides how each reachable member starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     let group = Group::new(etcd, view);
-    if let Some(split) = &group.split {
+    if let Some(split) = &group.split_brain {
         let reached = group.members.iter().filter(|host| view.facts.contains_key(&host.name));
         let starts = reached.map(|host| (host.name.clone(), Start::Refused(split.clone()))).collect();
         return MembershipPlan { starts, ..MembershipPlan::default() };
@@ -48,32 +48,33 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     }
     let mut membership = MembershipPlan { unknown_members: group.unknown_members(), ..MembershipPlan::default() };
     let removals = group.remove_stale_learners();
-    if let Some(host) = group.populated.first().filter(|_| !removals.is_empty()) {
-        membership.then.insert(host.name.clone(), removals);
+    if let Some(host) = group.with_data.first().filter(|_| !removals.is_empty()) {
+        membership.after_start.insert(host.name.clone(), removals);
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
     let mut damaged: Vec<&str> = vec![];
     let mut dataless_removed = false;
-    let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
+    let absent: Vec<_> = view.unreachable_hosts(&group.members).iter().map(|host| host.name.as_str()).collect();
     for host in group.join_order() {
-        let damage = etcd.damage(view, &host.name);
+        let damage = etcd.damage_note(view, &host.name);
         if let Some(note) = damage.clone().filter(|_| !group.has_voter_majority()) {
-            membership.starts.insert(host.name.clone(), Start::Waits(note));
+            membership.starts.insert(host.name.clone(), Start::Deferred(note));
             continue;
         }
         let start = match group.member_state(host) {
             MemberState::Unreachable => continue,
             MemberState::IdentityConflict(refusal) => Start::Refused(refusal),
             // The member joins in the next pass of the run.
-            _ if group.in_other_cluster.contains(&&host.name) => {
-                Start::Clear(vec![etcd.runs(false), group.change(host, EtcdChange::SetAside { restored: false })])
-            }
+            _ if group.in_other_cluster.contains(&&host.name) => Start::Prepare(vec![
+                etcd.unit_resource(false),
+                group.change(host, EtcdChange::SetAside { restored: false }),
+            ]),
             MemberState::Member { learner: false } => Start::Plain,
             MemberState::Member { learner: true } => {
                 joining.push(host.name.clone());
                 Start::Plain
             }
-            MemberState::Newcomer(former) => match join(&group, host, former, joining.last(), dataless_removed) {
+            MemberState::Joining(former) => match join(&group, host, former, joining.last(), dataless_removed) {
                 Ok(start) => {
                     dataless_removed = true;
                     let rejoining = if damage.is_some() { &mut damaged } else { &mut lost };
@@ -83,7 +84,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
                 }
                 Err(start) => start,
             },
-            MemberState::DataLost if group.populated.is_empty() && !absent.is_empty() => Start::Refused(
+            MemberState::DataLost if group.with_data.is_empty() && !absent.is_empty() => Start::Refused(
                 Note::new("etcd-data-elsewhere").with("host", &host.name).with("absent", absent.join(", ")),
             ),
             // The filesystem may merely be unmounted, and a bootstrap would then create a second cluster.
@@ -93,11 +94,11 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
                     .with("path", etcd.data_dir(view.cluster))
                     .with("component", etcd.id()),
             ),
-            MemberState::Blank => bootstrap(&group, host),
+            MemberState::Uninitialized => bootstrap(&group, host),
         };
         if joining.last() == Some(&host.name) {
             let vote = group.change(host, EtcdChange::Vote);
-            membership.then.entry(host.name.clone()).or_default().push(vote);
+            membership.after_start.entry(host.name.clone()).or_default().push(vote);
         }
         membership.starts.insert(host.name.clone(), start);
     }
@@ -134,29 +135,34 @@ fn join(
     if !absent.is_empty() {
         let note = Note::new("etcd-join-needs-all").with("host", &host.name).with("absent", absent.join(", "));
         // A new host can be added later. An existing one waits, so that its other components are still repaired.
-        return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
+        return Err(if former.is_some() { Start::Deferred(note) } else { Start::Refused(note) });
     }
-    let join =
-        EtcdChange::Join { peer_url: group.etcd.peer_url(group.view.cluster, host), flag: group.etcd.flag().into() };
+    let join = EtcdChange::Join {
+        peer_url: group.etcd.peer_url(group.view.cluster, host),
+        flag: group.etcd.bootstrap_env_file().into(),
+    };
     // Stop it first: a member in a restart loop would consume the start flag.
-    let stop_unit = group.etcd.runs(false);
+    let stop_unit = group.etcd.unit_resource(false);
     let removals = if dataless_removed { vec![] } else { group.remove_dataless_voters(host) };
     let flags = [vec![stop_unit], removals, vec![group.change(host, join)]].concat();
-    Ok(Start::With { flags, after: after.cloned().into_iter().collect() })
+    Ok(Start::WithFlags { flags, after: after.cloned().into_iter().collect() })
 }
 
 /// Starts the bootstrap, or resumes an interrupted one.
 fn bootstrap(group: &Group<'_>, host: &Host) -> Start {
-    let absent = group.view.absent(&group.members);
-    if group.populated.is_empty() && !absent.is_empty() {
+    let absent = group.view.unreachable_hosts(&group.members);
+    if group.with_data.is_empty() && !absent.is_empty() {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
-        return Start::Waits(Note::new("etcd-bootstrap-needs-all").with("absent", names.join(", ")));
+        return Start::Deferred(Note::new("etcd-bootstrap-needs-all").with("absent", names.join(", ")));
     }
-    if group.known.is_none() && group.may_have_had_quorum() {
-        return Start::Waits(Note::new("etcd-quorum-first").with("host", &host.name));
+    if group.member_list.is_none() && group.may_have_had_quorum() {
+        return Start::Deferred(Note::new("etcd-quorum-first").with("host", &host.name));
     }
-    Start::With {
-        flags: vec![Resource::Flag { path: group.etcd.flag().into(), content: format!("{ETCD_NEW}\n") }],
+    Start::WithFlags {
+        flags: vec![Resource::Flag {
+            path: group.etcd.bootstrap_env_file().into(),
+            content: format!("{INITIAL_STATE_NEW}\n"),
+        }],
         after: vec![],
     }
 }
@@ -170,7 +176,7 @@ fn wait_for(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let mut membership = MembershipPlan::default();
     for host in group.members.iter().filter(|h| h.name != survivor.name && group.view.facts.contains_key(&h.name)) {
         let note = Note::new("etcd-recovery-follows").with("host", &survivor.name);
-        membership.starts.insert(host.name.clone(), Start::Waits(note));
+        membership.starts.insert(host.name.clone(), Start::Deferred(note));
     }
     membership
 }
@@ -185,30 +191,30 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
         membership.starts.insert(survivor.name.clone(), Start::Refused(refusal));
         return membership;
     }
-    let damaged = etcd.damage(view, &survivor.name).is_some();
+    let damaged = etcd.damage_note(view, &survivor.name).is_some();
     let accept = damaged.then(|| group.change(survivor, EtcdChange::AcceptDamaged));
     let before = prepare_single_member(etcd, view.cluster, survivor, accept, FORCE_NEW_CLUSTER);
     let is_active = view.fact(&survivor.name, &etcd.unit_query()).is_some_and(|unit| unit.active == "active");
     if is_active {
-        membership.then.insert(survivor.name.clone(), [before, vec![etcd.runs(true)]].concat());
+        membership.after_start.insert(survivor.name.clone(), [before, vec![etcd.unit_resource(true)]].concat());
     } else {
-        membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
+        membership.starts.insert(survivor.name.clone(), Start::WithFlags { flags: before, after: vec![] });
     }
-    membership.then.entry(survivor.name.clone()).or_default().push(disarm_corruption_alarm(
+    membership.after_start.entry(survivor.name.clone()).or_default().push(disarm_corruption_alarm(
         etcd,
         view.cluster,
         survivor,
     ));
     membership.remarks.push(Note::new("plan-etcd-recovers").with("host", &survivor.name));
     membership.remarks.extend(damaged.then(|| Note::new("plan-etcd-recovers-damaged").with("host", &survivor.name)));
-    membership.remarks.extend(etcd.carries_kubernetes(view.cluster).then(|| Note::new("plan-etcd-recovers-nodes")));
+    membership.remarks.extend(etcd.stores_kubernetes_data(view.cluster).then(|| Note::new("plan-etcd-recovers-nodes")));
     membership
 }
 
 /// The CORRUPT alarm survives a recovery and a restore. It would reject all writes, although a single member cannot differ
 /// from its peers.
 fn disarm_corruption_alarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
-    etcd.member(survivor.name.to_string(), vec![etcd.client(cluster, survivor)], EtcdChange::Disarm)
+    etcd.membership_change(survivor.name.to_string(), vec![etcd.client_address(cluster, survivor)], EtcdChange::Disarm)
 }
 
 /// Prepares a member's next start as a single-member cluster, with `env` in its start flag. `prepare_data` runs before
@@ -220,9 +226,9 @@ fn prepare_single_member(
     prepare_data: Option<Resource>,
     env: &str,
 ) -> Vec<Resource> {
-    let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
+    let flag = |content| Resource::Flag { path: etcd.bootstrap_env_file().into(), content };
     // Stopping the unit deletes the start flag, so stop it first.
-    let mut resources = vec![etcd.runs(false)];
+    let mut resources = vec![etcd.unit_resource(false)];
     if !etcd.is_own() || !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
         resources.extend(prepare_data.into_iter().chain([flag(format!("{env}\n"))]));
         return resources;
@@ -231,16 +237,16 @@ fn prepare_single_member(
     // this host can connect, so that no agent reads it.
     let loopback = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
     let listen_setting = format!("ETCD_LISTEN_CLIENT_URLS=https://{loopback}\n");
-    let change = |change| etcd.member(survivor.name.to_string(), vec![loopback], change);
-    resources.push(Resource::Flag { path: LOCAL_ONLY.into(), content: listen_setting.clone() });
+    let change = |change| etcd.membership_change(survivor.name.to_string(), vec![loopback], change);
+    resources.push(Resource::Flag { path: LOCAL_ONLY_FILE.into(), content: listen_setting.clone() });
     resources.extend(prepare_data);
     resources.extend([
         // The unit of an earlier release reads only this file.
         flag(format!("{env}\n{listen_setting}")),
-        etcd.runs(true),
+        etcd.unit_resource(true),
         change(EtcdChange::Disarm),
-        change(EtcdChange::Forget { prefix: wire::database::replication::KEYS.to_owned() }),
-        etcd.runs(false),
+        change(EtcdChange::Forget { prefix: wire::database::replication::KEY_PREFIX.to_owned() }),
+        etcd.unit_resource(false),
         change(EtcdChange::Open),
     ]);
     resources
@@ -255,31 +261,34 @@ pub fn restore_steps(
     snapshot: &Path,
 ) -> Vec<(HostName, Vec<Resource>)> {
     let members = etcd.members(cluster);
-    let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
+    let change = |member: &Host, change| etcd.membership_change(member.name.to_string(), vec![], change);
     let set_aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
     let Some(first) = members.iter().find(|member| member.name == *host) else { return vec![] };
     let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: etcd.peer_url(cluster, first) };
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
-    let halt =
-        |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
-    steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
-    steps.extend(halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
+    let halt = |node: &Host| {
+        (node.name.clone(), vec![Resource::Kubernetes(NodeOperation::Halt { node: node.name.to_string() })])
+    };
+    steps.extend(cluster.nodes().into_iter().filter(|_| etcd.stores_kubernetes_data(cluster)).map(halt));
+    steps.extend(halt_grpc_proxies(cluster).filter(|_| etcd.stores_kubernetes_data(cluster)));
     // No other member may keep running with its old data.
     let others = members.iter().filter(|member| member.name != *host);
-    steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), set_aside(member, false)])));
-    let prepare = prepare_single_member(etcd, cluster, first, Some(set_aside(first, true)), ETCD_EXISTING);
-    steps
-        .push((host.clone(), [prepare, vec![etcd.runs(true), disarm_corruption_alarm(etcd, cluster, first)]].concat()));
+    steps.extend(others.map(|member| (member.name.clone(), vec![etcd.unit_resource(false), set_aside(member, false)])));
+    let prepare = prepare_single_member(etcd, cluster, first, Some(set_aside(first, true)), INITIAL_STATE_EXISTING);
+    steps.push((
+        host.clone(),
+        [prepare, vec![etcd.unit_resource(true), disarm_corruption_alarm(etcd, cluster, first)]].concat(),
+    ));
     steps
 }
 
 /// The members that have data, and whether etcd has a quorum.
-pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
+pub fn data_and_quorum(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
     let group = Group::new(etcd, view);
     // A member also lists peers that it cannot reach.
     (
-        group.populated.iter().map(|host| host.name.clone()).collect(),
-        group.known.is_some() && group.has_voter_majority(),
+        group.with_data.iter().map(|host| host.name.clone()).collect(),
+        group.member_list.is_some() && group.has_voter_majority(),
     )
 }
 

@@ -20,10 +20,10 @@ use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
-use crate::shared::agent_config::Access;
+use crate::shared::agent_config::EtcdAccess;
 use crate::shared::ids::{self, ETCD as ID};
 use crate::shared::{Catalog, capacity, credentials, deferred_file, directory, images, plain_file, probe, render};
-use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
+use instance::{CLIENT_PACKAGE, Etcd, INITIAL_CLUSTER_PREFIX, KUBERNETES_UNIT, LOCAL_ONLY_FILE, PACKAGE, PACKAGES};
 use membership::FORCE_NEW_CLUSTER;
 
 pub struct EtcdCluster {
@@ -43,19 +43,25 @@ const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     metrics: &[alarms::FULL, alarms::CORRUPT],
     data_directories: &ETCD_DATA,
-    ..common(ID, instance::UNIT, false)
+    ..base_descriptor(ID, instance::UNIT, false)
 };
 
 // The agent has no certificate for Kubernetes' etcd, so it cannot read those alarms.
 const KUBERNETES_DESCRIPTOR: Descriptor =
-    Descriptor { data_directories: &[KUBE_ETCD_DATA], ..common(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
+    Descriptor { data_directories: &[KUBE_ETCD_DATA], ..base_descriptor(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
 
-const fn common(id: &'static str, unit: &'static str, needs_bundle: bool) -> Descriptor {
+const fn base_descriptor(id: &'static str, unit: &'static str, needs_bundle: bool) -> Descriptor {
     // etcd's upgrade guide requires this patch release before 3.6.
     let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 32)] };
     Descriptor {
         // Older versions serve the gRPC gateway at `/v3beta`, which the client does not use.
-        engine: Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] }),
+        engine: Some(Engine {
+            package: PACKAGE,
+            oldest: (3, 4),
+            tested: &[(3, 4), (3, 5)],
+            upgrade_path: steps,
+            version_files: &[],
+        }),
         packages: PACKAGES,
         order: Order { after: &[ids::NAMES, ids::IDENTITY], needs_bundle, ..Order::ANY },
         processes: &["etcd"],
@@ -86,49 +92,49 @@ impl Component for EtcdCluster {
         let members: Vec<_> =
             members.iter().map(|h| format!("{}={}", h.name, self.etcd.peer_url(at.cluster, h))).collect();
         let ([client_port, peer_port], drop_in_dir) =
-            (self.etcd.listens(at.cluster), format!("/etc/systemd/system/{}.d", self.etcd.unit()));
+            (self.etcd.ports(at.cluster), format!("/etc/systemd/system/{}.d", self.etcd.unit()));
         let guard = render(
             include_str!("quorate-data.conf.j2"),
-            context! { data_dir => self.etcd.data_dir(at.cluster), flag => self.etcd.flag() },
+            context! { data_dir => self.etcd.data_dir(at.cluster), flag => self.etcd.bootstrap_env_file() },
         );
         let common_name = format!("{}.{}", at.host.name, at.cluster.name);
         let mut resources = vec![
             Resource::package(PACKAGE),
             // Needed to restore snapshots, possibly when no package source is available.
-            Resource::package(CLIENT),
+            Resource::package(CLIENT_PACKAGE),
             // The package creates this directory only once, so it is missing after a disk is replaced.
             directory(self.etcd.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
-            directory(self.etcd.certificates(), "root", "etcd", 0o755),
+            directory(self.etcd.certificate_dir(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
                 read_each_time: true,
                 authority: (!self.etcd.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
-                ..credentials::certificate(at, (self.etcd.certificates(), "member"), "etcd", common_name, restart())
+                ..credentials::certificate(at, (self.etcd.certificate_dir(), "member"), "etcd", common_name, restart())
             }),
             deferred_file(
-                self.etcd.settings(),
+                self.etcd.env_file(),
                 render(
                     include_str!("etcd.env.j2"),
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
-                        data_dir => self.etcd.data_dir(at.cluster), certificates => self.etcd.certificates(),
+                        data_dir => self.etcd.data_dir(at.cluster), certificates => self.etcd.certificate_dir(),
                         unsupported_arch => instance::unsupported_arch(at.facts.architecture),
-                        client_port, peer_port, health => self.etcd.health(at.cluster).map(|address| address.to_string()),
+                        client_port, peer_port, health => self.etcd.health_address(at.cluster).map(|address| address.to_string()),
                     },
                 ),
                 restart(),
-                vec![ETCD_MEMBERS.to_owned()],
+                vec![INITIAL_CLUSTER_PREFIX.to_owned()],
             ),
             directory(&drop_in_dir, "root", "root", 0o755),
             deferred_file(
                 &format!("{drop_in_dir}/quorate.conf"),
                 render(
                     include_str!("etcd.service.j2"),
-                    context! { flag => self.etcd.flag(), settings => self.etcd.settings(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY) },
+                    context! { flag => self.etcd.bootstrap_env_file(), settings => self.etcd.env_file(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY_FILE) },
                 ),
                 restart(),
                 // These take effect at the next stop or start, and need no restart.
-                vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
+                vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY_FILE}"), "#".to_owned()],
             ),
             // Takes effect at the next start, and needs no restart.
             plain_file(&format!("{drop_in_dir}/quorate-data.conf"), guard, vec![]),
@@ -137,7 +143,7 @@ impl Component for EtcdCluster {
             resources.extend(version::resources(at.cluster));
         }
         resources.extend(self.etcd.integrity_units(at.cluster));
-        resources.push(self.etcd.runs(true));
+        resources.push(self.etcd.unit_resource(true));
         resources
     }
 
@@ -149,15 +155,15 @@ impl Component for EtcdCluster {
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let health = self.etcd.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
-        self.etcd.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
+        let health = self.etcd.health_address(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
+        self.etcd.ports(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
     }
 }
 
 impl Preflight for EtcdCluster {
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let etcd_ports = if self.etcd.is_own() { self.etcd.listens(at.cluster) } else { return vec![] };
-        let others = self.catalog.on(at.cluster, at.host).filter(|other| other.id() != ID);
+        let etcd_ports = if self.etcd.is_own() { self.etcd.ports(at.cluster) } else { return vec![] };
+        let others = self.catalog.on_host(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =
             others.flat_map(|other| other.ports(at.cluster, at.host).into_iter().map(|port| (other.id(), port)));
         let shared = |(other, port)| match port {
@@ -166,7 +172,10 @@ impl Preflight for EtcdCluster {
             }
             _ => None,
         };
-        ports.filter_map(shared).map(|note| Finding { severity: Severity::Error, note, of_cluster: true }).collect()
+        ports
+            .filter_map(shared)
+            .map(|note| Finding { severity: Severity::Error, note, is_cluster_wide: true })
+            .collect()
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
@@ -174,7 +183,7 @@ impl Preflight for EtcdCluster {
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(is_custom).collect();
         let clash = |host: &Host| {
             // Services report their own port conflicts.
-            let others = self.catalog.on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
+            let others = self.catalog.on_host(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
             let used = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
             let used =
                 used.filter_map(|(owner, port)| if let Port::Tcp(port, _) = port { Some((owner, port)) } else { None });
@@ -207,7 +216,7 @@ impl Membership for EtcdCluster {
 
     fn start_timeout_s(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
         let joins = |flags: &[Resource]| flags.iter().any(|f| matches!(f, Resource::EtcdMember { .. }));
-        matches!(start, Start::With { flags, .. } if joins(flags)).then_some(JOIN_TIMEOUT_S)
+        matches!(start, Start::WithFlags { flags, .. } if joins(flags)).then_some(JOIN_TIMEOUT_S)
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
@@ -218,19 +227,19 @@ impl Membership for EtcdCluster {
     /// for five seconds, which stalls the cluster for longer than the database's lease.
     fn disconnect_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
-        let (peer_port, endpoints) = (self.etcd.listens(cluster)[1], vec![]);
+        let (peer_port, endpoints) = (self.etcd.ports(cluster)[1], vec![]);
         let lost = members.iter().find(|host| host.name == *leaving);
         let change = lost.map(|host| EtcdChange::Disconnect { address: host.address, peer_port });
-        change.map(|change| self.etcd.member(leaving.to_string(), endpoints, change)).into_iter().collect()
+        change.map(|change| self.etcd.membership_change(leaving.to_string(), endpoints, change)).into_iter().collect()
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();
-        let (member, endpoints) = (leaving.to_string(), others.map(|h| self.etcd.client(cluster, h)).collect());
+        let (member, endpoints) = (leaving.to_string(), others.map(|h| self.etcd.client_address(cluster, h)).collect());
         let departing = members.iter().find(|h| h.name == *leaving);
         let change = departing.map(|host| EtcdChange::Leave { peer_url: self.etcd.peer_url(cluster, host) });
-        change.map(|change| self.etcd.member(member, endpoints, change)).into_iter().collect()
+        change.map(|change| self.etcd.membership_change(member, endpoints, change)).into_iter().collect()
     }
 
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
@@ -240,14 +249,12 @@ impl Membership for EtcdCluster {
     fn snapshots(&self) -> Option<Snapshots> {
         Some(match self.etcd {
             Etcd::Own => Snapshots {
-                members: |view| membership::with_data(Etcd::Own, view),
+                members: |view| membership::data_and_quorum(Etcd::Own, view),
                 restore: |cluster, host, snapshot| membership::restore_steps(Etcd::Own, cluster, host, snapshot),
             },
-            Etcd::OfKubernetes => Snapshots {
-                members: |view| membership::with_data(Etcd::OfKubernetes, view),
-                restore: |cluster, host, snapshot| {
-                    membership::restore_steps(Etcd::OfKubernetes, cluster, host, snapshot)
-                },
+            Etcd::Kubernetes => Snapshots {
+                members: |view| membership::data_and_quorum(Etcd::Kubernetes, view),
+                restore: |cluster, host, snapshot| membership::restore_steps(Etcd::Kubernetes, cluster, host, snapshot),
             },
         })
     }
@@ -262,7 +269,7 @@ impl FailureModel for EtcdCluster {
         let quorum = || Rule::majority(members.iter().map(|h| Rule::up(self.etcd.id(), &h.name)).collect());
         let provided = [
             (self.etcd.is_own(), Capability::Coordination),
-            (self.etcd.carries_kubernetes(cluster), Capability::Control),
+            (self.etcd.stores_kubernetes_data(cluster), Capability::Control),
         ];
         provided.into_iter().filter(|(applies, _)| *applies).map(|(_, capability)| (capability, quorum())).collect()
     }
@@ -282,14 +289,14 @@ pub fn probes_coordination_quorum(report: &ProbeReport) -> bool {
 impl Monitoring for EtcdCluster {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let kind = ProbeKind::Etcd {
-            address: self.etcd.client(cluster, host),
-            ca: self.etcd.certificate("ca.crt"),
-            certificate: self.etcd.certificate("member.crt"),
-            key: self.etcd.certificate("member.key"),
+            address: self.etcd.client_address(cluster, host),
+            ca: self.etcd.certificate_path("ca.crt"),
+            certificate: self.etcd.certificate_path("member.crt"),
+            key: self.etcd.certificate_path("member.key"),
             members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
         };
         let member = probe(self.etcd.id(), MEMBER_PROBE, kind);
-        vec![member, capacity::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
+        vec![member, capacity::disk_probe(self.etcd.id(), self.etcd.data_dir(cluster))]
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -306,7 +313,7 @@ impl Monitoring for EtcdCluster {
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // Only etcd can read the member's certificate.
         let for_agent = |mut probe: Probe| {
-            match (&mut probe.kind, self.etcd.health(cluster).filter(|_| !self.etcd.is_own())) {
+            match (&mut probe.kind, self.etcd.health_address(cluster).filter(|_| !self.etcd.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
                     (*ca, *certificate, *key) = credentials::agent_certificate()
                 }
@@ -338,14 +345,14 @@ impl Monitoring for EtcdCluster {
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let label = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
+        let label = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::for_kube_etcd(&note) });
         split::detect_split(self.etcd.id(), reports).map(label).into_iter().collect()
     }
 }
 
 /// The environment with which root's `etcdctl` reaches the local member.
-pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
-    let file = |name: &str| Etcd::Own.certificate(name).display().to_string();
+pub fn etcdctl_environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
+    let file = |name: &str| Etcd::Own.certificate_path(name).display().to_string();
     vec![
         ("ETCDCTL_API", "3".to_owned()),
         ("ETCDCTL_ENDPOINTS", format!("https://127.0.0.1:{}", cluster.etcd.client_port)),
@@ -356,36 +363,36 @@ pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
 }
 
 /// Access to these members with the local member's certificate. Requires root.
-pub fn access(endpoints: &[SocketAddr]) -> Access {
+pub fn access(endpoints: &[SocketAddr]) -> EtcdAccess {
     Etcd::Own.access(endpoints)
 }
 
 /// Like [`access`], for Kubernetes' etcd.
-pub fn access_of_kubernetes(endpoints: &[SocketAddr]) -> Access {
-    Etcd::OfKubernetes.access(endpoints)
+pub fn kubernetes_access(endpoints: &[SocketAddr]) -> EtcdAccess {
+    Etcd::Kubernetes.access(endpoints)
 }
 
 /// Like [`access`], with the agent's certificate, which every host has.
-pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
+pub fn agent_access(endpoints: &[SocketAddr]) -> EtcdAccess {
     let (ca, certificate, key) = credentials::agent_certificate();
-    Access { endpoints: endpoints.to_owned(), ca, certificate, key }
+    EtcdAccess { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
 /// The local member's data directory, from the contents of its [`instance::ENV_FILE`].
-pub fn own_data(settings: &str) -> &'static str {
+pub fn local_data_dir(settings: &str) -> &'static str {
     let configured = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
     ETCD_DATA.into_iter().find(|directory| Some(*directory) == configured).unwrap_or(ETCD_DATA[0])
 }
 
 /// The note that an unfinished restore limits the member to local clients, from its [`instance::ENV_FILE`].
-pub fn own_local_only(settings: &str) -> Note {
+pub fn local_only_note(settings: &str) -> Note {
     membership::unfinished_restore_note(
         settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"),
     )
 }
 
 /// The local member's loopback address, from the contents of its [`instance::ENV_FILE`].
-pub fn own_address(settings: &str) -> SocketAddr {
+pub fn local_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
     let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());
     (Ipv4Addr::LOCALHOST, port.unwrap_or(model::ETCD_PORTS[0])).into()

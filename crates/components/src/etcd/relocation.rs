@@ -17,7 +17,8 @@ use crate::component::{ClusterFacts, HostFacts, HostWork, Relocation};
 /// The reachable members with intact data.
 fn voters(etcd: Etcd, view: ClusterFacts<'_>) -> Vec<&Host> {
     let has_data = |host: &&Host| {
-        view.fact(&host.name, &etcd.data_query(view.cluster)) == Some(&true) && etcd.damage(view, &host.name).is_none()
+        view.fact(&host.name, &etcd.data_query(view.cluster)) == Some(&true)
+            && etcd.damage_note(view, &host.name).is_none()
     };
     etcd.members(view.cluster).into_iter().filter(has_data).collect()
 }
@@ -39,11 +40,12 @@ pub(super) fn plan(
         let missing: Vec<_> = members.iter().filter(|host| !voters.contains(host)).map(|h| h.name.as_str()).collect();
         return Err(Note::new("relocation-no-quorum").with("component", etcd.id()).with("hosts", missing.join(", ")));
     }
-    let peer = |address| SocketAddr::new(address, etcd.listens(view.cluster)[1]);
+    let peer = |address| SocketAddr::new(address, etcd.ports(view.cluster)[1]);
     let readdressed = member_moves.iter().filter(|change| change.is_readdressed());
     let moved: Vec<_> = readdressed.map(|change| (peer(change.former_address), peer(change.address))).collect();
-    let change =
-        |host: &Host, change| etcd.member(host.name.to_string(), vec![etcd.client(view.cluster, host)], change);
+    let change = |host: &Host, change| {
+        etcd.membership_change(host.name.to_string(), vec![etcd.client_address(view.cluster, host)], change)
+    };
 
     let mut relocation = Relocation::default();
     for (at, own) in view.moved(&voters, moves) {
@@ -56,10 +58,10 @@ pub(super) fn plan(
             _ => None,
         });
         let peers = members.iter().map(|host| peer(host.address)).collect();
-        let start = EtcdChange::StartRedirected { moved: moved.clone(), peers, flag: etcd.flag().into() };
-        let resources = [etcd.runs(false)].into_iter().chain(certificate).chain([change(at.host, start)]);
+        let start = EtcdChange::StartRedirected { moved: moved.clone(), peers, flag: etcd.bootstrap_env_file().into() };
+        let resources = [etcd.unit_resource(false)].into_iter().chain(certificate).chain([change(at.host, start)]);
         relocation.reconnect.push((at.host.name.clone(), resources.collect()));
-        relocation.finish.push((at.host.name.clone(), vec![etcd.runs(false)]));
+        relocation.finish.push((at.host.name.clone(), vec![etcd.unit_resource(false)]));
     }
     // The first voter updates the URLs. The others wait until they have applied that, before any of them stops.
     for host in voters.into_iter().filter(|_| !moved.is_empty()) {
@@ -79,8 +81,12 @@ pub(crate) fn rename_in_keys(
     let Some(through) = voters(Etcd::Own, view).first().copied() else { return vec![] };
     let rename = |host: &HostMove| {
         let (former, prefixes, fields) = (host.former_name.clone(), prefixes.to_vec(), fields.to_vec());
-        let client = Etcd::Own.client(view.cluster, through);
-        Etcd::Own.member(host.name.clone(), vec![client], EtcdChange::RenameHost { former, prefixes, fields })
+        let client = Etcd::Own.client_address(view.cluster, through);
+        Etcd::Own.membership_change(
+            host.name.clone(),
+            vec![client],
+            EtcdChange::RenameHost { former, prefixes, fields },
+        )
     };
     let resources: Vec<_> = moves.iter().filter(|host| host.is_renamed()).map(rename).collect();
     if resources.is_empty() || prefixes.is_empty() { vec![] } else { vec![(through.name.clone(), resources)] }

@@ -27,7 +27,7 @@ pub(super) fn with_quorum<'a>(lists: &[MemberList<'a>]) -> Vec<MemberList<'a>> {
     lists.iter().filter(has_quorum).copied().collect()
 }
 
-pub(super) fn two_clusters(one: &HostName, other: &HostName) -> Note {
+pub(super) fn split_brain_note(one: &HostName, other: &HostName) -> Note {
     Note::new("etcd-two-clusters").with("one", one).with("other", other)
 }
 
@@ -43,6 +43,6 @@ pub(super) fn detect_split(component: &str, reports: &Reports) -> Option<(HostNa
     writable.iter().find_map(|(one, leader, members)| {
         let unknown = |host: &HostName| members.split(' ').all(|name| name != host.as_str());
         let (other, ..) = writable.iter().find(|(other, other_leader, _)| other_leader != leader && unknown(other))?;
-        Some(((*one).clone(), two_clusters(one, other)))
+        Some(((*one).clone(), split_brain_note(one, other)))
     })
 }

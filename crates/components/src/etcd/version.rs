@@ -8,7 +8,7 @@ use wire::upstream::Project;
 
 use super::instance::{Etcd, KUBERNETES_UNIT};
 use crate::component::{ClusterFacts, MembershipPlan, Start};
-use crate::kubernetes::upgrade_path::{self, Installed};
+use crate::kubernetes::upgrade_path::{self, InstalledVersion};
 use crate::kubernetes::upstream;
 use crate::shared::{plain_file, trigger};
 
@@ -32,13 +32,14 @@ pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + u
 
 /// Announces a version change, or refuses it.
 pub(super) fn check_change(view: ClusterFacts<'_>, membership: &mut MembershipPlan) {
-    let (etcd, cluster) = (Etcd::OfKubernetes, view.cluster);
+    let (etcd, cluster) = (Etcd::Kubernetes, view.cluster);
     let members = etcd.members(cluster);
     let with_data: Vec<_> =
         members.iter().filter(|host| view.fact(&host.name, &etcd.data_query(cluster)) == Some(&true)).collect();
     let Some(first) = with_data.first() else { return };
-    let installed: Vec<_> = with_data.iter().filter_map(|host| Installed::etcd(view.facts.get(&host.name)?)).collect();
-    let absent: Vec<_> = view.absent(&members).iter().map(|host| host.name.as_str()).collect();
+    let installed: Vec<_> =
+        with_data.iter().filter_map(|host| InstalledVersion::etcd(view.facts.get(&host.name)?)).collect();
+    let absent: Vec<_> = view.unreachable_hosts(&members).iter().map(|host| host.name.as_str()).collect();
     match upgrade_path::check_etcd_change(upstream::etcd_version(cluster), &installed, &absent) {
         Ok(announcement) => membership.remarks.extend(announcement),
         Err(refusal) => drop(membership.starts.insert(first.name.clone(), Start::Refused(refusal))),

@@ -18,20 +18,20 @@ declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// The traffic that a host must accept or forward.
 pub fn firewall_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
-    let components = catalog.on(cluster, host);
+    let components = catalog.on_host(cluster, host);
     port_rules(catalog, cluster, host).into_iter().chain(components.flat_map(|it| it.routed_traffic(cluster))).collect()
 }
 
 fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
-    for component in catalog.on(cluster, host) {
-        if component.deployable(cluster, host) == Deployable::Later {
+    for component in catalog.on_host(cluster, host) {
+        if component.deployable(cluster, host) == Deployable::NotYetSupported {
             continue;
         }
         for port in component.ports(cluster, host) {
             match port {
-                Port::Tcp(port, caller) | Port::Theirs(port, caller) => {
+                Port::Tcp(port, caller) | Port::ExternalTcp(port, caller) => {
                     ports.entry(caller).or_default().insert(port);
                 }
                 Port::Udp(port) => udp.extend([port]),

@@ -21,7 +21,7 @@ fn has_site_certificate(endpoint: &Endpoint) -> bool {
 }
 
 /// The certificate path in HAProxy's configuration. For an issued certificate, HAProxy finds the key next to it.
-pub fn file(endpoint: &Endpoint) -> String {
+pub fn certificate_path(endpoint: &Endpoint) -> String {
     if has_site_certificate(endpoint) {
         format!("{DIRECTORY}/{}.pem", endpoint.name)
     } else {
@@ -43,7 +43,7 @@ pub(super) fn alert_rule(cluster: &Cluster) -> Option<AlertRule> {
 }
 
 pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {
-    site_certificate::expiring(report, Note::new("tls-ends"))
+    site_certificate::expiry_note(report, Note::new("tls-ends"))
 }
 
 pub(super) fn desired(at: HostFacts<'_>, reload: &UnitTrigger) -> Vec<Resource> {
@@ -51,7 +51,7 @@ pub(super) fn desired(at: HostFacts<'_>, reload: &UnitTrigger) -> Vec<Resource> 
     let (mut resources, mut issued) = (Vec::new(), Vec::new());
     for endpoint in tls_endpoints {
         if let Some(site) = endpoint.site_certificate() {
-            let (private, public) = (file(endpoint), public_path(endpoint));
+            let (private, public) = (certificate_path(endpoint), public_path(endpoint));
             resources.extend(site_certificate::files(site, (&private, &public), None, vec![reload.clone()]));
         } else {
             issued.push(endpoint);

@@ -8,7 +8,7 @@ pub(crate) mod proxy;
 mod real_server;
 
 use model::{Cluster, EndpointKind, Host};
-use placement::{hosts, left_to_platform};
+use placement::{hosts, is_served_by_platform};
 use wire::{Fault, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
@@ -49,7 +49,8 @@ impl Component for Gateway {
         resources.extend(real_server::desired(at));
         // The former unit holds the ports, and as a leftover it would be stopped only after the new one has started.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
-        let is_managed = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
+        let is_managed =
+            at.facts.owned.contains(&former.key()) && !services::is_health_checked_unit(at.cluster, at.host, other);
         resources.extend(is_managed.then_some(former));
         resources.push(Resource::Unit { name: serving.to_owned(), enabled: true, active: true });
         resources
@@ -86,8 +87,10 @@ impl FailureModel for Gateway {
         if !placement::uses_proxy(cluster) && cluster.endpoint(model::PLATFORM).is_none() {
             return any(cluster.gateways()).map(|rule| (Capability::Ingress, rule)).into_iter().collect();
         }
-        let served =
-            cluster.endpoints.iter().filter(|e| e.proxied || (e.name == model::PLATFORM && !left_to_platform(cluster)));
+        let served = cluster
+            .endpoints
+            .iter()
+            .filter(|e| e.proxied || (e.name == model::PLATFORM && !is_served_by_platform(cluster)));
         served.filter_map(|endpoint| Some((self.0.endpoint_capability(endpoint), rule(endpoint)?))).collect()
     }
 
@@ -103,7 +106,7 @@ impl Monitoring for Gateway {
         }
         page::ports(cluster)
             .into_iter()
-            .map(|port| probe(ID, &format!("http-{port}"), page::answers(cluster, host, port)))
+            .map(|port| probe(ID, &format!("http-{port}"), page::health_probe(cluster, host, port)))
             .collect()
     }
 

@@ -7,7 +7,7 @@ use model::Cluster;
 use wire::{Resource, UnitEffect, UnitTrigger};
 
 use crate::component::{HostFacts, Package};
-pub(crate) use crate::shared::gateway_page::{HEALTH, answers};
+pub(crate) use crate::shared::gateway_page::{HEALTH_PATH, health_probe};
 use crate::shared::{plain_file, render, units};
 
 pub(crate) const UNIT: &str = "nginx.service";

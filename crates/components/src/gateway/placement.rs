@@ -26,7 +26,7 @@ pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
     if uses_proxy(cluster) {
         return cluster.hosts.iter().filter(|host| endpoints(cluster, host).next().is_some()).collect();
     }
-    if left_to_platform(cluster) { vec![] } else { cluster.gateways() }
+    if is_served_by_platform(cluster) { vec![] } else { cluster.gateways() }
 }
 
 /// Whether the distribution's nginx unit serves the page on a host.
@@ -34,6 +34,6 @@ pub(crate) fn has_page(cluster: &Cluster, host: &Host) -> bool {
     !uses_proxy(cluster) && hosts(cluster).iter().any(|gateway| gateway.name == host.name)
 }
 
-pub(super) fn left_to_platform(cluster: &Cluster) -> bool {
-    cluster.left_to_platform().any(|endpoint| endpoint.name == model::PLATFORM)
+pub(super) fn is_served_by_platform(cluster: &Cluster) -> bool {
+    cluster.platform_served_endpoints().any(|endpoint| endpoint.name == model::PLATFORM)
 }

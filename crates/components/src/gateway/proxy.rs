@@ -19,7 +19,7 @@ use crate::shared::{directory, plain_file, probe, render};
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// The health page, which contains the cluster and host names. The path is unlikely to collide with a service's.
-pub const HEALTH: &str = "/.quorate/healthz";
+pub const HEALTH_PATH: &str = "/.quorate/healthz";
 
 /// gRPC's content types, without gRPC-Web, which is ordinary HTTP.
 const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]|$) }";
@@ -35,7 +35,7 @@ pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &
 }
 
 /// The idle timeout that a load balancer in front of the gateways needs.
-pub(crate) fn idle_s(cluster: &Cluster) -> u32 {
+pub(crate) fn idle_timeout_s(cluster: &Cluster) -> u32 {
     cluster.routes().map(|(_, route)| route.timeout_s + 60).fold(3600, u32::max)
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn frontend_probe(
 ) -> ProbeKind {
     let contains = host.map_or_else(|| cluster.name.clone(), |host| format!("{} {}", cluster.name, host.name));
     match frontend_protocol(cluster, endpoint, address.port()) {
-        FrontendProtocol::Http => ProbeKind::Http { address, path: HEALTH.to_owned(), contains },
+        FrontendProtocol::Http => ProbeKind::Http { address, path: HEALTH_PATH.to_owned(), contains },
         FrontendProtocol::Https | FrontendProtocol::Tcp => ProbeKind::Listens { address },
     }
 }
@@ -162,7 +162,7 @@ fn frontend(at: HostFacts<'_>, endpoint: &Endpoint, port: u16) -> Value {
         .and_then(|tls| tls.ports.first());
     context! {
         name => format!("{}:{port}", endpoint.name), binds, tcp => protocol == FrontendProtocol::Tcp, choices => backend_rules(&routes),
-        certificate => (protocol == FrontendProtocol::Https).then(|| certificates::file(endpoint)),
+        certificate => (protocol == FrontendProtocol::Https).then(|| certificates::certificate_path(endpoint)),
         redirect => redirect.is_some(),
         redirect_port => redirect.filter(|port| **port != 443).map(|port| format!(":{port}")).unwrap_or_default(),
         behind_another => matches!(endpoint.kind, EndpointKind::External { .. }),
@@ -199,7 +199,7 @@ fn backend(at: HostFacts<'_>, name: &str, service: &Service, route: &Route) -> V
     }
 }
 
-pub fn configuration() -> String {
+pub fn config_path() -> String {
     format!("{DIRECTORY}/haproxy.cfg")
 }
 
@@ -222,10 +222,10 @@ pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
         include_str!("gateway.cfg.j2"),
         context! {
             cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), frontends, backends,
-            socket => SOCKET, group => AGENT_ACCOUNT, agent_port => AGENT_PORT, health => HEALTH,
+            socket => SOCKET, group => AGENT_ACCOUNT, agent_port => AGENT_PORT, health => HEALTH_PATH,
         },
     );
-    let path = configuration();
+    let path = config_path();
     let unit = render(include_str!("quorate-gateway.service.j2"), context! { configuration => path.as_str() });
     let mut resources = vec![
         Resource::package("haproxy"),

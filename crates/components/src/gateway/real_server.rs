@@ -5,7 +5,7 @@ use model::Role;
 use wire::{Resource, UnitEffect};
 
 use crate::component::HostFacts;
-use crate::shared::{kernel_settings, own_unit, placement, render};
+use crate::shared::{kernel_settings, placement, render, unit_with_file};
 
 const UNIT: &str = "quorate-real-server.service";
 
@@ -17,7 +17,7 @@ pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     }
     let mut resources =
         kernel_settings("/etc/sysctl.d/91-quorate-real-server.conf", include_str!("91-quorate-real-server.conf"));
-    resources.extend(own_unit(
+    resources.extend(unit_with_file(
         UNIT,
         render(include_str!("real-server.service.j2"), context! { addresses }),
         UnitEffect::Reload,

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
-use wire::kubernetes::{self, Check, Work};
+use wire::kubernetes::{self, Check, NodeOperation};
 use wire::{FactQuery, FirewallRule, Note, Probe, ProbeKind};
 
 use super::nodes::{delegated, reachable_nodes, roles, work_resource};
@@ -38,7 +38,7 @@ impl Preflight for Addons {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        if installer::on_our_kubernetes(at.cluster) { preflight::findings(self.0, at) } else { vec![] }
+        if installer::on_managed_kubernetes(at.cluster) { preflight::findings(self.0, at) } else { vec![] }
     }
 }
 
@@ -72,7 +72,7 @@ impl Membership for Addons {
             .all(|(_, other)| other.authorities == facts.authorities);
         let update_pods = same_authorities && is_pending(|facts| facts.untold_pods);
         let restart = update_pods || (secret && facts.master.is_some()) || is_pending(|facts| facts.outdated_pods);
-        let classes = volumes::classes(cluster, facts.cluster.as_ref()).unwrap_or_else(|why| {
+        let classes = volumes::plan_storage_classes(cluster, facts.cluster.as_ref()).unwrap_or_else(|why| {
             membership.starts.insert(executor.name.clone(), Start::Refused(why));
             vec![]
         });
@@ -82,28 +82,30 @@ impl Membership for Addons {
         membership.remarks.extend(evictions.into_iter().chain(kept_remark));
         membership.remarks.extend(pod_network::firewall_remark(cluster, facts.cluster.as_ref()));
         let work = [
-            (!done).then_some(Work::Addons { addons, nodes, ready }),
+            (!done).then_some(NodeOperation::Addons { addons, nodes, ready }),
             (!done || facts.cluster.as_ref().is_some_and(|facts| facts.lacks_network_probe))
                 .then(|| pod_network::install_probe(wanted)),
-            secret.then_some(Work::EtcdSecret),
-            encryption::rewrite(view),
-            is_pending(|facts| facts.former_authorities).then_some(Work::ForgetAuthorities),
-            update_pods.then_some(Work::TellPods),
-            restart.then_some(Work::RestartPods),
+            secret.then_some(NodeOperation::EtcdSecret),
+            encryption::rewrite_secrets(view),
+            is_pending(|facts| facts.former_authorities).then_some(NodeOperation::ForgetAuthorities),
+            update_pods.then_some(NodeOperation::TellPods),
+            restart.then_some(NodeOperation::RestartPods),
         ];
         // Labels and taints precede the first pod, and manifests may depend on everything else.
         let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
-        membership.then.insert(executor.name.clone(), work.map(work_resource).collect());
+        membership.after_start.insert(executor.name.clone(), work.map(work_resource).collect());
         let additional =
             cluster.control_plane_nodes().into_iter().filter(|host| joining::follows_initial_member(view, host));
-        membership.then.extend(additional.map(|host| (host.name.clone(), vec![work_resource(Work::Joined)])));
+        membership
+            .after_start
+            .extend(additional.map(|host| (host.name.clone(), vec![work_resource(NodeOperation::Joined)])));
         membership
     }
 }
 
 impl Monitoring for Addons {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let service = |it: &model::Kubernetes| Check::Service { address: (it.service(1), 443).into() };
+        let service = |it: &model::Kubernetes| Check::Service { address: (it.service_ip(1), 443).into() };
         cluster.kubernetes.iter().map(|it| probe(ID, "service", ProbeKind::Kubernetes(service(it)))).collect()
     }
 

@@ -13,7 +13,7 @@ use super::nodes::{pki_file_in, roles};
 use crate::component::*;
 use crate::shared::ids::KUBE_BALANCER as ID;
 use crate::shared::units::KUBE_BALANCER as UNIT;
-use crate::shared::{directory, packages, plain_file, probe, render, running, trigger};
+use crate::shared::{directory, packages, plain_file, probe, render, running_unit, trigger};
 
 pub struct Balancer;
 declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
@@ -23,8 +23,8 @@ pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST)
 /// The Kubernetes etcd's address on a worker, if the cluster file enables it (R51-21).
 pub(super) const WORKERS_ETCD: SocketAddr = SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]);
 pub(super) const ETCD_BEHIND_PROXY: SocketAddr = SocketAddr::new(BALANCER.ip(), KUBE_PROXIED_ETCD_PORT);
-const FOLDER: &str = "/etc/quorate/kubernetes";
-const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
+const CONFIG_DIR: &str = "/etc/quorate/kubernetes";
+const CONFIG_FILE: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
 /// The address of the TCP proxy to the Kubernetes etcd, for the platform or for the grpc-proxy.
 fn etcd_proxy(cluster: &Cluster, host: &Host) -> Option<SocketAddr> {
@@ -49,19 +49,19 @@ impl Component for Balancer {
         let mut servers: Vec<_> = at.cluster.control_plane_nodes().into_iter().map(server).collect();
         servers.sort();
         let values = context! {
-            servers, port => configuration::port(at.cluster), bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS,
+            servers, port => configuration::port(at.cluster), bind => BALANCER.to_string(), pki => CONFIG_DIR, configuration => CONFIG_FILE,
             etcd => etcd_proxy(at.cluster, at.host).map(|address| address.to_string()), etcd_port => KUBE_ETCD_PORTS[0],
         };
         let file =
             |path: &str, template, effect| plain_file(path, render(template, values.clone()), trigger(UNIT, effect));
         vec![
             Resource::package("haproxy"),
-            directory(FOLDER, "root", "root", 0o755),
+            directory(CONFIG_DIR, "root", "root", 0o755),
             // A separate copy, because HAProxy reads it only once.
-            pki_file_in(FOLDER, "ca.crt", trigger(UNIT, UnitEffect::Reload)),
-            file(SETTINGS, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
+            pki_file_in(CONFIG_DIR, "ca.crt", trigger(UNIT, UnitEffect::Reload)),
+            file(CONFIG_FILE, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
             file(&format!("/etc/systemd/system/{UNIT}"), include_str!("balancer.service.j2"), UnitEffect::Restart),
-            running(UNIT),
+            running_unit(UNIT),
         ]
     }
 

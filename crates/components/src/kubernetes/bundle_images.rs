@@ -6,7 +6,7 @@ use model::Cluster;
 use wire::Note;
 use wire::registry::CHARTS;
 
-use crate::registry::{folder, service};
+use crate::registry::{repository_prefix, service};
 
 /// A warning that lists the registries of such images. `images`: their names in the bundle's catalogue.
 pub fn unmirrored_registries<'i>(cluster: &Cluster, images: impl Iterator<Item = &'i str>) -> Option<Note> {
@@ -14,7 +14,7 @@ pub fn unmirrored_registries<'i>(cluster: &Cluster, images: impl Iterator<Item =
     let pair = service(cluster)?.to_string();
     let points_to_pair = kubernetes.mirrors.iter().filter(|(_, url)| url.split('/').nth(2) == Some(pair.as_str()));
     let mirrored = bootstrap.mirrors.iter().chain(points_to_pair.map(|(registry, _)| registry)).chain([&pair]);
-    let mirrored: BTreeSet<_> = mirrored.map(String::as_str).map(folder).collect();
+    let mirrored: BTreeSet<_> = mirrored.map(String::as_str).map(repository_prefix).collect();
     let folders: BTreeSet<_> =
         images.filter(|name| !name.starts_with(CHARTS)).filter_map(|name| name.split('/').next()).collect();
     let missing: Vec<_> = folders.into_iter().filter(|name| !mirrored.contains(*name)).map(registry_of).collect();

@@ -16,7 +16,7 @@ pub(super) fn port(cluster: &Cluster) -> u16 {
     cluster.endpoint(model::CONTROL).and_then(|endpoint| endpoint.ports.first().copied()).unwrap_or(Kubernetes::PORT)
 }
 
-pub(super) fn server(cluster: &Cluster, node: &Host) -> SocketAddr {
+pub(super) fn api_server_address(cluster: &Cluster, node: &Host) -> SocketAddr {
     SocketAddr::new(node.address, port(cluster))
 }
 
@@ -67,7 +67,7 @@ fn cluster_configuration(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod
         (pod.key, flags, volumes)
     };
     let components: Vec<_> = pods.iter().map(component).collect();
-    let etcd = Etcd::under_kubernetes(cluster);
+    let etcd = Etcd::used_by_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
         context! {
@@ -75,12 +75,12 @@ fn cluster_configuration(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod
             endpoint => endpoint(cluster), repository => kubernetes.image_repository.as_str(),
             pods => kubernetes.pods.to_string(), services => kubernetes.services.to_string(),
             bridge => kubernetes.plugin == NetworkPlugin::Bridge,
-            etcd_port => etcd.listens(cluster)[0], etcd_certificates => etcd.certificates(),
+            etcd_port => etcd.ports(cluster)[0], etcd_certificates => etcd.certificate_dir(),
         },
     )
 }
 
-pub(super) fn master(
+pub(super) fn control_plane_node(
     at: HostFacts<'_>,
     kubernetes: &Kubernetes,
     verifies_kubelets: bool,
@@ -91,14 +91,14 @@ pub(super) fn master(
         api => kubeadm_api_version(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
     };
     let names = cluster.endpoint(model::CONTROL).into_iter().flat_map(|endpoint| &endpoint.names);
-    let mut subjects = credentials::subjects(at);
+    let mut subjects = credentials::subject_alt_names(at);
     subjects.extend(endpoint_host(cluster).into_iter().chain(names.map(|name| name.to_ascii_lowercase())));
-    subjects.push(kubernetes.service(1).to_string());
+    subjects.push(kubernetes.service_ip(1).to_string());
     subjects
         .extend(["", ".default", ".default.svc", ".default.svc.cluster.local"].map(|rest| format!("kubernetes{rest}")));
     subjects.sort();
     subjects.dedup();
-    let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subjects(at) };
+    let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subject_alt_names(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
     let (pods, settings) = (control_plane::pods(kubernetes, verifies_kubelets, timing), &kubernetes.control_plane);
@@ -108,7 +108,7 @@ pub(super) fn master(
         version: kubernetes.version(),
         kubeadm: cluster_configuration(cluster, kubernetes, &pods)
             + &render(include_str!("kubeadm-master.yaml.j2"), values),
-        address: server(cluster, host),
+        address: api_server_address(cluster, host),
         failover: timing,
         endpoint: endpoint(cluster),
         subjects,

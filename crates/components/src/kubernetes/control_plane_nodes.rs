@@ -5,8 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::encryption::KEYRING;
 use wire::kubernetes::{
-    AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, FORMER_CAS, FRONT_PROXY_CA,
-    KUBELET, PAUSE, PKI, SIGNING, Work, minor, secret,
+    CA_STEMS, Check, ETCD_CA, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, FORMER_CAS, FRONT_PROXY_CA, KUBELET,
+    NodeOperation, PAUSE, PKI, TOKEN_SIGNING_KEYS, minor, secret_name,
 };
 use wire::maintenance::Drain;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code, reading};
@@ -15,11 +15,11 @@ use super::authorities::{self, replace};
 use super::nodes::{contains_host, pki_file, reachable_nodes, work_resource};
 use super::{configuration, encryption, failover, joining, kubelet_certificates, skew};
 use crate::backup::placement;
-use crate::component::authorities::OwnAuthorities;
+use crate::component::authorities::ComponentCas;
 use crate::component::*;
 use crate::etcd::instance::Etcd;
 use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
-use crate::shared::{directory, probe, running};
+use crate::shared::{directory, probe, running_unit};
 
 pub struct ControlPlaneNodes;
 declare_component!(ControlPlaneNodes, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -35,14 +35,16 @@ const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// The local etcd member's address that needs no client certificate.
 const LOCAL_ETCD_MEMBER: SocketAddr =
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::reserved::KUBE_ETCD_PORTS[2]);
-pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
-    names: &AUTHORITIES,
-    complete: authorities::complete,
+pub(super) const OWN_AUTHORITIES: ComponentCas = ComponentCas {
+    names: &CA_STEMS,
+    generate_missing: authorities::complete,
     certificate: |secrets, stem| Some(authorities::authority(secrets, stem)?.certificate),
     issue: authorities::issue_for,
-    known_to: replace::known_to,
+    exposed_to: replace::known_to,
     advance: replace::advance,
-    no_password: |name| name.starts_with(&secret("")).then(|| Note::new("kubernetes-secret-stays").with("name", name)),
+    rotation_refusal: |name| {
+        name.starts_with(&secret_name("")).then(|| Note::new("kubernetes-secret-stays").with("name", name))
+    },
     add_encryption_key: encryption::start_rotation,
     retire_encryption_keys: encryption::retire_keys,
     incomplete_key_rotation: encryption::incomplete_rotation,
@@ -77,7 +79,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
         Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
     ],
-    authorities: Some(OWN_AUTHORITIES),
+    cas: Some(OWN_AUTHORITIES),
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -91,10 +93,10 @@ impl Component for ControlPlaneNodes {
     }
 
     fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
-        let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
+        let keys = CA_STEMS.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
-        let pod_files = SIGNING.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
+        let pod_files = TOKEN_SIGNING_KEYS.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
         let files = certificates.into_iter().chain(keys).chain(pod_files).map(|name| pki_file(&name));
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
@@ -107,13 +109,17 @@ impl Component for ControlPlaneNodes {
 
 impl Preflight for ControlPlaneNodes {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![skew::offered_etcd().into()]
+        vec![skew::available_etcd().into()]
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let etcd_too_old =
-            skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
-        let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
+        let etcd_too_old = skew::available_etcd_refusal(at).map(|note| Finding {
+            severity: Severity::Error,
+            note,
+            is_cluster_wide: false,
+        });
+        let shared =
+            || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), is_cluster_wide: true };
         etcd_too_old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
 
@@ -138,23 +144,28 @@ impl Membership for ControlPlaneNodes {
             if node_facts.master.is_none()
                 && let Some(before) = last_new.replace(host.name.clone())
             {
-                membership.starts.insert(host.name.clone(), Start::With { flags: vec![], after: vec![before] });
+                membership.starts.insert(host.name.clone(), Start::WithFlags { flags: vec![], after: vec![before] });
             }
             if let Some(note) = skew::etcd_refusal(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
-            let node = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view), timing);
+            let node =
+                configuration::control_plane_node(at, kubernetes, kubelet_certificates::are_verified(view), timing);
             let (write_key, switches_key) = encryption::write_key(view, node_facts);
             if !node_facts.whole || switches_key || node_facts.master.as_ref() != Some(&node) {
                 // The kubelet runs the static pods, and is itself changed only after them.
-                let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
+                let kubelet = joining::registration(view, host).into_iter().chain([running_unit(KUBELET)]);
                 let work = if joining::follows_initial_member(view, host) {
-                    work_resource(Work::Join { master: node })
+                    work_resource(NodeOperation::Join { master: node })
                 } else {
-                    work_resource(Work::Master { master: node, restarts: node_facts.master.is_some(), write_key })
+                    work_resource(NodeOperation::Master {
+                        master: node,
+                        restarts: node_facts.master.is_some(),
+                        write_key,
+                    })
                 };
                 membership
-                    .then
+                    .after_start
                     .insert(host.name.clone(), kubelet.filter(|_| !node_facts.kubelet_runs).chain([work]).collect());
             }
         }
@@ -181,7 +192,7 @@ impl Membership for ControlPlaneNodes {
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         contains_host(&cluster.nodes(), leaving)
-            .then(|| work_resource(Work::Leave { node: leaving.to_string() }))
+            .then(|| work_resource(NodeOperation::Leave { node: leaving.to_string() }))
             .into_iter()
             .collect()
     }
@@ -202,7 +213,7 @@ impl FailureModel for ControlPlaneNodes {
             return vec![];
         };
         // An API server uses only the etcd member on its own host.
-        let member = Etcd::under_kubernetes(cluster).id();
+        let member = Etcd::used_by_kubernetes(cluster).id();
         let serves = |host: &HostName, with: Option<&str>| {
             Rule::All([ID, member].into_iter().chain(with).map(|part| Rule::up(part, host)).collect())
         };
@@ -219,7 +230,7 @@ impl FailureModel for ControlPlaneNodes {
 
 impl Monitoring for ControlPlaneNodes {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let writes = Check::Writes { address: configuration::server(cluster, host) };
+        let writes = Check::Writes { address: configuration::api_server_address(cluster, host) };
         std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes)))
             .chain(health_probes())
             .chain([quota_probe()])
@@ -227,7 +238,7 @@ impl Monitoring for ControlPlaneNodes {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
+        let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::api_server_address(cluster, host) });
         // A stopped etcd member fails the check at once, unlike one that is in an election.
         let member = ProbeKind::Listens { address: LOCAL_ETCD_MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
@@ -254,7 +265,7 @@ impl Monitoring for ControlPlaneNodes {
     }
 
     fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
-        failover::withheld_in_status(reports).or_else(|| failover::unfenced_in_status(reports))
+        failover::eviction_withheld_note(reports).or_else(|| failover::unfenced_in_status(reports))
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

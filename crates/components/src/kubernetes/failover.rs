@@ -22,12 +22,12 @@ const OVERHEAD_S: u64 = 33;
 /// The timing that the control plane must have. Each control plane node records whether the cluster was created with fast
 /// failover, so nodes that join later inherit it.
 pub(super) fn timing(view: ClusterFacts<'_>, kubernetes: &Kubernetes) -> FailoverTiming {
-    let fast_by_default = deployed(view).all(|timing| timing.fast_by_default);
+    let fast_by_default = deployed_timings(view).all(|timing| timing.fast_by_default);
     let seconds = kubernetes.failover_s.or(fast_by_default.then_some(Kubernetes::FAILOVER_S));
     FailoverTiming { seconds, fast_by_default }
 }
 
-fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
+fn deployed_timings(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
     reachable_nodes(view, view.cluster.control_plane_nodes())
         .filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
 }
@@ -35,7 +35,7 @@ fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
 /// Announces a change, which affects existing pods only in part.
 pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
     let seconds = wanted.seconds.map_or_else(|| "default".to_owned(), |seconds| seconds.to_string());
-    let changes = deployed(view).any(|timing| timing.seconds != wanted.seconds);
+    let changes = deployed_timings(view).any(|timing| timing.seconds != wanted.seconds);
     changes.then(|| Note::new("plan-kubernetes-failover").with("seconds", seconds))
 }
 
@@ -55,7 +55,7 @@ pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
         .map(unfenced_claims_note)
 }
 
-pub(super) fn withheld_in_status(reports: &SurveyReports) -> Option<Note> {
+pub(super) fn eviction_withheld_note(reports: &SurveyReports) -> Option<Note> {
     let nodes = reports.values().find_map(|report| report.readings.get(EVICTION_WITHHELD))?;
     Some(Note::new("kubernetes-eviction-withheld").with("nodes", nodes))
 }
@@ -96,7 +96,7 @@ pub(super) fn controller_manager_flags(timing: FailoverTiming) -> Vec<(&'static 
 mod tests {
     use std::collections::BTreeMap;
 
-    use wire::kubernetes::{NodeFacts, Work};
+    use wire::kubernetes::{NodeFacts, NodeOperation};
     use wire::{Fact, FactQuery, Facts, Resource};
 
     use super::*;
@@ -116,10 +116,10 @@ mod tests {
             let facts: BTreeMap<_, _> = cluster.hosts.iter().map(|host| host.name.clone()).zip(facts).collect();
             let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
             let plan = crate::by_id("kubernetes").unwrap().membership().plan(view);
-            let configs = plan.then.into_values().flatten().filter_map(|resource| match resource {
-                Resource::Kubernetes(Work::Master { master: config, .. } | Work::Join { master: config }) => {
-                    Some(config)
-                }
+            let configs = plan.after_start.into_values().flatten().filter_map(|resource| match resource {
+                Resource::Kubernetes(
+                    NodeOperation::Master { master: config, .. } | NodeOperation::Join { master: config },
+                ) => Some(config),
                 _ => None,
             });
             (configs.collect::<Vec<_>>(), plan.remarks.iter().any(|note| note.code == "plan-kubernetes-failover"))

@@ -13,16 +13,16 @@ use crate::component::*;
 use crate::etcd::instance;
 use crate::shared::ids::{self, KUBE_ETCD_PROXY as ID};
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
-use crate::shared::{credentials, directory, placement, plain_file, probe, render, running, trigger};
+use crate::shared::{credentials, directory, placement, plain_file, probe, render, running_unit, trigger};
 
 pub struct GrpcProxy;
 declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
-const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
+const CERTIFICATE_DIR: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED_UNIT: &str = instance::UNITS[0];
 
 /// On an etcd member, the packaged unit runs the cluster's etcd on other ports.
-fn is_member(cluster: &Cluster, host: &Host) -> bool {
+fn is_etcd_member(cluster: &Cluster, host: &Host) -> bool {
     contains_host(&cluster.etcd_members(), &host.name)
 }
 
@@ -52,27 +52,28 @@ impl Component for GrpcProxy {
         let restart = || trigger(UNIT, UnitEffect::Restart);
         let [listen, members] = [WORKERS_ETCD, ETCD_BEHIND_PROXY].map(|address| address.to_string());
         let unsupported_arch = instance::unsupported_arch(at.facts.architecture);
-        let values = context! { listen, members, unsupported_arch, folder => FOLDER };
+        let values = context! { listen, members, unsupported_arch, folder => CERTIFICATE_DIR };
         let unit = render(include_str!("grpc-proxy.service.j2"), values);
         let mut resources =
             DESCRIPTOR.packages.iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
         resources.extend([
-            directory(FOLDER, "root", "etcd", 0o755),
+            directory(CERTIFICATE_DIR, "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
                 subjects: vec![WORKERS_ETCD.ip().to_string(), "localhost".to_owned()],
                 authority: Some(ETCD_CA.to_owned()),
                 // The proxy starts only with an empty common name.
-                ..credentials::certificate(at, (FOLDER, "proxy"), "etcd", String::new(), restart())
+                ..credentials::certificate(at, (CERTIFICATE_DIR, "proxy"), "etcd", String::new(), restart())
             }),
             plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
         ]);
-        if !is_member(at.cluster, at.host) {
+        if !is_etcd_member(at.cluster, at.host) {
             let drop_in_dir = format!("/etc/systemd/system/{PACKAGED_UNIT}.d");
-            let disabling_drop_in = render(include_str!("packaged-etcd.conf.j2"), context! { folder => FOLDER });
+            let disabling_drop_in =
+                render(include_str!("packaged-etcd.conf.j2"), context! { folder => CERTIFICATE_DIR });
             resources.push(directory(&drop_in_dir, "root", "root", 0o755));
             resources.push(plain_file(&format!("{drop_in_dir}/quorate-off.conf"), disabling_drop_in, vec![]));
         }
-        resources.push(running(UNIT));
+        resources.push(running_unit(UNIT));
         resources
     }
 
@@ -94,7 +95,7 @@ impl Membership for GrpcProxy {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let runs = |host: &&Host| {
             let unit = view.fact(&host.name, &query::unit(PACKAGED_UNIT));
-            !is_member(view.cluster, host) && unit.is_some_and(|unit| unit.active == "active")
+            !is_etcd_member(view.cluster, host) && unit.is_some_and(|unit| unit.active == "active")
         };
         let refused = |host: &Host| (host.name.clone(), Start::Refused(Note::new("kubernetes-proxy-beside-etcd")));
         let starts = self.hosts(view.cluster).into_iter().filter(runs).map(refused).collect();
@@ -106,7 +107,7 @@ impl Monitoring for GrpcProxy {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let files = [("cacert", "ca.crt"), ("cert", "proxy.crt"), ("key", "proxy.key")];
         let mut run = vec!["etcdctl".to_owned(), format!("--endpoints=https://{WORKERS_ETCD}")];
-        run.extend(files.map(|(flag, file)| format!("--{flag}={FOLDER}/{file}")));
+        run.extend(files.map(|(flag, file)| format!("--{flag}={CERTIFICATE_DIR}/{file}")));
         run.extend(["--write-out=json", "get", "health"].map(str::to_owned));
         vec![probe(ID, "reads", ProbeKind::Prints { run, text: "\"revision\"".to_owned(), input: None })]
     }

@@ -7,7 +7,7 @@ use crate::component::HostFacts;
 use crate::shared::{kernel_settings, plain_file};
 
 /// The name sorts after `99-sysctl.conf`, the link through which systemd reads `/etc/sysctl.conf`.
-const SYSCTL: &str = "/etc/sysctl.d/99-zz-quorate-kubernetes.conf";
+const SYSCTL_FILE: &str = "/etc/sysctl.d/99-zz-quorate-kubernetes.conf";
 /// The node daemon reloads NetworkManager when this file changes.
 pub const NETWORK_MANAGER_CONFIG: &str = "/etc/NetworkManager/conf.d/quorate-kubernetes.conf";
 
@@ -41,7 +41,7 @@ pub(super) fn network_manager() -> Query<bool> {
 }
 
 pub(super) fn resources(at: HostFacts<'_>) -> Vec<Resource> {
-    let mut resources = kernel_settings(SYSCTL, include_str!("sysctl.conf"));
+    let mut resources = kernel_settings(SYSCTL_FILE, include_str!("sysctl.conf"));
     if at.fact(&network_manager()) == Some(&true) {
         resources.push(plain_file(NETWORK_MANAGER_CONFIG, include_str!("network-manager.conf").to_owned(), vec![]));
     }

@@ -13,21 +13,21 @@ pub(super) const CONTAINERD: Package = Package {
     units: &[UNIT],
     programs: &["ctr"],
     configuration: &["containerd/quorate"],
-    in_hosts_root: Some(settings),
-    fit: include_str!("image.sh"),
-    ..for_nodes("containerd")
+    host_root_settings: Some(settings),
+    adapt_script: include_str!("image.sh"),
+    ..node_package("containerd")
 };
 /// For the node daemon. The images of earlier releases lack it, and a node works without it.
-const CONNTRACK: Package = Package { programs: &["conntrack"], ..for_nodes("conntrack") };
+const CONNTRACK: Package = Package { programs: &["conntrack"], ..node_package("conntrack") };
 pub(super) const PACKAGES: [Package; 4] =
-    [CONTAINERD, for_nodes("containernetworking-plugins"), for_nodes("iptables"), CONNTRACK];
+    [CONTAINERD, node_package("containernetworking-plugins"), node_package("iptables"), CONNTRACK];
 
 /// The packages that a node takes from an image that has the runtime.
 pub(super) fn package_names(image: &Image) -> impl Iterator<Item = &'static str> {
     PACKAGES.iter().map(|package| package.name).filter(|name| *name != CONNTRACK.name || image.has(name))
 }
 
-const fn for_nodes(name: &'static str) -> Package {
+const fn node_package(name: &'static str) -> Package {
     Package { only_for: Some(|cluster| cluster.kubernetes.is_some()), ..Package::plain(name) }
 }
 
@@ -36,7 +36,7 @@ pub(super) fn has_runtime(image: &Image) -> bool {
 }
 
 /// The image's shim and runc precede the host's. A shim outlives its image, so the path contains no digest.
-pub(super) fn path() -> String {
+pub(super) fn path_setting() -> String {
     format!("Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:{}", host_path())
 }
 
@@ -46,9 +46,13 @@ pub(super) fn host_path() -> String {
 }
 
 fn settings(digest: &str) -> String {
-    format!("{}\nExecStart=\nExecStart={}/usr/libexec/containerd/containerd\n", path(), directory(digest).display())
+    format!(
+        "{}\nExecStart=\nExecStart={}/usr/libexec/containerd/containerd\n",
+        path_setting(),
+        directory(digest).display()
+    )
 }
 
-pub(super) fn plugins() -> String {
+pub(super) fn cni_plugin_dir() -> String {
     format!("{CURRENT}/usr/libexec/cni")
 }

@@ -7,7 +7,8 @@ use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
 use wire::kubernetes::{
-    CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
+    CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, NodeOperation, PKI,
+    RELEASES, minor,
 };
 use wire::registry::abbreviated_list;
 use wire::relocation::HostMove;
@@ -18,7 +19,7 @@ use super::nodes::{contains_host, pki_file_in, reachable_nodes, roles, work_reso
 use super::{image, joining, kubelet_certificates, kubelet_settings, labels, relocation, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
-use crate::shared::{directory, images, probe, render, running, trigger};
+use crate::shared::{directory, images, probe, render, running_unit, trigger};
 
 pub struct Kubelet;
 declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -26,14 +27,14 @@ declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, Fail
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH_PORT: u16 = model::reserved::KUBELET_HEALTH_PORT;
 pub const HEALTH_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), HEALTH_PORT);
-const RESOLVER: &str = "/etc/resolv.conf";
-const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
-const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";
-const SETTINGS: &str = "/etc/quorate/kubernetes/kubelet.yaml";
+const RESOLV_CONF: &str = "/etc/resolv.conf";
+const SYSTEMD_RESOLV_CONF: &str = "/run/systemd/resolve/resolv.conf";
+const FALLBACK_RESOLV_CONF: &str = "/etc/quorate/kubernetes/resolv.conf";
+const CONFIG_FILE: &str = "/etc/quorate/kubernetes/kubelet.yaml";
 /// This flag matters only when the node registers, so a change of it restarts nothing.
 const TAINTS_LINE: &str = "  --register-with-taints=";
 
-fn text<'a>(at: HostFacts<'a>, path: &str) -> &'a str {
+fn file_content<'a>(at: HostFacts<'a>, path: &str) -> &'a str {
     at.fact(&query::file(path)).and_then(Option::as_deref).unwrap_or_default()
 }
 
@@ -41,10 +42,11 @@ fn text<'a>(at: HostFacts<'a>, path: &str) -> &'a str {
 /// one.
 fn resolver(at: HostFacts<'_>) -> &'static str {
     let usable = |path: &&str| {
-        let servers: Vec<_> = text(at, path).lines().filter_map(|line| line.strip_prefix("nameserver")).collect();
+        let servers: Vec<_> =
+            file_content(at, path).lines().filter_map(|line| line.strip_prefix("nameserver")).collect();
         !servers.is_empty() && servers.iter().all(|it| !it.trim().starts_with("127.") && it.trim() != "::1")
     };
-    [RESOLVER, RESOLVED].into_iter().find(usable).unwrap_or(OWN_RESOLVER)
+    [RESOLV_CONF, SYSTEMD_RESOLV_CONF].into_iter().find(usable).unwrap_or(FALLBACK_RESOLV_CONF)
 }
 
 fn health_probe() -> Probe {
@@ -59,7 +61,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         ..Order::ANY
     },
     processes: &["kubelet"],
-    rolling_files: &[SETTINGS],
+    rolling_files: &[CONFIG_FILE],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -69,7 +71,7 @@ impl Component for Kubelet {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        [RESOLVER, RESOLVED].map(|path| FactQuery::File(path.into())).to_vec()
+        [RESOLV_CONF, SYSTEMD_RESOLV_CONF].map(|path| FactQuery::File(path.into())).to_vec()
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
@@ -77,7 +79,7 @@ impl Component for Kubelet {
         let values = context! {
             name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH_PORT,
             release => format!("{RELEASES}/{CURRENT}"), balancer => BALANCER.to_string(), identity => KUBELET_IDENTITY,
-            dns => kubernetes.service(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
+            dns => kubernetes.service_ip(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
             taints => labels::registration_taints(at.cluster, at.host), lease_s => super::failover::NODE_LEASE_S,
             ciphers => super::control_plane::CIPHER_SUITES.join(", "),
         };
@@ -96,15 +98,20 @@ impl Component for Kubelet {
             .to_vec();
         resources.extend(super::registries::accounts(at.cluster));
         resources.extend(
-            (resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, text(include_str!("resolv.conf.j2")), 0o644)),
+            (resolver(at) == FALLBACK_RESOLV_CONF)
+                .then(|| file(FALLBACK_RESOLV_CONF, text(include_str!("resolv.conf.j2")), 0o644)),
         );
         resources.extend([
             // Some releases take a minute to reload it.
             pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), trigger(KUBELET, UnitEffect::Restart)),
-            file(SETTINGS, kubelet_settings::merge(&text(include_str!("kubelet.yaml.j2")), &kubernetes.kubelet), 0o600),
+            file(
+                CONFIG_FILE,
+                kubelet_settings::merge(&text(include_str!("kubelet.yaml.j2")), &kubernetes.kubelet),
+                0o600,
+            ),
             file(KUBELET_CONFIG, text(include_str!("kubelet.conf.j2")), 0o600),
             file(&format!("/etc/systemd/system/{KUBELET}"), text(include_str!("kubelet.service.j2")), 0o600),
-            running(KUBELET),
+            running_unit(KUBELET),
         ]);
         resources
     }
@@ -112,7 +119,7 @@ impl Component for Kubelet {
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, _packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
         if image::has_runtime(image) {
-            images::add_settings(&mut resources, KUBELET, &image::path());
+            images::add_settings(&mut resources, KUBELET, &image::path_setting());
         }
         Some(resources)
     }
@@ -128,8 +135,9 @@ impl Preflight for Kubelet {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let swaps = text(at, "/proc/swaps").lines().count() > 1;
-        let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
+        let swaps = file_content(at, "/proc/swaps").lines().count() > 1;
+        let finding =
+            || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), is_cluster_wide: false };
         swaps.then(finding).into_iter().collect()
     }
 
@@ -158,7 +166,9 @@ impl Membership for Kubelet {
                 && !roles(view.cluster, host).master
                 && let Some(registration) = joining::registration(view, host)
             {
-                membership.starts.insert(host.name.clone(), Start::With { flags: vec![registration], after: vec![] });
+                membership
+                    .starts
+                    .insert(host.name.clone(), Start::WithFlags { flags: vec![registration], after: vec![] });
             }
             let Some(running_version) =
                 facts.kubelet.as_ref().filter(|it| facts.switching || **it != kubernetes.version())
@@ -168,12 +178,13 @@ impl Membership for Kubelet {
             // Pods survive a patch upgrade, and those of the only worker cannot move.
             let drain = minor(running_version) != Some(kubernetes.minor)
                 && (workers.len() > 1 || !contains_host(&workers, &host.name));
-            membership
-                .then
-                .insert(host.name.clone(), vec![work_resource(Work::Kubelet { version: kubernetes.version(), drain })]);
+            membership.after_start.insert(
+                host.name.clone(),
+                vec![work_resource(NodeOperation::Kubelet { version: kubernetes.version(), drain })],
+            );
             // Finish a node that was left drained before draining another.
             if facts.switching {
-                membership.first.push((host.name.clone(), KUBELET.to_owned()));
+                membership.upgraded_first.push((host.name.clone(), KUBELET.to_owned()));
             }
         }
         membership
@@ -182,7 +193,7 @@ impl Membership for Kubelet {
 
 impl Disruption for Kubelet {
     fn also_disrupts(&self, cluster: &Cluster, host: &HostName, change: &Resource) -> Option<&'static str> {
-        let switches = matches!(change, Resource::Kubernetes(Work::Kubelet { .. }));
+        let switches = matches!(change, Resource::Kubernetes(NodeOperation::Kubelet { .. }));
         (switches && contains_host(&cluster.control_plane_nodes(), host)).then_some(ids::KUBERNETES)
     }
 }

@@ -4,7 +4,7 @@
 
 use model::Host;
 use wire::Note;
-use wire::kubernetes::{NodeFacts, Work};
+use wire::kubernetes::{NodeFacts, NodeOperation};
 use wire::registry::abbreviated_list;
 
 use super::nodes::reachable_nodes;
@@ -13,9 +13,9 @@ use crate::component::ClusterFacts;
 pub(super) const VERIFY_FLAG: &str = "kubelet-certificate-authority";
 
 /// The work that gives a node its certificates, if it lacks one. It precedes all changes to the control plane.
-pub(super) fn enrolment(host: &Host, facts: &NodeFacts) -> Option<Work> {
+pub(super) fn enrolment(host: &Host, facts: &NodeFacts) -> Option<NodeOperation> {
     let (node, address, rolling) = (host.name.to_string(), Some(host.address), facts.self_signed && facts.kubelet_runs);
-    (!facts.enrolled).then_some(Work::Enrol { node, address, rolling, serving: None, issued: None })
+    (!facts.enrolled).then_some(NodeOperation::Enrol { node, address, rolling, serving: None, issued: None })
 }
 
 /// The unreachable nodes for which verification is postponed: they may return with a self-signed certificate.

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, PlatformKind, Role, is_label_value};
 use wire::Note;
-use wire::kubernetes::{ApiFacts, NodeLabels, ObservedLabels, Taint, Work};
+use wire::kubernetes::{ApiFacts, NodeLabels, NodeOperation, ObservedLabels, Taint};
 
 use super::nodes::roles;
 use crate::component::ClusterFacts;
 
 /// Rainbond's operator finds candidates for its gateways and builders by these labels, with an empty value (R517-5).
-const RAINBOND: [(Role, &str); 2] = [(Role::Gateway, "rainbond.io/gateway"), (Role::Build, "rainbond.io/chaos")];
+const RAINBOND_LABELS: [(Role, &str); 2] = [(Role::Gateway, "rainbond.io/gateway"), (Role::Build, "rainbond.io/chaos")];
 
 pub(super) fn desired_labels(cluster: &Cluster, host: &Host) -> NodeLabels {
     let mut labels = BTreeMap::new();
@@ -19,7 +19,7 @@ pub(super) fn desired_labels(cluster: &Cluster, host: &Host) -> NodeLabels {
         labels.extend(name.map(|name| (format!("topology.kubernetes.io/{kind}"), name.clone())));
     }
     if cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond) {
-        let own = RAINBOND.into_iter().filter(|(role, _)| host.roles.contains(role));
+        let own = RAINBOND_LABELS.into_iter().filter(|(role, _)| host.roles.contains(role));
         labels.extend(own.map(|(_, label)| (label.to_owned(), String::new())));
     }
     labels.extend(host.labels.clone());
@@ -54,7 +54,7 @@ fn changes(node: &str, observed_labels: &ObservedLabels, wanted: &NodeLabels) ->
 
 /// The work for nodes that differ from the cluster file, with remarks on changes to registered nodes and on taints that
 /// evict pods. `api` is `None` if no API server answered.
-pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>, Vec<Note>) {
+pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<NodeOperation>, Vec<Note>) {
     let (mut work, mut remarks, unlabelled) = (Vec::new(), Vec::new(), ObservedLabels::default());
     for host in view.cluster.nodes() {
         let (node, wanted) = (host.name.to_string(), desired_labels(view.cluster, host));
@@ -73,7 +73,7 @@ pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>
             let remark = |taint| Note::new("plan-kubernetes-taint-evicts").with("host", &node).with("taint", taint);
             remarks.extend(evicting.map(remark));
         }
-        work.push(Work::Labels { node, wanted });
+        work.push(NodeOperation::Labels { node, wanted });
     }
     (work, remarks)
 }
@@ -96,7 +96,9 @@ mod tests {
         assert_eq!(labels(&explicit, 3)["topology.kubernetes.io/zone"], "b");
         assert!(labels(&cluster("failureDomain: { zone: 'a b', rack: c }"), 3).is_empty());
         let rainbond = model::parse(include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml")).unwrap();
-        assert!(RAINBOND.iter().all(|(_, label)| labels(&rainbond, 0).get(*label).is_some_and(String::is_empty)));
+        assert!(
+            RAINBOND_LABELS.iter().all(|(_, label)| labels(&rainbond, 0).get(*label).is_some_and(String::is_empty))
+        );
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use model::{Cluster, Kubernetes, Manifest, ManifestObject};
 use secret::Secret;
-use wire::kubernetes::{ApiFacts, ManifestBatch, ManifestUpdate, Work};
+use wire::kubernetes::{ApiFacts, ManifestBatch, ManifestUpdate, NodeOperation};
 use wire::{Note, Resource};
 
 fn name(manifest: &Manifest) -> String {
@@ -10,7 +10,7 @@ fn name(manifest: &Manifest) -> String {
 }
 
 /// The work for manifests that were changed or removed from the cluster file, and a remark on the removed ones.
-pub(super) fn plan(kubernetes: &Kubernetes, api: Option<&ApiFacts>) -> (Option<Work>, Option<Note>) {
+pub(super) fn plan(kubernetes: &Kubernetes, api: Option<&ApiFacts>) -> (Option<NodeOperation>, Option<Note>) {
     let applied = api.map(|api| api.manifests.clone()).unwrap_or_default();
     let has_changed =
         |it: &&Manifest| it.contents.as_ref().is_some_and(|now| applied.get(&name(it)) != Some(&now.digest));
@@ -19,7 +19,10 @@ pub(super) fn plan(kubernetes: &Kubernetes, api: Option<&ApiFacts>) -> (Option<W
     let forget: Vec<_> = applied.keys().filter(was_removed).cloned().collect();
     let remark =
         (!forget.is_empty()).then(|| Note::new("plan-kubernetes-manifests-stay").with("paths", forget.join(", ")));
-    ((!apply.is_empty() || !forget.is_empty()).then_some(Work::Manifests { apply, forget, update: None }), remark)
+    (
+        (!apply.is_empty() || !forget.is_empty()).then_some(NodeOperation::Manifests { apply, forget, update: None }),
+        remark,
+    )
 }
 
 fn is_confidential(object: &ManifestObject) -> bool {
@@ -52,7 +55,7 @@ fn batches(mut objects: Vec<&ManifestObject>) -> Vec<ManifestBatch> {
 
 /// Adds the objects to a resource that applies manifests before it is sent to a host.
 pub fn attach(mut resource: Resource, cluster: &Cluster) -> Resource {
-    if let Resource::Kubernetes(Work::Manifests { apply, update, .. }) = &mut resource {
+    if let Resource::Kubernetes(NodeOperation::Manifests { apply, update, .. }) = &mut resource {
         let manifests = cluster.kubernetes.iter().flat_map(|kubernetes| &kubernetes.manifests);
         let selected =
             manifests.filter_map(|it| Some((name(it), it.contents.as_ref()?))).filter(|(path, _)| apply.contains(path));
@@ -102,7 +105,8 @@ mod tests {
             vec![manifest("same", Some("1")), manifest("edited", Some("2")), manifest("missing", None)];
         let manifests = ["same", "edited", "missing", "removed"].map(|path| (path.to_owned(), "1".to_owned())).into();
         let (work, remark) = plan(kubernetes, Some(&ApiFacts { manifests, ..ApiFacts::default() }));
-        let expected = Work::Manifests { apply: vec!["edited".into()], forget: vec!["removed".into()], update: None };
+        let expected =
+            NodeOperation::Manifests { apply: vec!["edited".into()], forget: vec!["removed".into()], update: None };
         assert_eq!((work.as_ref(), remark.unwrap().args["paths"].as_str()), (Some(&expected), "removed"));
         assert!(attach(Resource::Kubernetes(expected), &cluster).carries_secret());
     }

@@ -1,7 +1,7 @@
 //! Node facts, roles, and the resources and probes that the Kubernetes components share.
 
 use model::{Cluster, Host, HostName};
-use wire::kubernetes::{NodeFacts, PKI, Work, secret};
+use wire::kubernetes::{NodeFacts, NodeOperation, PKI, secret_name};
 use wire::{Probe, ProbeKind, Resource, UnitTrigger, query};
 
 use crate::component::ClusterFacts;
@@ -26,7 +26,7 @@ pub(super) fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
     }
 }
 
-pub(super) fn work_resource(work: Work) -> Resource {
+pub(super) fn work_resource(work: NodeOperation) -> Resource {
     Resource::Kubernetes(work)
 }
 
@@ -46,7 +46,7 @@ pub(super) fn pki_file_in(directory: &str, name: &str, touches: Vec<UnitTrigger>
         format!("{directory}/{name}"),
         "root",
         if name.ends_with("key") { 0o600 } else { 0o644 },
-        &secret(name),
+        &secret_name(name),
         vec![],
         touches,
     )

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, Cluster, HostName, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
+use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, NodeOperation, PAUSE, PEERS_REACHED, PEERS_UNREACHED};
 use wire::registry::abbreviated_list;
 use wire::{FirewallRule, Note, Probe, ProbeKind, Traffic};
 
@@ -41,13 +41,13 @@ pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::
     })
 }
 
-pub(super) fn install_probe(kubernetes: &Kubernetes) -> Work {
-    Work::NetworkProbe { image: format!("{}/{PAUSE}", kubernetes.image_repository) }
+pub(super) fn install_probe(kubernetes: &Kubernetes) -> NodeOperation {
+    NodeOperation::NetworkProbe { image: format!("{}/{PAUSE}", kubernetes.image_repository) }
 }
 
 pub(super) fn network_probe(kubernetes: &Kubernetes) -> Probe {
     let check =
-        Check::PodNetwork { dns: (kubernetes.service(10), 53).into(), api: (kubernetes.service(1), 443).into() };
+        Check::PodNetwork { dns: (kubernetes.service_ip(10), 53).into(), api: (kubernetes.service_ip(1), 443).into() };
     probe(KUBE_ADDONS, "network", ProbeKind::Kubernetes(check))
 }
 
@@ -59,7 +59,7 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
         name: "network",
         probe,
         evaluate,
-        openings,
+        required_traffic: openings,
         firewall_note: "kubernetes-pods-firewalled",
         capability: Capability::Workloads,
         providers: cluster.workers().iter().map(|host| host.name.clone()).collect(),

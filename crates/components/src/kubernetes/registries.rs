@@ -11,19 +11,19 @@ use wire::service::{Escape, SecretPiece};
 use wire::{Note, Resource, UnitEffect};
 
 use crate::component::Severity;
-use crate::registry::containerd::{ca_file, for_containerd, origin};
+use crate::registry::containerd::{ca_file, hosts_toml_resources, origin_lines};
 use crate::registry::pair;
 use crate::shared::{render, secret_resource, trigger};
 
 /// Whether the bootstrap pair serves the registry, and writes containerd's file for it.
-fn is_served(cluster: &Cluster, registry: &str) -> bool {
+fn is_served_by_pair(cluster: &Cluster, registry: &str) -> bool {
     cluster.bootstrap.iter().flat_map(|pair| &pair.mirrors).any(|served| served == registry)
         || pair::service(cluster).is_some_and(|service| service.to_string() == registry)
 }
 
 pub(super) fn desired(cluster: &Cluster) -> Vec<Resource> {
     let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
-    let with_transport = || kubernetes.registries.iter().filter(|registry| registry.has_own_transport());
+    let with_transport = || kubernetes.registries.iter().filter(|registry| registry.has_custom_transport());
     let certificate = |registry: &ImageRegistry| {
         Some(secret_resource(ca_file(registry)?, "root", 0o644, &registry.ca_secret(), vec![], vec![]))
     };
@@ -37,10 +37,13 @@ pub(super) fn desired(cluster: &Cluster) -> Vec<Resource> {
         // containerd 1.6 rejects a file without a host, so the registry is listed as one too.
         let origin_url = with_transport().find(|registry| registry.address == *name).map(ImageRegistry::url);
         let hosts: Vec<_> = kubernetes.mirrors.get(name).cloned().into_iter().chain(origin_url).map(host).collect();
-        for_containerd(name, render(include_str!("hosts.toml.j2"), context! { hosts, origin => origin(cluster, name) }))
+        hosts_toml_resources(
+            name,
+            render(include_str!("hosts.toml.j2"), context! { hosts, origin => origin_lines(cluster, name) }),
+        )
     };
     let names: BTreeSet<_> = kubernetes.mirrors.keys().chain(with_transport().map(|it| &it.address)).collect();
-    let files = names.into_iter().filter(|name| !is_served(cluster, name)).flat_map(hosts_toml);
+    let files = names.into_iter().filter(|name| !is_served_by_pair(cluster, name)).flat_map(hosts_toml);
     files.chain(kubernetes.registries.iter().filter_map(certificate)).collect()
 }
 
@@ -64,8 +67,9 @@ pub(super) fn accounts(cluster: &Cluster) -> Option<Resource> {
 
 pub(super) fn warnings(cluster: &Cluster) -> Vec<(Severity, Note)> {
     let mirrored = cluster.kubernetes.iter().flat_map(|kubernetes| kubernetes.mirrors.keys());
-    let unused =
-        mirrored.filter(|name| is_served(cluster, name)).map(|name| ("preflight-kubernetes-mirror-unused", name));
+    let unused = mirrored
+        .filter(|name| is_served_by_pair(cluster, name))
+        .map(|name| ("preflight-kubernetes-mirror-unused", name));
     let exposed = cluster.image_registries().iter().filter(|it| it.plain_http && it.account.is_some());
     let all = unused.chain(exposed.map(|registry| ("preflight-kubernetes-registry-plain", &registry.address)));
     all.map(|(code, registry)| (Severity::Warning, Note::new(code).with("registry", registry))).collect()

@@ -1,7 +1,7 @@
 //! Changes the addresses of Kubernetes nodes. Their names cannot change.
 
 use model::Cluster;
-use wire::kubernetes::Work;
+use wire::kubernetes::NodeOperation;
 use wire::relocation::{HostMove, names};
 use wire::{Note, query};
 
@@ -29,9 +29,10 @@ pub(super) fn plan(view: ClusterFacts<'_>, moves: &[HostMove]) -> Relocation {
     let mut nodes = view.moved(&view.cluster.nodes(), moves);
     nodes.retain(|(at, _)| at.fact(&query::kubernetes()).is_some_and(|facts| facts.kubelet.is_some()));
     for (at, _) in &nodes {
-        let config =
-            roles(view.cluster, at.host).master.then(|| configuration::master(*at, kubernetes, verifies, timing));
-        let work = Work::Readdress { node: at.host.name.to_string(), master: config };
+        let config = roles(view.cluster, at.host)
+            .master
+            .then(|| configuration::control_plane_node(*at, kubernetes, verifies, timing));
+        let work = NodeOperation::Readdress { node: at.host.name.to_string(), master: config };
         relocation.before_stop.push((at.host.name.clone(), vec![work_resource(work)]));
     }
     if !nodes.is_empty() {

@@ -3,12 +3,14 @@
 use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
-use wire::kubernetes::{BRIDGE, FOLDER, NODE_DAEMON_UNIT, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
+use wire::kubernetes::{
+    BRIDGE, FOLDER, NODE_DAEMON_UNIT, Node, NodeOperation, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS,
+};
 use wire::upstream::Project;
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::nodes::{self, pki_file, reachable_nodes, roles, work_resource};
-use super::upgrade_path::{self, Installed};
+use super::upgrade_path::{self, InstalledVersion};
 use super::{
     configuration, cpu_weights, host_network, image, kubelet_certificates, registries, skew, upstream, volumes,
 };
@@ -18,14 +20,14 @@ use crate::shared::addresses::proxy;
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{
-    capacity, cgroups, directory, forwarding, images, packages, plain_file, probe, render, running, trigger,
+    capacity, cgroups, directory, forwarding, images, packages, plain_file, probe, render, running_unit, trigger,
 };
 
 pub struct Runtime;
 declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const DROP_IN_DIR: &str = "/etc/systemd/system/containerd.service.d";
-const DATA: &str = model::reserved::CONTAINERD_DATA;
+const DATA_DIR: &str = model::reserved::CONTAINERD_DATA;
 
 /// The directories outside the engine image and Quorate's own from which the cluster's binaries run.
 pub fn binary_directories(cluster: &Cluster) -> &'static [&'static str] {
@@ -39,16 +41,16 @@ fn kernel_modules() -> query::Query<Option<Note>> {
 
 fn binaries_url(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     let pair_url = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
-    kubernetes.programs.clone().or_else(pair_url).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
+    kubernetes.programs.clone().or_else(pair_url).unwrap_or_else(|| Kubernetes::BINARIES_URL.to_owned())
 }
 
-fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
+fn node_daemon_config(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let other = |other: &&Host| other.name != host.name;
     let route =
         |other: &Host| Some((kubernetes.pod_subnet(other.address).filter(|_| bridge)?.to_string(), other.address));
     let peers = cluster.control_plane_nodes().into_iter().filter(other);
-    let mut other_masters: Vec<_> = peers.map(|peer| configuration::server(cluster, peer)).collect();
+    let mut other_masters: Vec<_> = peers.map(|peer| configuration::api_server_address(cluster, peer)).collect();
     other_masters.sort();
     let kubelets = cluster.nodes().into_iter().filter(|_| roles(cluster, host).master);
     Node {
@@ -117,7 +119,8 @@ fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resourc
         PKI,
         "/etc/quorate/kubernetes",
     ];
-    let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
+    let settings =
+        serde_json::to_string_pretty(&node_daemon_config(at.cluster, kubernetes, at.host)).unwrap_or_default();
     let packages = packages.iter().copied().filter(|package| !upstream::replaces(at.cluster, package));
     let mut resources: Vec<_> = packages.map(Resource::package).collect();
     resources.extend(upstream::runtime_resources(at.cluster));
@@ -159,7 +162,7 @@ fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resourc
             &["cp", "-Ln", "-r", &format!("{plugins}/."), "/opt/cni/bin"],
         ));
     }
-    resources.extend([running(UNIT), running(NODE_DAEMON_UNIT)]);
+    resources.extend([running_unit(UNIT), running_unit(NODE_DAEMON_UNIT)]);
     resources
 }
 
@@ -200,7 +203,7 @@ impl Component for Runtime {
             return Some(self.desired(at));
         }
         let names: Vec<_> = image::package_names(image).chain([packages::NFTABLES.name]).collect();
-        Some(images::with_image(resources(at, &names, &image::plugins()), image, &at.facts.links, packages))
+        Some(images::with_image(resources(at, &names, &image::cni_plugin_dir()), image, &at.facts.links, packages))
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
@@ -223,13 +226,13 @@ impl Preflight for Runtime {
         let unsupported = skew::unsupported_containerd(at).map(|note| Finding {
             severity: Severity::Warning,
             note,
-            of_cluster: true,
+            is_cluster_wide: true,
         });
         skew::containerd_refusal(at)
             .into_iter()
-            .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
+            .chain(cgroups::missing_controllers_note(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
             .chain(at.fact(&kernel_modules()).cloned().flatten())
-            .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
+            .map(|note| Finding { severity: Severity::Error, note, is_cluster_wide: false })
             .chain(forwarding::finding(at))
             .chain(unsupported)
             .collect()
@@ -310,11 +313,12 @@ impl Membership for Runtime {
                     &mut membership,
                 )
             });
-            let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
-            let fetch = needs_release.then(|| Work::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
+            let recover = (version_changes && facts.cluster.is_some()).then_some(NodeOperation::AwaitControlPlane);
+            let fetch =
+                needs_release.then(|| NodeOperation::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
             membership
-                .then
+                .after_start
                 .insert(host.name.clone(), recover.into_iter().chain(fetch).chain(enrol).map(work_resource).collect());
         }
         membership
@@ -325,7 +329,8 @@ impl Membership for Runtime {
 /// version changes. Returns whether the version of a deployed containerd changes.
 fn plan_containerd_version(at: HostFacts<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
     let Some(kubernetes) = &at.cluster.kubernetes else { return false };
-    let (wanted, installed) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
+    let (wanted, installed) =
+        (kubernetes.upstream.runtime.map(|it| it.containerd), InstalledVersion::containerd(at.facts));
     let incompatible = wanted.and_then(|_| skew::containerd_refusal(at));
     match incompatible.map_or_else(|| upgrade_path::check_containerd_change(wanted, installed), Err) {
         Ok(change) => {
@@ -351,7 +356,7 @@ fn plan_containerd_version(at: HostFacts<'_>, kubernetes_changes: bool, membersh
 impl Monitoring for Runtime {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let unit = |name, unit: &str| probe(ID, name, ProbeKind::Unit { unit: unit.to_owned() });
-        vec![unit("runs", UNIT), unit("keeper", NODE_DAEMON_UNIT), capacity::disk(ID, DATA)]
+        vec![unit("runs", UNIT), unit("keeper", NODE_DAEMON_UNIT), capacity::disk_probe(ID, DATA_DIR)]
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {

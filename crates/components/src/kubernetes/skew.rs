@@ -17,7 +17,7 @@ pub(super) fn installed_etcd() -> Query<Output> {
     query::printed(vec!["etcd".to_owned(), "--version".to_owned()], None)
 }
 
-pub(super) fn offered_etcd() -> Query<Versions> {
+pub(super) fn available_etcd() -> Query<Versions> {
     query::offered(vec![ETCD.to_owned()])
 }
 
@@ -31,13 +31,13 @@ pub(super) fn etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
 }
 
 /// Like [`etcd_refusal`], for the version that the node would install.
-pub(super) fn offered_etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
-    let available = at.fact(&offered_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
+pub(super) fn available_etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
+    let available = at.fact(&available_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
     let decided = etcd_refusal(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
     etcd_too_old(at, available.get(ETCD).filter(|_| !decided)?)
 }
 
-fn numbers(version: &str) -> Vec<u32> {
+fn version_parts(version: &str) -> Vec<u32> {
     version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect()
 }
 
@@ -45,13 +45,13 @@ fn installed_containerd() -> Query<Output> {
     query::printed([CONTAINERD, "--version"].map(str::to_owned).into(), None)
 }
 
-fn offered_containerd() -> Query<Versions> {
+fn available_containerd() -> Query<Versions> {
     query::offered(vec![CONTAINERD.to_owned()])
 }
 
 /// The queries for a node's installed and available containerd versions.
 pub(super) fn containerd_queries() -> [FactQuery; 2] {
-    [installed_containerd().into(), offered_containerd().into()]
+    [installed_containerd().into(), available_containerd().into()]
 }
 
 /// The version of the host's own containerd, unless an image has replaced it.
@@ -71,7 +71,7 @@ pub(super) fn containerd_refusal(at: HostFacts<'_>) -> Option<Note> {
 
 /// A warning if containerd's maintainers do not support this version with the cluster's Kubernetes.
 pub(super) fn unsupported_containerd(at: HostFacts<'_>) -> Option<Note> {
-    let version = Version::of_package(&expected_containerd(at)?)?;
+    let version = Version::from_package_version(&expected_containerd(at)?)?;
     upgrade_path::unsupported_containerd(at.cluster.kubernetes.as_ref()?, version)
 }
 
@@ -80,12 +80,12 @@ fn expected_containerd(at: HostFacts<'_>) -> Option<String> {
         Some(versions) => Some(versions.containerd.to_string()),
         // The image may provide another version.
         None if matches!(at.cluster.engines, Some(Engines::Image { .. })) => None,
-        None => hosts_containerd(at),
+        None => host_containerd_version(at),
     }
 }
 
-fn hosts_containerd(at: HostFacts<'_>) -> Option<String> {
-    installed_containerd_version(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
+fn host_containerd_version(at: HostFacts<'_>) -> Option<String> {
+    installed_containerd_version(at).or_else(|| at.fact(&available_containerd())?.get(CONTAINERD).cloned())
 }
 
 /// The refusal if an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its
@@ -95,9 +95,9 @@ pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
         if upstream::runtime_versions(at.cluster).is_some() {
             return None;
         }
-        let Some(in_image) = image.version(CONTAINERD) else { return cri_mismatch(at, &hosts_containerd(at)?) };
-        let newer =
-            installed_containerd_version(at).filter(|on_host| numbers(on_host).get(..2) > numbers(&in_image).get(..2));
+        let Some(in_image) = image.version(CONTAINERD) else { return cri_mismatch(at, &host_containerd_version(at)?) };
+        let newer = installed_containerd_version(at)
+            .filter(|on_host| version_parts(on_host).get(..2) > version_parts(&in_image).get(..2));
         let older = |on_host| Note::new("kubernetes-containerd-newer").with("has", on_host).with("comes", &in_image);
         newer.map(older).or_else(|| cri_mismatch(at, &in_image))
     };
@@ -110,7 +110,7 @@ pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
 
 fn cri_mismatch(at: HostFacts<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
-    let [major, containerd_minor, ..] = numbers(version)[..] else { return None };
+    let [major, containerd_minor, ..] = version_parts(version)[..] else { return None };
     let required = match (kubernetes.minor, major, containerd_minor) {
         (..23, 2.., _) => "< 2.0",
         (26.., 1, ..6) => "≥ 1.6",
@@ -131,7 +131,7 @@ fn etcd_too_old(at: HostFacts<'_>, version: &str) -> Option<Note> {
         31..35 => [3, 5, 11],
         _ => [3, 5, 13],
     };
-    let numbers = numbers(version);
+    let numbers = version_parts(version);
     let note = Note::new("kubernetes-etcd-old").with("version", kubernetes.version()).with("has", version);
     (numbers.len() == 3 && numbers[..] < oldest[..])
         .then(|| note.with("oldest", oldest.map(|n| n.to_string()).join(".")))
@@ -159,7 +159,7 @@ pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Resu
         return Ok(from);
     }
     // An unreachable node would return with an API server older than the kubelets, which connect to all of them.
-    let absent = view.absent(&view.cluster.control_plane_nodes());
+    let absent = view.unreachable_hosts(&view.cluster.control_plane_nodes());
     if !absent.is_empty() {
         return refuse("absent", absent.iter().map(|host| host.name.as_str()).collect());
     }

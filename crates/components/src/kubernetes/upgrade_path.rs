@@ -12,7 +12,7 @@ const ETCD_BEFORE_3_6: Version = Version(3, 5, 32);
 
 /// The version that a host runs.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Installed {
+pub(crate) struct InstalledVersion {
     version: Version,
     upstream: bool,
 }
@@ -21,21 +21,22 @@ pub(super) fn packages() -> Query<Versions> {
     query::packages([CONTAINERD_PACKAGE, ETCD_PACKAGE].map(str::to_owned).into())
 }
 
-impl Installed {
+impl InstalledVersion {
     pub(crate) fn etcd(facts: &Facts) -> Option<Self> {
-        Self::of(facts, Project::Etcd, ETCD_PACKAGE)
+        Self::from_facts(facts, Project::Etcd, ETCD_PACKAGE)
     }
 
     pub(super) fn containerd(facts: &Facts) -> Option<Self> {
-        Self::of(facts, Project::Containerd, CONTAINERD_PACKAGE)
+        Self::from_facts(facts, Project::Containerd, CONTAINERD_PACKAGE)
     }
 
-    fn of(facts: &Facts, project: Project, package: &str) -> Option<Self> {
+    fn from_facts(facts: &Facts, project: Project, package: &str) -> Option<Self> {
         match facts.get(&query::kubernetes())?.upstream.get(&project) {
             Some(version) => Some(Self { version: Version::parse(version)?, upstream: true }),
-            None => {
-                Some(Self { version: Version::of_package(facts.get(&packages())?.get(package)?)?, upstream: false })
-            }
+            None => Some(Self {
+                version: Version::from_package_version(facts.get(&packages())?.get(package)?)?,
+                upstream: false,
+            }),
         }
     }
 }
@@ -43,9 +44,9 @@ impl Installed {
 /// Refuses to switch from an upstream release to the package, which is usually older and could not read the data.
 fn refuse_return_to_package(
     project: Project,
-    installed: impl IntoIterator<Item = Installed>,
+    installed: impl IntoIterator<Item = InstalledVersion>,
 ) -> Result<Option<Note>, Note> {
-    let note = |current: Installed| {
+    let note = |current: InstalledVersion| {
         Note::new("kubernetes-upstream-stays").with("project", project.name()).with("version", current.version)
     };
     installed.into_iter().find(|current| current.upstream).map(note).map_or(Ok(None), Err)
@@ -54,7 +55,7 @@ fn refuse_return_to_package(
 /// The announcement of a change of the Kubernetes etcd, or why it is refused. `members`: the reachable ones that have data.
 pub(crate) fn check_etcd_change(
     wanted: Option<Version>,
-    members: &[Installed],
+    members: &[InstalledVersion],
     absent: &[&str],
 ) -> Result<Option<Note>, Note> {
     let Some(wanted) = wanted else { return refuse_return_to_package(Project::Etcd, members.iter().copied()) };
@@ -87,7 +88,7 @@ pub(crate) fn check_etcd_change(
 /// Like [`check_etcd_change`], for containerd on one node.
 pub(super) fn check_containerd_change(
     wanted: Option<Version>,
-    current: Option<Installed>,
+    current: Option<InstalledVersion>,
 ) -> Result<Option<Note>, Note> {
     let Some(wanted) = wanted else { return refuse_return_to_package(Project::Containerd, current) };
     let Some(from) = current.map(|current| current.version).filter(|version| *version != wanted) else {
@@ -126,7 +127,7 @@ pub(super) fn unsupported_containerd(kubernetes: &Kubernetes, version: Version) 
 }
 
 /// Like [`unsupported_containerd`], for the version that a node will run.
-pub(super) fn unsupported_on(kubernetes: &Kubernetes, current: Option<Installed>) -> Option<Note> {
+pub(super) fn unsupported_on(kubernetes: &Kubernetes, current: Option<InstalledVersion>) -> Option<Note> {
     let wanted = kubernetes.upstream.runtime.map(|versions| versions.containerd);
     unsupported_containerd(kubernetes, wanted.or(current.map(|current| current.version))?)
 }
@@ -136,14 +137,14 @@ mod tests {
     use super::*;
 
     /// Upstream releases begin with `v`; the others are packages.
-    fn installed(text: &str) -> Installed {
-        Installed {
-            version: Version::of_package(text.trim_start_matches('v')).unwrap(),
+    fn installed(text: &str) -> InstalledVersion {
+        InstalledVersion {
+            version: Version::from_package_version(text.trim_start_matches('v')).unwrap(),
             upstream: text.starts_with('v'),
         }
     }
 
-    fn verdict(result: Result<Option<Note>, Note>, key: &str) -> String {
+    fn summarize(result: Result<Option<Note>, Note>, key: &str) -> String {
         match result {
             Ok(note) => note.map_or_else(String::new, |note| format!("{key}={}", note.args[key])),
             Err(note) => note.args.get("why").cloned().unwrap_or(note.code),
@@ -169,7 +170,7 @@ mod tests {
         ] {
             let current: Vec<_> = members.split_whitespace().map(installed).collect();
             let result = check_etcd_change(Version::parse(wanted), &current, if absent { &["node3"] } else { &[] });
-            assert_eq!(verdict(result, "minor"), expected, "{members} to {wanted}");
+            assert_eq!(summarize(result, "minor"), expected, "{members} to {wanted}");
         }
     }
 
@@ -187,7 +188,7 @@ mod tests {
             ("v2.1.9", "", "kubernetes-upstream-stays"),
         ] {
             let result = check_containerd_change(Version::parse(wanted), Some(installed(current)));
-            assert_eq!(verdict(result, "supported"), expected, "{current} to {wanted}");
+            assert_eq!(summarize(result, "supported"), expected, "{current} to {wanted}");
         }
     }
 

@@ -3,7 +3,7 @@
 
 use model::Cluster;
 use wire::Note;
-use wire::kubernetes::{ApiFacts, PROVISIONER, Work};
+use wire::kubernetes::{ApiFacts, NodeOperation, PROVISIONER};
 use wire::registry::abbreviated_list;
 
 use crate::storage::export;
@@ -14,14 +14,14 @@ pub(super) fn mount(cluster: &Cluster) -> Option<&str> {
     cluster.storage.as_ref()?.mount_on(&cluster.control_plane_nodes().first()?.name)
 }
 
-fn all_mount(cluster: &Cluster, path: &str) -> bool {
+fn is_mounted_on_all_nodes(cluster: &Cluster, path: &str) -> bool {
     cluster.nodes().iter().all(|node| cluster.storage.as_ref().and_then(|it| it.mount_on(&node.name)) == Some(path))
 }
 
 /// Refuses to move the volumes. It compares only the cluster files, because Kubernetes may be down.
 pub(super) fn move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let current = mount(before)?;
-    if !all_mount(after, current) {
+    if !is_mounted_on_all_nodes(after, current) {
         return Some(Note::new("kubernetes-volumes-stay").with("was", current));
     }
     // The cluster's own NFS server has separate rules for moving its files.
@@ -31,8 +31,10 @@ pub(super) fn move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
 }
 
 /// The work for storage classes, or why the cluster file cannot be applied.
-pub(super) fn classes(cluster: &Cluster, api: Option<&ApiFacts>) -> Result<Vec<Work>, Note> {
-    if let Some((path, volumes)) = api.iter().flat_map(|api| &api.volumes).find(|(path, _)| !all_mount(cluster, path)) {
+pub(super) fn plan_storage_classes(cluster: &Cluster, api: Option<&ApiFacts>) -> Result<Vec<NodeOperation>, Note> {
+    if let Some((path, volumes)) =
+        api.iter().flat_map(|api| &api.volumes).find(|(path, _)| !is_mounted_on_all_nodes(cluster, path))
+    {
         return Err(Note::new("kubernetes-volumes-there")
             .with("path", path)
             .with("volumes", abbreviated_list(volumes)));
@@ -40,17 +42,17 @@ pub(super) fn classes(cluster: &Cluster, api: Option<&ApiFacts>) -> Result<Vec<W
     // Former classes are served as long as any class is configured, because a StatefulSet's class is immutable.
     let Some(name) = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.clone()) else {
         let own = api.iter().flat_map(|api| &api.own_classes);
-        return Ok(own.map(|name| Work::NoStorageClass { name: name.clone() }).collect());
+        return Ok(own.map(|name| NodeOperation::NoStorageClass { name: name.clone() }).collect());
     };
     match api.and_then(|api| api.storage_classes.get(&name)) {
-        None => Ok(vec![Work::StorageClass { name }]),
+        None => Ok(vec![NodeOperation::StorageClass { name }]),
         Some(provisioner) if provisioner == PROVISIONER => Ok(vec![]),
         Some(other) => Err(Note::new("kubernetes-class-taken").with("class", name).with("provisioner", other)),
     }
 }
 
-pub(super) fn remark(work: &Work) -> Option<Note> {
-    let Work::NoStorageClass { name } = work else { return None };
+pub(super) fn remark(work: &NodeOperation) -> Option<Note> {
+    let NodeOperation::NoStorageClass { name } = work else { return None };
     Some(Note::new("plan-kubernetes-class-goes").with("class", name))
 }
 
@@ -74,8 +76,8 @@ mod tests {
                 example.replace("platform: {", &format!("platform: {{ {class},"))
             };
             let file = format!("{file}  storage: {{ glusterfs: {{}}, mounts: [{{ path: {path} }}] }}\n");
-            let work = classes(&model::parse(&file).unwrap(), Some(&api));
-            work.map_or_else(|why| why.to_string(), |work| work.iter().map(Work::key).collect())
+            let work = plan_storage_classes(&model::parse(&file).unwrap(), Some(&api));
+            work.map_or_else(|why| why.to_string(), |work| work.iter().map(NodeOperation::key).collect())
         };
         assert_eq!(planned("storageClass: a", "/shared"), "");
         assert_eq!(planned("storageClass: c", "/shared"), "kubernetesStorageClass:c");

@@ -12,7 +12,7 @@ use wire::{AGENT_PORT, FactQuery, Fault, FirewallRule, Note, Probe, ProbeKind, T
 use crate::component::*;
 use crate::database::mode;
 use crate::shared::ids::{self, LINK as ID, link_leaf};
-use crate::shared::links::link_to;
+use crate::shared::links::link_leaf_for_vip;
 use crate::shared::probe;
 
 pub struct Links;
@@ -92,12 +92,16 @@ fn finding(at: HostFacts<'_>, link: ServiceLink<'_>) -> Option<Finding> {
     let interface = at.interface_with(link.address)?;
     let note = |code| Note::new(code).with("network", &link.network.name).with("interface", interface);
     if at.interface() == Some(interface) {
-        return Some(Finding { severity: Severity::Warning, note: note("preflight-link-shared"), of_cluster: false });
+        return Some(Finding {
+            severity: Severity::Warning,
+            note: note("preflight-link-shared"),
+            is_cluster_wide: false,
+        });
     }
     let route = at.fact(&reply_route(link.address))?.as_ref().ok()?;
     let used = route.split_whitespace().skip_while(|word| *word != "dev").nth(1).filter(|used| *used != interface)?;
     let note = note("preflight-link-route").with("used", used);
-    Some(Finding { severity: Severity::Info, note, of_cluster: false })
+    Some(Finding { severity: Severity::Info, note, is_cluster_wide: false })
 }
 
 impl Component for Links {
@@ -142,7 +146,7 @@ impl FailureModel for Links {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let Some((_, vip)) = mode::primary_vip(cluster) else { return vec![] };
         let holder = |host: &Host| {
-            let link = link_to(cluster, &host.name, vip.address)?;
+            let link = link_leaf_for_vip(cluster, &host.name, vip.address)?;
             Some(Rule::All([ids::REPLICATION, ids::AGENT, &link].map(|leaf| Rule::up(leaf, &host.name)).into()))
         };
         let holders: Option<Vec<_>> = mode::replication_members(cluster).into_iter().map(holder).collect();

@@ -11,7 +11,7 @@ use crate::component::*;
 use crate::gateway::proxy::{self, FrontendProtocol};
 use crate::shared::ids::{self, LVS as ID};
 use crate::shared::links::with_links;
-use crate::shared::{Catalog, own_unit, placement};
+use crate::shared::{Catalog, placement, unit_with_file};
 
 pub struct Lvs(pub Catalog);
 declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
@@ -38,16 +38,16 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
             _ => "TCP_CHECK",
         };
         let server = |h: &Host| {
-            let address = cluster.address_alongside(h, vip.address).to_string();
+            let address = cluster.address_on_vip_interface(h, vip.address).to_string();
             context! { address, weight => lvs.weights.get(&h.name).unwrap_or(&1) }
         };
         let servers: Vec<_> = cluster.gateways().into_iter().map(server).collect();
         let port_block = |port: &u16| {
             context! {
                 address => vip.address.to_string(), port, service => SocketAddr::new(vip.address, *port).to_string(),
-                idle => proxy::idle_s(cluster), vrid => vip.vrid, scheduler => lvs.scheduler.word(), persistence => lvs.persistence_s,
+                idle => proxy::idle_timeout_s(cluster), vrid => vip.vrid, scheduler => lvs.scheduler.as_str(), persistence => lvs.persistence_s,
                 sorry => lvs.sorry.map(|(address, quorum)| context! { address => address.to_string(), quorum }),
-                servers => servers.clone(), check, check_port => checked.map(|(_, port)| port), page => proxy::HEALTH,
+                servers => servers.clone(), check, check_port => checked.map(|(_, port)| port), page => proxy::HEALTH_PATH,
             }
         };
         endpoint.ports.iter().map(port_block).collect::<Vec<_>>()
@@ -69,7 +69,7 @@ impl Component for Lvs {
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let schedulers =
-            candidate_endpoints(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.word()));
+            candidate_endpoints(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.as_str()));
         vec![FactQuery::Kernel {
             oldest: (3, 10),
             modules: std::iter::once("ip_vs".to_owned()).chain(schedulers).collect(),
@@ -77,7 +77,7 @@ impl Component for Lvs {
     }
 
     fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
-        let unit = own_unit(DIRECTOR_UNIT, include_str!("director.service").to_owned(), UnitEffect::Reload);
+        let unit = unit_with_file(DIRECTOR_UNIT, include_str!("director.service").to_owned(), UnitEffect::Reload);
         std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
     }
 

@@ -5,7 +5,7 @@ use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource};
 
 use crate::component::*;
-use crate::shared::addresses::{HOSTS_FILE, named};
+use crate::shared::addresses::{HOSTS_FILE, endpoint_host_entries};
 use crate::shared::ids::NAMES as ID;
 use crate::shared::{memo, render};
 
@@ -20,7 +20,8 @@ fn full_name(cluster: &Cluster, host: &Host) -> String {
 fn hosts_block(cluster: &Cluster) -> String {
     let hosts: Vec<_> =
         cluster.hosts.iter().map(|h| format!("{} {} {}", h.address, full_name(cluster, h), h.name)).collect();
-    let endpoints: Vec<_> = named(cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
+    let endpoints: Vec<_> =
+        endpoint_host_entries(cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
     render(include_str!("hosts.j2"), context! { hosts, endpoints })
 }
 
@@ -48,8 +49,8 @@ impl Disruption for Names {
 
 impl Monitoring for Names {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let endpoint_names =
-            named(cluster).flat_map(|(address, names)| names.into_iter().map(move |name| (name, address)));
+        let endpoint_names = endpoint_host_entries(cluster)
+            .flat_map(|(address, names)| names.into_iter().map(move |name| (name, address)));
         // Skip the host's own name, which distributions map to loopback, and short names, which may map to other
         // networks.
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| (full_name(cluster, h), h.address));

@@ -10,7 +10,7 @@ use wire::{Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::shared::ids::NOTIFY as ID;
-use crate::shared::{agent_config, directory, memo, own_unit, plain_file, probe, render, secret_resource};
+use crate::shared::{agent_config, directory, memo, plain_file, probe, render, secret_resource, unit_with_file};
 
 pub struct Notify;
 declare_component!(Notify, DESCRIPTOR, [Monitoring]);
@@ -19,7 +19,7 @@ const UNIT: &str = "quorate-notify.service";
 /// Separate from the agent's account, so that only the notifier can read the secrets.
 const ACCOUNT: &str = "quorate-notify";
 pub const CONFIGURATION: &str = "/etc/quorate/notify.json";
-const SECRETS: &str = "/etc/quorate/notify";
+const SECRETS_DIR: &str = "/etc/quorate/notify";
 /// The port on which notifiers exchange what they have sent.
 const PORT: u16 = 9348;
 /// Each observer queries every agent, so their number is limited.
@@ -27,9 +27,9 @@ const MAX_OBSERVERS: usize = 5;
 /// The notifier's event log.
 pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
 /// The outage alerts that the notifier has seen inactive at least once.
-pub const ESTABLISHED: &str = "/var/lib/quorate/notify/established.json";
+pub const ESTABLISHED_ALERTS_FILE: &str = "/var/lib/quorate/notify/established.json";
 /// Contains a note while a message cannot be delivered.
-pub const DELIVERY_ERROR: &str = "/var/lib/quorate/notify/trouble.json";
+pub const DELIVERY_ERROR_FILE: &str = "/var/lib/quorate/notify/trouble.json";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
@@ -53,7 +53,7 @@ pub(crate) fn observers(cluster: &Cluster) -> Vec<&Host> {
 
 /// The file with the secret of this name.
 pub fn secret_file(name: &str) -> PathBuf {
-    Path::new(SECRETS).join(name.rsplit('/').next().unwrap_or(name))
+    Path::new(SECRETS_DIR).join(name.rsplit('/').next().unwrap_or(name))
 }
 
 /// The restart that a new binary requires, if the host runs a notifier.
@@ -104,11 +104,12 @@ pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
         include_str!("quorate-notify.service.j2"),
         context! { program => wire::PROGRAM, configuration => CONFIGURATION, account => ACCOUNT },
     );
-    let mut resources = vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS, "root", ACCOUNT, 0o750)];
+    let mut resources =
+        vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS_DIR, "root", ACCOUNT, 0o750)];
     resources.extend(at.cluster.notify_secrets().into_iter().map(secret));
-    let config = agent_config::text(&Config { host: at.host.name.clone(), cluster });
+    let config = agent_config::to_json(&Config { host: at.host.name.clone(), cluster });
     resources.push(plain_file(CONFIGURATION, config, vec![restart]));
-    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+    resources.extend(unit_with_file(UNIT, unit, UnitEffect::Restart));
     resources
 }
 
@@ -132,7 +133,7 @@ impl Monitoring for Notify {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![
             probe(ID, "runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
-            probe(ID, "delivers", ProbeKind::Noted { path: DELIVERY_ERROR.into() }),
+            probe(ID, "delivers", ProbeKind::Noted { path: DELIVERY_ERROR_FILE.into() }),
         ]
     }
 

@@ -23,7 +23,7 @@ impl Component for Outside {
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
-        Deployable::Elsewhere
+        Deployable::External
     }
 }
 
@@ -32,7 +32,7 @@ impl FailureModel for Outside {
         let mut found: Vec<(Capability, String)> = Vec::new();
         found.extend(database_dependency(cluster).map(|name| (Capability::Database, name)));
         found.extend(storage_dependency(cluster).map(|name| (Capability::Storage, name)));
-        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
+        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::runs_own_dns_server(cluster))) {
             let dependency = endpoint_dependency(endpoint).map(|name| (self.0.endpoint_capability(endpoint), name));
             // An external database's endpoint may duplicate the database's own entry.
             found.extend(dependency.filter(|f| !found.contains(f)));

@@ -41,7 +41,7 @@ pub fn export(catalog: Catalog, cluster: &Cluster, balancer: Balancer) -> Result
         Balancer::Nginx => include_str!("nginx.conf.j2"),
         Balancer::F5 => include_str!("f5.tmsh.j2"),
     };
-    Ok(render(template, context! { cluster => cluster.name.as_str(), pools, idle => proxy::idle_s(cluster) }))
+    Ok(render(template, context! { cluster => cluster.name.as_str(), pools, idle => proxy::idle_timeout_s(cluster) }))
 }
 
 /// The agents' health check path that selects the database servers for an endpoint.

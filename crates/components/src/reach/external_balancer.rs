@@ -45,10 +45,10 @@ fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, p
         Capability::Database | Capability::Reads => ExpectedResponse::SqlGreeting,
         _ if placement::serves(cluster, endpoint) => match proxy::frontend_protocol(cluster, endpoint, port) {
             proxy::FrontendProtocol::Tcp => ExpectedResponse::Connection,
-            protocol => page(proxy::HEALTH, protocol == proxy::FrontendProtocol::Https),
+            protocol => page(proxy::HEALTH_PATH, protocol == proxy::FrontendProtocol::Https),
         },
         Capability::Control if cluster.kubernetes.is_some() => ExpectedResponse::Connection,
-        _ if endpoint.name == model::PLATFORM => page(page::HEALTH, false),
+        _ if endpoint.name == model::PLATFORM => page(page::HEALTH_PATH, false),
         _ => return None,
     })
 }

@@ -12,7 +12,7 @@ use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
-use crate::shared::agent_config::{PublishedAddress, Reach, Witness};
+use crate::shared::agent_config::{PublishedAddress, ReachabilityConfig, Witness};
 use crate::shared::ids::ENDPOINT;
 use crate::shared::{Catalog, memo};
 
@@ -22,7 +22,7 @@ const MIN_WITNESSES: usize = 5;
 
 /// A port that clients use, with a functional probe of it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Published<'c> {
+pub struct PublishedPort<'c> {
     pub endpoint: &'c Endpoint,
     pub address: Address,
     /// Must run on a host that does not hold the address.
@@ -30,12 +30,17 @@ pub struct Published<'c> {
 }
 
 /// Every port published at one of the cluster's addresses. External addresses count only if they lead to its hosts.
-pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
+pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<PublishedPort<'_>> {
     let ports = cluster.endpoints.iter().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (endpoint, *port)));
     ports.filter_map(|(endpoint, port)| published_port(catalog, cluster, endpoint, port)).collect()
 }
 
-fn published_port<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
+fn published_port<'c>(
+    catalog: Catalog,
+    cluster: &Cluster,
+    endpoint: &'c Endpoint,
+    port: u16,
+) -> Option<PublishedPort<'c>> {
     let own = |address: SocketAddr| (probe_kind(catalog, endpoint, cluster, address), address.into());
     // The response of a control plane from another installer is unknown.
     let known = endpoint.proxied
@@ -51,7 +56,7 @@ fn published_port<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoin
         EndpointKind::Host { .. } | EndpointKind::Dns { .. } => return None,
     };
     let probe = Probe { component: ENDPOINT.to_owned(), name: format!("reach-{}-{port}", endpoint.tag()), kind };
-    Some(Published { endpoint, address, probe })
+    Some(PublishedPort { endpoint, address, probe })
 }
 
 /// The functional check of a published port: a database greeting or a gateway response. For the operator's own servers,
@@ -61,7 +66,7 @@ pub(crate) fn probe_kind(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluste
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
         _ if placement::serves(cluster, endpoint) => proxy::frontend_probe(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
-        _ => ProbeKind::Http { address, path: page::HEALTH.to_owned(), contains: cluster.name.clone() },
+        _ => ProbeKind::Http { address, path: page::HEALTH_PATH.to_owned(), contains: cluster.name.clone() },
     }
 }
 
@@ -99,7 +104,7 @@ fn witnesses(cluster: &Cluster, groups: &[ElectionGroup]) -> Vec<HostName> {
 }
 
 /// The reachability configuration of a host's agent; `None` if it does not take part.
-pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
+pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<ReachabilityConfig> {
     let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &elections(catalog, cluster)));
     if !witnesses.contains(&host.name) {
         return None;
@@ -120,13 +125,13 @@ pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -
         })
         .filter_map(|p| Some(PublishedAddress { name: p.probe.name, address: p.address.literal()? }))
         .collect();
-    Some(Reach { witnesses, choices, published })
+    Some(ReachabilityConfig { witnesses, choices, published })
 }
 
 /// The agents' probes of external balancers. A TCP check is not enough: a balancer accepts connections without a
 /// backend.
 pub(crate) fn balancer_probes(catalog: Catalog, cluster: &Cluster) -> impl Iterator<Item = Probe> {
-    published(catalog, cluster).into_iter().filter_map(|Published { probe, .. }| {
+    published(catalog, cluster).into_iter().filter_map(|PublishedPort { probe, .. }| {
         let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };
         Some(Probe { kind: ProbeKind::Balancer { address, sign, seldom: true }, ..probe })
     })

@@ -6,27 +6,27 @@ use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
 use wire::engines::Image;
 use wire::query::{self, Query};
-use wire::registry::{RECORD, RUNTIME, Service, reverse};
+use wire::registry::{RECORD, RUNTIME, Service, ptr_name};
 use wire::service::{Escape, SecretPiece};
 use wire::{FactQuery, Note, Resource, UnitEffect};
 
 use super::pair;
 use crate::component::{HostFacts, Package, package};
-use crate::shared::{own_unit, plain_file, render, secret_resource, trigger};
+use crate::shared::{plain_file, render, secret_resource, trigger, unit_with_file};
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
 pub(super) const PACKAGED_UNIT: &str = "named.service";
 pub(super) const PORT: u16 = 53;
-const KEY: &str = "quorate-bootstrap";
+const TSIG_KEY_NAME: &str = "quorate-bootstrap";
 /// Packages, each with a binary that shows whether it is installed.
-const CLIENT: (&str, &str) = ("bind9-dnsutils", "/usr/bin/nsupdate");
-const SERVER: (&str, &str) = ("bind9", "/usr/sbin/named");
+const CLIENT_PACKAGE: (&str, &str) = ("bind9-dnsutils", "/usr/bin/nsupdate");
+const SERVER_PACKAGE: (&str, &str) = ("bind9", "/usr/sbin/named");
 
 pub(super) const PACKAGES: [Package; 2] = [
     Package {
         programs: &["dig", "nsupdate"],
         only_for: Some(|cluster| settings(cluster).is_some()),
-        ..Package::plain(CLIENT.0)
+        ..Package::plain(CLIENT_PACKAGE.0)
     },
     Package {
         units: &[UNIT],
@@ -35,7 +35,7 @@ pub(super) const PACKAGES: [Package; 2] = [
         // Holds the record that the sync daemon has selected.
         settings: &[(UNIT, "RuntimeDirectory=quorate-bootstrap\nRuntimeDirectoryPreserve=yes\n")],
         only_for: Some(|cluster| unit(cluster).is_some()),
-        ..Package::plain(SERVER.0)
+        ..Package::plain(SERVER_PACKAGE.0)
     },
 ];
 
@@ -54,7 +54,7 @@ pub(super) fn unit(cluster: &Cluster) -> Option<&'static str> {
 }
 
 fn required_packages(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)> {
-    let packages = settings(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
+    let packages = settings(cluster).map(|_| CLIENT_PACKAGE).into_iter().chain(unit(cluster).map(|_| SERVER_PACKAGE));
     packages.map(|(package, program)| (package, query::exists(program)))
 }
 
@@ -81,16 +81,16 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     let Some(dns) = settings(at.cluster) else { return vec![] };
     let runs_own_bind = dns.server.is_none();
     let restart = || if runs_own_bind { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
-    let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
+    let key = dns.server.as_ref().map_or(TSIG_KEY_NAME, |server| &server.key);
     let mut resources: Vec<_> = missing_packages(at).into_iter().map(Resource::package).collect();
     resources.push(secret_resource(
         key_file(dns),
         if runs_own_bind { "bind" } else { "root" },
         0o640,
-        Bootstrap::DNS_KEY,
+        Bootstrap::DNS_KEY_SECRET,
         vec![
             SecretPiece::Text(format!("key \"{key}\" {{ algorithm hmac-sha256; secret \"")),
-            SecretPiece::Secret(Bootstrap::DNS_KEY.to_owned(), Escape::None),
+            SecretPiece::Secret(Bootstrap::DNS_KEY_SECRET.to_owned(), Escape::None),
             SecretPiece::Text("\"; };\n".to_owned()),
         ],
         restart(),
@@ -100,7 +100,7 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     }
     let member = |host: &&model::Host| {
         let kind = if host.address.is_ipv4() { "A" } else { "AAAA" };
-        context! { address => host.address.to_string(), kind, reverse => reverse(host.address) }
+        context! { address => host.address.to_string(), kind, reverse => ptr_name(host.address) }
     };
     let values = context! {
         name => service.name.as_str(), ttl => dns.ttl_s, key, key_file => key_file(dns), own => at.host.address.to_string(),
@@ -113,10 +113,10 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
         plain_file("/etc/bind/quorate-reverse.zone", text(include_str!("reverse.zone.j2")), restart()),
     ]);
     resources.extend(pair::disable_if_inactive(at, PACKAGED_UNIT));
-    resources.extend(own_unit(UNIT, text(include_str!("dns.service.j2")), UnitEffect::Restart));
+    resources.extend(unit_with_file(UNIT, text(include_str!("dns.service.j2")), UnitEffect::Restart));
     resources
 }
 
-pub(crate) fn answers_for_its_name(cluster: &Cluster) -> bool {
+pub(crate) fn runs_own_dns_server(cluster: &Cluster) -> bool {
     unit(cluster).is_some()
 }

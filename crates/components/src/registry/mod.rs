@@ -22,17 +22,17 @@ use crate::component::*;
 use crate::gateway::page;
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
 use crate::shared::{Catalog, ids, probe};
-use pair::takes_uploads;
+use pair::accepts_uploads;
 
 pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
 pub use architectures::{ArchitectureGaps, architecture_gaps};
-pub use pair::{folder, service};
+pub use pair::{repository_prefix, service};
 pub use sources::{Sources, fetch_by_name_probe};
 
-pub(crate) struct Pair(pub Catalog);
-declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+pub(crate) struct BootstrapPair(pub Catalog);
+declare_component!(BootstrapPair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
-const STANDBY: Metric = Metric {
+const STANDBY_SECONDS: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",
     help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
@@ -59,8 +59,9 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         notes.push(Note::new(code::BOOTSTRAP_EMPTY).with("packages", packages));
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
-    let is_load_balanced =
-        cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
+    let is_load_balanced = cluster
+        .bootstrap_pair_endpoint()
+        .is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
     if let [primary, standby] = cluster.bootstrap_hosts()[..]
         && !is_load_balanced
         && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
@@ -88,7 +89,7 @@ pub fn name_servers(cluster: &Cluster) -> Option<(Vec<IpAddr>, u32)> {
 }
 
 /// The effect of a cluster file change on the pair's clients.
-pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
+pub fn client_impact(before: &Cluster, after: &Cluster) -> Option<Note> {
     let old = service(before)?;
     match service(after) {
         None => Some(Note::new("plan-bootstrap-ends").with("name", old).with("directory", DIRECTORY)),
@@ -114,13 +115,13 @@ pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
 }
 
 /// A port conflict with another component on this host (DCE-15).
-fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
+fn port_conflict(pair: &BootstrapPair, cluster: &Cluster, host: &Host) -> Option<Note> {
     let number = |port| match port {
-        Port::Tcp(port, _) | Port::Theirs(port, _) => Some(port),
+        Port::Tcp(port, _) | Port::ExternalTcp(port, _) => Some(port),
         Port::Udp(_) | Port::Vrrp => None,
     };
     let own: Vec<u16> = pair.ports(cluster, host).into_iter().filter_map(number).collect();
-    pair.0.on(cluster, host).filter(|other| other.id() != ID).find_map(|other| {
+    pair.0.on_host(cluster, host).filter(|other| other.id() != ID).find_map(|other| {
         let port = other.ports(cluster, host).into_iter().filter_map(number).find(|port| own.contains(port))?;
         Some(Note::new("bootstrap-port-clash").with("port", port).with("component", other.id()))
     })
@@ -128,9 +129,9 @@ fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
 
 /// A foreign nginx or BIND on one of the pair's ports. Preflight would accept it by its process name, and two BINDs
 /// would even share the port.
-fn foreign_listener(pair: &Pair, HostFacts { cluster, host, facts }: HostFacts<'_>) -> Option<Note> {
+fn foreign_listener(pair: &BootstrapPair, HostFacts { cluster, host, facts }: HostFacts<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
-    let conflicts = |found: &&wire::facts::Listening| {
+    let conflicts = |found: &&wire::facts::ListeningSocket| {
         let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
         let is_foreign = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
         bound && is_foreign && own.iter().any(|port| matches!(port, Port::Tcp(port, _) if *port == found.port))
@@ -166,12 +167,12 @@ const DESCRIPTOR: Descriptor = Descriptor {
             help: "Number of images and files on this host with a corrupt or missing blob.",
             reading: DAMAGED,
         },
-        STANDBY,
+        STANDBY_SECONDS,
     ],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
-impl Component for Pair {
+impl Component for BootstrapPair {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.bootstrap_hosts()
     }
@@ -210,24 +211,24 @@ impl Component for Pair {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD_PASSWORD_SECRET);
-        dns::settings(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
+        let upload = accepts_uploads(cluster).then_some(model::Bootstrap::UPLOAD_PASSWORD_SECRET);
+        dns::settings(cluster).map(|_| model::Bootstrap::DNS_KEY_SECRET).into_iter().chain(upload).collect()
     }
 }
 
-impl Preflight for Pair {
+impl Preflight for BootstrapPair {
     fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         dns::missing_package_refusal(at, image)
     }
 }
 
-impl Membership for Pair {
+impl Membership for BootstrapPair {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refused = |host: &Host| {
             let at = HostFacts { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
             Some((
                 host.name.clone(),
-                Start::Refused(clash(self, view.cluster, host).or_else(|| foreign_listener(self, at))?),
+                Start::Refused(port_conflict(self, view.cluster, host).or_else(|| foreign_listener(self, at))?),
             ))
         };
         MembershipPlan {
@@ -237,15 +238,15 @@ impl Membership for Pair {
     }
 }
 
-impl Disruption for Pair {
+impl Disruption for BootstrapPair {
     fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
         VipRoles { serves: cluster.bootstrap.is_some(), redirects: cluster.bootstrap.is_some(), assigns: false }
     }
 }
 
-impl FailureModel for Pair {
+impl FailureModel for BootstrapPair {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        let rule = cluster.pair_endpoint().and_then(|endpoint| match &endpoint.kind {
+        let rule = cluster.bootstrap_pair_endpoint().and_then(|endpoint| match &endpoint.kind {
             // The virtual IP's rule covers the hosts behind it.
             EndpointKind::Vip(_) => None,
             EndpointKind::Host { host } => Some(Rule::up(ID, host)),
@@ -261,7 +262,7 @@ impl FailureModel for Pair {
     }
 }
 
-impl Monitoring for Pair {
+impl Monitoring for BootstrapPair {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let sync_daemon = probe(ID, "keeper", ProbeKind::Unit { unit: servers::SYNC_DAEMON_UNIT.to_owned() });
         let disk = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
@@ -286,7 +287,7 @@ impl Monitoring for Pair {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY.name);
+        let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY_SECONDS.name);
         let standby = AlertRule { name: "standby", expression, hold_s: 60, critical: false };
         cluster.bootstrap_hosts().get(1).map(|_| standby).into_iter().collect()
     }

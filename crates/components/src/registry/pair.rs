@@ -8,12 +8,12 @@ use crate::shared::addresses;
 
 pub use addresses::pair_service as service;
 
-pub(super) fn takes_uploads(cluster: &Cluster) -> bool {
+pub(super) fn accepts_uploads(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)
 }
 
 /// The prefix under which the pair stores a registry's images. A repository name cannot contain a colon.
-pub fn folder(registry: &str) -> String {
+pub fn repository_prefix(registry: &str) -> String {
     registry.replace(':', "-")
 }
 

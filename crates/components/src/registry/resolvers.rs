@@ -7,19 +7,20 @@ pub const RESOLV_CONF: &str = "/etc/resolv.conf";
 pub const RESOLVED_UPSTREAM: &str = "/run/systemd/resolve/resolv.conf";
 const RESOLVED_STUB: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 53);
 
-fn listed(text: &str) -> impl Iterator<Item = IpAddr> {
+fn parse_name_servers(text: &str) -> impl Iterator<Item = IpAddr> {
     let lines = text.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
     lines.filter_map(|address| address.parse().ok())
 }
 
 /// The resolvers that the C library queries: the first three (DCE-16).
 pub fn direct(resolv_conf: &str) -> Vec<IpAddr> {
-    listed(resolv_conf).take(3).collect()
+    parse_name_servers(resolv_conf).take(3).collect()
 }
 
 /// Like [`direct`], with the stub of systemd-resolved replaced by the servers to which it forwards.
 pub fn effective(resolv_conf: &str, resolved_upstream: &str) -> Vec<IpAddr> {
-    let expand = |server| if server == RESOLVED_STUB { listed(resolved_upstream).collect() } else { vec![server] };
+    let expand =
+        |server| if server == RESOLVED_STUB { parse_name_servers(resolved_upstream).collect() } else { vec![server] };
     direct(resolv_conf).into_iter().flat_map(expand).collect()
 }
 

@@ -4,12 +4,12 @@
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
 use wire::query::{self, Query};
-use wire::registry::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
+use wire::registry::{CA_FILE, Check, PUSHED, PUSHED_METRIC, Service};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::containerd::{for_containerd, hosts_toml, origin};
+use super::containerd::{hosts_toml_path, hosts_toml_resources, origin_lines};
 use super::dns;
-use super::pair::{folder, service};
+use super::pair::{repository_prefix, service};
 use super::resolvers::{self, RESOLV_CONF, RESOLVED_UPSTREAM};
 use crate::component::*;
 use crate::shared::ids::{self, SOURCES as ID};
@@ -37,7 +37,7 @@ fn resolver_warning(at: HostFacts<'_>) -> Option<Finding> {
     (dns::unit(at.cluster).is_some() && !queries_pair).then_some(Finding {
         severity: Severity::Warning,
         note,
-        of_cluster: true,
+        is_cluster_wide: true,
     })
 }
 
@@ -47,7 +47,7 @@ fn probe(name: &str, check: Check) -> Probe {
 
 /// Fetches one artifact of each kind through the pair's name, as clients do (DCE-3, DCE-4, DCE-11).
 pub fn fetch_by_name_probe(cluster: &Cluster) -> Option<Probe> {
-    let by_dns = matches!(cluster.pair_endpoint()?.kind, EndpointKind::Dns { .. });
+    let by_dns = matches!(cluster.bootstrap_pair_endpoint()?.kind, EndpointKind::Dns { .. });
     let resolvers =
         cluster.bootstrap_hosts().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
     Some(probe("by-name", Check::ByName { service: service(cluster)?, by_dns, resolvers }))
@@ -61,8 +61,8 @@ fn ca_link(certificates: &str, service: &Service) -> [Resource; 2] {
     let linked = Resource::Command {
         name: format!("link{link}"),
         shows: list(&["readlink", &link]),
-        wanted: AUTHORITY.to_owned(),
-        sets: list(&["ln", "-sfn", AUTHORITY, &link]),
+        wanted: CA_FILE.to_owned(),
+        sets: list(&["ln", "-sfn", CA_FILE, &link]),
         unsets: list(&["rm", "-f", &link]),
         secret: None,
         value: None,
@@ -75,7 +75,7 @@ fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
-    order: Order { after: &[ids::NAMES], names_package_source: true, ..Order::ANY },
+    order: Order { after: &[ids::NAMES], configures_package_source: true, ..Order::ANY },
     metrics: &[Metric {
         name: PUSHED_METRIC,
         help: "Latest bundle generation of the bootstrap pair known to this host.",
@@ -95,11 +95,14 @@ impl Component for Sources {
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some((pair, service)) = at.cluster.bootstrap.as_ref().zip(service(at.cluster)) else { return vec![] };
-        let mirrors: Vec<_> =
-            pair.mirrors.iter().map(|name| context! { name => name.as_str(), folder => folder(name) }).collect();
+        let mirrors: Vec<_> = pair
+            .mirrors
+            .iter()
+            .map(|name| context! { name => name.as_str(), folder => repository_prefix(name) })
+            .collect();
         let values = |folder: Option<String>| {
             context! {
-                service => service.to_string(), name => service.name.as_str(), authority => AUTHORITY, keyring => KEYRING,
+                service => service.to_string(), name => service.name.as_str(), authority => CA_FILE, keyring => KEYRING,
                 mirrors => mirrors.clone(), folder, uploads => pair.uploads,
             }
         };
@@ -116,11 +119,12 @@ impl Component for Sources {
         resources.extend(ca_link("/etc/docker/certs.d", &service));
         let is_node = at.cluster.nodes().iter().any(|node| node.name == at.host.name);
         let render_hosts_toml = |registry: Option<&str>| {
-            let origin = registry.filter(|_| is_node).map(|name| origin(at.cluster, name)).unwrap_or_default();
-            render(include_str!("hosts.toml.j2"), context! { origin, ..values(registry.map(folder)) })
+            let origin = registry.filter(|_| is_node).map(|name| origin_lines(at.cluster, name)).unwrap_or_default();
+            render(include_str!("hosts.toml.j2"), context! { origin, ..values(registry.map(repository_prefix)) })
         };
-        resources.extend(for_containerd(&service.to_string(), render_hosts_toml(None)));
-        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, render_hosts_toml(Some(name)))));
+        resources.extend(hosts_toml_resources(&service.to_string(), render_hosts_toml(None)));
+        resources
+            .extend(pair.mirrors.iter().flat_map(|name| hosts_toml_resources(name, render_hosts_toml(Some(name)))));
         if !mirrors.is_empty() {
             resources.push(directory("/etc/containers/registries.conf.d", "root", "root", 0o755));
             resources
@@ -132,18 +136,18 @@ impl Component for Sources {
 
 impl Preflight for Sources {
     fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
+        let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml_path(registry).into()));
         let files = [RESOLV_CONF, RESOLVED_UPSTREAM].into_iter().filter(|_| dns::unit(cluster).is_some());
         replaced.chain(files.map(|path| FactQuery::File(path.into()))).collect()
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let replaced = |registry: &String| {
-            let path = hosts_toml(registry);
+            let path = hosts_toml_path(registry);
             let exists = at.fact(&query::exists(&path)) == Some(&true);
             let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
             let is_foreign = exists && !at.facts.owned.contains(&format!("file:{path}"));
-            is_foreign.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
+            is_foreign.then_some(Finding { severity: Severity::Warning, note, is_cluster_wide: false })
         };
         mirrors(at.cluster).filter_map(replaced).chain(resolver_warning(at)).collect()
     }

@@ -50,7 +50,7 @@ impl Preflight for Selinux {
         let confined = domain
             .filter(|domain| *domain != UNCONFINED)
             .map(|domain| Note::new("preflight-selinux-confined").with("domain", domain));
-        let warning = |note| Finding { severity: Severity::Warning, note, of_cluster: false };
+        let warning = |note| Finding { severity: Severity::Warning, note, is_cluster_wide: false };
         packages.into_iter().chain(confined).map(warning).collect()
     }
 }

@@ -21,11 +21,11 @@ const ID_RANGE: Range<u32> = 60_706..61_184;
 fn candidates(name: &str) -> impl Iterator<Item = AccountId> {
     let size = ID_RANGE.end - ID_RANGE.start;
     let first = ID_RANGE.start + name.bytes().fold(0, |hash, byte| (hash * 31 + u32::from(byte)) % size);
-    (first..ID_RANGE.end).chain(ID_RANGE.start..first).map(AccountId::both)
+    (first..ID_RANGE.end).chain(ID_RANGE.start..first).map(AccountId::from_number)
 }
 
 /// Another user or group on the host that has one of these numbers.
-fn occupant<'f>(facts: &'f Facts, name: &str, id: AccountId) -> Option<&'f String> {
+fn conflicting_account<'f>(facts: &'f Facts, name: &str, id: AccountId) -> Option<&'f String> {
     let users = facts.users.iter().filter(|(_, other)| other.uid == id.uid).map(|(name, _)| name);
     let groups = facts.groups.iter().filter(|(_, gid)| **gid == id.gid).map(|(name, _)| name);
     users.chain(groups).find(|other| *other != name)
@@ -38,10 +38,11 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
     for (service, run) in runs() {
         let hosts: Vec<_> = service.hosts().iter().filter_map(|host| view.facts.get_key_value(host)).collect();
         let Some(name) = paths::account(service, run) else {
-            agreement.warnings.extend(foreign_account(service, &hosts));
+            agreement.warnings.extend(foreign_account_warning(service, &hosts));
             continue;
         };
-        let is_free = |id: &AccountId| view.facts.values().all(|facts| occupant(facts, &name, *id).is_none());
+        let is_free =
+            |id: &AccountId| view.facts.values().all(|facts| conflicting_account(facts, &name, *id).is_none());
         let Some(free) = candidates(&name).filter(is_free).find(|id| reserved.insert(id.uid)) else { continue };
         let id_on = |facts: &Facts| facts.users.get(&name).copied();
         let mut existing: Vec<_> = hosts.iter().filter_map(|(_, facts)| id_on(facts)).collect();
@@ -49,20 +50,20 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
             // The service may be moving to other hosts.
             existing.extend(view.facts.values().filter_map(id_on));
         }
-        let chosen = run.uid.map(AccountId::both);
+        let chosen = run.uid.map(AccountId::from_number);
         let common = chosen.or(most_common(&existing, |id| id)).unwrap_or(free);
         let same_uid = runs()
             .find(|(other, other_run)| other.name != service.name && chosen.is_some() && other_run.uid == run.uid);
         let mut planned = Vec::new();
         for (host, facts) in hosts {
-            let taken = occupant(facts, &name, common).or(same_uid.map(|(other, _)| &other.name));
+            let taken = conflicting_account(facts, &name, common).or(same_uid.map(|(other, _)| &other.name));
             if let Some(other) = taken.filter(|_| chosen.is_some()) {
                 let note = Note::new("preflight-uid-taken").with("service", &service.name).with("uid", common.uid);
                 agreement.refusals.push((host.clone(), note.with("other", other).with("free", free.uid)));
             }
             let current = id_on(facts);
             let id = chosen.or(current).unwrap_or(if taken.is_some() { free } else { common });
-            let unit = services::enabled(service).filter(|_| current.is_some_and(|current| current != id));
+            let unit = services::enabled_unit(service).filter(|_| current.is_some_and(|current| current != id));
             let touches = Vec::from_iter(unit.map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart }));
             let account = Resource::ServiceUser { name: name.clone(), id, touches };
             if current.is_none() && !ID_RANGE.contains(&id.uid) {
@@ -82,7 +83,7 @@ fn mismatch(service: &Service, ids: String, free: AccountId) -> Note {
 }
 
 /// Warns if an account that the operator or a package created has different IDs. This matters only on shared storage.
-fn foreign_account(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<Note> {
+fn foreign_account_warning(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<Note> {
     let user = service.run.as_ref().filter(|run| run.storage && run.runtime().is_none())?.user.as_ref()?;
     let ids = differences(hosts.iter().filter_map(|(host, facts)| Some((*host, facts.users.get(user)?.to_string()))))?;
     Some(Note::new("service-user-differs").with("service", &service.name).with("user", user).with("ids", ids))

@@ -13,27 +13,29 @@ use crate::shared::ids::SERVICE as ID;
 use crate::shared::services::{self, with_health_check};
 
 /// The first conflict that the cluster file alone shows, with its host.
-pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
+pub fn find_in_cluster_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
     // Check only one of the hosts with the same roles and services; there may be thousands.
     let mut representatives = cluster.hosts.iter().filter(|host| {
         let services: Vec<_> = with_health_check(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
     });
-    representatives.find_map(|host| Some((host, on_host(catalog, HostFacts { cluster, host, facts: &facts })?)))
+    representatives.find_map(|host| Some((host, find_on_host(catalog, HostFacts { cluster, host, facts: &facts })?)))
 }
 
 /// The first port, unit or file that is used twice, or a version that cannot work with the database.
-pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
+pub(super) fn find_on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
     let HostFacts { cluster, host, .. } = at;
-    if let Some(note) = with_health_check(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {
+    if let Some(note) =
+        with_health_check(cluster, host).find_map(|service| rancher::check_image_version(cluster, service))
+    {
         return Some(note);
     }
     let mut taken: BTreeMap<String, String> = BTreeMap::new();
-    for component in catalog.on(cluster, host).filter(|c| c.id() != ID) {
+    for component in catalog.on_host(cluster, host).filter(|c| c.id() != ID) {
         let ports = component.ports(cluster, host).into_iter().filter_map(|port| match port {
             Port::Tcp(port, _) => Some(format!("tcp/{port}")),
-            Port::Theirs(..) | Port::Udp(_) | Port::Vrrp => None,
+            Port::ExternalTcp(..) | Port::Udp(_) | Port::Vrrp => None,
         });
         let units =
             component.failure_model().failure_modes(cluster, host, component.id()).into_iter().filter_map(|fault| {
@@ -54,7 +56,7 @@ pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
         let files = service
             .run
             .iter()
-            .flat_map(|run| run.files.keys().map(move |path| paths::on_host(&service.name, run, path)))
+            .flat_map(|run| run.files.keys().map(move |path| paths::host_path(&service.name, run, path)))
             .chain(uploads::paths(at.facts, service));
         let ports = service.all_ports().map(|port| format!("tcp/{port}"));
         let mut wanted = ports.chain(services::unit(service)).chain(files.map(|path| path.display().to_string()));

@@ -4,7 +4,7 @@ use model::{Run, Runtime, Service};
 use wire::query::{self, Query};
 use wire::{FactQuery, Note, Resource};
 
-use super::paths::{environment_files, on_host};
+use super::paths::{environment_files, host_path};
 use crate::component::HostFacts;
 
 /// These are the names of both the binaries and the packages. Only crun leaves containers in the unit's cgroup.
@@ -69,7 +69,7 @@ pub(super) fn command(at: HostFacts<'_>, name: &str, run: &Run, runtime: Runtime
     // SELinux lets a container read only files that are labelled for containers. The operator must label volumes.
     let options = if matches!(at.facts.selinux.as_str(), "enforcing" | "permissive") { "ro,z" } else { "ro" };
     args.extend(
-        run.file_paths().map(|path| format!("--volume={}:{path}:{options}", on_host(name, run, path).display())),
+        run.file_paths().map(|path| format!("--volume={}:{path}:{options}", host_path(name, run, path).display())),
     );
     args
 }

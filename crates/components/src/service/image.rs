@@ -8,7 +8,7 @@ use wire::engines::{Image, SERVICES_ROOT, directory};
 use wire::{Note, Resource};
 
 use super::server;
-use super::values::Values;
+use super::values::ServiceInstance;
 use crate::component::{HostFacts, Package};
 use crate::shared::images;
 use crate::shared::services::with_health_check;
@@ -21,7 +21,7 @@ fn image_packages(service: &Service) -> &[String] {
 }
 
 /// The packages of all services that an image can provide.
-pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
+pub fn service_packages(cluster: &Cluster) -> BTreeSet<String> {
     cluster.services.iter().flat_map(image_packages).cloned().collect()
 }
 
@@ -55,7 +55,12 @@ pub(super) fn refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
 }
 
 /// A server's resources, from the image if that has its packages.
-pub(super) fn desired(at: HostFacts<'_>, instance: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+pub(super) fn desired(
+    at: HostFacts<'_>,
+    instance: ServiceInstance<'_>,
+    image: &Image,
+    packages: &[Package],
+) -> Vec<Resource> {
     let resources = server::desired(at, instance);
     let Some(root) = root(at, instance.service, image) else { return resources };
     let mut resources = images::packages_from_image(resources, image, packages);

@@ -15,9 +15,9 @@ pub(crate) mod values;
 
 use std::collections::BTreeSet;
 
-pub use image::own_packages;
-use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
-use values::Values;
+pub use image::service_packages;
+use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlacement};
+use values::ServiceInstance;
 use wire::database::time_zone::{ZONEINFO, needs_file};
 use wire::engines::Image;
 use wire::maintenance::Drain;
@@ -45,7 +45,7 @@ declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, Fai
 /// The enabled unit of the service with this rule leaf; `None` for other leaves.
 pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
     let name = part.strip_prefix(ID)?.strip_prefix('/')?;
-    cluster.services.iter().find(|service| service.name == name).and_then(services::enabled)
+    cluster.services.iter().find(|service| service.name == name).and_then(services::enabled_unit)
 }
 
 fn probe(service: &Service, notes: bool) -> Probe {
@@ -64,7 +64,7 @@ fn awaited_hosts<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostNa
 }
 
 /// Each route of a service with the hosts whose gateway reaches none of its servers, although some work.
-pub fn routes_cut_off<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec<(&'s Route, Vec<&'r HostName>)> {
+pub fn unreachable_routes<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec<(&'s Route, Vec<&'r HostName>)> {
     let leaf = leaf(&service.name);
     let idle = |r: &ProbeReport| [AWAITED, STANDBY].iter().any(|reading| r.readings.contains_key(*reading));
     let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !idle(r));
@@ -87,11 +87,11 @@ fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = 
 }
 
 /// The resources of all services on a host; `server_resources` returns those of one server.
-fn resources(at: HostFacts<'_>, server_resources: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
+fn resources(at: HostFacts<'_>, server_resources: impl Fn(ServiceInstance<'_>) -> Vec<Resource>) -> Vec<Resource> {
     let HostFacts { cluster, host, .. } = at;
     let mut resources = Vec::new();
     for service in with_health_check(cluster, host) {
-        let wanted = server_resources(Values::new(cluster, host, service));
+        let wanted = server_resources(ServiceInstance::new(cluster, host, service));
         for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
             if !resources.contains(&resource) {
                 resources.push(resource);
@@ -102,11 +102,11 @@ fn resources(at: HostFacts<'_>, server_resources: impl Fn(Values<'_>) -> Vec<Res
     if with_health_check(cluster, host).any(Service::is_export) {
         resources.push(ganesha::packaged_unit_disabled());
     }
-    let units = with_health_check(cluster, host).filter_map(services::enabled);
+    let units = with_health_check(cluster, host).filter_map(services::enabled_unit);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
     // An interrupted run may have left a spare server running.
-    let on_spare_port =
-        with_health_check(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
+    let on_spare_port = with_health_check(cluster, host)
+        .filter_map(|service| ServiceInstance::new(cluster, host, service).on_spare_port());
     resources.extend(on_spare_port.filter_map(server::unit_of).map(|name| Resource::Unit {
         name,
         enabled: false,
@@ -140,7 +140,7 @@ impl Component for Services {
     }
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
-        if with_health_check(cluster, host).next().is_some() { Deployable::Now } else { Deployable::Elsewhere }
+        if with_health_check(cluster, host).next().is_some() { Deployable::Supported } else { Deployable::External }
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -148,21 +148,21 @@ impl Component for Services {
             let spec = FactQuery::File(spec_file(&service.name));
             match &service.run {
                 Some(run) => {
-                    let instance = Values::new(cluster, host, service);
+                    let instance = ServiceInstance::new(cluster, host, service);
                     let servers = std::iter::once(instance).chain(instance.on_spare_port());
                     let own = std::iter::once(spec)
                         .chain(servers.map(|instance| uploads::index_query(&instance.name()).into()))
                         .chain(lease_controller::queries(service))
                         .chain(time_zone::depends_on_host(service).then_some(FactQuery::TimeZone))
-                        .chain(service.is_export().then(|| ganesha::GLUSTER.installed().into()));
+                        .chain(service.is_export().then(|| ganesha::GLUSTER.installed_query().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
                 None => {
-                    let instance = Values::new(cluster, host, service);
+                    let instance = ServiceInstance::new(cluster, host, service);
                     vec![FactQuery::ServiceCheck {
                         name: service.name.clone(),
                         check: health::check(instance),
-                        published: server::published(instance),
+                        published: server::published_addresses(instance),
                     }]
                 }
             }
@@ -203,7 +203,7 @@ impl Component for Services {
         let service_ports = |service: &Service| {
             let caller =
                 if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
-            let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
+            let kind = if service.run.is_some() { Port::Tcp } else { Port::ExternalTcp };
             let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
             service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
         };
@@ -222,7 +222,7 @@ impl Preflight for Services {
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let missing_controllers = memory_limited_service(at.cluster, at.host)
-            .and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
+            .and_then(|service| cgroups::missing_controllers_note(at, &["memory"], &leaf(&service.name)));
         let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
         let zones =
             zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
@@ -230,7 +230,7 @@ impl Preflight for Services {
             .into_iter()
             .chain(zones)
             .chain(prerequisites::missing(at))
-            .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
+            .map(|note| Finding { severity: Severity::Warning, note, is_cluster_wide: false })
             .collect()
     }
 
@@ -248,25 +248,25 @@ impl Membership for Services {
         let cluster = view.cluster;
         let start = |host: &Host| {
             let runs = || with_health_check(cluster, host).filter(|service| service.run.is_some());
-            let new = runs().filter_map(services::enabled).all(|unit| !view.has_ever_started(&host.name, &unit));
+            let new = runs().filter_map(services::enabled_unit).all(|unit| !view.has_ever_started(&host.name, &unit));
             // The first server creates its tables alone. Hosts wait only for earlier hosts, so there is no cycle.
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
-            let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
+            let login = values::login_check(cluster).filter(|_| new && runs().any(Service::uses_database));
             let refusal = |at| {
-                clashes::on_host(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(
-                    || {
+                clashes::find_on_host(self.0, at)
+                    .or_else(|| runs().find_map(|s| uploads::missing_source_refusal(at, s)))
+                    .or_else(|| {
                         runs().find_map(|s| {
                             container::missing_runtime(at, s).or_else(|| lease_controller::running_unit_refusal(at, s))
                         })
-                    },
-                )
+                    })
             };
             match view.facts.get(&host.name).and_then(|facts| refusal(HostFacts { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
                 None if after.is_empty() && login.is_none() => Start::Plain,
-                None => Start::With { flags: login.into_iter().collect(), after },
+                None => Start::WithFlags { flags: login.into_iter().collect(), after },
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| with_health_check(cluster, host).next().is_some());
@@ -279,7 +279,7 @@ impl Membership for Services {
         let first = first.collect();
         MembershipPlan {
             starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
-            first,
+            upgraded_first: first,
             ..MembershipPlan::default()
         }
     }
@@ -313,7 +313,7 @@ impl Disruption for Services {
 impl FailureModel for Services {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = |service: &model::Service| match &service.place {
-            ServicePlace::Hosts { hosts, needs } => {
+            ServicePlacement::Hosts { hosts, needs } => {
                 // Each service fails independently, so each has leaves of its own.
                 let leaf = leaf(&service.name);
                 let serves = |host| match service.uses_storage() {
@@ -330,7 +330,7 @@ impl FailureModel for Services {
                     (_, needs) => Rule::AtLeast { k: needs, of: up },
                 }
             }
-            ServicePlace::External { address } => Rule::Outside(format!("{}: {address}", service.name)),
+            ServicePlacement::External { address } => Rule::Outside(format!("{}: {address}", service.name)),
         };
         cluster.services.iter().map(|s| (s.capability, rule(s))).collect()
     }
@@ -350,7 +350,7 @@ impl FailureModel for Services {
         let Some(service) = with_health_check(cluster, host).find(|service| leaf(&service.name) == part) else {
             return vec![];
         };
-        let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
+        let mut failures = services::enabled_unit(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
         // A Docker container keeps running without its client, and systemd kills a frozen lease controller.
         if service.is_singleton() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
             failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
@@ -389,7 +389,7 @@ impl Monitoring for Services {
         };
         let cut_off = |service: &Service| {
             let gateways: BTreeSet<_> =
-                routes_cut_off(service, reports).into_iter().flat_map(|(_, hosts)| hosts).collect();
+                unreachable_routes(service, reports).into_iter().flat_map(|(_, hosts)| hosts).collect();
             let note =
                 Note::new("service-not-reached").with("service", &service.name).with("part", leaf(&service.name));
             gateways.into_iter().map(|host| (host.clone(), note.clone())).collect::<Vec<_>>()
@@ -409,7 +409,7 @@ impl Monitoring for Services {
             Some(
                 Note::new("once-runs-on")
                     .with("service", &s.name)
-                    .with("host", lease_controller::served_by(s, reports)?),
+                    .with("host", lease_controller::active_host(s, reports)?),
             )
         };
         awaited

@@ -6,7 +6,7 @@ use model::{Program, Run, Service};
 use wire::service::DIRECTORY;
 
 /// The host path of a service's file. A container's files are in a root-only directory, whatever their mode inside.
-pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
+pub(super) fn host_path(name: &str, run: &Run, path: &str) -> PathBuf {
     match run.program {
         Program::Image { .. } => format!("{DIRECTORY}/{name}/file{}", path.replace('/', "=")).into(),
         Program::Unit(_) | Program::Command(_) | Program::Export { .. } => path.into(),
@@ -24,7 +24,7 @@ pub(super) fn account(service: &Service, run: &Run) -> Option<String> {
 }
 
 /// The owner, group and mode of one of the service's files.
-pub(super) fn readers(service: &Service, run: &Run, private: bool) -> (String, String, u32) {
+pub(super) fn ownership(service: &Service, run: &Run, private: bool) -> (String, String, u32) {
     let root = || "root".to_owned();
     match account(service, run) {
         _ if run.runtime().is_some() || !private => (root(), root(), 0o644),

@@ -8,7 +8,7 @@ use model::{Cluster, Engines, Health, Host, Program, Service, Storage};
 use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Note};
 
-use super::values::Values;
+use super::values::ServiceInstance;
 use crate::component::HostFacts;
 use crate::shared::images;
 use crate::shared::services::with_health_check;
@@ -21,7 +21,9 @@ fn packages(service: &Service) -> Vec<String> {
 fn programs<'s>(cluster: &Cluster, host: &Host, service: &'s Service) -> (Vec<String>, Option<&'s String>) {
     let Some(run) = &service.run else { return (vec![], None) };
     let (command, unit) = match &run.program {
-        Program::Command(args) => (args.first().map(|arg| Values::new(cluster, host, service).text(arg)), None),
+        Program::Command(args) => {
+            (args.first().map(|arg| ServiceInstance::new(cluster, host, service).text(arg)), None)
+        }
         Program::Unit(unit) => (None, Some(unit)),
         Program::Image { .. } | Program::Export { .. } => return (vec![], None),
     };

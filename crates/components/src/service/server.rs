@@ -8,30 +8,30 @@ use model::{Program, Run, Runtime, Service};
 use wire::service::{DIRECTORY, Escape, RUNTIME, SecretPiece, Spec, spec_file};
 use wire::{Resource, UnitEffect, UnitTrigger};
 
-use super::paths::{account, environment_files, on_host, readers};
-use super::values::{self, Values};
+use super::paths::{account, environment_files, host_path, ownership};
+use super::values::{self, ServiceInstance};
 use super::{container, health, uploads};
 use crate::component::HostFacts;
 use crate::shared::{agent_config, directory, plain_file, render, services, units};
 use crate::singleton::lease_controller;
 use crate::storage::ganesha;
 
-const UNITS: &str = "/etc/systemd/system";
+const UNIT_DIR: &str = "/etc/systemd/system";
 
 /// The unit of the server or of its spare.
-pub(super) fn unit_of(instance: Values<'_>) -> Option<String> {
+pub(super) fn unit_of(instance: ServiceInstance<'_>) -> Option<String> {
     if instance.is_spare() { Some(wire::service::unit(&instance.name())) } else { services::unit(instance.service) }
 }
 
-pub(super) fn published(instance: Values<'_>) -> Vec<SocketAddr> {
+pub(super) fn published_addresses(instance: ServiceInstance<'_>) -> Vec<SocketAddr> {
     let ports: std::collections::BTreeSet<_> =
         instance.service.routes.iter().map(|route| instance.port(route.port)).collect();
     ports.into_iter().map(|port| SocketAddr::new(instance.host.address, port)).collect()
 }
 
 /// All resources except the units' state.
-pub(super) fn desired(at: HostFacts<'_>, instance: Values<'_>) -> Vec<Resource> {
-    let restart: Vec<_> = services::enabled(instance.service)
+pub(super) fn desired(at: HostFacts<'_>, instance: ServiceInstance<'_>) -> Vec<Resource> {
+    let restart: Vec<_> = services::enabled_unit(instance.service)
         .into_iter()
         .map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart })
         .collect();
@@ -48,18 +48,18 @@ pub(super) fn desired(at: HostFacts<'_>, instance: Values<'_>) -> Vec<Resource> 
     resources
 }
 
-fn server(at: HostFacts<'_>, instance: Values<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
+fn server(at: HostFacts<'_>, instance: ServiceInstance<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
     let (service, name) = (instance.service, &instance.name());
-    let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| on_host(name, run, path)));
+    let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| host_path(name, run, path)));
     let spec = Spec {
         unit: unit_of(instance),
         check: health::check(instance),
-        published: published(instance),
+        published: published_addresses(instance),
         start_s: service.run.as_ref().map_or(0, |run| run.start_s),
         database: values::database(instance.cluster)
             .filter(|_| service.uses_database())
             .as_ref()
-            .map(values::authority),
+            .map(values::host_port),
         files: files.collect(),
         docker: (service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker)).then(|| container::name(name)),
         once: service.is_singleton(),
@@ -76,7 +76,7 @@ fn server(at: HostFacts<'_>, instance: Values<'_>, restart: &[UnitTrigger]) -> V
         }
         resources.extend(units(at, instance, run, unit, restart));
     }
-    resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::text(&spec), restart.to_vec()));
+    resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::to_json(&spec), restart.to_vec()));
     resources
 }
 
@@ -87,22 +87,22 @@ fn prerequisites(at: HostFacts<'_>, service: &Service, run: &Run) -> Vec<Resourc
         let docker = *runtime == Runtime::Docker;
         resources.push(Resource::ContainerImage { reference: reference.clone(), archive: archive.clone(), docker });
     }
-    resources.extend(service.is_export().then(|| ganesha::GLUSTER.install(at)).flatten());
+    resources.extend(service.is_export().then(|| ganesha::GLUSTER.package_resource(at)).flatten());
     resources.extend(account(service, run).map(|name| Resource::User { name }));
     resources
 }
 
 /// Without containers, the main and the spare server share their files.
-fn has_own_files(instance: Values<'_>, run: &Run) -> bool {
+fn has_own_files(instance: ServiceInstance<'_>, run: &Run) -> bool {
     run.runtime().is_some() || !instance.is_spare()
 }
 
 /// All of a service's files count as secret: the host's copy may contain secrets even if the desired content does not.
-fn files(instance: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
+fn files(instance: ServiceInstance<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
     let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<SecretPiece>| {
         // Even an empty file needs a piece.
         pieces.push(SecretPiece::Text(String::new()));
-        let (owner, group, secret) = (owner.to_owned(), group.to_owned(), instance.service.secret("*"));
+        let (owner, group, secret) = (owner.to_owned(), group.to_owned(), instance.service.secret_name("*"));
         Resource::SecretFile {
             path,
             owner,
@@ -125,7 +125,7 @@ fn files(instance: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resour
             secrets.extend(instance.pieces(value, escape));
             secrets.push(SecretPiece::Text(format!("{quote}\n")));
         } else {
-            plain += &format!("{name}={quote}{}{quote}\n", escape.of(&instance.text(value)));
+            plain += &format!("{name}={quote}{}{quote}\n", escape.apply(&instance.text(value)));
         }
     }
     let [plain_env_file, secret_env_file] = environment_files(&instance.name());
@@ -134,9 +134,9 @@ fn files(instance: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resour
         file(secret_env_file.into(), ("root", "root", 0o600), secrets),
     ];
     for (path, text) in run.files.iter().filter(|_| has_own_files(instance, run)) {
-        let (owner, group, mode) = readers(instance.service, run, text.variables().any(model::Variable::is_secret));
+        let (owner, group, mode) = ownership(instance.service, run, text.variables().any(model::Variable::is_secret));
         resources.push(file(
-            on_host(&instance.name(), run, path),
+            host_path(&instance.name(), run, path),
             (&owner, &group, mode),
             instance.pieces(text, Escape::None),
         ));
@@ -157,7 +157,7 @@ fn quote_word(text: &str) -> String {
     format!("\"{}\"", text.chars().map(escape).collect::<String>())
 }
 
-fn command(at: HostFacts<'_>, instance: Values<'_>, run: &Run) -> Vec<String> {
+fn command(at: HostFacts<'_>, instance: ServiceInstance<'_>, run: &Run) -> Vec<String> {
     let texts = |templates: &[model::Template]| templates.iter().map(|template| instance.text(template)).collect();
     match &run.program {
         Program::Unit(_) => vec![],
@@ -170,7 +170,13 @@ fn command(at: HostFacts<'_>, instance: Values<'_>, run: &Run) -> Vec<String> {
     }
 }
 
-fn units(at: HostFacts<'_>, instance: Values<'_>, run: &Run, unit: &str, restart: &[UnitTrigger]) -> Vec<Resource> {
+fn units(
+    at: HostFacts<'_>,
+    instance: ServiceInstance<'_>,
+    run: &Run,
+    unit: &str,
+    restart: &[UnitTrigger],
+) -> Vec<Resource> {
     let (service, name) = (instance.service, instance.name());
     let drain = format!("quorate-drain-{name}.service");
     let (kind, volumes) = match &run.program {
@@ -187,16 +193,19 @@ fn units(at: HostFacts<'_>, instance: Values<'_>, run: &Run, unit: &str, restart
         command => command(at, instance, run).iter().map(|text| quote_word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| instance.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
-        names => instance.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
+        names => instance.hosts_lines(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
         mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
-        permit => run.once.then(|| wire::singleton::permit(&name).display().to_string()),
+        permit => run.once.then(|| wire::singleton::permit_file(&name).display().to_string()),
         pid => service.is_export().then_some(wire::singleton::export::PID),
         beside => instance.is_spare().then(|| format!("{RUNTIME}/{name}.json")),
     };
-    let mut resources =
-        vec![plain_file(&format!("{UNITS}/{drain}"), render(include_str!("drain.service.j2"), values.clone()), vec![])];
-    let mut path = format!("{UNITS}/{unit}");
+    let mut resources = vec![plain_file(
+        &format!("{UNIT_DIR}/{drain}"),
+        render(include_str!("drain.service.j2"), values.clone()),
+        vec![],
+    )];
+    let mut path = format!("{UNIT_DIR}/{unit}");
     if let Program::Unit(_) = run.program {
         resources.push(directory(&format!("{path}.d"), "root", "root", 0o755));
         path += ".d/quorate-service.conf";

@@ -15,7 +15,7 @@ use wire::service::DIRECTORY;
 use wire::upload::{Entry, Upload};
 use wire::{Fact, Facts, Note, Resource, UnitTrigger};
 
-use super::paths::{on_host, readers};
+use super::paths::{host_path, ownership};
 use crate::component::HostFacts;
 
 /// The listing of each copy, by its path on the host.
@@ -40,7 +40,7 @@ fn index(facts: &Facts, server: &str) -> Option<Index> {
 
 /// The deployed version of one source, from the host's answer to [`index_query`].
 pub fn deployed(facts: &Facts, service: &Service, target: &str) -> Option<Listing> {
-    index(facts, &service.name)?.remove(&on_host(&service.name, service.run.as_ref()?, target))
+    index(facts, &service.name)?.remove(&host_path(&service.name, service.run.as_ref()?, target))
 }
 
 /// The size and path of each file that a host has from the service's private sources, from its answer to
@@ -49,8 +49,8 @@ pub fn private_files(facts: &Facts, service: &Service) -> Vec<(u64, PathBuf)> {
     let (Some(run), Some(index)) = (&service.run, index(facts, &service.name)) else { return vec![] };
     let mut files = Vec::new();
     for (target, _) in run.sources.iter().filter(|(_, source)| source.private) {
-        let root = on_host(&service.name, run, target);
-        for (path, entry) in index.get(&root).into_iter().flat_map(|listing| listing.under(&root)) {
+        let root = host_path(&service.name, run, target);
+        for (path, entry) in index.get(&root).into_iter().flat_map(|listing| listing.entries_under(&root)) {
             if let SourceEntry::File { size, .. } = entry {
                 files.push((*size, path));
             }
@@ -69,13 +69,14 @@ fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -
 }
 
 fn wanted_index(facts: &Facts, service: &Service, run: &Run, server: &str) -> Index {
-    let copy =
-        |(target, source): (&String, _)| Some((on_host(server, run, target), wanted(facts, service, target, source)?));
+    let copy = |(target, source): (&String, _)| {
+        Some((host_path(server, run, target), wanted(facts, service, target, source)?))
+    };
     run.sources.iter().filter_map(copy).collect()
 }
 
 fn files(index: &Index) -> BTreeSet<PathBuf> {
-    let entries = index.iter().flat_map(|(root, listing)| listing.under(root));
+    let entries = index.iter().flat_map(|(root, listing)| listing.entries_under(root));
     entries.filter(|(_, entry)| **entry != SourceEntry::Directory).map(|(path, _)| path).collect()
 }
 
@@ -100,8 +101,8 @@ pub(super) fn desired(
     let removed = &before.as_ref().map(files).unwrap_or_default() - &files(&after);
     let mut resources: Vec<_> = removed.into_iter().map(|path| upload(path, Entry::Removed)).collect();
     for (target, source) in &run.sources {
-        let root = on_host(server, run, target);
-        let (owner, group, mode) = readers(service, run, source.private);
+        let root = host_path(server, run, target);
+        let (owner, group, mode) = ownership(service, run, source.private);
         let copy = |entry: &SourceEntry| match entry {
             SourceEntry::Directory => Some(Entry::Directory),
             SourceEntry::File { sha256, size, executable } => Some(Entry::File {
@@ -113,7 +114,7 @@ pub(super) fn desired(
                 mode: if *executable { mode | ((mode & 0o444) >> 2) } else { mode },
             }),
         };
-        let entries = after.get(&root).into_iter().flat_map(|listing| listing.under(&root));
+        let entries = after.get(&root).into_iter().flat_map(|listing| listing.entries_under(&root));
         resources.extend(entries.filter_map(|(path, entry)| Some(upload(path, copy(entry)?))));
     }
     if !after.is_empty() {
@@ -135,14 +136,14 @@ pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
     let index = |fact: &Fact| if let Fact::File(Some(text)) = fact { parse(text) } else { None };
     let mut keys = Vec::new();
     for (root, listing) in facts.answers.values().filter_map(index).flatten() {
-        let directories = listing.under(&root).filter(|(_, entry)| **entry == SourceEntry::Directory);
+        let directories = listing.entries_under(&root).filter(|(_, entry)| **entry == SourceEntry::Directory);
         keys.extend(directories.map(|(path, _)| format!("directory:{}", path.display())));
     }
     keys
 }
 
 /// The refusal if neither this machine nor a reachable host has one of a service's sources.
-pub(super) fn unavailable(at: HostFacts<'_>, service: &Service) -> Option<Note> {
+pub(super) fn missing_source_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let mut sources = service.run.iter().flat_map(|run| &run.sources);
     let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;
     Some(Note::new("source-nowhere").with("service", &service.name).with("path", source.path.display()))
@@ -152,7 +153,7 @@ pub(super) fn unavailable(at: HostFacts<'_>, service: &Service) -> Option<Note> 
 /// restore it.
 pub fn changed_kind(facts: &Facts, service: &Service) -> Option<PathBuf> {
     let kinds = |index: Index| -> BTreeMap<PathBuf, bool> {
-        let entries = index.iter().flat_map(|(root, listing)| listing.under(root));
+        let entries = index.iter().flat_map(|(root, listing)| listing.entries_under(root));
         entries.map(|(path, entry)| (path, *entry == SourceEntry::Directory)).collect()
     };
     let before = kinds(index(facts, &service.name)?);

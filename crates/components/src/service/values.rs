@@ -11,12 +11,12 @@ pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
         return Some((host.clone(), *port));
     }
     let endpoint = cluster.endpoint(model::DATABASE)?;
-    Some((name_of(cluster, endpoint), *endpoint.ports.first()?))
+    Some((endpoint_host_name(cluster, endpoint), *endpoint.ports.first()?))
 }
 
 /// The login that must succeed before a service starts for the first time. An external database is checked by preflight, and
 /// an external load balancer may be configured only after `apply`.
-pub(super) fn login(cluster: &Cluster) -> Option<wire::Resource> {
+pub(super) fn login_check(cluster: &Cluster) -> Option<wire::Resource> {
     let endpoint = cluster.endpoint(model::DATABASE)?;
     if cluster.database_members().is_empty() || matches!(endpoint.kind, model::EndpointKind::External { .. }) {
         return None;
@@ -27,11 +27,11 @@ pub(super) fn login(cluster: &Cluster) -> Option<wire::Resource> {
 }
 
 /// `HOST:PORT`, with brackets around an IPv6 address.
-pub(super) fn authority((host, port): &(String, u16)) -> String {
+pub(super) fn host_port((host, port): &(String, u16)) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
-fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
+fn endpoint_host_name(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
     let address = addresses::address(cluster, endpoint);
     let internal_name =
         || endpoint.names.first().cloned().unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name));
@@ -40,7 +40,7 @@ fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
 
 /// One server of a service on one host.
 #[derive(Clone, Copy)]
-pub(crate) struct Values<'a> {
+pub(crate) struct ServiceInstance<'a> {
     pub cluster: &'a Cluster,
     pub host: &'a Host,
     pub service: &'a Service,
@@ -48,7 +48,7 @@ pub(crate) struct Values<'a> {
     spare: Option<u16>,
 }
 
-impl<'a> Values<'a> {
+impl<'a> ServiceInstance<'a> {
     pub fn new(cluster: &'a Cluster, host: &'a Host, service: &'a Service) -> Self {
         Self { cluster, host, service, spare: None }
     }
@@ -73,17 +73,17 @@ impl<'a> Values<'a> {
     }
 
     /// The `/etc/hosts` lines for the endpoint names that its templates use.
-    pub fn names(self, run: &Run) -> Vec<String> {
+    pub fn hosts_lines(self, run: &Run) -> Vec<String> {
         let endpoints = run.templates().flat_map(Template::variables).filter_map(|variable| match variable {
             Variable::Endpoint(name) => self.cluster.endpoint(name),
             Variable::DatabaseHost | Variable::DatabaseUrl(_) => self.cluster.endpoint(model::DATABASE),
             _ => None,
         });
-        let endpoint_names: Vec<_> = endpoints.map(|endpoint| name_of(self.cluster, endpoint)).collect();
+        let endpoint_names: Vec<_> = endpoints.map(|endpoint| endpoint_host_name(self.cluster, endpoint)).collect();
         let line = |(address, names): (_, Vec<String>)| {
             Some(format!("{address} {}", names.iter().find(|name| endpoint_names.contains(name))?))
         };
-        addresses::named(self.cluster).filter_map(line).collect()
+        addresses::endpoint_host_entries(self.cluster).filter_map(line).collect()
     }
 
     /// Expands a template, with references in place of its secrets.
@@ -93,7 +93,7 @@ impl<'a> Values<'a> {
             Part::Variable(variable) => self.expand_variable(variable),
         });
         let escaped = |piece| match piece {
-            SecretPiece::Text(text) => SecretPiece::Text(escape.of(&text)),
+            SecretPiece::Text(text) => SecretPiece::Text(escape.apply(&text)),
             SecretPiece::Secret(name, Escape::None) => SecretPiece::Secret(name, escape),
             in_url @ SecretPiece::Secret(..) => in_url,
         };
@@ -129,17 +129,19 @@ impl<'a> Values<'a> {
             Variable::Port => service.ports.first().map(|port| self.port(*port).to_string()).unwrap_or_default(),
             Variable::Vip => service.vip.map(|vip| vip.addr().to_string()).unwrap_or_default(),
             Variable::HeapMib => (service.run.as_ref().and_then(|run| run.memory_mib).unwrap_or(0) * 3 / 4).to_string(),
-            Variable::Endpoint(name) => cluster.endpoint(name).map(|e| name_of(cluster, e)).unwrap_or_default(),
+            Variable::Endpoint(name) => {
+                cluster.endpoint(name).map(|e| endpoint_host_name(cluster, e)).unwrap_or_default()
+            }
             Variable::DatabaseHost => database.0,
             Variable::DatabasePort => database.1.to_string(),
             Variable::DatabaseUser(schema) => self.user(schema),
             Variable::DatabasePassword(schema) => return vec![SecretPiece::Secret(self.user(schema), Escape::None)],
-            Variable::Secret(name) => return vec![SecretPiece::Secret(service.secret(name), Escape::None)],
+            Variable::Secret(name) => return vec![SecretPiece::Secret(service.secret_name(name), Escape::None)],
             Variable::DatabaseUrl(schema) => {
                 return vec![
-                    SecretPiece::Text(format!("{}:", Escape::Url.of(&self.user(schema)))),
+                    SecretPiece::Text(format!("{}:", Escape::Url.apply(&self.user(schema)))),
                     SecretPiece::Secret(self.user(schema), Escape::Url),
-                    SecretPiece::Text(format!("@{}/{}", authority(&database), Escape::Url.of(schema))),
+                    SecretPiece::Text(format!("@{}/{}", host_port(&database), Escape::Url.apply(schema))),
                 ];
             }
         };

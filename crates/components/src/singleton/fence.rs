@@ -5,7 +5,7 @@ use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::query::{self, Query};
 use wire::relocation::HostMove;
-use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
+use wire::singleton::{FENCE_CONFIG, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
@@ -48,7 +48,7 @@ impl Component for Fence {
         let reload = vec![UnitTrigger { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft_query()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
-            plain_file(FENCE, site::configuration(at), vec![]),
+            plain_file(FENCE_CONFIG, site::configuration(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
             Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
         ];
@@ -66,7 +66,7 @@ impl Membership for Fence {
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let singletons = view.cluster.services.iter().filter(|service| service.is_singleton());
         let prefixes: Vec<_> = singletons
-            .flat_map(|service| [Key::Runs(""), Key::Fenced("")].map(|key| key.path(&service.name)))
+            .flat_map(|service| [Key::Running(""), Key::Fenced("")].map(|key| key.path(&service.name)))
             .collect();
         Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[]), ..Relocation::default() })
     }

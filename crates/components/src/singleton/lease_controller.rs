@@ -4,7 +4,7 @@
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
 use wire::query::{self, Query};
-use wire::singleton::{STANDBY, leader_role, lease_controller_unit, permit};
+use wire::singleton::{STANDBY, leader_role, lease_controller_unit, permit_file};
 use wire::{FactQuery, Note, Resource, UnitTrigger};
 
 use crate::component::{ClusterFacts, HostFacts, Reports};
@@ -24,22 +24,22 @@ fn packaged_unit(service: &Service) -> Option<&String> {
 pub(crate) fn queries(service: &Service) -> impl Iterator<Item = FactQuery> {
     service
         .is_singleton()
-        .then(|| query(service).into())
+        .then(|| permit_query(service).into())
         .into_iter()
         .chain(packaged_unit(service).cloned().map(FactQuery::Unit))
 }
 
-fn query(service: &Service) -> Query<bool> {
-    query::exists(permit(&service.name))
+fn permit_query(service: &Service) -> Query<bool> {
+    query::exists(permit_file(&service.name))
 }
 
 /// Whether the service's server may run on this host now.
 pub(crate) fn may_run_on(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
-    service.is_singleton() && view.fact(&host.name, &query(service)) == Some(&true)
+    service.is_singleton() && view.fact(&host.name, &permit_query(service)) == Some(&true)
 }
 
 /// The active host, according to its own report or, if that host was not probed, to the standbys.
-pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
+pub fn active_host(service: &Service, reports: &Reports) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut service_reports =
         reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
@@ -67,8 +67,8 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[UnitTr
 /// Refuses a packaged unit that runs without its lease controller: without its etcd key, the bricks cannot fence it.
 pub(crate) fn running_unit_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let unit = packaged_unit(service)?;
-    let has_controller =
-        at.facts.came_up.contains(&lease_controller_unit(&service.name)) || at.fact(&query(service)) == Some(&true);
+    let has_controller = at.facts.came_up.contains(&lease_controller_unit(&service.name))
+        || at.fact(&permit_query(service)) == Some(&true);
     let runs = at.fact(&query::unit(unit)).is_some_and(|found| found.active == "active");
     (runs && !has_controller).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
 }

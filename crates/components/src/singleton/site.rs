@@ -11,9 +11,9 @@ use crate::shared::{agent_config, credentials, links, placement};
 
 /// The daemons reread this configuration, so a change restarts nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Site {
+pub struct SingletonConfig {
     pub host: String,
-    pub etcd: agent_config::Access,
+    pub etcd: agent_config::EtcdAccess,
     /// The singleton services.
     pub services: Vec<String>,
     pub sets: Vec<wire::singleton::ReplicaSet>,
@@ -28,7 +28,7 @@ pub(crate) fn has_singletons(cluster: &Cluster) -> bool {
 }
 
 pub(crate) fn configuration(HostFacts { cluster, host, .. }: HostFacts<'_>) -> String {
-    agent_config::text(&Site {
+    agent_config::to_json(&SingletonConfig {
         host: host.name.to_string(),
         etcd: credentials::etcd_access(cluster),
         services: cluster.services.iter().filter(|s| s.is_singleton()).map(|s| s.name.clone()).collect(),

@@ -7,12 +7,12 @@ use model::{Cluster, Host, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, LOST_LOCKS, PORT,
-    ROLLED_BACK, SAVED, UNCHECKED, VOLUME, alone,
+    ROLLED_BACK, SAVED, UNCHECKED, VOLUME, single_brick_volfile,
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger, reading};
 
 use super::membership;
-use super::volume::{self, Client};
+use super::volume::{self, ClientKind};
 use crate::component::*;
 use crate::shared::ids::{self, GLUSTERFS as ID, MOUNT};
 use crate::shared::{capacity, placement, plain_file, probe, render};
@@ -96,21 +96,23 @@ impl Component for Bricks {
             networks => at.cluster.cluster_networks().map(|network| network.cidr.to_string()).collect::<Vec<_>>(),
         };
         let file = |name: &str, content, touches| plain_file(&format!("{BRICK_DIR}/{name}"), content, touches);
-        let client = |kind| volume::client(at, volume, BRICK_DIR, kind);
+        let client = |kind| volume::client_volume_file(at, volume, BRICK_DIR, kind);
         let mut resources = volume::common_resources(at, volume, BRICK_DIR, vec![restart.clone(), reload.clone()]);
         resources.extend([
             file(
                 "brick.vol",
-                volume::file(include_str!("brick.vol.j2"), at, volume, BRICK_DIR, brick),
+                volume::render_volume_file(include_str!("brick.vol.j2"), at, volume, BRICK_DIR, brick),
                 vec![restart.clone()],
             ),
-            file("heal.vol", client(Client::Heal), vec![reload.clone()]),
-            file(JOIN, client(Client::Join), vec![]),
-            file(CLIENT, client(Client::Files), vec![]),
+            file("heal.vol", client(ClientKind::Heal), vec![reload.clone()]),
+            file(JOIN, client(ClientKind::Join), vec![]),
+            file(CLIENT, client(ClientKind::Files), vec![]),
         ]);
         let set = volume::brick_position(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
         let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::brick_position(volume, host));
-        resources.extend(others.map(|(_, position)| file(&alone(position), client(Client::Alone(position)), vec![])));
+        resources.extend(others.map(|(_, position)| {
+            file(&single_brick_volfile(position), client(ClientKind::SingleBrick(position)), vec![])
+        }));
         let values = context! {
             program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
             brick => BRICK_UNIT, what => "brick", part_of => None::<&str>,
@@ -133,7 +135,7 @@ impl Component for Bricks {
 
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // The digest in the unit files restarts the units when the image changes.
-        Some(volume::in_image(self.desired(at), image, packages, &format!("\n# Image {}\n", image.digest)))
+        Some(volume::with_image_binaries(self.desired(at), image, packages, &format!("\n# Image {}\n", image.digest)))
     }
 
     fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
@@ -184,7 +186,7 @@ impl FailureModel for Bricks {
 
 impl Monitoring for Bricks {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let disk = cluster.glusterfs().map(|volume| capacity::disk(ID, &volume.directory));
+        let disk = cluster.glusterfs().map(|volume| capacity::disk_probe(ID, &volume.directory));
         std::iter::once(probe(ID, "brick", ProbeKind::Brick)).chain(disk).collect()
     }
 

@@ -3,7 +3,7 @@
 use minijinja::context;
 use model::{Cluster, Host, PlatformKind};
 use wire::query::{self, Query};
-use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, LockTestResult, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, nfs_server};
 use wire::{FactQuery, Note, Resource, UnitEffect, UnitTrigger};
 
@@ -15,10 +15,10 @@ use crate::shared::{agent_config, directory, plain_file, render};
 /// The package that provides NFSv3 locking.
 const PACKAGE: &str = "nfs-common";
 /// The round-trip time above which preflight warns. Opening, writing and closing a small file takes at least four.
-const ROUND_TRIP_US: u64 = 5_000;
+const MAX_ROUND_TRIP_US: u64 = 5_000;
 
 /// The first two hosts that mount the export test each other's locks.
-fn examination(cluster: &Cluster, host: &Host) -> Option<ExportCheck> {
+fn export_check(cluster: &Cluster, host: &Host) -> Option<ExportCheck> {
     let pair: Vec<_> = cluster.storage.as_ref()?.mounts().iter().flat_map(|mount| &mount.hosts).take(2).collect();
     let partner = pair.iter().find(|other| ***other != host.name).filter(|_| pair.contains(&&host.name));
     Some(ExportCheck {
@@ -37,12 +37,12 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<Vec<FactQuery>> 
     if cluster.nfs_server().is_some() {
         return Some(vec![query::kernel((0, 0), vec!["nfsv4".to_owned()]).into()]);
     }
-    Some(vec![FactQuery::Export(examination(cluster, host)?), statd_query().into()])
+    Some(vec![FactQuery::Export(export_check(cluster, host)?), statd_query().into()])
 }
 
 pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
-    let Some(request) = examination(at.cluster, at.host) else { return vec![] };
-    let finding = |severity, note, of_cluster| Finding { severity, note, of_cluster };
+    let Some(request) = export_check(at.cluster, at.host) else { return vec![] };
+    let finding = |severity, note, of_cluster| Finding { severity, note, is_cluster_wide: of_cluster };
     let found = match at.fact(&query::export(request.clone())) {
         Some(Some(Ok(found))) => found,
         Some(Some(Err(note))) => return vec![finding(Severity::Error, note.clone(), false)],
@@ -59,22 +59,24 @@ pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
         ));
     }
     findings.extend(match (&found.locks, &request.partner) {
-        (Locks::Refused(error), _) => {
+        (LockTestResult::Refused(error), _) => {
             Some(finding(Severity::Error, note("export-no-locks").with("error", error), false))
         }
-        (Locks::Doubled, _) => Some(finding(Severity::Error, note("export-locks-doubled"), true)),
-        (Locks::Exclusive, _) => Some(finding(Severity::Info, note("export-locks"), true)),
-        (Locks::Untried, _) => Some(finding(Severity::Warning, note("export-locks-untried").with("unit", STATD), true)),
-        (Locks::Granted, Some(partner)) => {
+        (LockTestResult::Doubled, _) => Some(finding(Severity::Error, note("export-locks-doubled"), true)),
+        (LockTestResult::Exclusive, _) => Some(finding(Severity::Info, note("export-locks"), true)),
+        (LockTestResult::Untried, _) => {
+            Some(finding(Severity::Warning, note("export-locks-untried").with("unit", STATD), true))
+        }
+        (LockTestResult::Granted, Some(partner)) => {
             Some(finding(Severity::Info, note("export-locks-alone").with("partner", partner), false))
         }
-        (Locks::Granted, None) => None,
+        (LockTestResult::Granted, None) => None,
     });
     // Some servers do not report their size.
     if found.disk.size > 0 && found.disk.is_nearly_full() {
         findings.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
     }
-    if found.round_trip_us > ROUND_TRIP_US {
+    if found.round_trip_us > MAX_ROUND_TRIP_US {
         findings.push(finding(Severity::Warning, note("export-far").with("ms", found.round_trip_us / 1000), false));
     }
     findings
@@ -93,7 +95,7 @@ pub(super) fn desired(at: HostFacts<'_>, export: &Export, path: &str) -> Vec<Res
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         watcher::configuration(at, MOUNT_DIR),
-        plain_file(CONFIGURATION, agent_config::text(export), restart()),
+        plain_file(CONFIGURATION, agent_config::to_json(export), restart()),
         Resource::MountPoint { path: path.into() },
         watcher::unit(Some(MOUNT_UNIT)),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, restart()),

@@ -41,19 +41,19 @@ const fn package(name: &'static str, only_for: fn(&Cluster) -> bool) -> Package 
 
 impl Backend {
     /// Queries whether the back end is installed, which is possible even on a host without a package source.
-    pub fn installed(&self) -> Query<bool> {
+    pub fn installed_query(&self) -> Query<bool> {
         query::exists(self.marker)
     }
 
     /// The package resource, unless the back end is preinstalled.
-    pub fn install(&self, at: HostFacts<'_>) -> Option<Resource> {
-        let has_own = at.fact(&self.installed()) == Some(&true) && !self.package.is_from_image(&at.facts.owned);
+    pub fn package_resource(&self, at: HostFacts<'_>) -> Option<Resource> {
+        let has_own = at.fact(&self.installed_query()) == Some(&true) && !self.package.is_from_image(&at.facts.owned);
         (!has_own).then(|| Resource::package(self.package.name))
     }
 
     /// Whether the host runs the back end from `image`.
     pub fn is_from(&self, at: HostFacts<'_>, image: &Image) -> bool {
-        self.install(at).is_some() && image.has(self.package.name)
+        self.package_resource(at).is_some() && image.has(self.package.name)
     }
 }
 
@@ -66,12 +66,12 @@ fn path(service: &Service, name: &str) -> String {
     format!("{DIRECTORY}/{}/{name}", service.name)
 }
 
-fn mount<'c>(cluster: &'c Cluster, host: &Host) -> &'c str {
+fn mount_path<'c>(cluster: &'c Cluster, host: &Host) -> &'c str {
     cluster.storage.as_ref().and_then(|storage| storage.mount_on(&host.name)).unwrap_or_default()
 }
 
 pub(crate) fn command(cluster: &Cluster, host: &Host, service: &Service) -> Vec<String> {
-    [wire::PROGRAM, "storage", "serve-export", &path(service, "ganesha.conf"), mount(cluster, host)]
+    [wire::PROGRAM, "storage", "serve-export", &path(service, "ganesha.conf"), mount_path(cluster, host)]
         .map(str::to_owned)
         .into()
 }
@@ -88,7 +88,7 @@ pub(crate) fn files(
     let client =
         |net: &IpNet| if net.prefix_len() == net.max_prefix_len() { net.addr().to_string() } else { net.to_string() };
     let values = context! {
-        cluster => cluster.name.as_str(), state => format!("{}/{STATE}", mount(cluster, host)), path => format!("/{FILES}"), bricks,
+        cluster => cluster.name.as_str(), state => format!("{}/{STATE}", mount_path(cluster, host)), path => format!("/{FILES}"), bricks,
         volume => wire::storage::VOLUME, export => path(service, "export.conf"),
         clients => clients.iter().map(client).collect::<Vec<_>>(),
     };

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use model::{Cluster, Glusterfs, Host, HostName};
 use wire::query::{self, Query};
-use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
+use wire::storage::{CLIENT, MOUNT_DIR, MOUNT_HOLD_FILE, MOUNT_UNIT, STOPPED, VolumeExpansion};
 use wire::{Facts, Note, Resource};
 
 use super::volume::join_names;
@@ -16,14 +16,14 @@ use crate::shared::placement;
 const REPLICA_SET_MARKER: &str = "type cluster/replicate";
 
 pub(super) fn queries() -> [Query<Option<String>>; 2] {
-    [format!("{MOUNT_DIR}/{CLIENT}"), HELD.to_owned()].map(query::file)
+    [format!("{MOUNT_DIR}/{CLIENT}"), MOUNT_HOLD_FILE.to_owned()].map(query::file)
 }
 
 /// The state of a host's mount during the expansion.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MountState {
     /// The mount may be running with this outdated number of replica sets.
-    Former(usize),
+    Outdated(usize),
     /// Stopped, and prevented from starting.
     Held,
     /// Never started.
@@ -40,11 +40,11 @@ fn mount_state(at: HostFacts<'_>, volume: &Glusterfs) -> MountState {
     let sets = file.map_or(0, |file| file.matches(REPLICA_SET_MARKER).count());
     match held {
         Some(STOPPED) => MountState::Held,
-        _ if (1..volume.sets.len()).contains(&sets) => MountState::Former(sets),
+        _ if (1..volume.sets.len()).contains(&sets) => MountState::Outdated(sets),
         // An interrupted stop.
-        Some(_) => MountState::Former(volume.sets.len()),
+        Some(_) => MountState::Outdated(volume.sets.len()),
         // The number of sets that the mount started with is unknown.
-        None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => MountState::Former(volume.sets.len()),
+        None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => MountState::Outdated(volume.sets.len()),
         None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => MountState::Current,
         None => MountState::New,
     }
@@ -53,7 +53,7 @@ fn mount_state(at: HostFacts<'_>, volume: &Glusterfs) -> MountState {
 /// The volume, limited to the sets that this host's mount may use.
 pub(super) fn usable_volume(at: HostFacts<'_>, volume: &Glusterfs) -> Glusterfs {
     let mut usable = volume.clone();
-    if let MountState::Former(sets) = mount_state(at, volume) {
+    if let MountState::Outdated(sets) = mount_state(at, volume) {
         usable.sets.truncate(sets);
     }
     usable
@@ -80,14 +80,14 @@ fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c Host
 
 /// Relabels a brick that was labelled for `sets` replica sets with `place`. Directories created after the first scan
 /// would lack their attributes, so the brick is scanned again once all mounts have stopped. That scan is fast.
-pub(super) fn brick_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
+pub(super) fn relabel_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
     let in_use = mounts.iter().any(|(_, mount)| *mount == MountState::Current);
-    let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
+    let mark = (sets == 1 && !in_use).then(|| VolumeExpansion::Mark { directory: directory.clone() });
     let are_mounts_stopped = awaited_hosts(view, volume).is_empty()
-        && !mounts.iter().any(|(_, mount)| matches!(mount, MountState::Former(_)));
+        && !mounts.iter().any(|(_, mount)| matches!(mount, MountState::Outdated(_)));
     mark.into_iter()
-        .chain(are_mounts_stopped.then_some(Growth::Place { directory, place }))
+        .chain(are_mounts_stopped.then_some(VolumeExpansion::Place { directory, place }))
         .map(Resource::Growth)
         .collect()
 }
@@ -109,7 +109,7 @@ pub(super) fn decide(
         membership.starts.insert(first.name.clone(), Start::Refused(needs_all));
         return;
     }
-    let is_outdated = |mount: &MountState| matches!(mount, MountState::Former(_));
+    let is_outdated = |mount: &MountState| matches!(mount, MountState::Outdated(_));
     let outdated: Vec<_> = mounts.iter().filter(|(_, mount)| is_outdated(mount)).map(|(host, _)| &host.name).collect();
     let any = |wanted| mounts.iter().any(|(_, mount)| *mount == wanted);
     if outdated.is_empty() && !any(MountState::Held) && !has_grown {
@@ -128,7 +128,7 @@ pub(super) fn decide(
     // Do not stop the mounts if they could not start again.
     if !absent.is_empty() && !any(MountState::Held) && !any(MountState::Current) {
         let new = mounts.iter().filter(|(_, mount)| *mount == MountState::New);
-        membership.starts.extend(new.map(|(host, _)| (host.name.clone(), Start::Waits(needs_all.clone()))));
+        membership.starts.extend(new.map(|(host, _)| (host.name.clone(), Start::Deferred(needs_all.clone()))));
         membership.remarks.push(needs_all);
         return;
     }
@@ -140,10 +140,10 @@ pub(super) fn decide(
     };
     for (host, mount) in &mounts {
         let start = match (mount, &wait_reason) {
-            (MountState::Former(_), _) => Start::Clear(vec![Resource::Growth(Growth::Hold)]),
-            (MountState::Held | MountState::New, Some(note)) => Start::Waits(note.clone()),
+            (MountState::Outdated(_), _) => Start::Prepare(vec![Resource::Growth(VolumeExpansion::Hold)]),
+            (MountState::Held | MountState::New, Some(note)) => Start::Deferred(note.clone()),
             (MountState::Held | MountState::New, None) => {
-                Start::With { flags: vec![Resource::Growth(Growth::Release)], after: vec![] }
+                Start::WithFlags { flags: vec![Resource::Growth(VolumeExpansion::Release)], after: vec![] }
             }
             (MountState::Current, _) => continue,
         };

@@ -20,7 +20,7 @@ pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
 struct Member<'a> {
     at: HostFacts<'a>,
     brick: &'a BrickFacts,
-    place: usize,
+    position: usize,
     arbiter: bool,
     /// The host has been configured as a brick of this cluster.
     configured: bool,
@@ -45,7 +45,14 @@ fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec
         let brick = at.fact(&query(volume))?;
         let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
         let arbiter = set.arbiter.as_ref() == Some(host);
-        Some(Member { at, brick, place, arbiter, configured, has_served: view.has_ever_started(host, BRICK_UNIT) })
+        Some(Member {
+            at,
+            brick,
+            position: place,
+            arbiter,
+            configured,
+            has_served: view.has_ever_started(host, BRICK_UNIT),
+        })
     };
     (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect()
 }
@@ -58,18 +65,18 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         for member in &members {
             let start = match brick_refusal(volume, member, &members) {
                 // Repairing the rest of a cluster must not wait for a disk.
-                Some(note) if member.has_served && !member.brick.prepared => Start::Waits(note),
+                Some(note) if member.has_served && !member.brick.prepared => Start::Deferred(note),
                 Some(note) => Start::Refused(note),
                 None if member.brick.prepared && member.brick.filled => Start::Plain,
                 None => start_empty_brick(view, volume, set, member, &members),
             };
-            if matches!(&start, Start::With { after, .. } if !after.is_empty()) {
+            if matches!(&start, Start::WithFlags { after, .. } if !after.is_empty()) {
                 membership.remarks.push(Note::new("plan-brick-copies").with("host", member.name()));
             }
             if let Some(sets) = former_set_count(volume, member).filter(|_| start == Start::Plain) {
                 membership
-                    .then
-                    .insert(member.name().clone(), growth::brick_steps(view, volume, sets, label(volume, member)));
+                    .after_start
+                    .insert(member.name().clone(), growth::relabel_steps(view, volume, sets, label(volume, member)));
             }
             membership.starts.insert(member.name().clone(), start);
         }
@@ -83,33 +90,39 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
 
 /// The label stored in a brick's directory.
 fn label(volume: &Glusterfs, member: &Member<'_>) -> String {
-    label_among(volume.bricks().count(), volume, member)
+    label_for_brick_count(volume.bricks().count(), volume, member)
 }
 
-fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String {
-    format!("cluster {}, brick {} of {bricks}, {} copies", member.at.cluster.name, member.place + 1, volume.replicas)
+fn label_for_brick_count(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String {
+    format!("cluster {}, brick {} of {bricks}, {} copies", member.at.cluster.name, member.position + 1, volume.replicas)
 }
 
 /// The former number of replica sets, if the brick was labelled for this position before the volume grew.
 fn former_set_count(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
     let bricks_per_set = volume.sets.first()?.bricks().count();
-    (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * bricks_per_set, volume, member)))
+    (1..volume.sets.len())
+        .find(|sets| member.brick.place == Some(label_for_brick_count(sets * bricks_per_set, volume, member)))
 }
 
-fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
+fn is_prepared_for_position(volume: &Glusterfs, member: &Member<'_>) -> bool {
     let has_current_label = member.brick.place == Some(label(volume, member));
     member.brick.prepared && (has_current_label || former_set_count(volume, member).is_some())
 }
 
 /// Whether a brick's label predates the added replica sets.
-pub(super) fn has_grown(view: ClusterFacts<'_>, volume: &Glusterfs) -> bool {
+pub(super) fn has_outdated_labels(view: ClusterFacts<'_>, volume: &Glusterfs) -> bool {
     let mut all = (0..volume.sets.len()).flat_map(|number| members(view, volume, number));
     all.any(|member| former_set_count(volume, &member).is_some())
 }
 
 /// The highest generation that any member has recorded for this member's position.
 fn latest_generation(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
-    members.iter().filter_map(|other| other.brick.generations.get(&subvolume(member.place))).copied().max().unwrap_or(0)
+    members
+        .iter()
+        .filter_map(|other| other.brick.generations.get(&subvolume(member.position)))
+        .copied()
+        .max()
+        .unwrap_or(0)
 }
 
 fn lacks_arbiters(volume: &Glusterfs) -> bool {
@@ -126,7 +139,7 @@ fn brick_refusal(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]
         Some(Note::new("glusterfs-no-arbiter"))
     } else if let Some(mount) = &brick.unmounted {
         Some(Note::new("brick-unmounted").with("mount", mount.display()))
-    } else if brick.filled && !is_in_place(volume, member) {
+    } else if brick.filled && !is_prepared_for_position(volume, member) {
         Some(
             data_note("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label),
         )
@@ -150,22 +163,22 @@ fn start_empty_brick(
     members: &[Member<'_>],
 ) -> Start {
     // If the brick was prepared for this position, the peers with files have already marked it.
-    if is_in_place(volume, member) && member.brick.generation >= latest_generation(member, members) {
+    if is_prepared_for_position(volume, member) && member.brick.generation >= latest_generation(member, members) {
         return Start::Plain;
     }
     let absent: Vec<_> = set.bricks().filter(|host| members.iter().all(|m| m.name() != *host)).collect();
     if !absent.is_empty() {
-        return Start::Waits(Note::new("brick-needs-all").with("absent", join_names(absent.into_iter())));
+        return Start::Deferred(Note::new("brick-needs-all").with("absent", join_names(absent.into_iter())));
     }
     let start = |sources: Vec<&Member<'_>>| {
         let brick = NewBrick {
             directory: volume.directory.clone().into(),
             place: label(volume, member),
-            subvolume: subvolume(member.place),
+            subvolume: subvolume(member.position),
             generation: if sources.is_empty() { 0 } else { latest_generation(member, members) + 1 },
-            sources: sources.iter().map(|source| subvolume(source.place)).collect(),
+            sources: sources.iter().map(|source| subvolume(source.position)).collect(),
         };
-        Start::With {
+        Start::WithFlags {
             flags: vec![Resource::NewBrick(brick)],
             after: sources.iter().map(|s| s.name().clone()).collect(),
         }
@@ -179,7 +192,7 @@ fn start_empty_brick(
     if lost && !is_loss_accepted {
         let note =
             Note::new("bricks-lost").with("hosts", join_names(set.copies.iter())).with("directory", &volume.directory);
-        return Start::Waits(note.with("host", set.copies.first().map_or("", HostName::as_str)));
+        return Start::Deferred(note.with("host", set.copies.first().map_or("", HostName::as_str)));
     }
     start(vec![])
 }

@@ -6,12 +6,12 @@ use wire::engines::Image;
 use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use super::volume::{self, Client};
+use super::volume::{self, ClientKind};
 use super::{export, growth, watcher};
 use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
-use crate::shared::{capacity, placement, plain_file, render, running, trigger};
+use crate::shared::{capacity, placement, plain_file, render, running_unit, trigger};
 use crate::singleton::site;
 
 pub struct Mounts;
@@ -24,13 +24,13 @@ pub const VERDICT: HealthCheck = "storage";
 /// too large to calculate. `status` still reports them.
 const MAX_MODELLED_MOUNTS: usize = 8;
 
-const UNREACHED: Metric = Metric {
+const UNREACHABLE_BRICKS: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
     help: "Number of bricks disconnected from this host's mount.",
     reading: "unreached",
 };
 
-fn path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
+fn mount_path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
     cluster.storage.as_ref()?.mount_on(&host.name)
 }
 
@@ -40,7 +40,7 @@ fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec
         watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
-    let client = volume::client(at, &growth::usable_volume(at, volume), MOUNT_DIR, Client::Mount);
+    let client = volume::client_volume_file(at, &growth::usable_volume(at, volume), MOUNT_DIR, ClientKind::Mount);
     let names = volume::hosts_lines(at.cluster, volume);
     // The client reads its certificates for each connection. Its volume file changes only with a release, which does
     // not justify breaking open files, so it takes effect at the next mount.
@@ -55,7 +55,8 @@ fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, trigger(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
     resources.extend(
-        site::has_singletons(at.cluster).then(|| plain_file(wire::singleton::SITE, site::configuration(at), vec![])),
+        site::has_singletons(at.cluster)
+            .then(|| plain_file(wire::singleton::MOUNT_FENCE_CONFIG, site::configuration(at), vec![])),
     );
     resources
 }
@@ -73,7 +74,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         needs_bundle: true,
         ..Order::ANY
     },
-    metrics: &[UNREACHED],
+    metrics: &[UNREACHABLE_BRICKS],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -83,7 +84,7 @@ impl Component for Mounts {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let point = path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
+        let point = mount_path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
         let client = export::queries(cluster, host).unwrap_or_else(|| volume::queries().into());
         point
             .into_iter()
@@ -94,18 +95,18 @@ impl Component for Mounts {
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let mut resources =
-            match (path(at.cluster, at.host), at.cluster.glusterfs(), export::mounted_export(at.cluster)) {
+            match (mount_path(at.cluster, at.host), at.cluster.glusterfs(), export::mounted_export(at.cluster)) {
                 (Some(path), Some(volume), _) => glusterfs_resources(at, volume, path),
                 (Some(path), _, Some(export)) => export::desired(at, &export, path),
                 _ => return vec![],
             };
-        resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(running));
+        resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(running_unit));
         resources
     }
 
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // A new image takes effect at the next mount.
-        Some(volume::in_image(self.desired(at), image, packages, ""))
+        Some(volume::with_image_binaries(self.desired(at), image, packages, ""))
     }
 }
 
@@ -132,10 +133,10 @@ impl Membership for Mounts {
         let mut moved = Vec::new();
         for at in reachable {
             membership.starts.extend(mount_refusal(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
-            let previous = before.as_ref().and_then(|before| path(before, at.host));
+            let previous = before.as_ref().and_then(|before| mount_path(before, at.host));
             moved.extend(
                 previous
-                    .filter(|previous| !is_same_export || Some(*previous) != path(cluster, at.host))
+                    .filter(|previous| !is_same_export || Some(*previous) != mount_path(cluster, at.host))
                     .map(|_| at.host.name.as_str()),
             );
         }
@@ -143,7 +144,7 @@ impl Membership for Mounts {
             .remarks
             .extend((!moved.is_empty()).then(|| Note::new("plan-remount").with("hosts", moved.join(", "))));
         let loses_mount = |host: &&Host| {
-            path(cluster, host).is_none() && before.iter().any(|previous| path(previous, host).is_some())
+            mount_path(cluster, host).is_none() && before.iter().any(|previous| mount_path(previous, host).is_some())
         };
         let unmounted: Vec<_> = cluster.hosts.iter().filter(loses_mount).map(|host| host.name.as_str()).collect();
         membership
@@ -152,7 +153,7 @@ impl Membership for Mounts {
         let source = |cluster: &Cluster| export::mounted_export(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
-        let has_grown = cluster.glusterfs().is_some_and(|volume| super::membership::has_grown(view, volume));
+        let has_grown = cluster.glusterfs().is_some_and(|volume| super::membership::has_outdated_labels(view, volume));
         growth::decide(view, before.as_ref(), has_grown, &mut membership);
         membership
     }
@@ -186,10 +187,10 @@ impl Monitoring for Mounts {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        if cluster.export().is_some() {
+        if cluster.external_export().is_some() {
             return capacity::disk_alerts(ID);
         }
-        let expression = format!("{} > 0", UNREACHED.name);
+        let expression = format!("{} > 0", UNREACHABLE_BRICKS.name);
         cluster
             .glusterfs()
             .map(|_| AlertRule { name: "brick-unreached", expression, hold_s: 60, critical: false })

@@ -16,7 +16,7 @@ use wire::{DirectoryFacts, FactQuery, Fault, Note, Probe, ProbeKind, Resource, U
 use super::ganesha::{self, VFS};
 use crate::component::*;
 use crate::shared::ids::{self, NFS as ID};
-use crate::shared::{agent_config, capacity, directory, images, own_unit, plain_file, probe, render, trigger};
+use crate::shared::{agent_config, capacity, directory, images, plain_file, probe, render, trigger, unit_with_file};
 
 pub struct Nfs;
 declare_component!(Nfs, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -79,7 +79,7 @@ fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
     let files = view.fact(&server.host, &files_query(server))?;
     let note = |code: &str| Note::new(code).with("path", paths(server).files().display());
     Some(if view.has_ever_started(&server.host, UNIT) {
-        if files.exists { Start::Plain } else { Start::Waits(note("nfs-data-missing")) }
+        if files.exists { Start::Plain } else { Start::Deferred(note("nfs-data-missing")) }
     } else if files.own_disk && !server.system_disk {
         Start::Refused(Note::new("nfs-on-system-disk").with("directory", &server.directory))
     } else if files.exists {
@@ -87,7 +87,10 @@ fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
     } else if has_had_files(view, server) {
         Start::Refused(note("nfs-data-not-migrated"))
     } else {
-        Start::With { flags: vec![Resource::Flag { path: CREATE_FLAG.into(), content: String::new() }], after: vec![] }
+        Start::WithFlags {
+            flags: vec![Resource::Flag { path: CREATE_FLAG.into(), content: String::new() }],
+            after: vec![],
+        }
     })
 }
 
@@ -97,7 +100,10 @@ impl Component for Nfs {
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        cluster.nfs_server().map(|server| vec![files_query(server).into(), VFS.installed().into()]).unwrap_or_default()
+        cluster
+            .nfs_server()
+            .map(|server| vec![files_query(server).into(), VFS.installed_query().into()])
+            .unwrap_or_default()
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
@@ -110,14 +116,14 @@ impl Component for Nfs {
         };
         let text = |template| render(template, values.clone());
         let restart = || trigger(UNIT, UnitEffect::Restart);
-        let mut resources = Vec::from_iter(VFS.install(at));
+        let mut resources = Vec::from_iter(VFS.package_resource(at));
         resources.extend([
             directory(CONFIGURATION_DIR, "root", "root", 0o755),
-            plain_file(CONFIGURATION, agent_config::text(&paths), restart()),
+            plain_file(CONFIGURATION, agent_config::to_json(&paths), restart()),
             plain_file(&export, text(include_str!("export.conf.j2")), trigger(UNIT, UnitEffect::Reload)),
             plain_file(GANESHA_CONFIGURATION, text(include_str!("ganesha.conf.j2")), restart()),
         ]);
-        let [unit_file, unit] = own_unit(UNIT, text(include_str!("quorate-nfs.service.j2")), UnitEffect::Restart);
+        let [unit_file, unit] = unit_with_file(UNIT, text(include_str!("quorate-nfs.service.j2")), UnitEffect::Restart);
         resources.extend([unit_file, ganesha::packaged_unit_disabled(), unit]);
         resources
     }
@@ -176,7 +182,7 @@ impl FailureModel for Nfs {
 
 impl Monitoring for Nfs {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let disk = cluster.nfs_server().map(|server| capacity::disk(ID, &server.directory));
+        let disk = cluster.nfs_server().map(|server| capacity::disk_probe(ID, &server.directory));
         std::iter::once(nfs_probe(host)).chain(disk).collect()
     }
 

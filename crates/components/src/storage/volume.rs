@@ -4,7 +4,9 @@ use minijinja::{Value, context};
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::query::{self, Query};
-use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, IMAGE_COMMAND_PREFIX, PORT, VOLUME, VOLUME_ID, name, subvolume};
+use wire::storage::{
+    CERTIFICATE, CLIENT_PROGRAM, IMAGE_COMMAND_PREFIX, PORT, VOLUME, VOLUME_ID, brick_host_name, subvolume,
+};
 use wire::{FactQuery, Note, Resource, UnitTrigger};
 
 use super::watcher;
@@ -34,7 +36,12 @@ pub(super) fn missing_prerequisite(at: HostFacts<'_>) -> Option<Note> {
 }
 
 /// Makes the units run the image's binaries if the host has none of its own. `remark` is appended to the unit files.
-pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Package], remark: &str) -> Vec<Resource> {
+pub(super) fn with_image_binaries(
+    resources: Vec<Resource>,
+    image: &Image,
+    packages: &[Package],
+    remark: &str,
+) -> Vec<Resource> {
     if !resources.contains(&Resource::package(PACKAGE.name)) {
         return resources;
     }
@@ -81,7 +88,13 @@ pub(super) fn common_resources(
 }
 
 /// Renders a volume file for a host whose certificate is in `dir`.
-pub(super) fn file(template: &str, at: HostFacts<'_>, volume: &Glusterfs, dir: &str, more: Value) -> String {
+pub(super) fn render_volume_file(
+    template: &str,
+    at: HostFacts<'_>,
+    volume: &Glusterfs,
+    dir: &str,
+    more: Value,
+) -> String {
     let family = if at.host.address.is_ipv6() { "inet6" } else { "inet" };
     let transport =
         render(include_str!("transport.vol.j2"), context! { tls => volume.tls, dir, name => CERTIFICATE, family });
@@ -93,7 +106,7 @@ pub(super) fn file(template: &str, at: HostFacts<'_>, volume: &Glusterfs, dir: &
 
 /// The purpose of a client volume file.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Client {
+pub(super) enum ClientKind {
     Files,
     /// Like `Files`, but addresses bricks by name ([`hosts_lines`]), because a mount outlives their hosts.
     Mount,
@@ -102,18 +115,18 @@ pub(super) enum Client {
     /// See [`wire::storage::JOIN`].
     Join,
     /// Connects only to the brick at this position.
-    Alone(usize),
+    SingleBrick(usize),
 }
 
-pub(super) fn client(at: HostFacts<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
+pub(super) fn client_volume_file(at: HostFacts<'_>, volume: &Glusterfs, dir: &str, kind: ClientKind) -> String {
     let brick = |(position, host): (usize, &HostName)| {
         let (host, address) = match kind {
-            Client::Mount => (None, name(position)),
+            ClientKind::Mount => (None, brick_host_name(position)),
             _ => (Some(host.as_str()), at.cluster.host(host)?.address.to_string()),
         };
         Some(context! { name => subvolume(position), host, address })
     };
-    let alone = if let Client::Alone(position) = kind { Some(position) } else { None };
+    let alone = if let ClientKind::SingleBrick(position) = kind { Some(position) } else { None };
     let replicate = |number: usize| format!("{VOLUME}-replicate-{number}");
     let set = |(number, set): (usize, &ReplicaSet)| {
         let places = number * set.bricks().count()..;
@@ -121,19 +134,19 @@ pub(super) fn client(at: HostFacts<'_>, volume: &Glusterfs, dir: &str, kind: Cli
         let bricks: Vec<_> = places.zip(set.bricks()).filter(wanted).filter_map(brick).collect();
         context! { name => replicate(number), bricks, arbiter => set.arbiter.is_some(), quorum => placement::brick_quorum(set) }
     };
-    let (heal, join) = (kind == Client::Heal, kind == Client::Join);
-    let whole = matches!(kind, Client::Files | Client::Mount);
+    let (heal, join) = (kind == ClientKind::Heal, kind == ClientKind::Join);
+    let whole = matches!(kind, ClientKind::Files | ClientKind::Mount);
     let own = volume.sets.iter().position(|set| set.bricks().any(|b| *b == at.host.name)).filter(|_| !whole);
     let wanted = |(number, _): &(usize, &ReplicaSet)| own.is_none_or(|own| own == *number);
     let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
     let top = alone.map(subvolume).or(own.map(replicate)).unwrap_or_else(|| format!("{VOLUME}-md-cache"));
     let more = context! { sets, heal, join, whole, top, alone => alone.is_some(), ping_timeout => PING_TIMEOUT_S };
-    file(include_str!("client.vol.j2"), at, volume, dir, more)
+    render_volume_file(include_str!("client.vol.j2"), at, volume, dir, more)
 }
 
 /// Lines for /etc/hosts.
 pub(super) fn hosts_lines(cluster: &Cluster, volume: &Glusterfs) -> String {
-    let line = |(place, host)| Some(format!("{} {}\n", cluster.host(host)?.address, name(place)));
+    let line = |(place, host)| Some(format!("{} {}\n", cluster.host(host)?.address, brick_host_name(place)));
     volume.bricks().enumerate().filter_map(line).collect()
 }
 

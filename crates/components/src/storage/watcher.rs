@@ -16,7 +16,7 @@ pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
     let volume = at.cluster.glusterfs();
     let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
     let arbiters = volume.iter().flat_map(|volume| &volume.sets).filter_map(|set| set.arbiter.as_ref());
-    let watch = wire::storage::Watch {
+    let watch = wire::storage::WatcherConfig {
         host: at.host.name.to_string(),
         bricks: bricks().map(HostName::to_string).collect(),
         sets: volume.filter(|volume| volume.sets.len() > 1).map(placement::replica_sets).unwrap_or_default(),
@@ -27,7 +27,7 @@ pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
     };
     // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
     let triggers = if dir == BRICK_DIR { trigger(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
-    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), triggers)
+    plain_file(&format!("{dir}/{WATCH}"), agent_config::to_json(&watch), triggers)
 }
 
 /// `part_of`: the unit that the mount watcher starts and stops with.

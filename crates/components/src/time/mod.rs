@@ -24,7 +24,7 @@ const PORT: u16 = 123;
 const DIRECTORY: &str = "/etc/chrony";
 const ACCOUNT: &str = "_chrony";
 /// The secret with which the hosts authenticate NTP packets.
-const KEY: &str = "time/key";
+const NTP_KEY_SECRET: &str = "time/key";
 /// The stratum of a source that follows no server. Servers at or above it are ignored, and local servers often use 10.
 const ORPHAN_STRATUM: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
@@ -57,7 +57,7 @@ fn is_container(at: HostFacts<'_>) -> bool {
     at.fact(&container_query()) == Some(&true)
 }
 
-fn conflicting_packages() -> Query<Versions> {
+fn conflicting_packages_query() -> Query<Versions> {
     query::packages(CONFLICTING_PACKAGES.map(str::to_owned).into())
 }
 
@@ -100,7 +100,7 @@ impl Component for Time {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![container_query().into(), conflicting_packages().into()]
+        vec![container_query().into(), conflicting_packages_query().into()]
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
@@ -122,10 +122,10 @@ impl Component for Time {
             path("quorate.keys"),
             ACCOUNT,
             0o640,
-            KEY,
+            NTP_KEY_SECRET,
             vec![
                 SecretPiece::Text("1 SHA256 ASCII:".to_owned()),
-                SecretPiece::Secret(KEY.to_owned(), Escape::None),
+                SecretPiece::Secret(NTP_KEY_SECRET.to_owned(), Escape::None),
                 SecretPiece::Text("\n".to_owned()),
             ],
             restart(),
@@ -158,7 +158,7 @@ impl Component for Time {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        cluster.time.iter().map(|_| KEY).collect()
+        cluster.time.iter().map(|_| NTP_KEY_SECRET).collect()
     }
 }
 
@@ -175,7 +175,7 @@ impl Preflight for Time {
         replaced
             .into_iter()
             .chain(shared_clock)
-            .map(|(severity, note)| Finding { severity, note, of_cluster: false })
+            .map(|(severity, note)| Finding { severity, note, is_cluster_wide: false })
             .collect()
     }
 }
@@ -187,7 +187,7 @@ impl Membership for Time {
                 Some(engines) => matches!(engines, Engines::Image { .. }),
                 None => images::uses_image(&view.facts.get(&host.name)?.owned),
             };
-            let installed = view.fact(&host.name, &conflicting_packages())?;
+            let installed = view.fact(&host.name, &conflicting_packages_query())?;
             let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
             Some(Start::Refused(note.with("lines", "apt-get install chrony")))
         };
@@ -196,7 +196,7 @@ impl Membership for Time {
         let start = |host: &Host| {
             let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
             let after = sources.filter(|_| !is_source(view.cluster, host)).collect();
-            (host.name.clone(), refused(host).unwrap_or(Start::With { flags: vec![], after }))
+            (host.name.clone(), refused(host).unwrap_or(Start::WithFlags { flags: vec![], after }))
         };
         MembershipPlan {
             starts: self.hosts(view.cluster).into_iter().map(start).collect(),

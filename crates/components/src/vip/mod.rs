@@ -15,7 +15,7 @@ use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitE
 use crate::component::*;
 use crate::database::mode;
 use crate::lvs;
-use crate::reach::{Published, published};
+use crate::reach::{PublishedPort, published};
 use crate::shared::addresses::candidates;
 use crate::shared::ids::{self, ENDPOINT, VIP as ID};
 use crate::shared::links::with_links;
@@ -26,10 +26,10 @@ declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monito
 
 pub const UNIT: &str = crate::shared::units::KEEPALIVED;
 pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";
-pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
+pub const CONFIGURATION: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
-fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
+fn backend_component(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, catalog.endpoint_capability(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => ids::LISTENERS,
         _ if endpoint.pair => ids::BOOTSTRAP,
@@ -44,7 +44,7 @@ fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static
 
 /// The agent's health check for an endpoint. HAProxy and MaxScale share one.
 fn health_check(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
-    match service(catalog, cluster, endpoint) {
+    match backend_component(catalog, cluster, endpoint) {
         ids::MAXSCALE => ids::BALANCER,
         other => other,
     }
@@ -95,17 +95,19 @@ fn unit_probes() -> Vec<Probe> {
 
 /// Whether keepalived's configuration still names the interfaces that have the host's addresses.
 fn interface_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
-    let own: BTreeSet<_> =
-        candidate_vips(cluster, host).iter().map(|(_, vip)| cluster.address_alongside(host, vip.address)).collect();
+    let own: BTreeSet<_> = candidate_vips(cluster, host)
+        .iter()
+        .map(|(_, vip)| cluster.address_on_vip_interface(host, vip.address))
+        .collect();
     let interface_probe = |address: IpAddr| {
         let name = if address == host.address { "interface".to_owned() } else { format!("interface-{address}") };
-        probe(ID, &name, ProbeKind::Interface { address, named_in: SETTINGS.into() })
+        probe(ID, &name, ProbeKind::Interface { address, named_in: CONFIGURATION.into() })
     };
     own.into_iter().map(interface_probe).collect()
 }
 
 /// The ports on which peers probe a candidate. A director serves no ports at its own address.
-fn ports(endpoint: &Endpoint) -> &[u16] {
+fn probed_ports(endpoint: &Endpoint) -> &[u16] {
     if endpoint.lvs.is_some() { &[AGENT_PORT] } else { &endpoint.ports }
 }
 
@@ -129,9 +131,9 @@ const DESCRIPTOR: Descriptor = Descriptor {
     engine: Some(Engine {
         package: "keepalived",
         oldest: (2, 0),
-        run: &[(2, 2), (2, 3)],
-        steps: UpgradePath::Any,
-        noted: &[],
+        tested: &[(2, 2), (2, 3)],
+        upgrade_path: UpgradePath::Any,
+        version_files: &[],
     }),
     packages: &[Package {
         units: &[UNIT],
@@ -155,11 +157,11 @@ impl Component for Vip {
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
         // The agent has no health check for the platform's own servers yet, and an address must not stay on a dead one.
-        let has_health_check = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
+        let has_health_check = |e: &Endpoint| backend_component(self.0, cluster, e) != ids::PLATFORM;
         if candidate_vips(cluster, host).iter().all(|(e, _)| has_health_check(e)) {
-            Deployable::Now
+            Deployable::Supported
         } else {
-            Deployable::Later
+            Deployable::NotYetSupported
         }
     }
 
@@ -180,12 +182,12 @@ impl Component for Vip {
                     .iter()
                     .filter(|c| **c != at.host.name)
                     .filter_map(|c| at.cluster.host(c))
-                    .map(|h| at.cluster.address_alongside(h, vip.address).to_string())
+                    .map(|h| at.cluster.address_on_vip_interface(h, vip.address).to_string())
                     .collect();
                 context! {
                     name => endpoint.tag(), vrid => vip.vrid, priority => 200 - position.min(150),
                     address => host_prefix(vip.address), peers, choice => election_name(endpoint),
-                    interface => interface_for(vip), own => at.cluster.address_alongside(at.host, vip.address).to_string(),
+                    interface => interface_for(vip), own => at.cluster.address_on_vip_interface(at.host, vip.address).to_string(),
                 }
             })
             .collect();
@@ -197,7 +199,7 @@ impl Component for Vip {
         vec![
             Resource::package("keepalived"),
             plain_file(
-                SETTINGS,
+                CONFIGURATION,
                 render(
                     include_str!("keepalived.conf.j2"),
                     context! {
@@ -253,7 +255,7 @@ impl FailureModel for Vip {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         managed_vips(cluster)
             .map(|(endpoint, vip)| {
-                let service = service(self.0, cluster, endpoint);
+                let service = backend_component(self.0, cluster, endpoint);
                 // The agent is not required: keepalived's check script probes directly if the agent does not answer.
                 let holder =
                     |c| with_links(Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]), cluster, c, &[vip.address]);
@@ -299,7 +301,7 @@ impl Monitoring for Vip {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Reported by the agents of the hosts that do not hold the address. Without such hosts, there is no outside
         // view.
-        let is_unreachable = |p: &Published<'_>| {
+        let is_unreachable = |p: &PublishedPort<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
         // The platform's ports are closed until it is installed. Its own alerts account for that, but this one cannot.
@@ -324,7 +326,7 @@ impl Monitoring for Vip {
             verdict: health_check(self.0, cluster, endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
-            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
+            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), probed_ports(endpoint)),
         };
         managed_vips(cluster).filter(|(e, _)| !e.former).map(election).collect()
     }

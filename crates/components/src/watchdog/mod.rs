@@ -16,7 +16,7 @@ use crate::registry::pair;
 use crate::shared::ids::WATCHDOG as ID;
 use crate::shared::memo::runs_on;
 use crate::shared::placement::named_hosts;
-use crate::shared::{agent_config, ids, links, own_unit, plain_file, render, units};
+use crate::shared::{agent_config, ids, links, plain_file, render, unit_with_file, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
@@ -79,8 +79,8 @@ pub(crate) fn restart_trigger() -> UnitTrigger {
 /// Deployed in the agent's steps, which install the binary that both run.
 pub(crate) fn desired(config: &Config) -> Vec<Resource> {
     let unit = render(include_str!("quorate-watchdog.service.j2"), context! { program => wire::PROGRAM });
-    let mut resources = vec![plain_file(CONFIGURATION, agent_config::text(config), vec![])];
-    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+    let mut resources = vec![plain_file(CONFIGURATION, agent_config::to_json(config), vec![])];
+    resources.extend(unit_with_file(UNIT, unit, UnitEffect::Restart));
     resources
 }
 

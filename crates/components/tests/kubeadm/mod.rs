@@ -2,7 +2,7 @@
 
 use components::{ClusterFacts, HostFacts};
 use serde_json::{Value, json};
-use wire::kubernetes::Work;
+use wire::kubernetes::NodeOperation;
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const EXAMPLE: &str = include_str!("../../../model/tests/fixtures/kubernetes-packages.yaml");
@@ -51,9 +51,9 @@ fn documents(keys: &str) -> Vec<Value> {
         Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
     let kubelet = components::by_id("kubelet").unwrap().desired(HostFacts { cluster: &cluster, host, facts: &bare });
     let view = ClusterFacts { cluster: &cluster, facts: &[(host.name.clone(), bare)].into(), recover_with: None };
-    let actions = components::by_id("kubernetes").unwrap().membership().plan(view).then.into_values().flatten();
+    let actions = components::by_id("kubernetes").unwrap().membership().plan(view).after_start.into_values().flatten();
     let text = |resource| match resource {
-        Resource::Kubernetes(Work::Master { master, .. }) => Some(master.kubeadm),
+        Resource::Kubernetes(NodeOperation::Master { master, .. }) => Some(master.kubeadm),
         Resource::File { path, content, .. } if path.ends_with("kubelet.yaml") => Some(content),
         _ => None,
     };

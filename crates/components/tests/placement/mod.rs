@@ -41,7 +41,7 @@ fn lines(placement: &Placement) -> Vec<String> {
 }
 
 /// Whether stopping is refused, and the notes.
-fn stop(placement: &Placement, hosts: &[&str], in_maintenance: &[&str]) -> (bool, Vec<String>) {
+fn stop_impact(placement: &Placement, hosts: &[&str], in_maintenance: &[&str]) -> (bool, Vec<String>) {
     let impact = placement.impact(&names(hosts), &names(in_maintenance));
     let notes = impact.notes.iter().map(|note| note.to_string().replace("placement-stop-", ""));
     (impact.refusal.is_some(), notes.collect())
@@ -97,7 +97,7 @@ fn captured_api_objects_reveal_each_kind_of_node_dependency() {
             "together 0 Interrupted [node3] [colocated]",
         ]
     );
-    let (is_refused, notes) = stop(&placement, &["node3"], &[]);
+    let (is_refused, notes) = stop_impact(&placement, &["node3"], &[]);
     assert!(!is_refused, "a user's workloads block nothing");
     assert_eq!(
         notes,
@@ -107,7 +107,7 @@ fn captured_api_objects_reveal_each_kind_of_node_dependency() {
             "interrupted workloads=placement/together",
         ]
     );
-    assert_eq!(stop(&placement, &["node1"], &[]), (false, vec![]));
+    assert_eq!(stop_impact(&placement, &["node1"], &[]), (false, vec![]));
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn four_minio_members_on_three_hosts_tolerate_no_failure() {
             "default-etcd 1 QuorumLost [] [etcd]",
         ]
     );
-    let is_refused = |hosts: &[&str], others: &[&str]| stop(&placement, hosts, others).0;
+    let is_refused = |hosts: &[&str], others: &[&str]| stop_impact(&placement, hosts, others).0;
     assert!(is_refused(&["node1"], &[]) && !is_refused(&["node2"], &[]) && !is_refused(&["node3"], &[]));
     assert!(is_refused(&["node2", "node3"], &[]) && is_refused(&["node2"], &["node3"]));
 
@@ -139,7 +139,7 @@ fn four_minio_members_on_three_hosts_tolerate_no_failure() {
 fn pods_on_unreachable_hosts_do_not_count_towards_the_protected_read_quorum() {
     let placement = assess(CLOUDPODS, &cloudpods(), &["node1"]);
     assert_eq!(placement.lost_quorums().unwrap().args["workloads"], "onecloud-minio/minio");
-    let (is_refused, notes) = stop(&placement, &["node3"], &[]);
+    let (is_refused, notes) = stop_impact(&placement, &["node3"], &[]);
     assert!(
         is_refused && notes[0] == "quorum members=4 needs=3 remaining=1 workload=onecloud-minio/minio",
         "{notes:?}"
@@ -246,6 +246,6 @@ fn pod_disruption_budgets_and_annotations_define_quorums() {
             pod
         });
         let placement = assess(RAINBOND, &on_three_nodes([budget].into_iter().chain(pods)), &[]);
-        assert_eq!((lines(&placement)[0].as_str(), stop(&placement, &["node1"], &[]).0), (expected, is_refused));
+        assert_eq!((lines(&placement)[0].as_str(), stop_impact(&placement, &["node1"], &[]).0), (expected, is_refused));
     }
 }

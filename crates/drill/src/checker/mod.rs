@@ -15,11 +15,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::history::{FinalState, History, Value};
 
-pub use overlap::{HANDOVER, Overlap};
+pub use overlap::{MIN_FAILBACK_US, Overlap};
 pub use reads::ReadAnomaly;
-pub use service::{Gap, Lag, Service, Tally, tally};
-pub use spread::{Spread, percentile};
-pub use writes::{Lost, Repeated, UnexpectedValue, UnknownWrites};
+pub use service::{Availability, Gap, Lag, Tally, tally};
+pub use spread::{RoundStats, percentile};
+pub use writes::{DuplicateValue, LostWrite, UnexpectedValue, UnknownWrites};
 
 /// The capability whose workload is a single register that stores only the latest value. [`register`] checks it.
 const REGISTER_CAPABILITY: Capability = Capability::Platform;
@@ -29,12 +29,12 @@ const REGISTER_CAPABILITY: Capability = Capability::Platform;
 #[serde(rename_all = "camelCase")]
 pub struct Findings {
     /// Acknowledged writes that are missing from at least one copy at the end.
-    pub lost: Vec<Lost>,
+    pub lost: Vec<LostWrite>,
     /// Stored values that were never sent, or whose write was refused.
     #[serde(rename = "strangers")]
     pub unexpected: Vec<UnexpectedValue>,
     /// Values that were sent once and stored more than once.
-    pub repeated: Vec<Repeated>,
+    pub repeated: Vec<DuplicateValue>,
     /// The final state of writes with an unknown outcome.
     #[serde(rename = "guesses")]
     pub unknown_writes: Vec<UnknownWrites>,
@@ -47,7 +47,7 @@ pub struct Findings {
     /// Hosts that acknowledged database writes concurrently.
     pub overlaps: Vec<Overlap>,
     /// Availability for each kind of client.
-    pub services: Vec<Service>,
+    pub services: Vec<Availability>,
     /// Clients that fell behind their schedule, which makes their gaps less precise.
     pub lags: Vec<Lag>,
     /// Data that was not read back, and so is unverified.
@@ -66,7 +66,7 @@ pub struct Unread {
 /// A kind of consistency anomaly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Contradiction {
+pub enum AnomalyKind {
     Lost,
     #[serde(rename = "stranger")]
     Unexpected,
@@ -80,7 +80,7 @@ pub enum Contradiction {
 /// Checks a history, and compares it with `final_state`. Without that, as while the workload is running, lost,
 /// duplicate and unexpected writes are not checked.
 pub fn check(history: &History, final_state: Option<&FinalState>) -> Findings {
-    let mut findings = Findings { overlaps: overlap::find(history, HANDOVER), ..Findings::default() };
+    let mut findings = Findings { overlaps: overlap::find(history, MIN_FAILBACK_US), ..Findings::default() };
     let write_index = writes::WriteIndex::new(history);
     if let Some(final_state) = final_state {
         write_index.compare(final_state, &mut findings);
@@ -93,15 +93,15 @@ pub fn check(history: &History, final_state: Option<&FinalState>) -> Findings {
 }
 
 impl Findings {
-    pub fn faults(&self) -> Vec<Contradiction> {
+    pub fn anomaly_kinds(&self) -> Vec<AnomalyKind> {
         [
-            (Contradiction::Lost, self.lost.is_empty()),
-            (Contradiction::Unexpected, self.unexpected.is_empty()),
-            (Contradiction::Repeated, self.repeated.is_empty()),
-            (Contradiction::WentBack, self.went_back.is_empty()),
-            (Contradiction::Stale, self.stale.is_empty()),
-            (Contradiction::Phantom, self.phantoms.is_empty()),
-            (Contradiction::TwoWriters, self.overlaps.is_empty()),
+            (AnomalyKind::Lost, self.lost.is_empty()),
+            (AnomalyKind::Unexpected, self.unexpected.is_empty()),
+            (AnomalyKind::Repeated, self.repeated.is_empty()),
+            (AnomalyKind::WentBack, self.went_back.is_empty()),
+            (AnomalyKind::Stale, self.stale.is_empty()),
+            (AnomalyKind::Phantom, self.phantoms.is_empty()),
+            (AnomalyKind::TwoWriters, self.overlaps.is_empty()),
         ]
         .into_iter()
         .filter_map(|(kind, none)| (!none).then_some(kind))
@@ -109,8 +109,8 @@ impl Findings {
     }
 
     /// The statistics of the clients that measure the capability's availability.
-    pub fn service(&self, capability: Capability) -> Option<&Service> {
-        let kind = crate::history::Kind::of(capability);
+    pub fn availability_of(&self, capability: Capability) -> Option<&Availability> {
+        let kind = crate::history::ClientKind::for_capability(capability);
         self.services.iter().find(|s| s.capability == capability && s.kind == kind)
     }
 }

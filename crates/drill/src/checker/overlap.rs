@@ -14,7 +14,7 @@ use crate::history::{History, Operation};
 
 /// The minimum duration of a failover and failback, in microseconds. The agents take seconds to move the writer role,
 /// and the workload writes every few milliseconds.
-pub const HANDOVER: u64 = 1_000_000;
+pub const MIN_FAILBACK_US: u64 = 1_000_000;
 
 /// Two hosts that both acknowledged writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,12 +30,12 @@ pub struct Overlap {
 
 pub(super) fn find(history: &History, min_failback_us: u64) -> Vec<Overlap> {
     let mut hosts: BTreeMap<&str, Vec<&Operation>> = BTreeMap::new();
-    for (_, write) in history.of(Capability::Database).filter(|(_, o)| o.written().is_some()) {
-        if let Some(host) = write.by() {
+    for (_, write) in history.operations_of(Capability::Database).filter(|(_, o)| o.written_value().is_some()) {
+        if let Some(host) = write.acknowledged_by() {
             hosts.entry(host).or_default().push(write);
         }
     }
-    let times: Vec<_> = hosts.iter().map(|(host, writes)| (*host, Times::new(writes))).collect();
+    let times: Vec<_> = hosts.iter().map(|(host, writes)| (*host, WriteTimes::new(writes))).collect();
 
     let mut found: BTreeMap<(&str, &str), Overlap> = BTreeMap::new();
     for (host, writes) in &hosts {
@@ -58,12 +58,12 @@ pub(super) fn find(history: &History, min_failback_us: u64) -> Vec<Overlap> {
 }
 
 /// The start and end times of a host's acknowledged writes, each sorted.
-struct Times {
+struct WriteTimes {
     sent: Vec<u64>,
     ended: Vec<u64>,
 }
 
-impl Times {
+impl WriteTimes {
     fn new(writes: &[&Operation]) -> Self {
         let mut times =
             Self { sent: writes.iter().map(|w| w.sent).collect(), ended: writes.iter().map(|w| w.ended).collect() };

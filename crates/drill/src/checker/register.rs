@@ -2,20 +2,21 @@
 //! reads that follow it.
 
 use super::writes::WriteIndex;
-use super::{Findings, Lost, REGISTER_CAPABILITY, ReadAnomaly, Unread, highest};
-use crate::history::{Act, History, Outcome, Value};
+use super::{Findings, LostWrite, REGISTER_CAPABILITY, ReadAnomaly, Unread, highest};
+use crate::history::{History, OperationKind, Outcome, Value};
 
 /// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
 /// One thread writes and reads, so the operations do not overlap.
 pub(super) fn check(history: &History, write_index: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
-    let mut operations: Vec<_> = history.of(REGISTER_CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
+    let mut operations: Vec<_> =
+        history.operations_of(REGISTER_CAPABILITY).map(|(_, it)| it).filter(|it| it.succeeded()).collect();
     operations.sort_by_key(|it| it.sent);
-    let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();
+    let groups: Vec<_> = operations.chunk_by(|_, next| next.written_value().is_none()).collect();
     for (index, group) in groups.iter().enumerate() {
-        let Some((write, value)) = group.first().and_then(|it| Some((*it, it.written()?))) else { continue };
+        let Some((write, value)) = group.first().and_then(|it| Some((*it, it.written_value()?))) else { continue };
         let (mut misses, mut last_missed) = (Vec::new(), None);
         for read in group.iter() {
-            let Act::Highest { saw, .. } = &read.act else { continue };
+            let OperationKind::Highest { saw, .. } = &read.act else { continue };
             let saw = highest(saw, value.writer);
             let anomaly = |value| ReadAnomaly {
                 capability: REGISTER_CAPABILITY,
@@ -39,7 +40,13 @@ pub(super) fn check(history: &History, write_index: &WriteIndex<'_>, has_ended: 
         match last_missed {
             Some(true) if is_complete => {
                 let (acknowledged, missing_in) = (write.ended, vec![None]);
-                findings.lost.push(Lost { capability: REGISTER_CAPABILITY, value, acknowledged, by: None, missing_in });
+                findings.lost.push(LostWrite {
+                    capability: REGISTER_CAPABILITY,
+                    value,
+                    acknowledged,
+                    by: None,
+                    missing_in,
+                });
             }
             None if is_complete => {
                 let reason = format!("value {} was not read back", value.sequence);

@@ -16,14 +16,14 @@ use components::Capability;
 use serde::{Deserialize, Serialize};
 
 use super::percentile;
-use crate::history::{Client, History, Kind, Operation, Outcome};
+use crate::history::{Client, ClientKind, History, Operation, Outcome};
 
 /// The availability of a capability's stable endpoint for one kind of client. Times are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Service {
+pub struct Availability {
     pub capability: Capability,
-    pub kind: Kind,
+    pub kind: ClientKind,
     pub good: usize,
     pub failed: usize,
     /// The intended sampling interval. Shorter outages may be missed.
@@ -69,7 +69,7 @@ pub struct Lag {
     pub unsent: usize,
 }
 
-impl Service {
+impl Availability {
     /// The longest gap.
     pub fn longest(&self) -> Option<&Gap> {
         self.gaps.iter().max_by_key(|g| g.observed)
@@ -98,8 +98,8 @@ pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -
     let (good, mut failed): (Vec<_>, Vec<_>) = history
         .availability_probes(capability)
         .filter(|o| (from..until).contains(&o.sent))
-        .filter(|o| o.failed() || (o.good() && o.ended < until))
-        .partition(|o| o.good());
+        .filter(|o| o.failed() || (o.succeeded() && o.ended < until))
+        .partition(|o| o.succeeded());
     failed.retain(|o| o.ended < until || good.is_empty());
     failed.sort_by_key(|o| o.sent);
     let (mut failures, mut failure_end) = (0, None);
@@ -112,7 +112,7 @@ pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -
     Tally { good: good.len(), failed: failures }
 }
 
-pub(super) fn measure_all(history: &History) -> Vec<Service> {
+pub(super) fn measure_all(history: &History) -> Vec<Availability> {
     let mut kinds: Vec<_> =
         history.clients.iter().filter(|c| c.member.is_none()).map(|c| (c.capability, c.kind)).collect();
     kinds.sort_unstable();
@@ -120,14 +120,17 @@ pub(super) fn measure_all(history: &History) -> Vec<Service> {
     kinds.into_iter().map(|(capability, kind)| measure(history, capability, kind)).collect()
 }
 
-fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
+fn measure(history: &History, capability: Capability, kind: ClientKind) -> Availability {
     let belongs = |c: &Client| c.capability == capability && c.kind == kind && c.member.is_none();
-    let mut operations: Vec<&Operation> =
-        history.of(capability).filter(|(c, o)| belongs(c) && o.outcome != Outcome::Unsent).map(|(_, o)| o).collect();
+    let mut operations: Vec<&Operation> = history
+        .operations_of(capability)
+        .filter(|(c, o)| belongs(c) && o.outcome != Outcome::Unsent)
+        .map(|(_, o)| o)
+        .collect();
     operations.sort_by_key(|o| (o.sent, o.ended));
 
     let clients = || history.clients.iter().filter(|c| belongs(c));
-    let good: Vec<&Operation> = operations.iter().copied().filter(|o| o.good()).collect();
+    let good: Vec<&Operation> = operations.iter().copied().filter(|o| o.succeeded()).collect();
     let latencies: Vec<u64> = good.iter().map(|o| o.ended.saturating_sub(o.sent)).collect();
     // Exclude operations that waited for an outage to end.
     let first_failed = operations.iter().find(|o| o.failed()).map_or(u64::MAX, |o| o.sent);
@@ -145,7 +148,7 @@ fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
         .filter(|g| g.end.is_none())
         .map(|_| history.ended.saturating_sub(ends.last().copied().unwrap_or(0)))
         .max();
-    Service {
+    Availability {
         capability,
         kind,
         good: good.len(),
@@ -166,7 +169,7 @@ fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
     let mut next_good = vec![None; operations.len() + 1];
     for (index, operation) in operations.iter().enumerate().rev() {
         let later: Option<u64> = next_good[index + 1];
-        let own = operation.good().then_some(operation.ended);
+        let own = operation.succeeded().then_some(operation.ended);
         next_good[index] = own.into_iter().chain(later).min();
     }
     let mut gaps: Vec<Gap> = Vec::new();

@@ -4,13 +4,13 @@ use serde::{Deserialize, Serialize};
 
 /// The median and maximum of several rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Spread {
+pub struct RoundStats {
     pub p50: u64,
     pub max: u64,
     pub rounds: usize,
 }
 
-impl Spread {
+impl RoundStats {
     /// `None` without rounds.
     pub fn of(rounds: &[u64]) -> Option<Self> {
         Some(Self { p50: percentile(rounds, 50)?, max: percentile(rounds, 100)?, rounds: rounds.len() })

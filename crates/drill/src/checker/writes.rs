@@ -11,7 +11,7 @@ use crate::history::{DataCopy, FinalState, History, Operation, Outcome, Value};
 /// An acknowledged write that is missing from the final state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Lost {
+pub struct LostWrite {
     pub capability: Capability,
     pub value: Value,
     /// When the client received the acknowledgement.
@@ -33,7 +33,7 @@ pub struct UnexpectedValue {
 
 /// A value that is stored more than once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Repeated {
+pub struct DuplicateValue {
     pub capability: Capability,
     pub value: Value,
     pub times: u64,
@@ -57,7 +57,7 @@ pub(super) struct WriteIndex<'h> {
 impl<'h> WriteIndex<'h> {
     pub fn new(history: &'h History) -> Self {
         let sent = history.operations.iter().filter(|o| o.outcome != Outcome::Unsent);
-        Self { history, writes: sent.filter_map(|o| o.written().map(|v| (v, o))).collect() }
+        Self { history, writes: sent.filter_map(|o| o.written_value().map(|v| (v, o))).collect() }
     }
 
     /// The write of a value, if it was sent.
@@ -68,7 +68,7 @@ impl<'h> WriteIndex<'h> {
     /// Acknowledged writes of one writer.
     pub fn acknowledged(&self, writer: u16) -> impl Iterator<Item = (Value, &'h Operation)> {
         let all = Value { writer, sequence: 0 }..=Value { writer, sequence: u64::MAX };
-        self.writes.range(all).map(|(v, o)| (*v, *o)).filter(|(_, o)| o.good())
+        self.writes.range(all).map(|(v, o)| (*v, *o)).filter(|(_, o)| o.succeeded())
     }
 
     pub fn compare(&self, final_state: &FinalState, findings: &mut Findings) {
@@ -108,7 +108,7 @@ impl<'h> WriteIndex<'h> {
                     let missing_in: Vec<_> = missing_copies().map(|c| c.host.map(str::to_owned)).collect();
                     if !missing_in.is_empty() {
                         let (value, acknowledged, by) = (*value, write.ended, by.clone());
-                        findings.lost.push(Lost { capability, value, acknowledged, by, missing_in });
+                        findings.lost.push(LostWrite { capability, value, acknowledged, by, missing_in });
                     }
                 }
                 Outcome::Unknown(_) if missing_copies().count() < copies.len() => unknown.written += 1,
@@ -130,7 +130,7 @@ impl<'h> WriteIndex<'h> {
                 findings.unexpected.push(UnexpectedValue { capability, value, refused });
             }
             if times > 1 {
-                findings.repeated.push(Repeated { capability, value, times });
+                findings.repeated.push(DuplicateValue { capability, value, times });
             }
         }
     }

@@ -13,7 +13,7 @@ use tokio::runtime::Handle;
 use wire::{Probe, ProbeKind};
 
 use super::observe::TrialTimes;
-use crate::prediction::Holding;
+use crate::prediction::AddressHolders;
 use crate::verdict::HolderObservation;
 
 const INTERVAL: Duration = Duration::from_millis(150);
@@ -24,14 +24,14 @@ const TIMEOUT: Duration = Duration::from_millis(400);
 #[derive(Clone, Debug)]
 struct Sample {
     at: u64,
-    holders: Holding,
+    holders: AddressHolders,
 }
 
 pub(super) struct HolderSampler {
     samples: Arc<Mutex<Vec<Sample>>>,
     task: tokio::task::JoinHandle<()>,
-    begun: Instant,
-    zero: u64,
+    started: Instant,
+    clock_offset: u64,
 }
 
 pub(super) struct Samples(Vec<Sample>);
@@ -55,12 +55,12 @@ impl HolderSampler {
                 tokio::time::sleep(INTERVAL).await;
             }
         });
-        Self { samples, task, begun, zero: now }
+        Self { samples, task, started: begun, clock_offset: now }
     }
 
     /// Takes one sample over other connections, such as those to a host that has returned.
     pub fn sample_once(&self, runtime: &Handle, cluster: &Cluster, fleet: &Fleet) {
-        let taken = runtime.block_on(sample(&fleet.links, &probes(cluster), self.zero, self.begun));
+        let taken = runtime.block_on(sample(&fleet.links, &probes(cluster), self.clock_offset, self.started));
         self.samples.lock().unwrap_or_else(PoisonError::into_inner).push(taken);
     }
 
@@ -73,17 +73,17 @@ impl HolderSampler {
 
 impl Samples {
     pub fn observation(&self, times: &TrialTimes) -> HolderObservation {
-        let during_fault = |s: &Sample| s.at >= times.injected && s.at < times.undone;
+        let during_fault = |s: &Sample| s.at >= times.injected && s.at < times.reverted;
         HolderObservation {
             samples: self.0.len() as u64,
             two_ms: self.longest_overlap_ms(|s| !during_fault(s)),
             two_apart_ms: self.longest_overlap_ms(during_fault),
-            at_fault: self.before(times.injected),
+            at_fault: self.holders_before(times.injected),
         }
     }
 
     /// The last known holders of each address before `at`.
-    fn before(&self, at: u64) -> Holding {
+    fn holders_before(&self, at: u64) -> AddressHolders {
         self.0.iter().filter(|s| s.at < at).flat_map(|s| s.holders.clone()).collect()
     }
 
@@ -133,7 +133,7 @@ async fn sample(
         Some(runner::connection::call::probe(probes))
     })
     .await;
-    let mut holders = Holding::new();
+    let mut holders = AddressHolders::new();
     for (host, answer) in answers {
         let Ok(reports) = answer else { continue };
         for report in reports.iter().filter(|r| r.holds_vip()) {
@@ -152,7 +152,7 @@ mod tests {
 
     const A: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 1));
     const B: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 2));
-    const SPAN: TrialTimes = TrialTimes { injected: 1_000_000, window_start: 1_500_000, undone: 2_000_000 };
+    const TIMES: TrialTimes = TrialTimes { injected: 1_000_000, window_start: 1_500_000, reverted: 2_000_000 };
 
     fn host(number: usize) -> HostName {
         format!("node{number}").as_str().into()
@@ -168,53 +168,53 @@ mod tests {
     }
 
     /// Milliseconds with two holders: outside the fault, and during it.
-    fn two(samples: &[(u64, &[(IpAddr, usize)])]) -> (u64, u64) {
-        let seen = sampled(samples).observation(&SPAN);
+    fn overlap_ms(samples: &[(u64, &[(IpAddr, usize)])]) -> (u64, u64) {
+        let seen = sampled(samples).observation(&TIMES);
         assert_eq!(seen.samples, samples.len() as u64);
         (seen.two_ms, seen.two_apart_ms)
     }
 
     #[test]
     fn one_holder_at_a_time_is_no_overlap() {
-        assert_eq!(two(&[]), (0, 0));
-        assert_eq!(two(&[(0, &[(A, 1), (B, 1)]), (150, &[]), (300, &[(A, 1)])]), (0, 0));
+        assert_eq!(overlap_ms(&[]), (0, 0));
+        assert_eq!(overlap_ms(&[(0, &[(A, 1), (B, 1)]), (150, &[]), (300, &[(A, 1)])]), (0, 0));
     }
 
     #[test]
     fn a_single_sample_with_two_holders_is_no_overlap() {
-        assert_eq!(two(&[(0, &[(A, 1)]), (150, &[(A, 2)]), (300, &[(A, 1)])]), (0, 0));
+        assert_eq!(overlap_ms(&[(0, &[(A, 1)]), (150, &[(A, 2)]), (300, &[(A, 1)])]), (0, 0));
     }
 
     #[test]
     fn an_overlap_lasts_from_the_first_to_the_last_sample_with_two_holders() {
-        assert_eq!(two(&[(0, &[(A, 2)]), (150, &[(A, 2)]), (310, &[(A, 3)]), (450, &[(A, 1)])]), (310, 0));
+        assert_eq!(overlap_ms(&[(0, &[(A, 2)]), (150, &[(A, 2)]), (310, &[(A, 3)]), (450, &[(A, 1)])]), (310, 0));
     }
 
     #[test]
     fn an_interrupted_overlap_is_measured_again_from_zero() {
         for between in [&[(A, 1)][..], &[]] {
-            assert_eq!(two(&[(0, &[(A, 2)]), (150, between), (300, &[(A, 2)]), (400, &[(A, 2)])]), (100, 0));
+            assert_eq!(overlap_ms(&[(0, &[(A, 2)]), (150, between), (300, &[(A, 2)]), (400, &[(A, 2)])]), (100, 0));
         }
     }
 
     #[test]
     fn overlaps_are_measured_per_address() {
-        assert_eq!(two(&[(0, &[(A, 2)]), (150, &[(B, 2)]), (300, &[(A, 2)])]), (0, 0));
-        assert_eq!(two(&[(0, &[(A, 2), (B, 2)]), (150, &[(A, 2), (B, 1)]), (300, &[(A, 2)])]), (300, 0));
+        assert_eq!(overlap_ms(&[(0, &[(A, 2)]), (150, &[(B, 2)]), (300, &[(A, 2)])]), (0, 0));
+        assert_eq!(overlap_ms(&[(0, &[(A, 2), (B, 2)]), (150, &[(A, 2), (B, 1)]), (300, &[(A, 2)])]), (300, 0));
     }
 
     #[test]
     fn holders_at_the_fault_are_the_last_ones_sampled_before_it() {
         let seen = sampled(&[(800, &[(A, 1), (B, 1)]), (900, &[(A, 1)]), (1000, &[(A, 2)]), (1100, &[(B, 2)])]);
         let one = std::collections::BTreeSet::from([host(0)]);
-        assert_eq!(seen.observation(&SPAN).at_fault, [(A, one.clone()), (B, one)].into());
+        assert_eq!(seen.observation(&TIMES).at_fault, [(A, one.clone()), (B, one)].into());
     }
 
     #[test]
     fn overlaps_during_the_fault_are_measured_separately() {
         let both: &[(IpAddr, usize)] = &[(A, 2)];
-        assert_eq!(two(&[(1000, both), (1400, both), (1999, both)]), (0, 999));
-        assert_eq!(two(&[(900, both), (999, both), (1000, both), (2000, both), (2300, both)]), (300, 0));
-        assert_eq!(two(&[(1100, both), (1900, both), (2000, both), (2150, both), (2300, both)]), (300, 800));
+        assert_eq!(overlap_ms(&[(1000, both), (1400, both), (1999, both)]), (0, 999));
+        assert_eq!(overlap_ms(&[(900, both), (999, both), (1000, both), (2000, both), (2300, both)]), (300, 0));
+        assert_eq!(overlap_ms(&[(1100, both), (1900, both), (2000, both), (2150, both), (2300, both)]), (300, 800));
     }
 }

@@ -18,8 +18,8 @@ pub(super) struct ActiveFaults {
     /// Test hosts that are powered off or paused.
     halted: Vec<LabFault>,
     /// A partition that the lab applies from outside the test hosts.
-    cut: Option<LabFault>,
-    supervisors: Vec<CancelUndo>,
+    partition: Option<LabFault>,
+    undo_cancellers: Vec<CancelUndo>,
     /// The host and identifier of each fault that was sent to a helper.
     injected: Vec<(HostName, String)>,
 }
@@ -43,11 +43,12 @@ impl Conductor<'_> {
             .into_iter()
             .chain(halt(InjectionMethod::Pause, LabFault::Pause));
         let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(lab_partition);
-        let mut active = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
+        let mut active =
+            ActiveFaults { halted: halted.collect(), partition: cut, undo_cancellers: vec![], injected: vec![] };
         // A host behind the lab's partition is unreachable, so its faults must be injected first.
         let is_behind_partition =
             |s: &HostFault| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
-        let outcome = if active.cut.is_some() && trial.faults.iter().any(is_behind_partition) {
+        let outcome = if active.partition.is_some() && trial.faults.iter().any(is_behind_partition) {
             self.inject_on_hosts(fleet, trial, token, drill, &mut active)
                 .and_then(|()| self.inject_from_lab(&mut active))
         } else {
@@ -72,17 +73,17 @@ impl Conductor<'_> {
 
     /// Kills, pauses and partitions test hosts from outside.
     fn inject_from_lab(&mut self, active: &mut ActiveFaults) -> Result<(), Note> {
-        if active.halted.is_empty() && active.cut.is_none() {
+        if active.halted.is_empty() && active.partition.is_none() {
             return Ok(());
         }
         let after = Duration::from_millis(self.settings.undo_after_ms);
         let lab = self.lab.as_mut().ok_or_else(|| Note::new("drill-no-lab"))?;
         let failed = |e: String| Note::new("drill-not-broken").with("error", e);
         // Schedule every undo before injecting anything.
-        for fault in active.halted.iter().chain(&active.cut) {
-            active.supervisors.push(lab.schedule_undo(fault, after).map_err(failed)?);
+        for fault in active.halted.iter().chain(&active.partition) {
+            active.undo_cancellers.push(lab.schedule_undo(fault, after).map_err(failed)?);
         }
-        active.cut.iter().chain(&active.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
+        active.partition.iter().chain(&active.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
     }
 
     /// Injects all other faults through the hosts' helpers.
@@ -166,10 +167,11 @@ impl Conductor<'_> {
     pub(super) fn undo(&mut self, fleet: &Fleet, active: ActiveFaults) -> Vec<String> {
         let mut errors = Vec::new();
         if let Some(lab) = self.lab.as_mut() {
-            errors.extend(active.halted.iter().rev().chain(&active.cut).filter_map(|fault| lab.undo(fault).err()));
+            errors
+                .extend(active.halted.iter().rev().chain(&active.partition).filter_map(|fault| lab.undo(fault).err()));
         }
         if errors.is_empty() {
-            errors.extend(active.supervisors.into_iter().filter_map(|cancel| cancel().err()));
+            errors.extend(active.undo_cancellers.into_iter().filter_map(|cancel| cancel().err()));
         }
         let answers = self.runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();

@@ -97,7 +97,7 @@ const OUTAGE_THRESHOLD: Duration = Duration::from_secs(1);
 /// The outage threshold of the platform, whose logins take seconds on a busy host.
 const LOGIN_OUTAGE_THRESHOLD: Duration = Duration::from_secs(10);
 /// A stall that starts this shortly before the evaluation window counts as one inside it.
-const JUST_BEFORE_US: u64 = 3_000_000;
+const STALL_LOOKBACK_US: u64 = 3_000_000;
 /// How long the clients keep running after the recovery.
 const COOL_DOWN: Duration = Duration::from_secs(2);
 const RECONNECT_PAUSE: Duration = Duration::from_millis(1500);
@@ -158,7 +158,7 @@ impl Conductor<'_> {
             .facts;
         // The engines are the packages that the plan would install.
         let mut engines: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
-        for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::Supply::Packages) {
+        for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::EngineSource::Packages) {
             let packages = part.resources.into_iter().filter_map(|r| match r {
                 wire::Resource::Package { name, .. } => Some(name),
                 _ => None,
@@ -257,7 +257,7 @@ impl Conductor<'_> {
             targets.omit_pods();
         }
         let holders = HolderSampler::start(&self.runtime, self.cluster, &fleet, workload.now());
-        let capabilities = exercised(&targets);
+        let capabilities = exercised_capabilities(&targets);
         let injection = self.warm_up(&workload, &capabilities).and_then(|()| {
             (self.on_progress)(ProgressEvent::Steady);
             workload.mark("inject");
@@ -274,7 +274,7 @@ impl Conductor<'_> {
         };
         (self.on_progress)(ProgressEvent::Broken);
         let injected = workload.now();
-        let window_start = self.hold(&workload, prediction, &capabilities, injected);
+        let window_start = self.hold_fault(&workload, prediction, &capabilities, injected);
 
         workload.mark("undo");
         let undone = workload.now();
@@ -290,7 +290,7 @@ impl Conductor<'_> {
         let sampled = holders.stop();
         let history = workload.stop();
         let copies = workload_data.read_back();
-        leftovers.extend(self.residue(&workload_data));
+        leftovers.extend(self.leftovers(&workload_data));
         // Release the lock even if the cluster has not recovered.
         self.runtime.block_on(run_lock.release());
 
@@ -299,10 +299,10 @@ impl Conductor<'_> {
         self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
         self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
-        let times = observe::TrialTimes { injected, window_start, undone };
+        let times = observe::TrialTimes { injected, window_start, reverted: undone };
         let observation = Observation {
-            capabilities: observe::capabilities(&history, &findings, &capabilities, &times),
-            data: observe::data(&history, &findings),
+            capabilities: observe::capability_observations(&history, &findings, &capabilities, &times),
+            data: observe::data_observation(&history, &findings),
             holders: sampled.observation(&times),
             whole_after_ms: recovery.as_ref().ok().map(|w| u64::try_from(w.as_millis()).unwrap_or(u64::MAX)),
             not_well: recovery.err().unwrap_or_default(),
@@ -360,7 +360,13 @@ impl Conductor<'_> {
     ///
     /// If a serving capability fails an operation in that window, the evaluation is repeated once in a second window. A
     /// briefly busy client or host should not fail the trial, and a real outage shows again.
-    fn hold(&self, workload: &Workload, prediction: &Prediction, capabilities: &[Capability], injected: u64) -> u64 {
+    fn hold_fault(
+        &self,
+        workload: &Workload,
+        prediction: &Prediction,
+        capabilities: &[Capability],
+        injected: u64,
+    ) -> u64 {
         let mut window_start = injected + self.settings.hold_ms.saturating_sub(self.settings.window_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
         let mut may_repeat = true;
@@ -370,7 +376,7 @@ impl Conductor<'_> {
         loop {
             let now = workload.now();
             // An unpredicted outage decides the trial, so end the fault early.
-            let since = window_start.saturating_sub(JUST_BEFORE_US).max(injected);
+            let since = window_start.saturating_sub(STALL_LOOKBACK_US).max(injected);
             let is_unavailable =
                 |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
             let has_unpredicted_outage =
@@ -433,7 +439,7 @@ impl Conductor<'_> {
     }
 
     /// The drill's leftovers in the database, in etcd, on the hosts and in the lab.
-    fn residue(&self, workload_data: &WorkloadData) -> Vec<String> {
+    fn leftovers(&self, workload_data: &WorkloadData) -> Vec<String> {
         let mut leftovers = workload_data.clean_up_and_verify(LATE_WRITE_LIMIT);
         match self.hosts.connect() {
             Ok(mut fleet) => {
@@ -476,7 +482,7 @@ fn outage_threshold(capability: Capability) -> Duration {
 }
 
 /// The capabilities that the clients use.
-fn exercised(targets: &Targets) -> Vec<Capability> {
+fn exercised_capabilities(targets: &Targets) -> Vec<Capability> {
     let has_target = |c: &Capability| match c {
         Capability::Database => targets.database.is_some(),
         Capability::Coordination => targets.coordination.is_some(),

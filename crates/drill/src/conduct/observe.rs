@@ -5,7 +5,7 @@ use std::ops::Range;
 use components::Capability;
 
 use crate::checker::{Findings, tally};
-use crate::history::{History, Kind, Operation, Outcome};
+use crate::history::{ClientKind, History, Operation, Outcome};
 use crate::report::{Span, Timeline};
 use crate::verdict::{CapabilityObservation, DataObservation, Observed};
 
@@ -15,13 +15,13 @@ pub struct TrialTimes {
     pub injected: u64,
     /// The start of the evaluation window, which ends at `reverted`.
     pub window_start: u64,
-    pub undone: u64,
+    pub reverted: u64,
 }
 
 /// One failure per this many successes is attributed to a briefly busy client machine, not to the cluster.
-const GOOD_PER_FAILURE: usize = 50;
+const SUCCESSES_PER_TOLERATED_FAILURE: usize = 50;
 
-pub fn capabilities(
+pub fn capability_observations(
     history: &History,
     findings: &Findings,
     exercised: &[Capability],
@@ -30,14 +30,14 @@ pub fn capabilities(
     exercised
         .iter()
         .map(|capability| {
-            let tally = tally(history, *capability, span.window_start, span.undone);
+            let tally = tally(history, *capability, span.window_start, span.reverted);
             let observed = match (tally.good, tally.failed) {
                 (0, 0) if !was_waiting(history, *capability, span) => Observed::NotAsked,
                 (0, _) => Observed::Lost,
-                (good, failed) if failed * GOOD_PER_FAILURE <= good => Observed::Served,
+                (good, failed) if failed * SUCCESSES_PER_TOLERATED_FAILURE <= good => Observed::Served,
                 _ => Observed::Unsteady,
             };
-            let gap = findings.service(*capability).and_then(|s| s.longest_since(span.injected));
+            let gap = findings.availability_of(*capability).and_then(|s| s.longest_since(span.injected));
             let ms = |us: u64| us as f64 / 1000.0;
             CapabilityObservation {
                 capability: *capability,
@@ -52,8 +52,8 @@ pub fn capabilities(
 /// A client that waits for a response sends nothing new, and may wait for longer than the evaluation window.
 fn was_waiting(history: &History, capability: Capability, span: &TrialTimes) -> bool {
     let mut overlapping =
-        history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.window_start);
-    overlapping.any(|o| o.failed() || (o.good() && o.ended >= span.undone))
+        history.availability_probes(capability).filter(|o| o.sent < span.reverted && o.ended >= span.window_start);
+    overlapping.any(|o| o.failed() || (o.succeeded() && o.ended >= span.reverted))
 }
 
 /// Whether a capability failed an operation in `span` after it served at the span's start or at some time `since`.
@@ -63,18 +63,18 @@ pub fn failed_after_serving(history: &History, capability: Capability, since: u6
             .availability_probes(capability)
             .filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
     };
-    let served = sent(since..span.start).any(Operation::good)
-        || sent(span.clone()).min_by_key(|o| o.sent).is_some_and(Operation::good);
+    let served = sent(since..span.start).any(Operation::succeeded)
+        || sent(span.clone()).min_by_key(|o| o.sent).is_some_and(Operation::succeeded);
     served && sent(span).any(Operation::failed)
 }
 
 /// Summarizes the data anomalies, with the affected values.
-pub fn data(history: &History, findings: &Findings) -> DataObservation {
+pub fn data_observation(history: &History, findings: &Findings) -> DataObservation {
     let acknowledged = history
         .operations
         .iter()
         .filter(|o| {
-            let writes = history.client(o).is_some_and(|c| matches!(c.kind, Kind::Write | Kind::WriteAnew));
+            let writes = history.client(o).is_some_and(|c| matches!(c.kind, ClientKind::Write | ClientKind::WriteAnew));
             writes && matches!(o.outcome, Outcome::Acknowledged { .. })
         })
         .count() as u64;
@@ -135,16 +135,16 @@ pub fn timeline(history: &History, exercised: &[Capability]) -> Timeline {
 mod tests {
     use super::*;
     use crate::checker::check;
-    use crate::history::{Act, Client, Mark};
+    use crate::history::{Client, Mark, OperationKind};
 
-    const SPAN: TrialTimes = TrialTimes { injected: 1_000, window_start: 2_000, undone: 3_000 };
+    const SPAN: TrialTimes = TrialTimes { injected: 1_000, window_start: 2_000, reverted: 3_000 };
 
     /// The indexes of a client of the stable endpoint, and of a client of a single host.
     const PAGE: u16 = 0;
     const MEMBER: u16 = 1;
 
     fn operation(client: u16, sent: u64, ended: u64, outcome: Outcome) -> Operation {
-        Operation { client, sent, ended, late: 0, act: Act::Probe, outcome }
+        Operation { client, sent, ended, late: 0, act: OperationKind::Probe, outcome }
     }
 
     fn good() -> Outcome {
@@ -159,7 +159,7 @@ mod tests {
         let client = |member: Option<&str>| Client {
             name: "page".to_owned(),
             capability: Capability::Ingress,
-            kind: Kind::Http,
+            kind: ClientKind::Http,
             member: member.map(str::to_owned),
             interval: 10,
             timeout: 1_000,
@@ -171,11 +171,11 @@ mod tests {
     fn observed(succeeded: u64, failed: u64) -> Observed {
         let outcomes = (0..succeeded).map(|_| good()).chain((0..failed).map(|_| bad()));
         let operations = (0..).zip(outcomes).map(|(n, o)| operation(PAGE, 2_000 + n, 2_001 + n, o)).collect();
-        of(&history(operations)).observed
+        ingress_observation(&history(operations)).observed
     }
 
-    fn of(history: &History) -> CapabilityObservation {
-        capabilities(history, &check(history, None), &[Capability::Ingress], &SPAN).remove(0)
+    fn ingress_observation(history: &History) -> CapabilityObservation {
+        capability_observations(history, &check(history, None), &[Capability::Ingress], &SPAN).remove(0)
     }
 
     #[test]
@@ -183,7 +183,7 @@ mod tests {
         let has_failed = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
             let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
-            failed_after_serving(&history, Capability::Ingress, SPAN.window_start, SPAN.window_start..SPAN.undone)
+            failed_after_serving(&history, Capability::Ingress, SPAN.window_start, SPAN.window_start..SPAN.reverted)
         };
         assert!(has_failed([good, bad, good]) && has_failed([good, good, bad]));
         assert!(!has_failed([good, good, good]) && !has_failed([bad, good, good]) && !has_failed([bad, bad, bad]));
@@ -196,7 +196,7 @@ mod tests {
             let before = operation(PAGE, last_good, last_good + 10, good());
             let history =
                 history(vec![before, operation(PAGE, 2_000, 2_010, bad()), operation(PAGE, 2_400, 2_410, good())]);
-            failed_after_serving(&history, Capability::Ingress, 1_500, SPAN.window_start..SPAN.undone)
+            failed_after_serving(&history, Capability::Ingress, 1_500, SPAN.window_start..SPAN.reverted)
         };
         assert!(has_failed(1_600) && !has_failed(1_400));
     }
@@ -229,12 +229,12 @@ mod tests {
             operation(PAGE, 2_998, 2_999, good()),
             operation(PAGE, 3_000, 3_100, bad()),
         ]);
-        assert_eq!(of(&failed).observed, Observed::Served);
+        assert_eq!(ingress_observation(&failed).observed, Observed::Served);
         // The successful request waited for the fault to end.
         let waited = history(vec![operation(PAGE, 2_100, 2_900, bad()), operation(PAGE, 2_950, 3_100, good())]);
-        assert_eq!(of(&waited).observed, Observed::Lost);
+        assert_eq!(ingress_observation(&waited).observed, Observed::Lost);
         let late = history(vec![operation(PAGE, 3_000, 3_100, good()), operation(MEMBER, 2_000, 2_100, good())]);
-        assert_eq!(of(&late).observed, Observed::NotAsked);
+        assert_eq!(ingress_observation(&late).observed, Observed::NotAsked);
     }
 
     #[test]
@@ -245,20 +245,27 @@ mod tests {
             (3_500, good(), Observed::Lost),
             (1_900, bad(), Observed::NotAsked),
         ] {
-            assert_eq!(of(&history(vec![operation(PAGE, 1_500, ended, outcome)])).observed, expected, "{ended}");
+            assert_eq!(
+                ingress_observation(&history(vec![operation(PAGE, 1_500, ended, outcome)])).observed,
+                expected,
+                "{ended}"
+            );
         }
     }
 
     #[test]
     fn gaps_are_reported_in_milliseconds_if_there_are_any() {
         let served = history(vec![operation(PAGE, 1_100, 1_200, good())]);
-        assert_eq!((of(&served).gap_ms, of(&served).gap_at_most_ms), (None, None));
+        assert_eq!((ingress_observation(&served).gap_ms, ingress_observation(&served).gap_at_most_ms), (None, None));
         let broken = history(vec![
             operation(PAGE, 900, 950, good()),
             operation(PAGE, 1_100, 1_200, bad()),
             operation(PAGE, 2_000, 2_100, good()),
         ]);
-        assert_eq!((of(&broken).gap_ms, of(&broken).gap_at_most_ms), (Some(1.0), Some(1.2)));
+        assert_eq!(
+            (ingress_observation(&broken).gap_ms, ingress_observation(&broken).gap_at_most_ms),
+            (Some(1.0), Some(1.2))
+        );
     }
 
     fn spans(operations: Vec<Operation>) -> Vec<(f64, f64, bool)> {

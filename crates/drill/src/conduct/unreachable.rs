@@ -77,7 +77,7 @@ mod tests {
     use secret::Secret;
 
     use super::*;
-    use crate::workload::{Coordination, Ingress};
+    use crate::workload::{Coordination, HttpTarget};
 
     fn address(port: u16) -> SocketAddr {
         SocketAddr::from(([10, 0, 0, 1], port))
@@ -87,7 +87,8 @@ mod tests {
         let members = vec![("a".to_owned(), address(1)), ("b".to_owned(), address(2))];
         let etcd =
             Coordination { members, ca: String::new(), certificate: String::new(), key: Secret::new(String::new()) };
-        let agent = Ingress { address: address(3), host: String::new(), path: String::new(), expected: String::new() };
+        let agent =
+            HttpTarget { address: address(3), host: String::new(), path: String::new(), expected: String::new() };
         Targets { coordination: Some(etcd), storage: vec![agent], ..Targets::default() }
     }
 

@@ -15,7 +15,7 @@ pub enum LoadError {
     #[error("line {line} of the history is damaged: {reason}; run the drill again, or restore the file")]
     Line { line: usize, reason: String },
     #[error("the history is not complete: its end marker is missing; run the drill again, or restore the file")]
-    Cut,
+    Truncated,
 }
 
 #[derive(Deserialize)]
@@ -44,14 +44,14 @@ impl History {
     /// # Errors
     /// If writing fails.
     pub fn save(&self, mut output: impl Write) -> io::Result<()> {
-        put(&mut output, &Head { drill: self.drill.clone(), clients: self.clients.clone() })?;
+        write_line(&mut output, &Head { drill: self.drill.clone(), clients: self.clients.clone() })?;
         for operation in &self.operations {
-            put(&mut output, operation)?;
+            write_line(&mut output, operation)?;
         }
         for mark in &self.marks {
-            put(&mut output, mark)?;
+            write_line(&mut output, mark)?;
         }
-        put(&mut output, &End { ended: self.ended })?;
+        write_line(&mut output, &End { ended: self.ended })?;
         output.flush()
     }
 
@@ -81,11 +81,11 @@ impl History {
                 Line::End(end) => (history.ended, complete) = (end.ended, true),
             }
         }
-        if complete { Ok(history) } else { Err(LoadError::Cut) }
+        if complete { Ok(history) } else { Err(LoadError::Truncated) }
     }
 }
 
-fn put(output: &mut impl Write, line: &impl Serialize) -> io::Result<()> {
+fn write_line(output: &mut impl Write, line: &impl Serialize) -> io::Result<()> {
     serde_json::to_writer(&mut *output, line)?;
     output.write_all(b"\n")
 }

@@ -32,7 +32,7 @@ pub struct Client {
     /// Such as `session-1`; unique in the history.
     pub name: String,
     pub capability: Capability,
-    pub kind: Kind,
+    pub kind: ClientKind,
     /// The only host that it connects to, or `None` if it uses the capability's stable endpoint, as applications do.
     /// Only the latter measure availability.
     pub member: Option<String>,
@@ -47,7 +47,7 @@ pub struct Client {
 /// from new ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Kind {
+pub enum ClientKind {
     /// Writes sequentially over a persistent connection.
     Write,
     /// Writes each value over a new connection.
@@ -59,12 +59,12 @@ pub enum Kind {
     Connect,
 }
 
-impl Kind {
+impl ClientKind {
     /// The kind of client that measures the capability's availability.
     ///
     /// The database is not measured over a persistent connection. Such a client notices the loss of its server only
     /// when it times out, so its gaps reflect the client as much as the cluster.
-    pub fn of(capability: Capability) -> Self {
+    pub fn for_capability(capability: Capability) -> Self {
         match capability {
             Capability::Database => Self::WriteAnew,
             Capability::Coordination => Self::Write,
@@ -108,7 +108,7 @@ pub struct Operation {
     #[serde(rename = "l", default, skip_serializing_if = "is_zero")]
     pub late: u64,
     #[serde(rename = "a")]
-    pub act: Act,
+    pub act: OperationKind,
     #[serde(rename = "o")]
     pub outcome: Outcome,
 }
@@ -116,7 +116,7 @@ pub struct Operation {
 /// The request, and for a read its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Act {
+pub enum OperationKind {
     #[serde(rename = "w")]
     Write(Value),
     /// Reads the highest value of each writer in `about`. Writers without a value are absent from `saw`.
@@ -176,7 +176,7 @@ impl History {
     }
 
     /// The operations of a capability, with their clients.
-    pub fn of(&self, capability: Capability) -> impl Iterator<Item = (&Client, &Operation)> {
+    pub fn operations_of(&self, capability: Capability) -> impl Iterator<Item = (&Client, &Operation)> {
         self.operations
             .iter()
             .filter_map(|o| self.client(o).map(|c| (c, o)))
@@ -185,24 +185,26 @@ impl History {
 
     /// The operations that measure the capability's availability.
     pub fn availability_probes(&self, capability: Capability) -> impl Iterator<Item = &Operation> {
-        let kind = Kind::of(capability);
-        self.of(capability).filter(move |(c, _)| c.member.is_none() && c.kind == kind).map(|(_, operation)| operation)
+        let kind = ClientKind::for_capability(capability);
+        self.operations_of(capability)
+            .filter(move |(c, _)| c.member.is_none() && c.kind == kind)
+            .map(|(_, operation)| operation)
     }
 }
 
 impl Operation {
-    pub fn written(&self) -> Option<Value> {
+    pub fn written_value(&self) -> Option<Value> {
         match self.act {
-            Act::Write(value) => Some(value),
+            OperationKind::Write(value) => Some(value),
             _ => None,
         }
     }
 
-    pub fn good(&self) -> bool {
+    pub fn succeeded(&self) -> bool {
         matches!(self.outcome, Outcome::Acknowledged { .. })
     }
 
-    pub fn by(&self) -> Option<&str> {
+    pub fn acknowledged_by(&self) -> Option<&str> {
         match &self.outcome {
             Outcome::Acknowledged { by } => by.as_deref(),
             _ => None,

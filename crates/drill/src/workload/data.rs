@@ -101,7 +101,7 @@ impl WorkloadData {
             }
         }
         if let Some(target) = &self.targets.coordination {
-            let values = on_any_member(target, "read keys", |g| g.all(&self.prefix)).map_err(|e| e.to_string());
+            let values = on_any_member(target, "read keys", |g| g.all_values(&self.prefix)).map_err(|e| e.to_string());
             copies.push(DataCopy { capability: Capability::Coordination, host: None, values });
         }
         FinalState { copies }
@@ -110,7 +110,8 @@ impl WorkloadData {
     /// Cleans up, and returns the leftovers. Retries for up to `timeout`, because a write in flight may arrive after
     /// the cleanup.
     pub fn clean_up_and_verify(&self, timeout: Duration) -> Vec<String> {
-        let attempt = || self.clean_up().and_then(|()| self.residue()).unwrap_or_else(|error| vec![error.to_string()]);
+        let attempt =
+            || self.clean_up().and_then(|()| self.leftovers()).unwrap_or_else(|error| vec![error.to_string()]);
         Retry::new(timeout, RETRY_INTERVAL).until(attempt, Vec::is_empty)
     }
 
@@ -137,7 +138,7 @@ impl WorkloadData {
     ///
     /// # Errors
     /// If a target cannot be queried.
-    pub fn residue(&self) -> Result<Vec<String>, Error> {
+    pub fn leftovers(&self) -> Result<Vec<String>, Error> {
         let mut leftovers = Vec::new();
         if let Some(target) = &self.targets.database {
             let query = "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() \
@@ -150,7 +151,7 @@ impl WorkloadData {
             leftovers.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
         }
         if let Some(target) = &self.targets.kubernetes {
-            leftovers.extend(pods::residue(target)?);
+            leftovers.extend(pods::leftovers(target)?);
         }
         Ok(leftovers)
     }
@@ -204,8 +205,8 @@ fn on_any_member<T>(
 ) -> Result<T, Error> {
     let mut gateway = Gateway::new(target, &target.members, OPERATION_TIMEOUT)?;
     let mut reasons = Vec::new();
-    for _ in 0..gateway.members() {
-        let member = gateway.member().unwrap_or_default();
+    for _ in 0..gateway.member_count() {
+        let member = gateway.current_member().unwrap_or_default();
         match work(&mut gateway) {
             Ok(done) => return Ok(done),
             Err(error) => reasons.push(format!("{member}: {}", error.message())),

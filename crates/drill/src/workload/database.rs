@@ -14,9 +14,9 @@ use mysql::prelude::{FromRow, Queryable};
 use mysql::{Conn, OptsBuilder};
 
 use super::pace::{Ticker, max_in_flight};
-use super::recorder::{Recorder, Values, micros};
-use super::{Database, Pace, Work};
-use crate::history::{Act, Client, Kind, Operation, Outcome, Value};
+use super::recorder::{Recorder, WriterSequence, micros};
+use super::{ClientTask, Database, Pace};
+use crate::history::{Client, ClientKind, Operation, OperationKind, Outcome, Value};
 
 /// Errors that a server returns before it starts a statement: too many connections, access denied, unknown schema or
 /// table, no Galera quorum, read-only, and shutting down. After any other error, including a deadlock, the write may
@@ -46,13 +46,13 @@ struct Shared {
     target: Database,
     table: String,
     timeout: Duration,
-    values: Vec<Values>,
+    values: Vec<WriterSequence>,
 }
 
 /// Creates the task of each client.
-pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, pace: &Pace) -> Vec<Work> {
+pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, pace: &Pace) -> Vec<ClientTask> {
     let client = |name: String, kind, interval| {
-        recorder.client(Client {
+        recorder.add_client(Client {
             name,
             capability: Capability::Database,
             kind,
@@ -61,11 +61,15 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
             timeout: micros(pace.timeout),
         })
     };
-    let mut values: Vec<Values> = (1..=pace.sessions)
-        .map(|n| Values::new(client(format!("database-session-{n}"), Kind::Write, pace.session)))
+    let mut values: Vec<WriterSequence> = (1..=pace.sessions)
+        .map(|n| WriterSequence::new(client(format!("database-session-{n}"), ClientKind::Write, pace.session_write)))
         .collect();
-    values.push(Values::new(client("database-visitor".to_owned(), Kind::WriteAnew, pace.visit)));
-    let reader = client("database-reader".to_owned(), Kind::Read, pace.database_read);
+    values.push(WriterSequence::new(client(
+        "database-visitor".to_owned(),
+        ClientKind::WriteAnew,
+        pace.new_connection_write,
+    )));
+    let reader = client("database-reader".to_owned(), ClientKind::Read, pace.database_read);
     let last_writer = values.len() - 1;
     let shared = Arc::new(Shared {
         recorder: Arc::clone(recorder),
@@ -75,12 +79,12 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
         values,
     });
 
-    let mut work: Vec<Work> = Vec::new();
+    let mut work: Vec<ClientTask> = Vec::new();
     for index in 0..last_writer {
-        let (shared, interval) = (Arc::clone(&shared), pace.session);
-        work.push(Box::new(move || shared.session(&shared.values[index], interval)));
+        let (shared, interval) = (Arc::clone(&shared), pace.session_write);
+        work.push(Box::new(move || shared.write_on_one_connection(&shared.values[index], interval)));
     }
-    let (own, interval) = (Arc::clone(&shared), pace.visit);
+    let (own, interval) = (Arc::clone(&shared), pace.new_connection_write);
     work.push(Box::new(move || own.write_on_new_connections(&own.values[last_writer], interval)));
     let interval = pace.database_read;
     work.push(Box::new(move || shared.read(reader, interval)));
@@ -93,7 +97,7 @@ impl Shared {
     }
 
     /// Writes sequentially over one connection, and reconnects only after an error.
-    fn session(&self, values: &Values, interval: Duration) {
+    fn write_on_one_connection(&self, values: &WriterSequence, interval: Duration) {
         let mut ticker = Ticker::new(interval);
         let mut connection = None;
         while let Some(late) = ticker.next_tick(&self.recorder) {
@@ -102,7 +106,7 @@ impl Shared {
     }
 
     /// Writes each value over a new connection, without waiting for earlier writes.
-    fn write_on_new_connections(&self, values: &Values, interval: Duration) {
+    fn write_on_new_connections(&self, values: &WriterSequence, interval: Duration) {
         // Each write waits four times: for the connection, the greeting, the login and the result.
         let limit = max_in_flight(interval, self.timeout, 4);
         let in_flight = AtomicUsize::new(0);
@@ -118,7 +122,7 @@ impl Shared {
                 if !has_capacity || std::thread::Builder::new().spawn_scoped(scope, write_once).is_err() {
                     in_flight.fetch_sub(1, Ordering::Relaxed);
                     let now = self.recorder.now();
-                    let act = Act::Write(values.next());
+                    let act = OperationKind::Write(values.next());
                     let (client, outcome) = (values.writer, Outcome::Unsent);
                     self.recorder.record(Operation { client, sent: now, ended: now, late, act, outcome });
                 }
@@ -126,14 +130,14 @@ impl Shared {
         });
     }
 
-    fn write(&self, values: &Values, late: u64, open: &mut Option<Conn>) {
+    fn write(&self, values: &WriterSequence, late: u64, open: &mut Option<Conn>) {
         let value = values.next();
         let outcome = self.recorder.run(values.writer, late, || {
             let outcome = with_connection(open, || self.connect(), |connection| insert(connection, &self.table, value));
             let outcome = outcome.map(|by| Outcome::Acknowledged { by });
-            (Act::Write(value), outcome.unwrap_or_else(|refusal| refusal))
+            (OperationKind::Write(value), outcome.unwrap_or_else(|refusal| refusal))
         });
-        values.ended(value, &outcome);
+        values.record_outcome(value, &outcome);
     }
 
     /// Alternately reads the highest value of all writers, and counts the latest acknowledged value of one writer.
@@ -143,18 +147,19 @@ impl Shared {
         let mut turn = 0;
         while let Some(late) = ticker.next_tick(&self.recorder) {
             turn += 1;
-            let latest = self.values.get(turn / 2 % self.values.len()).and_then(Values::acknowledged);
+            let latest = self.values.get(turn / 2 % self.values.len()).and_then(WriterSequence::acknowledged);
             self.recorder.run(reader, late, || match latest.filter(|_| turn % 2 == 0) {
                 Some(value) => {
-                    let answer = with_connection(&mut connection, || self.connect(), |c| times(c, &self.table, value));
+                    let answer =
+                        with_connection(&mut connection, || self.connect(), |c| count_value(c, &self.table, value));
                     let (saw, outcome) = split(answer);
-                    (Act::Times { value, saw }, outcome)
+                    (OperationKind::Times { value, saw }, outcome)
                 }
                 None => {
                     let answer = with_connection(&mut connection, || self.connect(), |c| highest(c, &self.table));
                     let (saw, outcome) = split(answer);
                     let about = self.values.iter().map(|v| v.writer).collect();
-                    (Act::Highest { about, saw }, outcome)
+                    (OperationKind::Highest { about, saw }, outcome)
                 }
             });
         }
@@ -234,7 +239,7 @@ fn highest(connection: &mut Conn, table: &str) -> Result<Answer<Vec<Value>>, mys
     Ok((rows.into_iter().map(|(_, writer, sequence)| Value { writer, sequence }).collect(), by))
 }
 
-fn times(connection: &mut Conn, table: &str, value: Value) -> Result<Answer<u64>, mysql::Error> {
+fn count_value(connection: &mut Conn, table: &str, value: Value) -> Result<Answer<u64>, mysql::Error> {
     let Value { writer, sequence } = value;
     let query = format!("SELECT @@hostname, COUNT(*) FROM `{table}` WHERE writer = {writer} AND sequence = {sequence}");
     let rows: Vec<(Option<String>, u64)> = rows(connection, &query)?;

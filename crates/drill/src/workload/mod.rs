@@ -26,7 +26,7 @@ pub use error::Error;
 pub use pace::Pace;
 pub use platform::Platform;
 use recorder::Recorder;
-pub use targets::{Bootstrap, Coordination, Database, Discovery, Ingress, Kubernetes, Targets};
+pub use targets::{Bootstrap, Coordination, Database, Discovery, HttpTarget, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage, workers};
 
 use crate::history::History;
@@ -39,7 +39,7 @@ pub struct Workload {
 }
 
 /// The task of a client thread.
-type Work = Box<dyn FnOnce() + Send>;
+type ClientTask = Box<dyn FnOnce() + Send>;
 
 impl Workload {
     /// Creates the drill's table and starts the clients of every target.
@@ -54,7 +54,7 @@ impl Workload {
         let workload_data = WorkloadData::new(drill, targets)?;
         workload_data.prepare()?;
         let recorder = Arc::new(Recorder::new(drill));
-        let mut work: Vec<Work> = Vec::new();
+        let mut work: Vec<ClientTask> = Vec::new();
         let mut pods_error = None;
         if let Some(target) = &targets.database {
             work.extend(database::clients(&recorder, target, workload_data.table(), pace));
@@ -142,14 +142,14 @@ impl Workload {
     }
 
     /// The start time of the capability's last successful availability probe.
-    pub fn last_good(&self, capability: Capability) -> Option<u64> {
-        self.recorder.last_good(capability)
+    pub fn last_success(&self, capability: Capability) -> Option<u64> {
+        self.recorder.last_success(capability)
     }
 
     /// Whether the capability served an operation that was sent within this time.
     pub fn serves(&self, capability: Capability, within: Duration) -> bool {
         let within = u64::try_from(within.as_micros()).unwrap_or(u64::MAX);
-        self.last_good(capability).is_some_and(|sent| self.now().saturating_sub(sent) <= within)
+        self.last_success(capability).is_some_and(|sent| self.now().saturating_sub(sent) <= within)
     }
 
     /// Stops all clients, waits for the operations in flight, and returns the history.

@@ -9,14 +9,14 @@ use super::recorder::{Recorder, micros};
 pub struct Pace {
     /// The number of persistent database connections. Each writes one value per `session_write`.
     pub sessions: u16,
-    pub session: Duration,
+    pub session_write: Duration,
     /// A database write over a new connection.
-    pub visit: Duration,
+    pub new_connection_write: Duration,
     pub database_read: Duration,
     /// A write to etcd by the client that knows all members.
-    pub put: Duration,
+    pub etcd_write: Duration,
     /// A write and a read at each individual etcd member.
-    pub member: Duration,
+    pub etcd_member: Duration,
     pub etcd_read: Duration,
     /// A page and a bare connection through the platform's endpoint.
     pub probe: Duration,
@@ -31,11 +31,11 @@ impl Default for Pace {
         let ms = Duration::from_millis;
         Self {
             sessions: 2,
-            session: ms(20),
-            visit: ms(50),
+            session_write: ms(20),
+            new_connection_write: ms(50),
             database_read: ms(50),
-            put: ms(20),
-            member: ms(100),
+            etcd_write: ms(20),
+            etcd_member: ms(100),
             etcd_read: ms(50),
             probe: ms(20),
             timeout: ms(1000),
@@ -48,7 +48,16 @@ impl Pace {
     /// The default pace, with no interval shorter than `interval`.
     pub fn at_most_every(interval: Duration) -> Self {
         let mut pace = Self::default();
-        let Self { session, visit, database_read, put, member, etcd_read, probe, .. } = &mut pace;
+        let Self {
+            session_write: session,
+            new_connection_write: visit,
+            database_read,
+            etcd_write: put,
+            etcd_member: member,
+            etcd_read,
+            probe,
+            ..
+        } = &mut pace;
         for field in [session, visit, database_read, put, member, etcd_read, probe] {
             *field = interval.max(*field);
         }
@@ -108,7 +117,10 @@ mod tests {
         let ms = Duration::from_millis;
         assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
         let slower = Pace::at_most_every(ms(80));
-        assert_eq!([slower.probe, slower.visit, slower.member, slower.timeout], [80, 80, 100, 1000].map(ms));
+        assert_eq!(
+            [slower.probe, slower.new_connection_write, slower.etcd_member, slower.timeout],
+            [80, 80, 100, 1000].map(ms)
+        );
     }
 
     #[test]

@@ -10,9 +10,9 @@ use wire::Note;
 use wire::platform::{Account, HttpRequest, HttpResponse};
 
 use super::pace::Ticker;
-use super::recorder::{Recorder, Values, micros};
-use super::{Pace, Work};
-use crate::history::{Act, Client, Kind, Outcome, Value};
+use super::recorder::{Recorder, WriterSequence, micros};
+use super::{ClientTask, Pace};
+use crate::history::{Client, ClientKind, OperationKind, Outcome, Value};
 
 /// A login hashes a password and writes an audit record.
 const LOGIN_INTERVAL: Duration = Duration::from_millis(500);
@@ -36,7 +36,7 @@ pub struct Platform {
 }
 
 impl Platform {
-    fn redirected(&self, request: &HttpRequest) -> HttpRequest {
+    fn with_resolved_address(&self, request: &HttpRequest) -> HttpRequest {
         let name = url_host(&self.url);
         let address = match self.address.filter(|_| url_host(&request.url) == name) {
             None => return request.clone(),
@@ -48,7 +48,7 @@ impl Platform {
     }
 
     fn send(&self, request: &HttpRequest) -> Result<HttpResponse, Note> {
-        net::web::exchange(&self.redirected(request), REQUEST_TIMEOUT)
+        net::web::exchange(&self.with_resolved_address(request), REQUEST_TIMEOUT)
     }
 
     /// Logs in, runs `work`, and logs out.
@@ -66,31 +66,31 @@ impl Platform {
     }
 }
 
-fn register(recorder: &Recorder, name: &str, kind: Kind, interval: Duration) -> u16 {
+fn register(recorder: &Recorder, name: &str, kind: ClientKind, interval: Duration) -> u16 {
     let (name, interval, timeout) = (format!("platform-{name}"), micros(interval), micros(REQUEST_TIMEOUT));
-    recorder.client(Client { name, capability: Capability::Platform, kind, member: None, interval, timeout })
+    recorder.add_client(Client { name, capability: Capability::Platform, kind, member: None, interval, timeout })
 }
 
 fn outcome<T>(result: &Result<T, Note>) -> Outcome {
     result.as_ref().map_or_else(|why| Outcome::Unknown(why.to_string()), |_| Outcome::Acknowledged { by: None })
 }
 
-pub(super) fn clients(recorder: &Arc<Recorder>, target: &Platform, drill: &str, pace: &Pace) -> [Work; 2] {
+pub(super) fn clients(recorder: &Arc<Recorder>, target: &Platform, drill: &str, pace: &Pace) -> [ClientTask; 2] {
     let (login_interval, write_interval) = (LOGIN_INTERVAL.max(pace.probe), WRITE_INTERVAL.max(pace.probe));
-    let client = register(recorder, "login", Kind::Http, login_interval);
+    let client = register(recorder, "login", ClientKind::Http, login_interval);
     let mut writer = Writer {
         recorder: Arc::clone(recorder),
         target: target.clone(),
         prefix: format!("{}x", drill.replace('-', "n")),
-        values: Values::new(register(recorder, "write", Kind::WriteAnew, write_interval)),
-        reader: register(recorder, "read", Kind::Read, write_interval),
+        values: WriterSequence::new(register(recorder, "write", ClientKind::WriteAnew, write_interval)),
+        reader: register(recorder, "read", ClientKind::Read, write_interval),
         misses: 0,
     };
     let (recorder, target) = (Arc::clone(recorder), target.clone());
     let log_in = move || {
         let mut ticker = Ticker::new(login_interval);
         while let Some(late) = ticker.next_tick(&recorder) {
-            recorder.run(client, late, || (Act::Probe, outcome(&target.try_login())));
+            recorder.run(client, late, || (OperationKind::Probe, outcome(&target.try_login())));
         }
     };
     [Box::new(log_in), Box::new(move || writer.run(write_interval))]
@@ -102,7 +102,7 @@ struct Writer {
     target: Platform,
     /// Distinguishes this drill's values from those of earlier ones.
     prefix: String,
-    values: Values,
+    values: WriterSequence,
     reader: u16,
     /// Consecutive reads that missed the last acknowledged value.
     misses: usize,
@@ -112,10 +112,10 @@ impl Writer {
     fn run(&mut self, interval: Duration) {
         let mut ticker = Ticker::new(interval);
         while let Some(late) = ticker.next_tick(&self.recorder) {
-            self.visit(late, true);
+            self.read_then_write(late, true);
         }
         for _ in 0..FINAL_READS {
-            if self.visit(0, false) && self.misses == 0 {
+            if self.read_then_write(0, false) && self.misses == 0 {
                 break;
             }
             std::thread::sleep(WRITE_INTERVAL);
@@ -123,7 +123,7 @@ impl Writer {
     }
 
     /// Returns whether the read succeeded. Failed logins are recorded by the login client, not here.
-    fn visit(&mut self, late: u64, writes: bool) -> bool {
+    fn read_then_write(&mut self, late: u64, writes: bool) -> bool {
         let Self { recorder, target, prefix, values, reader, misses } = self;
         let session = target.in_session(|definition, http, session| {
             let mut saw = None;
@@ -131,7 +131,7 @@ impl Writer {
                 let text = definition.read(http, &target.url, session);
                 let own = text.iter().flatten().find_map(|text| text.strip_prefix(prefix.as_str())?.parse().ok());
                 saw = own.map(|sequence| Value { writer: values.writer, sequence });
-                (Act::Highest { about: vec![values.writer], saw: saw.into_iter().collect() }, outcome(&text))
+                (OperationKind::Highest { about: vec![values.writer], saw: saw.into_iter().collect() }, outcome(&text))
             });
             if !matches!(read, Outcome::Acknowledged { .. }) {
                 return false;
@@ -140,7 +140,10 @@ impl Writer {
             if writes && !(1..=REREADS).contains(misses) {
                 let value = values.next();
                 let write = || definition.write(http, &target.url, session, &format!("{prefix}{}", value.sequence));
-                values.ended(value, &recorder.run(values.writer, 0, || (Act::Write(value), outcome(&write()))));
+                values.record_outcome(
+                    value,
+                    &recorder.run(values.writer, 0, || (OperationKind::Write(value), outcome(&write()))),
+                );
             }
             true
         });
@@ -165,7 +168,7 @@ mod tests {
         ] {
             let address = address.map(|it| it.parse().unwrap());
             let target = Platform { id: "", url: "https://a.test:8443".into(), address, account: account.clone() };
-            let request = target.redirected(&HttpRequest::new("GET", requested));
+            let request = target.with_resolved_address(&HttpRequest::new("GET", requested));
             assert_eq!((request.url.as_str(), request.headers.get("host").map(String::as_str)), (url, host));
         }
     }

@@ -10,7 +10,7 @@ use retry::Retry;
 use serde_json::{Value, json};
 use wire::Note;
 
-use super::{Error, Ingress, Kubernetes};
+use super::{Error, HttpTarget, Kubernetes};
 
 /// All drills use this name, so that a drill removes the leftovers of an interrupted one.
 const NAME: &str = "quorate-drill-workload";
@@ -62,7 +62,7 @@ fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
 }
 
 /// Creates the workload, and returns its page on each worker when all of them serve it.
-pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
+pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<HttpTarget>, Error> {
     let create = || -> Result<Value, Note> {
         let api = connect(target)?;
         let coredns = api.request("GET", COREDNS, None, &[])?.unwrap_or_default();
@@ -77,7 +77,7 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
     let port = service["spec"]["ports"][0]["nodePort"].as_u64().and_then(|port| u16::try_from(port).ok());
     let port = port.ok_or_else(|| Error::Pods { what: "create", reason: "the Service has no node port".to_owned() })?;
     let pages: Vec<_> = (target.workers.iter())
-        .map(|(name, address)| Ingress {
+        .map(|(name, address)| HttpTarget {
             address: SocketAddr::new(*address, port),
             host: name.clone(),
             path: PAGE.to_owned(),
@@ -92,8 +92,9 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
     Ok(pages)
 }
 
-fn is_served(Ingress { address, host, path, .. }: &Ingress) -> bool {
-    let request = net::http::Get { address: *address, host, path, timeout: Duration::from_secs(1), max_body: 1024 };
+fn is_served(HttpTarget { address, host, path, .. }: &HttpTarget) -> bool {
+    let request =
+        net::http::GetRequest { address: *address, host, path, timeout: Duration::from_secs(1), max_body: 1024 };
     request.send().is_ok_and(|response| response.status == 200)
 }
 
@@ -104,7 +105,7 @@ pub(super) fn remove(target: &Kubernetes) -> Result<(), Error> {
 }
 
 /// The objects of the workload that still exist.
-pub(super) fn residue(target: &Kubernetes) -> Result<Vec<String>, Error> {
+pub(super) fn leftovers(target: &Kubernetes) -> Result<Vec<String>, Error> {
     let api = connect(target).map_err(failed("list"))?;
     let mut leftovers = Vec::new();
     for collection in COLLECTIONS {

@@ -7,28 +7,28 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use components::Capability;
-use net::http::{Get, Response};
+use net::http::{GetRequest, Response};
 use tokio::net::TcpStream;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep_until};
 
 use super::pace::max_in_flight;
 use super::recorder::{Recorder, micros};
-use super::{Bootstrap, Discovery, Error, Ingress, Kubernetes, Pace, Work};
-use crate::history::{Act, Client, Kind, Operation, Outcome};
+use super::{Bootstrap, ClientTask, Discovery, Error, HttpTarget, Kubernetes, Pace};
+use crate::history::{Client, ClientKind, Operation, OperationKind, Outcome};
 
 const MAX_BODY: usize = 64 * 1024;
 
 pub(super) fn clients(
     recorder: &Arc<Recorder>,
     (name, capability): (&str, Capability),
-    target: &Ingress,
+    target: &HttpTarget,
     pace: &Pace,
-) -> Result<Work, Error> {
+) -> Result<ClientTask, Error> {
     let runtime = runtime()?;
     let client = |what: &str, kind| register(recorder, format!("{name}-{what}"), capability, kind, pace);
-    let page = client("page", Kind::Http);
-    let connection = client("connection", Kind::Connect);
+    let page = client("page", ClientKind::Http);
+    let connection = client("connection", ClientKind::Connect);
     let (recorder, target, interval, timeout) =
         (Arc::clone(recorder), Arc::new(target.clone()), pace.probe, pace.timeout);
     Ok(Box::new(move || {
@@ -52,13 +52,13 @@ pub(super) fn clients(
 pub(super) fn any_page_client(
     recorder: &Arc<Recorder>,
     (name, capability): (&str, Capability),
-    targets: &[Ingress],
+    targets: &[HttpTarget],
     pace: &Pace,
-) -> Result<Work, Error> {
+) -> Result<ClientTask, Error> {
     let runtime = runtime()?;
     let (interval, timeout) = (pace.probe, pace.timeout);
-    let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
-    let first = move |targets: Vec<Ingress>| async move {
+    let client = register(recorder, name.to_owned(), capability, ClientKind::Http, pace);
+    let first = move |targets: Vec<HttpTarget>| async move {
         let mut requests: JoinSet<_> =
             targets.into_iter().map(|target| async move { request_page(&target, timeout).await }).collect();
         let mut answer = Err(String::new());
@@ -74,8 +74,8 @@ pub(super) fn any_page_client(
 }
 
 /// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
-pub(super) fn bootstrap_client(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
-    let (Bootstrap { service, found, ca }, timeout) = (target.clone(), pace.timeout);
+pub(super) fn bootstrap_client(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<ClientTask, Error> {
+    let (Bootstrap { service, discovery: found, ca }, timeout) = (target.clone(), pace.timeout);
     let cache = Mutex::default();
     let fetch = move || {
         let address = match &found {
@@ -105,7 +105,11 @@ fn resolve(
 }
 
 /// One client that writes to Kubernetes, over a new connection each time.
-pub(super) fn kubernetes_client(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
+pub(super) fn kubernetes_client(
+    recorder: &Arc<Recorder>,
+    target: &Kubernetes,
+    pace: &Pace,
+) -> Result<ClientTask, Error> {
     let (Kubernetes { address, ca, identity, .. }, timeout, clock) =
         (target.clone(), pace.timeout, Arc::clone(recorder));
     blocking_client(recorder, ("kubernetes-write", Capability::Control), pace, move || {
@@ -120,10 +124,10 @@ fn blocking_client(
     (name, capability): (&str, Capability),
     pace: &Pace,
     call: impl Fn() -> Result<Option<String>, wire::Note> + Send + Sync + 'static,
-) -> Result<Work, Error> {
+) -> Result<ClientTask, Error> {
     let runtime = runtime()?;
     let (interval, timeout) = (pace.probe, pace.timeout);
-    let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
+    let client = register(recorder, name.to_owned(), capability, ClientKind::Http, pace);
     let (recorder, call) = (Arc::clone(recorder), Arc::new(call));
     let probe = move || {
         let call = Arc::clone(&call);
@@ -139,9 +143,9 @@ fn runtime() -> Result<tokio::runtime::Runtime, Error> {
     tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)
 }
 
-fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kind, pace: &Pace) -> u16 {
+fn register(recorder: &Recorder, name: String, capability: Capability, kind: ClientKind, pace: &Pace) -> u16 {
     let (interval, timeout) = (micros(pace.probe), micros(pace.timeout));
-    recorder.client(Client { name, capability, kind, member: None, interval, timeout })
+    recorder.add_client(Client { name, capability, kind, member: None, interval, timeout })
 }
 
 /// Sends probes at a fixed rate until the workload stops, and then waits for those in flight.
@@ -164,7 +168,7 @@ async fn probe_loop<F>(
         let late = micros(due.elapsed());
         let sent = recorder.now();
         if in_flight.len() >= limit {
-            let (act, outcome) = (Act::Probe, Outcome::Unsent);
+            let (act, outcome) = (OperationKind::Probe, Outcome::Unsent);
             recorder.record(Operation { client, sent, ended: sent, late, act, outcome });
             continue;
         }
@@ -175,7 +179,14 @@ async fn probe_loop<F>(
                 Ok(Err(message)) => Outcome::Refused(message),
                 Err(_) => Outcome::Unknown("no answer in time".to_owned()),
             };
-            recorder.record(Operation { client, sent, ended: recorder.now(), late, act: Act::Probe, outcome });
+            recorder.record(Operation {
+                client,
+                sent,
+                ended: recorder.now(),
+                late,
+                act: OperationKind::Probe,
+                outcome,
+            });
         });
     }
     while in_flight.join_next().await.is_some() {}
@@ -186,9 +197,9 @@ async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
 }
 
 /// Requests the page. Returns the host that served it, if the page reports it.
-async fn request_page(target: &Ingress, timeout: Duration) -> Result<Option<String>, String> {
-    let Ingress { address, host, path, .. } = target.clone();
-    let send = move || Get { address, host: &host, path: &path, timeout, max_body: MAX_BODY }.send();
+async fn request_page(target: &HttpTarget, timeout: Duration) -> Result<Option<String>, String> {
+    let HttpTarget { address, host, path, .. } = target.clone();
+    let send = move || GetRequest { address, host: &host, path: &path, timeout, max_body: MAX_BODY }.send();
     let Response { status, body, .. } = match spawn_blocking(send).await.map_err(|error| error.to_string())? {
         Ok(response) => response,
         // This is not a refusal: `probe_loop` reaches the same deadline, and records the outcome as unknown.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use components::Capability;
 
-use crate::history::{Act, Client, History, Kind, Mark, Operation, Outcome, Value};
+use crate::history::{Client, ClientKind, History, Mark, Operation, OperationKind, Outcome, Value};
 
 /// The interval between the requests of a client that was slowed down.
 const SLOW_INTERVAL: Duration = Duration::from_secs(2);
@@ -21,7 +21,7 @@ pub(super) struct Recorder {
 
 struct State {
     history: History,
-    last_good: BTreeMap<Capability, u64>,
+    last_success: BTreeMap<Capability, u64>,
 }
 
 impl Recorder {
@@ -31,7 +31,7 @@ impl Recorder {
             origin: Instant::now(),
             stop: AtomicBool::new(false),
             is_slow: AtomicBool::new(false),
-            state: Mutex::new(State { history, last_good: BTreeMap::new() }),
+            state: Mutex::new(State { history, last_success: BTreeMap::new() }),
         }
     }
 
@@ -40,14 +40,14 @@ impl Recorder {
     }
 
     /// Adds a client, and returns its index in the history.
-    pub fn client(&self, client: Client) -> u16 {
+    pub fn add_client(&self, client: Client) -> u16 {
         let clients = &mut self.state().history.clients;
         clients.push(client);
         u16::try_from(clients.len() - 1).unwrap_or(u16::MAX)
     }
 
     /// Runs and records an operation.
-    pub fn run(&self, client: u16, late: u64, work: impl FnOnce() -> (Act, Outcome)) -> Outcome {
+    pub fn run(&self, client: u16, late: u64, work: impl FnOnce() -> (OperationKind, Outcome)) -> Outcome {
         let sent = self.now();
         let (act, outcome) = work();
         self.record(Operation { client, sent, ended: self.now(), late, act, outcome: outcome.clone() });
@@ -56,11 +56,11 @@ impl Recorder {
 
     pub fn record(&self, operation: Operation) {
         let mut state = self.state();
-        let State { history, last_good } = &mut *state;
-        if operation.good()
+        let State { history, last_success: last_good } = &mut *state;
+        if operation.succeeded()
             && let Some(client) = history.client(&operation)
             && client.member.is_none()
-            && client.kind == Kind::of(client.capability)
+            && client.kind == ClientKind::for_capability(client.capability)
         {
             let last = last_good.entry(client.capability).or_default();
             *last = (*last).max(operation.sent);
@@ -81,8 +81,8 @@ impl Recorder {
         history
     }
 
-    pub fn last_good(&self, capability: Capability) -> Option<u64> {
-        self.state().last_good.get(&capability).copied()
+    pub fn last_success(&self, capability: Capability) -> Option<u64> {
+        self.state().last_success.get(&capability).copied()
     }
 
     pub fn slow_down(&self) -> bool {
@@ -118,13 +118,13 @@ impl Recorder {
 }
 
 /// A writer's sequence numbers: the last one used, and the highest one acknowledged, which readers query.
-pub(super) struct Values {
+pub(super) struct WriterSequence {
     pub writer: u16,
     last: AtomicU64,
     acknowledged: AtomicU64,
 }
 
-impl Values {
+impl WriterSequence {
     pub fn new(writer: u16) -> Self {
         Self { writer, last: AtomicU64::new(0), acknowledged: AtomicU64::new(0) }
     }
@@ -134,7 +134,7 @@ impl Values {
         Value { writer: self.writer, sequence: self.last.fetch_add(1, Ordering::Relaxed) + 1 }
     }
 
-    pub fn ended(&self, value: Value, outcome: &Outcome) {
+    pub fn record_outcome(&self, value: Value, outcome: &Outcome) {
         if matches!(outcome, Outcome::Acknowledged { .. }) {
             self.acknowledged.fetch_max(value.sequence, Ordering::Relaxed);
         }

@@ -31,11 +31,11 @@ const MAX_WORKERS: usize = 8;
 pub struct Targets {
     pub database: Option<Database>,
     pub coordination: Option<Coordination>,
-    pub ingress: Option<Ingress>,
+    pub ingress: Option<HttpTarget>,
     /// A service's page behind the gateways, and the capability that it measures.
-    pub service: Option<(Capability, Ingress)>,
+    pub service: Option<(Capability, HttpTarget)>,
     /// The agents' reports on their last write to the shared storage. One success is enough.
-    pub storage: Vec<Ingress>,
+    pub storage: Vec<HttpTarget>,
     pub bootstrap: Option<Bootstrap>,
     pub kubernetes: Option<Kubernetes>,
     pub platform: Option<Platform>,
@@ -58,7 +58,7 @@ pub struct Kubernetes {
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     pub service: wire::registry::Service,
-    pub found: Discovery,
+    pub discovery: Discovery,
     /// PEM.
     pub ca: String,
 }
@@ -98,7 +98,7 @@ pub struct Coordination {
 
 /// A page that is served over HTTP.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ingress {
+pub struct HttpTarget {
     /// The stable endpoint.
     pub address: SocketAddr,
     /// The value of the `Host` header.
@@ -140,10 +140,13 @@ impl Targets {
             service,
             platform: platform(cluster, secrets, &resolve),
             kubernetes: api(cluster).map(|address| kubernetes(cluster, address, secrets, now)).transpose()?.flatten(),
-            storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
+            storage: storage(cluster)
+                .into_iter()
+                .map(|host| health_check_target(host, components::STORAGE_VERDICT))
+                .collect(),
             bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
                 service,
-                found,
+                discovery: found,
                 ca: runner::credentials::external_ca::roots(secrets),
             }),
         })
@@ -151,7 +154,7 @@ impl Targets {
 }
 
 fn platform(cluster: &Cluster, secrets: &ClusterSecrets, resolve: impl Fn(&str) -> Option<IpAddr>) -> Option<Platform> {
-    let (definition, _) = release::of(cluster)?;
+    let (definition, _) = release::definition_of(cluster)?;
     let url = definition.url(cluster).ok()?;
     let name = release::url_host(&url);
     let is_known = name.parse::<IpAddr>().is_ok() || resolve(name).is_some();
@@ -208,7 +211,7 @@ fn coordination(
     Ok(Some(Coordination { members, ca, certificate: issued.chain, key: issued.key }))
 }
 
-fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<Ingress> {
+fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<HttpTarget> {
     let gateway = components::by_id("gateway")?;
     let host = gateway.hosts(cluster).into_iter().find(|host| host.roles.contains(&model::Role::Gateway))?;
     let published = |port| cluster.endpoint(model::PLATFORM).is_none_or(|e| e.ports.contains(&port));
@@ -216,7 +219,7 @@ fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<Ingress> {
         ProbeKind::Http { address, path, .. } if published(address.port()) => Some((address, path)),
         _ => None,
     })?;
-    Some(Ingress {
+    Some(HttpTarget {
         address: endpoint.map_or(address, |a| SocketAddr::new(a, address.port())),
         host: cluster.endpoint(model::PLATFORM).and_then(|e| e.names.first()).unwrap_or(&cluster.name).clone(),
         path,
@@ -271,13 +274,13 @@ fn kubernetes(
     }))
 }
 
-fn verdict(host: &Host, name: &str) -> Ingress {
+fn health_check_target(host: &Host, name: &str) -> HttpTarget {
     let (address, path) = (SocketAddr::new(host.address, wire::AGENT_PORT), format!("/verdict/{name}"));
-    Ingress { address, host: host.name.to_string(), path, expected: String::new() }
+    HttpTarget { address, host: host.name.to_string(), path, expected: String::new() }
 }
 
 /// The first service whose health page clients get over plain HTTP.
-pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)> {
+pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, HttpTarget)> {
     let has_no_dedicated_client =
         |service: &Service| ![Capability::Database, Capability::Coordination].contains(&service.capability);
     let page = |service: &Service, route: &Route| {
@@ -292,7 +295,7 @@ pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)
             && is_under_route
             && route.port == *port
             && matches!(route.protocol, Protocol::Http | Protocol::Websocket);
-        is_usable.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
+        is_usable.then(|| HttpTarget { address, host, path: path.clone(), expected: String::new() })
     };
     let at_vip = |(service, vip): (&'c Service, IpAddr)| {
         let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| has_no_dedicated_client(service))
@@ -301,7 +304,7 @@ pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)
         };
         // There is no gateway in between that could connect to the service with TLS.
         let address = service.tls_at(*port).is_none().then(|| SocketAddr::new(vip, *port))?;
-        Some((service, Ingress { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
+        Some((service, HttpTarget { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
     };
     let routed = cluster.routes().find_map(|(service, route)| Some((service, page(service, route)?)));
     routed.or_else(|| cluster.service_vips().find_map(at_vip))

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use wire::{Note, code};
 
-use super::{Report, State, candidates};
+use super::{Report, State, bootstrap_candidates};
 
 /// A member's next recovery action.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     }
     let positions: Vec<_> = members.iter().filter_map(|m| Some((m.as_str(), &reports.get(m)?.position))).collect();
     let all_stopped = reports.values().all(is_stopped);
-    let eligible = match candidates(&positions) {
+    let eligible = match bootstrap_candidates(&positions) {
         Ok(eligible) => eligible,
         // An unknown position may become known once the member has stopped. Other errors are permanent.
         Err(note) if all_stopped || note.code != code::GALERA_POSITION_UNKNOWN => return RecoveryAction::Report(note),

@@ -24,7 +24,7 @@ use wire::{Note, code};
 pub use decide::{RecoveryAction, can_rejoin, decide};
 pub use failed_log::{BypassDetector, LogState};
 pub use progress::{CatchUp, ProgressTracker};
-pub use shutdown::Shutdown;
+pub use shutdown::ShutdownTracker;
 pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 
 /// Members that have waited for each other this long are stuck. A cluster that can form by itself does so within
@@ -79,7 +79,7 @@ pub struct Report {
 
 /// The members that may bootstrap, in the given order: those with the latest writes. The error tells the operator why
 /// none may, and what to do.
-pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note> {
+pub fn bootstrap_candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note> {
     let positions: Vec<_> = all.iter().filter(|(_, p)| !p.given_up).collect();
     if positions.is_empty() {
         let names: Vec<_> = all.iter().map(|(name, _)| *name).collect();

@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     /// The first second of ten minutes in which a member outside the primary component counts as stuck.
-    fn stuck(seen: impl Fn(u64) -> Option<CatchUp>) -> Option<u64> {
+    fn first_stuck_second(seen: impl Fn(u64) -> Option<CatchUp>) -> Option<u64> {
         let mut tracker = ProgressTracker::default();
         (0..600).find(|s| tracker.is_stuck(State::Outside, seen(*s), Duration::from_secs(*s)))
     }
@@ -40,9 +40,9 @@ mod tests {
     #[test]
     fn a_member_that_catches_up_is_stuck_only_without_progress() {
         let at = |committed, applying| Some(CatchUp { committed: Some(committed), applying });
-        assert_eq!(stuck(|_| None), Some(20));
-        assert_eq!(stuck(|s| at(s, false)), None, "many writes");
-        assert_eq!(stuck(|_| at(7, true)), None, "one long write");
-        assert_eq!(stuck(|s| at(s.min(100), false)), Some(120), "its donor is gone");
+        assert_eq!(first_stuck_second(|_| None), Some(20));
+        assert_eq!(first_stuck_second(|s| at(s, false)), None, "many writes");
+        assert_eq!(first_stuck_second(|_| at(7, true)), None, "one long write");
+        assert_eq!(first_stuck_second(|s| at(s.min(100), false)), Some(120), "its donor is gone");
     }
 }

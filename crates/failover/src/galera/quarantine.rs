@@ -51,7 +51,7 @@ pub enum MemberStatus {
 #[derive(Clone, Debug)]
 pub struct Observation {
     pub now: Duration,
-    pub standing: MemberStatus,
+    pub status: MemberStatus,
     /// How late the server's reply to a ping was, or how long a flush took while this member delayed the others.
     pub delay: Duration,
     /// A lasting fault, such as packet loss.
@@ -97,7 +97,7 @@ impl Quarantine {
         }
         // An overload of all hosts must not single out the first one that reaches the limit.
         let is_reliable = self.fault(seen).is_none() && self.stalls.len() + 1 < STALL_LIMIT.0;
-        match seen.standing {
+        match seen.status {
             _ if self.is_isolated() => Condition::Outside,
             MemberStatus::Synced { .. } if is_reliable => Condition::Reliable,
             MemberStatus::Synced { .. } | MemberStatus::Transferring => Condition::Degraded,
@@ -110,7 +110,7 @@ impl Quarantine {
         if self.is_isolated() {
             return self.review_isolation(seen, &peers());
         }
-        let reason = match seen.standing {
+        let reason = match seen.status {
             MemberStatus::Unknown => return,
             _ if seen.paused => None,
             MemberStatus::Synced { votes, arbitrators } => self.fault(seen).filter(|_| {
@@ -124,7 +124,7 @@ impl Quarantine {
             MemberStatus::NonPrimary => self.fault(seen).filter(|_| has_primary(&peers())),
             MemberStatus::Transferring => None,
         };
-        self.was_dispensable = reason.is_none() && matches!(seen.standing, MemberStatus::Synced { votes: 3.., .. });
+        self.was_dispensable = reason.is_none() && matches!(seen.status, MemberStatus::Synced { votes: 3.., .. });
         let hold = backoff(MIN_HOLD, self.last_return, seen.now);
         self.isolation =
             reason.map(|reason| Isolation { reason, hold, last_fault: seen.now, confirmed: false, had_contact: false });
@@ -207,7 +207,7 @@ mod tests {
                 };
                 let seen = Observation {
                     now: Duration::from_secs(second),
-                    standing,
+                    status: standing,
                     delay: Duration::from_secs(own.contains("stall").into()),
                     disconnected: own.contains("cut"),
                     fault: own.contains("loss").then(|| Note::new("loss")),

@@ -7,9 +7,9 @@ const STUCK_STOP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The last write to a stopping server's redo log, and when it was first observed.
 #[derive(Debug, Default)]
-pub struct Shutdown(Option<(SystemTime, Duration)>);
+pub struct ShutdownTracker(Option<(SystemTime, Duration)>);
 
-impl Shutdown {
+impl ShutdownTracker {
     /// Whether to kill the server. `last_write` is set only while the server is stopping and still in the cluster.
     ///
     /// A server that writes may be rolling back a large transaction, and an upgrade of MariaDB needs it to finish.
@@ -32,7 +32,7 @@ mod tests {
             ("a long rollback", 100, 50, 0, Some(70)),
             ("a pause", 100, 0, 60, Some(80)),
         ] {
-            let mut shutdown = Shutdown::default();
+            let mut shutdown = ShutdownTracker::default();
             let killed = (0..100).find(|&second| {
                 let written = SystemTime::UNIX_EPOCH + Duration::from_secs(u64::min(second, writes_until));
                 let leaving = (second < leaves_at).then_some(written);

@@ -32,20 +32,20 @@ impl Node {
                 if local.busy {
                     self.busy_at = now;
                 }
-                self.orders.stop_requested_at =
-                    self.orders.stop_requested_at.filter(|_| local.server != Server::Stopped);
+                self.commands.stop_requested_at =
+                    self.commands.stop_requested_at.filter(|_| local.server != Server::Stopped);
                 self.local = Some(Observed { value: local, as_of });
             }
-            Event::Claimed { stored: outcome, sent } if self.lanes.etcd_write == Some(EtcdWrite::Reacquire) => {
+            Event::Claimed { stored: outcome, sent } if self.in_flight.etcd_write == Some(EtcdWrite::Reacquire) => {
                 self.on_reacquire_result(now, outcome, sent, out);
             }
             Event::Claimed { stored: outcome, sent } => self.on_claim_result(now, outcome, sent, out),
             Event::Renewed { sent } => {
-                self.lanes.renewing = false;
+                self.in_flight.renewing = false;
                 self.on_keep_alive(sent, out);
             }
-            Event::NotRenewed { gone } => {
-                self.lanes.renewing = false;
+            Event::RenewalFailed { gone } => {
+                self.in_flight.renewing = false;
                 if gone && matches!(self.phase, Phase::Lead(_)) && !self.may_reacquire(now) {
                     self.lose_lease("lease-gone", false, now, out);
                 } else if let Phase::Lead(lead) = &mut self.phase {
@@ -55,7 +55,7 @@ impl Node {
             Event::RecordUpdated(outcome) => self.on_record_update_result(now, outcome),
             Event::ReportPublished(outcome) => {
                 let published_report =
-                    self.lanes.pending_report.take().filter(|_| matches!(outcome, WriteOutcome::Done(_)));
+                    self.in_flight.pending_report.take().filter(|_| matches!(outcome, WriteOutcome::Done(_)));
                 self.on_heartbeat_result(now, published_report.is_some(), out);
                 if published_report.is_none() {
                     (self.next_report_at, self.report_failed_at) = (now + REPORT_RETRY_INTERVAL, now);
@@ -71,12 +71,12 @@ impl Node {
                 }
             }
             Event::Released => {
-                self.lanes.etcd_write = None;
-                self.lanes.view_stale_before = now;
+                self.in_flight.etcd_write = None;
+                self.in_flight.view_stale_before = now;
             }
             Event::Killed => {
-                self.lanes.killing = false;
-                self.lanes.probe_stale_before = now;
+                self.in_flight.killing = false;
+                self.in_flight.probe_stale_before = now;
                 self.unresponsive_since = None;
                 if let Some(at) = &mut self.local {
                     at.value.server = Server::Stopped;
@@ -85,10 +85,10 @@ impl Node {
             }
             Event::TaskEnded { task, ended } => {
                 let done = ended == TaskOutcome::Done;
-                self.lanes.task = None;
-                self.lanes.probe_stale_before = now;
+                self.in_flight.task = None;
+                self.in_flight.probe_stale_before = now;
                 if matches!(task, Task::Follow(_) | Task::Rebuild(_)) {
-                    let lineage = self.lanes.copy_lineage.take();
+                    let lineage = self.in_flight.copy_lineage.take();
                     self.lineage = if done { lineage } else { self.lineage };
                 }
                 if matches!(task, Task::Start(_)) || (matches!(task, Task::Rebuild(_)) && done) {
@@ -101,7 +101,7 @@ impl Node {
                         self.retry_at = now + RETRY_INTERVAL
                     }
                     // A completed clone fulfils a rebuild command and replaces a broken log.
-                    Task::Rebuild(_) => (self.orders.rebuild, self.log_broken_at) = (false, None),
+                    Task::Rebuild(_) => (self.commands.rebuild, self.log_broken_at) = (false, None),
                     Task::RestartLog { .. } => {
                         if let Phase::Lead(lead) = &mut self.phase {
                             lead.log_restarted = done;
@@ -115,24 +115,24 @@ impl Node {
                     _ => {}
                 }
             }
-            Event::Admitted(hosts) => {
-                self.lanes.admitting = false;
+            Event::ReplicasAdmitted(hosts) => {
+                self.in_flight.admitting = false;
                 self.admitted = Some(Observed { value: hosts, as_of: now });
             }
-            Event::Ordered(command) => {
-                self.orders.received_at = now;
+            Event::Command(command) => {
+                self.commands.received_at = now;
                 match command {
-                    OperatorCommand::Bootstrap => self.orders.bootstrap = true,
-                    OperatorCommand::Force => self.orders.force = true,
+                    OperatorCommand::Bootstrap => self.commands.bootstrap = true,
+                    OperatorCommand::Force => self.commands.force = true,
                     OperatorCommand::PrepareStop => {
-                        self.orders.stop_requested_at = self.orders.stop_requested_at.or(Some(now))
+                        self.commands.stop_requested_at = self.commands.stop_requested_at.or(Some(now))
                     }
-                    OperatorCommand::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
-                    OperatorCommand::Rebuild => self.orders.rebuild = true,
+                    OperatorCommand::Pause(paused) => self.commands.pause = self.own_record().and(Some(paused)),
+                    OperatorCommand::Rebuild => self.commands.rebuild = true,
                     // A host without the lease drops the command, so that it does not switch over after a later
                     // promotion.
                     OperatorCommand::Switchover { to } => {
-                        self.orders.switchover = matches!(self.phase, Phase::Lead(_)).then_some(to);
+                        self.commands.switchover = matches!(self.phase, Phase::Lead(_)).then_some(to);
                     }
                 }
             }
@@ -165,11 +165,11 @@ impl Node {
 
     /// The lease is counted from when the claim was sent, which is no later than its start in etcd.
     fn on_claim_result(&mut self, now: Duration, outcome: WriteOutcome, sent: Duration, out: &mut Vec<Action>) {
-        self.lanes.etcd_write = None;
+        self.in_flight.etcd_write = None;
         let WriteOutcome::Done(epoch) = outcome else {
             // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
             // key.
-            self.lanes.view_stale_before = now;
+            self.in_flight.view_stale_before = now;
             self.phase = Phase::Follow { waits: None };
             return;
         };
@@ -180,9 +180,9 @@ impl Node {
             at.value.revision = at.value.revision.max(epoch);
         }
         self.leaderless_since = None;
-        self.orders.bootstrap = false;
-        self.orders.force = false;
-        self.lanes.heartbeat_sent = None;
+        self.commands.bootstrap = false;
+        self.commands.force = false;
+        self.in_flight.heartbeat_sent = None;
         self.phase = Phase::Lead(LeaderState::new(lease, now));
         // From now on, the lease determines client access.
         if self.client_port.read_until.take().is_some() {
@@ -193,21 +193,21 @@ impl Node {
 
     /// A committed update is applied to the view at once. Otherwise, decisions wait for a new read of etcd.
     fn on_record_update_result(&mut self, now: Duration, outcome: WriteOutcome) {
-        let pending = self.lanes.etcd_write.take();
+        let pending = self.in_flight.etcd_write.take();
         match (outcome, pending, &mut self.view) {
-            (WriteOutcome::Done(revision), Some(EtcdWrite::Amend(update)), Some(at)) => {
+            (WriteOutcome::Done(revision), Some(EtcdWrite::UpdateRecord(update)), Some(at)) => {
                 at.value.revision = at.value.revision.max(revision);
-                self.lanes.settled_revision = Some(revision);
+                self.in_flight.settled_revision = Some(revision);
                 if update.record.primary.host == self.settings.me {
                     self.lineage = Some(update.record.lineage);
                 }
                 at.value.record = Some((update.record, revision));
             }
             (WriteOutcome::Unknown, ..) => {
-                self.lanes.settled_revision = None;
-                self.lanes.view_stale_before = now;
+                self.in_flight.settled_revision = None;
+                self.in_flight.view_stale_before = now;
             }
-            _ => self.lanes.view_stale_before = now,
+            _ => self.in_flight.view_stale_before = now,
         }
     }
 }

@@ -45,13 +45,13 @@ impl Node {
 
     pub(super) fn reacquire(&mut self, out: &mut Vec<Action>) {
         // The response to a renewal of the old lease must not be applied to the new one.
-        let Some(view) = self.view().filter(|_| self.etcd_idle() && !self.lanes.renewing) else { return };
+        let Some(view) = self.view().filter(|_| self.etcd_idle() && !self.in_flight.renewing) else { return };
         let (write, action) = match &view.leader {
             // An earlier attempt succeeded without a response, so its lease is unknown.
             Some(leader) => (EtcdWrite::Release, Action::Release { epoch: leader.epoch }),
             None => (EtcdWrite::Reacquire, Action::Claim { record: view.record_revision() }),
         };
-        self.lanes.etcd_write = Some(write);
+        self.in_flight.etcd_write = Some(write);
         out.push(action);
     }
 
@@ -62,8 +62,8 @@ impl Node {
         sent: Duration,
         out: &mut Vec<Action>,
     ) {
-        self.lanes.etcd_write = None;
-        self.lanes.view_stale_before = now;
+        self.in_flight.etcd_write = None;
+        self.in_flight.view_stale_before = now;
         let (WriteOutcome::Done(epoch), Phase::Lead(lead), Some(view)) = (outcome, &mut self.phase, &mut self.view)
         else {
             return;
@@ -72,7 +72,7 @@ impl Node {
         lead.lease.epoch = epoch;
         lead.lease.until = lead.lease.until.max(until);
         lead.renewal = Renewal::new(until);
-        self.lanes.heartbeat_sent = None;
+        self.in_flight.heartbeat_sent = None;
         if view.value.revision < epoch {
             view.value.leader = Some(Leader { host: self.settings.me.clone(), epoch });
             view.value.revision = epoch;

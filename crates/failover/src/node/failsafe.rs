@@ -32,7 +32,7 @@ impl Node {
     pub fn confirm_primary(&mut self, now: Duration) -> Option<Duration> {
         let timing = self.settings.timing;
         let lacks_etcd = !self.has_recent_view(now) || now < self.reconnected_at + timing.ttl;
-        (lacks_etcd && matches!(self.phase, Phase::Follow { .. }) && !self.orders.force).then(|| {
+        (lacks_etcd && matches!(self.phase, Phase::Follow { .. }) && !self.commands.force).then(|| {
             self.promised_until = now + timing.ttl;
             timing.fence
         })
@@ -64,12 +64,12 @@ impl Node {
         let continues = self.is_confirmed_by_peers(now) && !self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
         let needed =
-            lead.lease.opened && now < lead.lease.until && (continues || timing.overdue(lead.lease.until, now));
+            lead.lease.opened && now < lead.lease.until && (continues || timing.is_overdue(lead.lease.until, now));
         if needed
-            && !self.lanes.awaiting_peers
+            && !self.in_flight.awaiting_peers
             && lead.failsafe.requested_at.is_none_or(|requested_at| now >= requested_at + timing.renew / 4)
         {
-            self.lanes.awaiting_peers = true;
+            self.in_flight.awaiting_peers = true;
             lead.failsafe.requested_at = Some(now);
             out.push(Action::RequestConfirmations);
         }
@@ -82,7 +82,7 @@ impl Node {
         confirmed: &BTreeMap<String, Duration>,
         out: &mut Vec<Action>,
     ) {
-        self.lanes.awaiting_peers = false;
+        self.in_flight.awaiting_peers = false;
         let Phase::Lead(lead) = &mut self.phase else { return };
         let mut others = self.settings.hosts.iter().filter(|host| **host != self.settings.me);
         let shortest =

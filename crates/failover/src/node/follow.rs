@@ -32,9 +32,9 @@ impl Node {
                 is_log_intact
                     && !status.writable
                     && status.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ)
-                    && !self.lanes.killing
+                    && !self.in_flight.killing
             }
-            Some(Server::Unresponsive) if !self.lanes.killing => return,
+            Some(Server::Unresponsive) if !self.in_flight.killing => return,
             _ => false,
         };
         let validity = self.settings.timing.fence;
@@ -51,7 +51,9 @@ impl Node {
     /// Takes the next step as a replica. Returns why it waits, unless it is replicating normally.
     fn follow_step(&mut self, now: Duration, out: &mut Vec<Action>) -> Option<&'static str> {
         // The server is writable without a lease, for example because the agent was down for too long.
-        if let Some(status) = self.up().filter(|status| status.writable && self.server_idle() && !self.is_paused()) {
+        if let Some(status) =
+            self.server_status().filter(|status| status.writable && self.server_idle() && !self.is_paused())
+        {
             if status.source.is_some() {
                 self.start_task(Task::RestoreReadOnly(true), out);
             } else {
@@ -62,13 +64,13 @@ impl Node {
         if self.unresponsive_since.is_some_and(|since| self.is_hung(now, since, 5 * self.settings.timing.silence))
             // A restart would disqualify the only host that can take over.
             && (self.leaderless_since.is_none()
-                || self.orders.force
+                || self.commands.force
                 || self.record().is_none_or(|r| r.member(self.me()).is_none()))
             // A healthy server can be unresponsive for long during these tasks. Any other task is blocked by a hang.
-            && !matches!(self.lanes.task, Some(Task::Start(_) | Task::Rebuild(_) | Task::AuditLog))
-            && !self.lanes.killing
+            && !matches!(self.in_flight.task, Some(Task::Start(_) | Task::Rebuild(_) | Task::AuditLog))
+            && !self.in_flight.killing
         {
-            self.lanes.killing = true;
+            self.in_flight.killing = true;
             out.push(Action::Kill);
             return Some("server-silent");
         }
@@ -82,7 +84,7 @@ impl Node {
             }
             return Some("stale-lead");
         }
-        let Some(record) = view.current_record() else { return self.bootstrap_if_ordered(now, &view, out) };
+        let Some(record) = view.current_record() else { return self.bootstrap_if_requested(now, &view, out) };
         match view.leader.as_ref() {
             None => self.claim_if_eligible(now, record, &view, out),
             Some(leader) if leader.epoch == record.epoch => {
@@ -94,7 +96,12 @@ impl Node {
     }
 
     /// There is no record: the database is new, or etcd has lost its data. Only an operator's command bootstraps it.
-    fn bootstrap_if_ordered(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
+    fn bootstrap_if_requested(
+        &mut self,
+        now: Duration,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) -> Option<&'static str> {
         // Epochs can restart with a new etcd, so the old lineage number is meaningless.
         self.lineage = None;
         let can_bootstrap = match self.local().map(|s| s.server.clone()) {
@@ -104,9 +111,9 @@ impl Node {
                 // A replica whose record was lost with etcd's members: it first applies everything that it has
                 // received.
                 Some(source) => {
-                    if self.orders.bootstrap && source.io {
+                    if self.commands.bootstrap && source.io_running {
                         self.start_task(Task::StopIo, out);
-                    } else if self.orders.bootstrap && status.written.covers(&source.received) {
+                    } else if self.commands.bootstrap && status.written.covers(&source.received) {
                         self.start_task(Task::Detach, out);
                     }
                     false
@@ -114,7 +121,7 @@ impl Node {
             },
             _ => false,
         };
-        if self.orders.bootstrap
+        if self.commands.bootstrap
             && view.leader.is_none()
             && can_bootstrap
             && now >= self.retry_at.max(self.promised_until)
@@ -135,17 +142,19 @@ impl Node {
     ) -> Option<&'static str> {
         // The promotion for which this host delayed its claim is complete.
         self.no_claim_before = Duration::ZERO;
-        self.orders.pause = None;
+        self.commands.pause = None;
         if record.log_broken_at.is_some() {
             return Some("log-broken");
         }
-        if self.orders.rebuild {
+        if self.commands.rebuild {
             return self.rebuild(now, "ordered", record, leader, out);
         }
         if record.paused {
             // Commits must not wait for a replica that the operator has stopped, so the synchronous role still moves.
-            if let Some(status) =
-                self.up().filter(|status| status.source.as_ref().is_some_and(|s| s.io && s.sql)).cloned()
+            if let Some(status) = self
+                .server_status()
+                .filter(|status| status.source.as_ref().is_some_and(|s| s.io_running && s.sql_running))
+                .cloned()
             {
                 self.update_semi_sync(record, &status, view, out);
                 return status
@@ -200,13 +209,13 @@ impl Node {
         if source.diverged {
             return self.rebuild(now, "diverged", record, leader, out);
         }
-        if !source.sql {
+        if !source.sql_running {
             if self.start_copy(now, record, Task::Follow(leader.host.clone()), out) {
                 self.retry_at = now + Duration::from_secs(1);
             }
             return Some("not-applying");
         }
-        if !source.io {
+        if !source.io_running {
             self.start_task(Task::StartIo, out);
             return Some("not-receiving");
         }
@@ -232,7 +241,7 @@ impl Node {
     fn start_copy(&mut self, now: Duration, record: &Record, task: Task, out: &mut Vec<Action>) -> bool {
         let can_start = now >= self.retry_at && self.server_idle();
         if can_start {
-            self.lanes.copy_lineage = Some(record.lineage);
+            self.in_flight.copy_lineage = Some(record.lineage);
             self.start_task(task, out);
         }
         can_start
@@ -243,8 +252,8 @@ impl Node {
     fn update_semi_sync(&mut self, record: &Record, status: &ServerStatus, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.record_requires_acks(record, status, view);
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == status.instance);
-        if wanted != status.semi_replica && (!wanted || declared) {
-            self.start_task(Task::SemiReplica(wanted), out);
+        if wanted != status.semi_sync_replica && (!wanted || declared) {
+            self.start_task(Task::SetSemiSyncReplica(wanted), out);
         }
     }
 
@@ -265,7 +274,9 @@ impl Node {
     /// The lease holder does not own the record yet. Unless it is the last primary, it is being promoted, so this host
     /// stops receiving from the old primary and keeps its relay log.
     fn await_promotion(&mut self, record: &Record, leader: &Leader, out: &mut Vec<Action>) -> Option<&'static str> {
-        if leader.host != record.primary.host && self.up().and_then(|u| u.source.as_ref()).is_some_and(|s| s.io) {
+        if leader.host != record.primary.host
+            && self.server_status().and_then(|u| u.source.as_ref()).is_some_and(|s| s.io_running)
+        {
             self.start_task(Task::StopIo, out);
         }
         Some("promotion")
@@ -289,12 +300,12 @@ impl Node {
             Eligibility::LastPrimary if record.paused => {
                 // The operator decides when a stopped server starts.
                 if now < self.retry_at
-                    || (self.up().is_none() && self.orders.pause != Some(false) && !self.orders.force)
+                    || (self.server_status().is_none() && self.commands.pause != Some(false) && !self.commands.force)
                 {
                     return Some("paused");
                 }
-                if self.orders.force {
-                    self.orders.pause = Some(false);
+                if self.commands.force {
+                    self.commands.pause = Some(false);
                 }
                 self.claim(view, out);
             }
@@ -306,7 +317,7 @@ impl Node {
             Eligibility::LastPrimary if now >= self.retry_at => self.claim(view, out),
             Eligibility::LastPrimary => return Some("retry"),
             Eligibility::None => {
-                if self.orders.force {
+                if self.commands.force {
                     self.force_failover(now, record, view, out);
                 }
                 return Some("not-eligible");
@@ -318,7 +329,7 @@ impl Node {
     /// Whether this host may acquire the lease now, and in which role.
     pub(super) fn eligibility(&self, record: &Record, view: &EtcdFacts) -> Eligibility {
         let Some(Observed { value: local, .. }) = &self.local else { return Eligibility::None };
-        let is_last_primary = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
+        let is_last_primary = record.primary.host == self.me() && local.data_id.as_ref() == Some(&record.primary.data);
         match &local.server {
             Server::Stopped if is_last_primary => Eligibility::LastPrimary,
             Server::Up(status) if is_last_primary && status.source.is_none() && self.rolled_back_behind().is_none() => {
@@ -326,7 +337,7 @@ impl Node {
             }
             Server::Up(status) => {
                 let is_same_instance = record.member(self.me()).is_some_and(|m| m.instance == status.instance);
-                let is_applying = status.source.as_ref().is_none_or(|s| s.sql && !s.diverged && !s.rows_differ);
+                let is_applying = status.source.as_ref().is_none_or(|s| s.sql_running && !s.diverged && !s.rows_differ);
                 // Another replica's received position is valid only for the instance in the record.
                 let has_reported = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
                 let all_reported = record.sync.iter().filter(|m| m.host != self.me()).all(|m| has_reported(&m));
@@ -343,7 +354,7 @@ impl Node {
     fn claim(&mut self, view: &EtcdFacts, out: &mut Vec<Action>) {
         // A task in progress could resume receiving after the lease is acquired.
         if self.etcd_idle() && self.server_idle() {
-            self.lanes.etcd_write = Some(EtcdWrite::Claim);
+            self.in_flight.etcd_write = Some(EtcdWrite::Claim);
             self.phase = Phase::Claim;
             out.push(Action::Claim { record: view.record_revision() });
         }
@@ -357,7 +368,7 @@ impl Node {
             Some(Server::Stopped) if now >= self.retry_at => return self.start_task(Task::Start(Role::Primary), out),
             _ => return,
         };
-        if status.source.as_ref().is_some_and(|s| !s.sql || s.diverged || s.rows_differ) {
+        if status.source.as_ref().is_some_and(|s| !s.sql_running || s.diverged || s.rows_differ) {
             // Received transactions that it cannot apply are discarded too.
             return self.start_task(Task::Detach, out);
         }

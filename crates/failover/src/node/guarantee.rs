@@ -11,14 +11,15 @@ use crate::{Action, BinaryLog, EtcdFacts, OnReplicaLoss, Position, Record, Serve
 /// A new log starts this far beyond the highest known sequence number. No replica finds its position in it, even if it is
 /// offline now, so each one is cloned.
 const SEQUENCE_GAP: u64 = 1_000_000;
-const RESTORE_INTERVAL: Duration = Duration::from_millis(500);
+const SETTINGS_RESTORE_INTERVAL: Duration = Duration::from_millis(500);
 /// If settings cannot be restored within this time, no replica may be synchronous.
-const RESTORE_TIMEOUT: Duration = Duration::from_secs(10);
+const SETTINGS_RESTORE_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Node {
     /// Called after every event, so that neither a fence nor a new report erases the evidence.
     pub(super) fn check_guarantee(&mut self, out: &mut Vec<Action>) {
-        let (Some(status), Some(record), Phase::Lead(lead)) = (self.up(), self.own_record(), &self.phase) else {
+        let (Some(status), Some(record), Phase::Lead(lead)) = (self.server_status(), self.own_record(), &self.phase)
+        else {
             return;
         };
         if status.source.is_some() {
@@ -32,7 +33,7 @@ impl Node {
         // The mode can be turned off and on again between two probes.
         let fallbacks = status.fallbacks;
         let was_off =
-            !status.semi_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
+            !status.semi_sync_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
         let semi_sync_bypassed = !record.sync.is_empty() && (lead.semi_sync_bypassed || (lead.lease.opened && was_off));
         let (recorded, paused) = (record.log_broken_at.is_some(), record.paused);
         self.log_broken_at = self.log_broken_at.or(broken.then_some(highest)).filter(|_| !recorded);
@@ -59,15 +60,17 @@ impl Node {
 
     /// Why no replica can be synchronous at present, regardless of its position.
     pub fn sync_blocker(&self) -> Option<&'static str> {
-        let (status, view, record) = (self.up()?, self.view()?, self.own_record()?);
+        let (status, view, record) = (self.server_status()?, self.view()?, self.own_record()?);
         let members = view.reports.values().filter(|(report, _)| report.semi).count();
         let observed = self.local.as_ref()?.as_of;
         if record.log_broken_at.is_some() {
             Some(if status.log == BinaryLog::Filtered { "log-filtered" } else { "log-broken" })
-        } else if status.foreign_replica && status.acknowledging as usize > members {
+        } else if status.foreign_replica && status.acking_replicas as usize > members {
             Some("foreign-replica")
         } else {
-            self.restore_attempts.filter(|(first, _)| observed > *first + RESTORE_TIMEOUT).and(Some("settings"))
+            self.restore_attempts
+                .filter(|(first, _)| observed > *first + SETTINGS_RESTORE_TIMEOUT)
+                .and(Some("settings"))
         }
     }
 
@@ -106,9 +109,11 @@ impl Node {
     /// Runs on every member, because a replica keeps its variables when it is promoted.
     pub(super) fn restore_settings(&mut self, now: Duration, out: &mut Vec<Action>) {
         let managed = self.record().is_some_and(|record| !record.paused) && !matches!(self.phase, Phase::Claim);
-        if !managed || !self.up().is_some_and(|status| status.settings_changed) {
+        if !managed || !self.server_status().is_some_and(|status| status.settings_changed) {
             self.restore_attempts = None;
-        } else if self.server_idle() && self.restore_attempts.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
+        } else if self.server_idle()
+            && self.restore_attempts.is_none_or(|(_, last)| now >= last + SETTINGS_RESTORE_INTERVAL)
+        {
             self.restore_attempts = Some((self.restore_attempts.map_or(now, |(first, _)| first), now));
             self.start_task(Task::RestoreSettings, out);
         }

@@ -41,7 +41,7 @@ impl Node {
         if let Some(member) = member.filter(|_| !self.is_primary_alive(now, record, view)) {
             // A server that misses one probe is still the same instance at the next.
             return self
-                .up()
+                .server_status()
                 .is_none_or(|status| status.instance == member.instance)
                 .then_some(StopBlocker::MayTakeOver);
         }
@@ -67,7 +67,9 @@ impl Node {
             self.reports_seen.get(primary).is_some_and(|(_, seen_at)| *seen_at > requested_at + REPORT_DELAY)
         };
         let holds_lease = view.leader.as_ref().is_some_and(|leader| leader.epoch == record.epoch);
-        holds_lease && self.has_recent_report(now, primary) && self.orders.stop_requested_at.is_none_or(reported_since)
+        holds_lease
+            && self.has_recent_report(now, primary)
+            && self.commands.stop_requested_at.is_none_or(reported_since)
     }
 
     /// Whether a host should not be synchronous because it may be stopped at any moment: it is in maintenance, or

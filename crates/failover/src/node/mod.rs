@@ -51,7 +51,7 @@ use self::takeover::Heartbeat;
 use crate::{Action, EtcdFacts, Event, LocalState, Record, RecordUpdate, Report, Server, ServerStatus, Settings, Task};
 
 /// How long operator commands stay valid.
-const ORDER_TIMEOUT: Duration = Duration::from_secs(60);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// An acquired lease: its epoch, and its deadline on this host unless it is renewed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -100,7 +100,7 @@ pub struct Node {
     view: Option<Observed<EtcdFacts>>,
     /// The latest probe of the server.
     local: Option<Observed<LocalState>>,
-    lanes: Lanes,
+    in_flight: InFlight,
     client_port: ClientPort,
     /// The hosts that are allowed to replicate, if known.
     admitted: Option<Observed<BTreeSet<String>>>,
@@ -122,7 +122,7 @@ pub struct Node {
     last_report: Option<Observed<Report>>,
     /// After a failed write, the earliest time for the next report.
     next_report_at: Duration,
-    orders: Orders,
+    commands: PendingCommands,
     /// Hosts that may be stopped at any moment.
     in_maintenance: BTreeSet<String>,
     /// Hosts with an unreliable network link.
@@ -168,7 +168,7 @@ struct LeaderState {
     renew_at: Duration,
     renewal: Renewal,
     /// Why this host does not accept writes yet.
-    waits: &'static str,
+    wait_reason: &'static str,
     /// Since when commits have waited without progress, and the count of acknowledged commits at that time.
     stalled: Option<(Duration, u64)>,
     /// The current stall has lasted for [`flapping::LONG_STALL`].
@@ -187,7 +187,7 @@ struct LeaderState {
     /// Replicas that failed to acknowledge. Each must receive new writes before it is a candidate again.
     lost_replicas: BTreeMap<String, LostReplica>,
     /// After a failed attempt to add a synchronous replica, the earliest time for the next.
-    no_adding_before: Duration,
+    next_add_attempt_at: Duration,
     switchover: Option<Switchover>,
     /// Whether the client sessions that could block the applier were closed.
     sessions_closed: bool,
@@ -226,7 +226,7 @@ struct LagWindow {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Switchover {
     to: String,
-    ordered_at: Duration,
+    requested_at: Duration,
     /// When the target was first seen in the record.
     recorded_at: Option<Duration>,
     /// When the client port was closed for the switchover, and when the server stopped accepting writes.
@@ -253,7 +253,7 @@ struct Observed<T> {
 
 /// The operations in progress, and the times before which observations are outdated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Lanes {
+struct InFlight {
     etcd_write: Option<EtcdWrite>,
     /// The record's revision after this process's last update; `None` if an update's outcome is unknown. While the
     /// record is at this revision, no update from this process can still take effect.
@@ -278,7 +278,7 @@ struct Lanes {
 enum EtcdWrite {
     Claim,
     Reacquire,
-    Amend(Box<RecordUpdate>),
+    UpdateRecord(Box<RecordUpdate>),
     Release,
     Depose,
 }
@@ -297,7 +297,7 @@ struct ClientPort {
 
 /// Operator commands expire, because an operator does not expect an old command to take effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Orders {
+struct PendingCommands {
     received_at: Duration,
     bootstrap: bool,
     force: bool,
@@ -327,7 +327,7 @@ impl Node {
             phase,
             view: None,
             local: None,
-            lanes: Lanes::default(),
+            in_flight: InFlight::default(),
             client_port,
             admitted: None,
             leaderless_since: None,
@@ -340,7 +340,7 @@ impl Node {
             lineage: None,
             last_report: None,
             next_report_at: Duration::ZERO,
-            orders: Orders::default(),
+            commands: PendingCommands::default(),
             in_maintenance: BTreeSet::new(),
             impaired: BTreeSet::new(),
             first_view_at: None,
@@ -357,8 +357,8 @@ impl Node {
     /// Handles an event, and returns the actions to execute in order. The clock of `now` must never go back or stop.
     pub fn step(&mut self, now: Duration, event: Event) -> Vec<Action> {
         let mut out = Vec::new();
-        if now.saturating_sub(self.orders.received_at) > ORDER_TIMEOUT {
-            self.orders = Orders { received_at: now, ..Orders::default() };
+        if now.saturating_sub(self.commands.received_at) > COMMAND_TIMEOUT {
+            self.commands = PendingCommands { received_at: now, ..PendingCommands::default() };
         }
         self.apply_event(now, event, &mut out);
         self.observe_challenge(now);
@@ -389,19 +389,19 @@ impl Node {
                 (_, Some(until)) if self.is_serving(lead) => {
                     NodeState::Primary { until, asynchronous: self.record().is_some_and(|r| r.sync.is_empty()) }
                 }
-                _ => NodeState::Promoting { waits: lead.waits },
+                _ => NodeState::Promoting { waits: lead.wait_reason },
             },
         }
     }
 
     /// Whether this is the primary, and its lease has missed a renewal.
     pub fn lease_overdue(&self, now: Duration) -> bool {
-        matches!(self.state(), NodeState::Primary { until, .. } if self.settings.timing.overdue(until, now))
+        matches!(self.state(), NodeState::Primary { until, .. } if self.settings.timing.is_overdue(until, now))
     }
 
     /// The host from which this one is being cloned.
     pub fn clone_source(&self) -> Option<&str> {
-        match &self.lanes.task {
+        match &self.in_flight.task {
             Some(Task::Rebuild(source)) => Some(source),
             _ => None,
         }
@@ -416,7 +416,7 @@ impl Node {
     /// balancers would close the sessions of a busy server.
     fn is_serving(&self, lead: &LeaderState) -> bool {
         let known = self.own_record().is_some() || lead.lease.pinned || lead.failsafe.was_confirmed();
-        known && (lead.was_writable || self.up().is_some_and(|status| status.writable || lead.lease.pinned))
+        known && (lead.was_writable || self.server_status().is_some_and(|status| status.writable || lead.lease.pinned))
     }
 
     /// The delay until the next probe of the server. An exit of the server is noticed without a probe.
@@ -461,7 +461,7 @@ impl Node {
                 let settled = record.is_some_and(|r| r.sync.len() == 1 && r.wanted.is_none());
                 let waits =
                     lead.stalled.is_some() || lead.no_replica_since.is_some() || lead.canary_stuck_since.is_some();
-                let is_serving = self.client_port.open_until.is_some() && self.up().is_some();
+                let is_serving = self.client_port.open_until.is_some() && self.server_status().is_some();
                 (lead.switchover.is_some() || !is_serving, waits || !settled)
             }
         };
@@ -504,7 +504,7 @@ impl Node {
         self.record().filter(|record| record.primary.host == self.me())
     }
 
-    fn up(&self) -> Option<&ServerStatus> {
+    fn server_status(&self) -> Option<&ServerStatus> {
         match self.local() {
             Some(LocalState { server: Server::Up(status), .. }) => Some(status),
             _ => None,
@@ -518,14 +518,14 @@ impl Node {
 
     /// Whether no task or kill is in progress, and the server was probed after the last one.
     fn server_idle(&self) -> bool {
-        let fresh = self.local.as_ref().is_some_and(|at| at.as_of >= self.lanes.probe_stale_before);
-        self.lanes.task.is_none() && !self.lanes.killing && fresh
+        let fresh = self.local.as_ref().is_some_and(|at| at.as_of >= self.in_flight.probe_stale_before);
+        self.in_flight.task.is_none() && !self.in_flight.killing && fresh
     }
 
     /// Whether no write to the record or leader key is in progress, and the view reflects the last one.
     fn etcd_idle(&self) -> bool {
-        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.lanes.view_stale_before);
-        self.lanes.etcd_write.is_none() && fresh
+        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.in_flight.view_stale_before);
+        self.in_flight.etcd_write.is_none() && fresh
     }
 
     /// The lineage of which this host's log is a prefix, from memory or else from this host's last report.
@@ -536,7 +536,7 @@ impl Node {
     /// Starts a task, if the server is idle.
     fn start_task(&mut self, task: Task, out: &mut Vec<Action>) {
         if self.server_idle() {
-            self.lanes.task = Some(task.clone());
+            self.in_flight.task = Some(task.clone());
             out.push(Action::RunTask(task));
         }
     }
@@ -549,7 +549,7 @@ impl Node {
                 let epoch = lead.lease.epoch;
                 out.push(Action::PersistLease(None));
                 self.phase = Phase::Follow { waits: Some(why) };
-                if release && self.lanes.etcd_write.is_none() {
+                if release && self.in_flight.etcd_write.is_none() {
                     self.release(now, epoch, out);
                 }
             }
@@ -565,8 +565,8 @@ impl Node {
         };
         out.push(Action::CloseGate);
         self.client_port = ClientPort { in_sync: true, open_until: None, read_until: None, may_hold_vip: true };
-        if !self.lanes.killing {
-            self.lanes.killing = true;
+        if !self.in_flight.killing {
+            self.in_flight.killing = true;
             out.push(Action::Kill);
         }
         out.push(Action::PersistLease(None));
@@ -574,13 +574,13 @@ impl Node {
     }
 
     fn finish_fencing(&mut self, now: Duration, release: Option<u64>, out: &mut Vec<Action>) {
-        if self.lanes.killing {
+        if self.in_flight.killing {
             return;
         }
         // The virtual IP was kept until now, so that clients could be notified of their closed connections.
         self.release_virtual_ip(out);
         match release {
-            Some(epoch) if self.lanes.etcd_write.is_none() => {
+            Some(epoch) if self.in_flight.etcd_write.is_none() => {
                 self.release(now, epoch, out);
             }
             Some(_) => {}
@@ -590,7 +590,7 @@ impl Node {
 
     /// Releases the leader key of an epoch. The server must be read-only or stopped.
     fn release(&mut self, now: Duration, epoch: u64, out: &mut Vec<Action>) {
-        self.lanes.etcd_write = Some(EtcdWrite::Release);
+        self.in_flight.etcd_write = Some(EtcdWrite::Release);
         out.push(Action::PersistLease(None));
         out.push(Action::Release { epoch });
         // Delay the next claim only if another host is eligible.
@@ -614,7 +614,7 @@ impl Node {
     }
 
     fn send_record_update(&mut self, update: RecordUpdate, out: &mut Vec<Action>) {
-        self.lanes.etcd_write = Some(EtcdWrite::Amend(Box::new(update.clone())));
+        self.in_flight.etcd_write = Some(EtcdWrite::UpdateRecord(Box::new(update.clone())));
         out.push(Action::UpdateRecord(update));
     }
 }
@@ -626,7 +626,7 @@ impl LeaderState {
             since,
             renew_at: Duration::ZERO,
             renewal: Renewal::new(lease.until),
-            waits: "look",
+            wait_reason: "look",
             stalled: None,
             long_stall: false,
             no_replica_since: None,
@@ -635,7 +635,7 @@ impl LeaderState {
             requested_replica: None,
             lag_window: None,
             lost_replicas: BTreeMap::new(),
-            no_adding_before: Duration::ZERO,
+            next_add_attempt_at: Duration::ZERO,
             switchover: None,
             sessions_closed: false,
             was_writable: false,

@@ -33,9 +33,9 @@ impl Node {
 
     /// Takes one step towards the pause state that the operator has requested, or else the one in the record.
     pub(super) fn apply_pause(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let wanted = self.orders.pause.unwrap_or(record.paused);
+        let wanted = self.commands.pause.unwrap_or(record.paused);
         // Otherwise an earlier attempt to resume could still be committed.
-        let settled = self.etcd_idle() && self.lanes.settled_revision == Some(view.record_revision());
+        let settled = self.etcd_idle() && self.in_flight.settled_revision == Some(view.record_revision());
         let Phase::Lead(lead) = &mut self.phase else { return };
         if lead.switchover.as_ref().is_some_and(|switchover| switchover.gate_closed_at.is_some()) {
             return;
@@ -44,7 +44,7 @@ impl Node {
             lead.switchover = None;
         }
         if lead.lease.pinned {
-            if !(wanted && record.paused) && now < lead.lease.until && !self.lanes.admitting {
+            if !(wanted && record.paused) && now < lead.lease.until && !self.in_flight.admitting {
                 lead.lease.pinned = false;
                 let lease = lead.lease;
                 self.renew_gate(out);

@@ -21,7 +21,7 @@ impl Node {
         self.request_peer_confirmations(now, out);
         // Without the record, only a server whose commits wait is known to be safe.
         if self.view.is_some()
-            || self.up().is_some_and(|status| status.semi_primary && status.log == BinaryLog::Complete)
+            || self.server_status().is_some_and(|status| status.semi_sync_primary && status.log == BinaryLog::Complete)
         {
             self.renew_gate(out);
         }
@@ -30,8 +30,8 @@ impl Node {
         }
         let has_recent_view = self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
-        if has_recent_view && !self.lanes.renewing && now >= lead.renew_at {
-            self.lanes.renewing = true;
+        if has_recent_view && !self.in_flight.renewing && now >= lead.renew_at {
+            self.in_flight.renewing = true;
             lead.renew_at = now + self.settings.timing.renew;
             lead.renewal.heartbeat_due = true;
             out.push(Action::Renew);
@@ -53,7 +53,7 @@ impl Node {
             current => {
                 let waits = self.promote(now, since, current, &view, out);
                 if let (Phase::Lead(lead), Some(waits)) = (&mut self.phase, waits) {
-                    lead.waits = waits;
+                    lead.wait_reason = waits;
                 }
             }
         }
@@ -83,7 +83,7 @@ impl Node {
                     self.start_task(Task::Start(Role::Primary), out);
                 }
                 if now.saturating_sub(since) > START_TIMEOUT {
-                    self.stand_down(now, "start-failed", out);
+                    self.abort_promotion(now, "start-failed", out);
                 }
                 return Some("start");
             }
@@ -96,7 +96,7 @@ impl Node {
                 return Some("look");
             }
             _ => {
-                self.stand_down(now, "server-lost", out);
+                self.abort_promotion(now, "server-lost", out);
                 return None;
             }
         };
@@ -120,16 +120,16 @@ impl Node {
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         if status.source.is_some() {
-            self.stand_down(now, "follows", out);
+            self.abort_promotion(now, "follows", out);
             return None;
         }
         if self.rolled_back_behind().is_some() {
-            self.stand_down(now, "not-eligible", out);
+            self.abort_promotion(now, "not-eligible", out);
             return None;
         }
         let sync = record.filter(|_| self.log_broken_at.is_none()).map(|r| r.sync.clone()).unwrap_or_default();
-        if !sync.is_empty() && !status.semi_primary {
-            self.start_task(Task::SemiPrimary(true), out);
+        if !sync.is_empty() && !status.semi_sync_primary {
+            self.start_task(Task::SetSemiSyncPrimary(true), out);
             return Some("semi");
         }
         // The tail becomes visible to clients when the port opens, and then counts as acknowledged.
@@ -160,11 +160,11 @@ impl Node {
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         if member.is_none_or(|m| m.instance != status.instance) {
-            self.stand_down(now, "other-instance", out);
+            self.abort_promotion(now, "other-instance", out);
             return None;
         }
         // From here on, the old primary cannot acknowledge writes. This fence does not depend on clocks.
-        if status.source.as_ref().is_some_and(|s| s.io) {
+        if status.source.as_ref().is_some_and(|s| s.io_running) {
             self.start_task(Task::StopIo, out);
             return Some("stop-receiving");
         }
@@ -179,18 +179,18 @@ impl Node {
         match self.other_is_ahead(&received, view) {
             Some(false) => {}
             Some(true) => {
-                self.stand_down(now, "other-goes-further", out);
+                self.abort_promotion(now, "other-goes-further", out);
                 return None;
             }
             None if now.saturating_sub(since) < OTHER_REPLICA_TIMEOUT => return Some("other-member"),
             None => {
-                self.stand_down(now, "other-member", out);
+                self.abort_promotion(now, "other-member", out);
                 return None;
             }
         }
         if let Some(source) = &status.source {
-            if !source.sql || source.rows_differ {
-                self.stand_down(now, "not-applying", out);
+            if !source.sql_running || source.rows_differ {
+                self.abort_promotion(now, "not-applying", out);
                 return None;
             }
             if !status.written.covers(&received) {
@@ -241,7 +241,7 @@ impl Node {
     ) {
         let Phase::Lead(lead) = &self.phase else { return };
         let epoch = lead.lease.epoch;
-        let Some(data) = self.local().and_then(|s| s.data.clone()) else { return };
+        let Some(data) = self.local().and_then(|s| s.data_id.clone()) else { return };
         if self.server_idle() {
             let primary = DataDirectory { host: self.me().to_owned(), data };
             let (lineage, begins) = (log.0.unwrap_or(epoch), log.1);
@@ -257,8 +257,8 @@ impl Node {
     }
 
     /// Releases a lease under which no write was accepted.
-    fn stand_down(&mut self, now: Duration, why: &'static str, out: &mut Vec<Action>) {
-        if self.lanes.etcd_write.is_some() {
+    fn abort_promotion(&mut self, now: Duration, why: &'static str, out: &mut Vec<Action>) {
+        if self.in_flight.etcd_write.is_some() {
             return;
         }
         self.lose_lease(why, true, now, out);

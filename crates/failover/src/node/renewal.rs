@@ -57,7 +57,7 @@ impl Node {
 
     /// Handles the end of a report's write. `committed`: etcd confirmed it.
     pub(super) fn on_heartbeat_result(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
-        let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat_sent.take(), &mut self.phase) else { return };
+        let (Some(sent), Phase::Lead(lead)) = (self.in_flight.heartbeat_sent.take(), &mut self.phase) else { return };
         // After the deadline, the write may have been committed after a takeover.
         if committed && now < lead.renewal.takeover_deadline.min(lead.lease.until) {
             lead.renewal.takeover_deadline = lead.renewal.takeover_deadline.max(sent + self.settings.timing.fence);

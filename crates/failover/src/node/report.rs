@@ -13,9 +13,10 @@ const AWAITED_POSITION_INTERVAL: Duration = Duration::from_millis(50);
 
 impl Node {
     pub(super) fn publish_report(&mut self, now: Duration, out: &mut Vec<Action>) {
-        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.lanes.view_stale_before);
+        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.in_flight.view_stale_before);
         // etcd drops a write that it forwards to a lost leader, which would block further reports beyond the election.
-        if self.lanes.pending_report.is_some() || now < self.next_report_at || !fresh || !self.has_recent_view(now) {
+        if self.in_flight.pending_report.is_some() || now < self.next_report_at || !fresh || !self.has_recent_view(now)
+        {
             return;
         }
         let Some(view) = self.view() else { return };
@@ -25,7 +26,9 @@ impl Node {
         };
         // A heartbeat cannot wait for a busy server, so it repeats the previous report.
         let repeated = || view.report(self.me()).filter(|_| heartbeat).map(|report| (report.clone(), None));
-        let Some((report, record)) = self.report(view).filter(|_| self.server_idle()).or_else(repeated) else { return };
+        let Some((report, record)) = self.build_report(view).filter(|_| self.server_idle()).or_else(repeated) else {
+            return;
+        };
         let report = Report { leads, sent: None, challenges: self.challenge(now, view), ..report };
         let before = self.last_report.as_ref();
         let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.as_of));
@@ -41,14 +44,14 @@ impl Node {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.renewal.heartbeat_due = false;
             }
-            self.lanes.heartbeat_sent = heartbeat.then_some(now);
-            self.lanes.pending_report = Some(report.clone());
+            self.in_flight.heartbeat_sent = heartbeat.then_some(now);
+            self.in_flight.pending_report = Some(report.clone());
             out.push(Action::PublishReport { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
         }
     }
 
     /// The report, and the record revision on which its write is conditional, if any.
-    fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
+    fn build_report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let status = match &self.local()?.server {
             // The previous report is the evidence for an agent that restarts now.
             Server::Up(_) if self.guarantee_violation().is_some() => return None,
@@ -65,13 +68,13 @@ impl Node {
         };
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == status.instance);
         let required = self.should_acknowledge(status, view);
-        let semi = status.semi_replica || required;
+        let semi = status.semi_sync_replica || required;
         // A promise to acknowledge counts only as long as the record still requests it.
-        let guard = (semi && !declared && !status.semi_replica).then(|| view.record_revision());
+        let guard = (semi && !declared && !status.semi_sync_replica).then(|| view.record_revision());
         let report = Report {
             lineage: self.lineage(),
             stopped_for: self.stopped_for(status, view),
-            rests: self.orders.stop_requested_at.is_some() || status.log != BinaryLog::Complete,
+            rests: self.commands.stop_requested_at.is_some() || status.log != BinaryLog::Complete,
             watermark: self.watermark(view),
             ..Self::base_report(status, semi)
         };
@@ -83,8 +86,8 @@ impl Node {
         Report {
             instance: status.instance.clone(),
             source: source.map(|s| s.host.clone()),
-            io: source.is_some_and(|s| s.io),
-            sql: source.is_some_and(|s| s.sql),
+            io: source.is_some_and(|s| s.io_running),
+            sql: source.is_some_and(|s| s.sql_running),
             semi,
             received: source.map(|s| s.received.clone()).unwrap_or_default().max_per_domain(&status.written),
             applied: status.written.clone(),
@@ -98,7 +101,8 @@ impl Node {
     fn should_acknowledge(&self, status: &ServerStatus, view: &EtcdFacts) -> bool {
         let Some(record) = view.current_record() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
-        let follows = owner.is_some_and(|l| status.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
+        let follows = owner
+            .is_some_and(|l| status.source.as_ref().is_some_and(|s| s.host == l.host && s.io_running && s.sql_running));
         follows && matches!(self.phase, Phase::Follow { .. }) && self.record_requires_acks(record, status, view)
     }
 
@@ -106,7 +110,8 @@ impl Node {
     fn stopped_for(&self, status: &ServerStatus, view: &EtcdFacts) -> Option<u64> {
         let leader = view.leader.as_ref()?;
         let promoted = view.current_record().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
-        let stopped = status.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.task, Some(Task::StartIo));
+        let stopped =
+            status.source.as_ref().is_none_or(|s| !s.io_running) && !matches!(self.in_flight.task, Some(Task::StartIo));
         (promoted && stopped && leader.host != self.me()).then_some(leader.epoch)
     }
 

@@ -10,7 +10,7 @@ use crate::{EtcdFacts, Position};
 impl Node {
     /// If this host is a rolled-back primary: the best replica that has transactions which this host has lost.
     pub fn rolled_back_behind(&self) -> Option<&str> {
-        let (view, status) = (self.view()?, self.up()?);
+        let (view, status) = (self.view()?, self.server_status()?);
         let record = view.current_record().filter(|record| record.primary.host == self.me() && !status.writable)?;
         if record.log_broken_at.or(self.log_broken_at).is_some() {
             // Only its log was reset. Its tables are the best copy.
@@ -30,8 +30,8 @@ impl Node {
         let lineage = self.lineage();
         let primary =
             view.current_record().filter(|record| Some(record.lineage) == lineage).map(|record| &record.primary.host);
-        let source = self.up().and_then(|status| status.source.as_ref());
-        match source.filter(|s| Some(&s.host) == primary && s.io && !s.diverged && !s.received.is_empty()) {
+        let source = self.server_status().and_then(|status| status.source.as_ref());
+        match source.filter(|s| Some(&s.host) == primary && s.io_running && !s.diverged && !s.received.is_empty()) {
             Some(source) => source.received.clone(),
             None => {
                 let previous = view.report(self.me()).filter(|report| report.lineage == lineage);

@@ -55,9 +55,9 @@ impl Node {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.as_of));
         lead.stalled = match lead.stalled {
-            _ if status.waiting == 0 => None,
-            Some((since, count)) if count == status.acknowledged => Some((since, count)),
-            _ => Some((now, status.acknowledged)),
+            _ if status.waiting_commits == 0 => None,
+            Some((since, count)) if count == status.acked_commits => Some((since, count)),
+            _ => Some((now, status.acked_commits)),
         };
         // A stall is counted when it ends. One that does not end removes the replica anyway.
         if lead.stalled == before {
@@ -65,10 +65,10 @@ impl Node {
         } else if let (true, [replica]) = (std::mem::take(&mut lead.long_stall), record.sync.as_slice()) {
             lead.stalls.add(now, &replica.host);
         }
-        let has_no_replica = status.semi_primary && status.acknowledging == 0;
+        let has_no_replica = status.semi_sync_primary && status.acking_replicas == 0;
         lead.no_replica_since = if has_no_replica { lead.no_replica_since.or(Some(now)) } else { None };
         // A write that waits for an acknowledgement is not a failure of this server.
-        let stuck = status.canary == Some(false) && status.waiting == 0;
+        let stuck = status.canary == Some(false) && status.waiting_commits == 0;
         lead.canary_stuck_since = if stuck { lead.canary_stuck_since.or(Some(now)) } else { None };
     }
 
@@ -84,8 +84,8 @@ impl Node {
 
     fn update_admitted_replicas(&mut self, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let hosts = self.allowed_replicas(record, view);
-        if !self.lanes.admitting && self.admitted.as_ref().is_none_or(|at| at.value != hosts) {
-            self.lanes.admitting = true;
+        if !self.in_flight.admitting && self.admitted.as_ref().is_none_or(|at| at.value != hosts) {
+            self.in_flight.admitting = true;
             self.admitted = None;
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.catch_up_target = None;
@@ -103,15 +103,15 @@ impl Node {
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) {
-        let needs_semi_sync = self.needs_semi(now, record, status, view);
-        if needs_semi_sync && !status.semi_primary {
-            self.start_task(Task::SemiPrimary(true), out);
+        let needs_semi_sync = self.needs_semi_sync(now, record, status, view);
+        if needs_semi_sync && !status.semi_sync_primary {
+            self.start_task(Task::SetSemiSyncPrimary(true), out);
         }
-        if !needs_semi_sync && status.semi_primary && self.etcd_idle() {
+        if !needs_semi_sync && status.semi_sync_primary && self.etcd_idle() {
             // Safe to turn off: the record names no other candidate, and no update that names one can still take
             // effect.
-            if self.lanes.settled_revision == Some(view.record_revision()) {
-                self.start_task(Task::SemiPrimary(false), out);
+            if self.in_flight.settled_revision == Some(view.record_revision()) {
+                self.start_task(Task::SetSemiSyncPrimary(false), out);
             } else {
                 self.update_record(record.clone(), out);
             }
@@ -119,9 +119,9 @@ impl Node {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let until = lead.lease.until;
         let protected = if record.sync.is_empty() {
-            self.settings.on_replica_loss == OnReplicaLoss::Degrade || (lead.lease.opened && status.semi_primary)
+            self.settings.on_replica_loss == OnReplicaLoss::Degrade || (lead.lease.opened && status.semi_sync_primary)
         } else {
-            status.semi_primary
+            status.semi_sync_primary
         };
         if !protected {
             return self.close_gate("synchronous", out);
@@ -133,13 +133,13 @@ impl Node {
             return;
         }
         if !status.writable {
-            lead.waits = "writable";
-            if self.lanes.task.is_none() && !lead.lease.opened {
+            lead.wait_reason = "writable";
+            if self.in_flight.task.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
                 // Persisted before the task runs, because a restarted agent must know that the server may be writable.
                 out.push(Action::PersistLease(Some(lead.lease)));
             }
-            self.start_task(Task::Writable { until }, out);
+            self.start_task(Task::AcceptWrites { until }, out);
             return;
         }
         lead.was_writable = true;
@@ -159,7 +159,7 @@ impl Node {
     /// server.
     pub(super) fn renew_gate(&mut self, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
-        let serving = lead.was_writable || self.up().is_some_and(|status| status.writable);
+        let serving = lead.was_writable || self.server_status().is_some_and(|status| status.writable);
         if self.client_port.open_until.is_some_and(|until| serving || lead.lease.gate_deadline() < until) {
             self.open_gate(out);
         }
@@ -168,7 +168,7 @@ impl Node {
     /// Blocks clients, but keeps the server and the lease.
     pub(super) fn close_gate(&mut self, why: &'static str, out: &mut Vec<Action>) {
         if let Phase::Lead(lead) = &mut self.phase {
-            lead.waits = why;
+            lead.wait_reason = why;
         }
         if self.client_port.open_until.take().is_some() {
             out.push(Action::CloseGate);
@@ -178,10 +178,10 @@ impl Node {
     /// Starts the switchover that the operator has requested, if there is a valid target.
     fn start_switchover(&mut self, now: Duration, record: &Record) {
         // Without a named target, wait for a synchronous replica. The command eventually expires.
-        if self.orders.switchover == Some(None) && record.sync.is_empty() {
+        if self.commands.switchover == Some(None) && record.sync.is_empty() {
             return;
         }
-        let Some(to) = self.orders.switchover.take().filter(|_| !record.paused) else { return };
+        let Some(to) = self.commands.switchover.take().filter(|_| !record.paused) else { return };
         let to = to.or_else(|| record.sync.first().map(|m| m.host.clone()));
         let me = self.settings.me.clone();
         let known = |host: &String| *host != me && self.settings.hosts.contains(host);
@@ -189,7 +189,7 @@ impl Node {
             && lead.switchover.is_none()
         {
             lead.switchover =
-                Some(Switchover { to, ordered_at: now, recorded_at: None, gate_closed_at: None, quiesced_at: None });
+                Some(Switchover { to, requested_at: now, recorded_at: None, gate_closed_at: None, quiesced_at: None });
         }
     }
 
@@ -209,7 +209,7 @@ impl Node {
         let (switchover, epoch) = (switchover.clone(), lease.epoch);
         let has_timed_out = match switchover.gate_closed_at {
             Some(gate_closed_at) => now.saturating_sub(gate_closed_at) > SWITCHOVER_TIMEOUT,
-            None => now.saturating_sub(switchover.ordered_at) > PREPARE_TIMEOUT,
+            None => now.saturating_sub(switchover.requested_at) > PREPARE_TIMEOUT,
         };
         // Each attempt to make a flapping or full host synchronous pauses writes, and removes the working replica from
         // the record.
@@ -258,8 +258,9 @@ impl Node {
             return true;
         };
         // The probe must have started after the last write completed.
-        let settled =
-            self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at) && !status.writable && status.waiting == 0;
+        let settled = self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at)
+            && !status.writable
+            && status.waiting_commits == 0;
         if settled && report.received.covers(&status.written) && self.etcd_idle() && self.server_idle() {
             out.push(Action::ReleaseVip);
             self.client_port.may_hold_vip = false;
@@ -270,19 +271,20 @@ impl Node {
     }
 
     /// Whether commits must wait for an acknowledgement.
-    fn needs_semi(&self, now: Duration, record: &Record, status: &ServerStatus, view: &EtcdFacts) -> bool {
+    fn needs_semi_sync(&self, now: Duration, record: &Record, status: &ServerStatus, view: &EtcdFacts) -> bool {
         if !record.sync.is_empty() || self.settings.on_replica_loss == OnReplicaLoss::Block {
             return true;
         }
         let Phase::Lead(lead) = &self.phase else { return false };
         // Wait only for a candidate that has connected in synchronous mode. Its report announces that mode earlier, and
         // it never acknowledges what it receives in between.
-        let connected =
-            |host: &String| status.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.value.contains(host));
-        let ready = |host: &String| {
-            view.report(host).is_some_and(|r| r.semi && r.io) && (status.semi_primary || connected(host))
+        let connected = |host: &String| {
+            status.acking_replicas > 0 && self.admitted.as_ref().is_some_and(|a| a.value.contains(host))
         };
-        now >= lead.no_adding_before && record.wanted.as_ref().is_some_and(ready)
+        let ready = |host: &String| {
+            view.report(host).is_some_and(|r| r.semi && r.io) && (status.semi_sync_primary || connected(host))
+        };
+        now >= lead.next_add_attempt_at && record.wanted.as_ref().is_some_and(ready)
     }
 }
 

@@ -21,7 +21,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const LAG_LIMIT: Duration = Duration::from_secs(1);
 /// A lost replica's catch-up target is set this long after the loss, when the agent's own writes (one per second) have
 /// advanced the log.
-const LOST_TARGET_DELAY: Duration = Duration::from_millis(1200);
+const CATCH_UP_TARGET_DELAY: Duration = Duration::from_millis(1200);
 
 impl Node {
     pub(super) fn update_sync_replicas(
@@ -61,7 +61,7 @@ impl Node {
         let Phase::Lead(leader) = &mut self.phase else { return };
         // Set the target even if another replica is synchronous; otherwise the lost replica could never return.
         let needs_target = |lost: &&mut LostReplica| {
-            lost.catch_up_target.is_none() && now.saturating_sub(lost.since) >= LOST_TARGET_DELAY
+            lost.catch_up_target.is_none() && now.saturating_sub(lost.since) >= CATCH_UP_TARGET_DELAY
         };
         for lost in leader.lost_replicas.values_mut().filter(needs_target) {
             lost.catch_up_target = Some(status.written.clone());
@@ -95,7 +95,7 @@ impl Node {
             && self.commit_wait(now) >= self.settings.timing.patience / 2
         {
             // Repeat this after each probe for the queued commits. If they still wait, the replica counts as lost.
-            self.start_task(Task::Confirm(report.received.clone()), out);
+            self.start_task(Task::ReleaseWaitingCommits(report.received.clone()), out);
         }
     }
 
@@ -120,12 +120,12 @@ impl Node {
         let timed_out = leader.requested_replica.as_ref().is_some_and(|(_, requested_at)| {
             leader.stalled.is_some_and(|(since, _)| has_expired(*requested_at, since))
                 || leader.no_replica_since.is_some_and(|since| has_expired(*requested_at, since))
-                || (!status.semi_primary && now.saturating_sub(*requested_at) >= CONNECT_TIMEOUT)
+                || (!status.semi_sync_primary && now.saturating_sub(*requested_at) >= CONNECT_TIMEOUT)
         });
         if timed_out {
             // With `block`, writes need a replica, so a delay would not help.
             if self.settings.on_replica_loss == OnReplicaLoss::Degrade {
-                leader.no_adding_before = now + ADD_RETRY_INTERVAL;
+                leader.next_add_attempt_at = now + ADD_RETRY_INTERVAL;
             }
             leader.lost_replicas.extend(
                 leader
@@ -141,7 +141,7 @@ impl Node {
         }
         let host = candidate?;
         let report = view.report(&host)?;
-        if !(report.semi && status.semi_primary && status.acknowledging > 0) {
+        if !(report.semi && status.semi_sync_primary && status.acking_replicas > 0) {
             leader.catch_up_target = None;
             return None;
         }
@@ -273,7 +273,7 @@ impl Node {
             .filter(|m| m.host != successor.host)
             .all(|m| view.report(&m.host).is_some_and(|r| !r.semi));
         let report = view.report(&successor.host)?;
-        if !(old_is_async && report.semi && status.semi_primary && status.acknowledging > 0) {
+        if !(old_is_async && report.semi && status.semi_sync_primary && status.acking_replicas > 0) {
             if let Phase::Lead(leader) = &mut self.phase {
                 leader.catch_up_target = None;
             }
@@ -296,7 +296,7 @@ impl Node {
         let observed = self.local.as_ref().map_or(as_of, |at| at.as_of.min(as_of));
         let has_expired = |since: Duration| observed.saturating_sub(since) >= self.settings.timing.patience;
         view.report(&member.host).is_none_or(|r| r.instance != member.instance)
-            || (status.semi_primary && leader.stalled.is_some_and(|(since, _)| has_expired(since)))
+            || (status.semi_sync_primary && leader.stalled.is_some_and(|(since, _)| has_expired(since)))
             || leader.no_replica_since.is_some_and(has_expired)
             || self.sync_blocker().is_some()
     }
@@ -314,7 +314,7 @@ impl Node {
     /// suitable host.
     fn candidate(&self, now: Duration, record: &Record, view: &EtcdFacts) -> Option<String> {
         let Phase::Lead(leader) = &self.phase else { return None };
-        if now < leader.no_adding_before || self.sync_blocker().is_some() {
+        if now < leader.next_add_attempt_at || self.sync_blocker().is_some() {
             return None;
         }
         // The report of a frozen or isolated host does not change, so a lost replica must show progress.

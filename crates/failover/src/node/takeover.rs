@@ -26,11 +26,11 @@ pub(super) struct Heartbeat {
     /// When it was sent, on the holder's clock.
     sent: Duration,
     /// When it was first seen.
-    seen: Duration,
+    seen_at: Duration,
     /// The latest time at which it can have been sent, on this host's clock.
     sent_by: Duration,
     /// When this host first saw its challenge in etcd.
-    challenged: Option<Duration>,
+    challenged_at: Option<Duration>,
 }
 
 impl Node {
@@ -50,10 +50,18 @@ impl Node {
             // lease in full.
             let sent_by = previous
                 .filter(|previous| now < previous.window_ends)
-                .map_or(now, |previous| now.min(previous.seen + sent.saturating_sub(previous.sent)));
+                .map_or(now, |previous| now.min(previous.seen_at + sent.saturating_sub(previous.sent)));
             let earlier = self.view.as_ref().filter(|at| at.value.report_revision(&leader.host) < *revision);
             let window_ends = earlier.map_or(Duration::ZERO, |at| at.as_of + CHALLENGE_WINDOW);
-            Some(Heartbeat { revision: *revision, terms, window_ends, sent, seen: now, sent_by, challenged: None })
+            Some(Heartbeat {
+                revision: *revision,
+                terms,
+                window_ends,
+                sent,
+                seen_at: now,
+                sent_by,
+                challenged_at: None,
+            })
         });
     }
 
@@ -62,9 +70,9 @@ impl Node {
         let announced = self.view().and_then(|view| view.report(self.me())?.challenges);
         let Some(heartbeat) = &mut self.heartbeat else { return };
         if announced != Some(heartbeat.revision) {
-            heartbeat.challenged = None;
+            heartbeat.challenged_at = None;
         } else if now < heartbeat.window_ends {
-            heartbeat.challenged = heartbeat.challenged.or(Some(now));
+            heartbeat.challenged_at = heartbeat.challenged_at.or(Some(now));
         }
     }
 
@@ -76,19 +84,19 @@ impl Node {
             && leader.epoch == record.epoch
             && matches!(self.eligibility(record, view), Eligibility::SyncReplica);
         let overdue = (heartbeat.sent_by + heartbeat.terms.suspicion..heartbeat.window_ends).contains(&now);
-        (eligible && (overdue || heartbeat.challenged.is_some())).then_some(heartbeat.revision)
+        (eligible && (overdue || heartbeat.challenged_at.is_some())).then_some(heartbeat.revision)
     }
 
     /// Deletes the leader key once both of the holder's extensions, by heartbeat and by read, have run out.
     pub(super) fn depose(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let Some(Heartbeat { revision, terms, sent_by, challenged: Some(challenged), .. }) = self.heartbeat else {
+        let Some(Heartbeat { revision, terms, sent_by, challenged_at: Some(challenged), .. }) = self.heartbeat else {
             return;
         };
         let Some(leader) = &view.leader else { return };
         let fenced = now >= sent_by + terms.ttl && now + terms.suspicion >= challenged + terms.ttl;
         if fenced && now >= self.promised_until && self.challenge(now, view).is_some() && self.etcd_idle() {
             let own = (self.me().to_owned(), view.report_revision(self.me()));
-            self.lanes.etcd_write = Some(EtcdWrite::Depose);
+            self.in_flight.etcd_write = Some(EtcdWrite::Depose);
             out.push(Action::Depose { epoch: leader.epoch, unchanged: [(leader.host.clone(), revision), own].into() });
         }
     }

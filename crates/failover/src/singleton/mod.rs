@@ -12,7 +12,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use wire::singleton::ReplicaSet;
 
-pub use records::{Holder, Key, Records, Runs};
+pub use records::{Holder, Key, Records, RunningServer};
 
 /// The TTL of the lease in etcd.
 pub const LEASE_TTL: Duration = Duration::from_secs(8);
@@ -42,7 +42,7 @@ pub struct Term {
 
 /// The service's unit on this host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Server {
+pub enum ServerState {
     /// No process is running or starting.
     Stopped,
     Starting,
@@ -66,17 +66,17 @@ pub struct ControllerFacts<'a> {
     /// `None` if etcd did not answer.
     pub records: Option<&'a Records>,
     pub sets: &'a [ReplicaSet],
-    pub server: Server,
+    pub server: ServerState,
     /// A shared file can be written here.
-    pub storage: bool,
+    pub is_storage_writable: bool,
     pub maintenance: bool,
     /// Clients cannot reach the virtual IP on this host, but could on another one.
     pub isolated: bool,
-    pub ending: Option<ControllerStop>,
+    pub stop_reason: Option<ControllerStop>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Order {
+pub enum ControllerAction {
     /// Put [`Key::Lease`] and [`Key::Running`] if the lease key is absent, then call [`LeaseController::on_claimed`].
     Claim,
     Start,
@@ -165,7 +165,7 @@ impl LeaseController {
     }
 
     /// The deadline until which this host may run the server and hold its virtual IP.
-    pub fn may_run(&self) -> Option<Duration> {
+    pub fn run_deadline(&self) -> Option<Duration> {
         self.term.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
     }
 
@@ -174,25 +174,25 @@ impl LeaseController {
     }
 
     /// Records an acquired lease. `requested_at` is a time before the lease was requested.
-    pub fn claimed(&mut self, lease: u64, revision: u64, requested_at: Duration) {
+    pub fn on_claimed(&mut self, lease: u64, revision: u64, requested_at: Duration) {
         self.term = Some((Term { lease, revision, until: requested_at + LEASE_VALIDITY }, Phase::Fencing));
         self.healthy_at = requested_at;
     }
 
     /// Call this only if etcd has renewed the lease and then answered a read, because an isolated etcd leader keeps
     /// renewing leases for a while.
-    pub fn renewed(&mut self, requested_at: Duration) {
+    pub fn on_renewed(&mut self, requested_at: Duration) {
         if let Some((term, _)) = &mut self.term {
             term.until = requested_at + LEASE_VALIDITY;
         }
     }
 
-    pub fn step(&mut self, facts: ControllerFacts<'_>) -> Option<Order> {
+    pub fn step(&mut self, facts: ControllerFacts<'_>) -> Option<ControllerAction> {
         let ControllerFacts { now, records, .. } = facts;
         if let Some(records) = records {
             self.etcd_seen_at = now;
             self.holder_seen_at = if records.holder.is_some() { now } else { self.holder_seen_at };
-            self.server_seen_at = if records.serves { now } else { self.server_seen_at };
+            self.server_seen_at = if records.is_serving { now } else { self.server_seen_at };
         }
         self.last_resort &= facts.maintenance;
         let is_valid = |term: &Term| {
@@ -213,62 +213,72 @@ impl LeaseController {
     }
 
     /// The next phase and action. The phase is `None` if the lease is released.
-    fn step_as_holder(&mut self, phase: Phase, facts: ControllerFacts<'_>) -> (Option<Phase>, Option<Order>) {
+    fn step_as_holder(
+        &mut self,
+        phase: Phase,
+        facts: ControllerFacts<'_>,
+    ) -> (Option<Phase>, Option<ControllerAction>) {
         let ControllerFacts { now, server, .. } = facts;
-        if facts.storage && (phase != Phase::Serving || server == Server::Healthy) {
+        if facts.is_storage_writable && (phase != Phase::Serving || server == ServerState::Healthy) {
             self.healthy_at = now;
         }
         let failed = now.saturating_sub(self.healthy_at) >= UNHEALTHY_TIMEOUT;
-        let must_hand_over = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
+        let must_hand_over = facts.stop_reason.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
         let fenced = facts.records.is_some_and(|records| records.awaited_bricks(facts.sets).is_empty());
         match (phase, server) {
-            (Phase::Stopping { .. }, Server::Stopped) if facts.ending == Some(ControllerStop::Restart) => {
-                (Some(phase), Some(Order::Exit))
+            (Phase::Stopping { .. }, ServerState::Stopped) if facts.stop_reason == Some(ControllerStop::Restart) => {
+                (Some(phase), Some(ControllerAction::Exit))
             }
-            (Phase::Stopping { failed, .. }, Server::Stopped) => self.release_lease(now, failed),
+            (Phase::Stopping { failed, .. }, ServerState::Stopped) => self.release_lease(now, failed),
             (Phase::Stopping { since, .. }, _) => {
-                (Some(phase), (now >= since + self.stop_timeout).then_some(Order::Kill))
+                (Some(phase), (now >= since + self.stop_timeout).then_some(ControllerAction::Kill))
             }
-            (Phase::Fencing, Server::Starting | Server::Unhealthy | Server::Healthy) => {
-                (Some(phase), Some(Order::Kill))
+            (Phase::Fencing, ServerState::Starting | ServerState::Unhealthy | ServerState::Healthy) => {
+                (Some(phase), Some(ControllerAction::Kill))
             }
-            _ if failed || must_hand_over => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
-            (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
-            (Phase::Fencing, _) | (Phase::Starting, Server::Starting) => (Some(phase), None),
-            (_, Server::Stopped) => self.release_lease(now, true),
+            _ if failed || must_hand_over => {
+                (Some(Phase::Stopping { since: now, failed }), Some(ControllerAction::Stop))
+            }
+            (Phase::Fencing, _) if fenced && facts.is_storage_writable => {
+                (Some(Phase::Starting), Some(ControllerAction::Start))
+            }
+            (Phase::Fencing, _) | (Phase::Starting, ServerState::Starting) => (Some(phase), None),
+            (_, ServerState::Stopped) => self.release_lease(now, true),
             (Phase::Starting | Phase::Serving, _) => {
-                let unannounced = facts.records.is_some_and(|records| !records.serves);
-                (Some(Phase::Serving), unannounced.then_some(Order::PublishServing))
+                let unannounced = facts.records.is_some_and(|records| !records.is_serving);
+                (Some(Phase::Serving), unannounced.then_some(ControllerAction::PublishServing))
             }
         }
     }
 
-    fn release_lease(&mut self, now: Duration, failed: bool) -> (Option<Phase>, Option<Order>) {
+    fn release_lease(&mut self, now: Duration, failed: bool) -> (Option<Phase>, Option<ControllerAction>) {
         if failed {
             // The backoff resets after a long time without failures.
             let backoff = if now >= self.backoff_until + BACKOFF_LIMIT * 5 { INITIAL_BACKOFF } else { self.backoff };
             (self.backoff_until, self.backoff) = (now + backoff, (backoff * 2).min(BACKOFF_LIMIT));
         }
-        (None, Some(Order::Release))
+        (None, Some(ControllerAction::Release))
     }
 
-    fn step_as_standby(&mut self, facts: ControllerFacts<'_>) -> Option<Order> {
-        if facts.server != Server::Stopped {
-            return Some(Order::Kill);
+    fn step_as_standby(&mut self, facts: ControllerFacts<'_>) -> Option<ControllerAction> {
+        if facts.server != ServerState::Stopped {
+            return Some(ControllerAction::Kill);
         }
-        let has_own_keys = |records: &Records| records.runs.contains_key(&self.host) || records.is_held_by(&self.host);
+        let has_own_keys =
+            |records: &Records| records.running.contains_key(&self.host) || records.is_held_by(&self.host);
         if facts.records.is_some_and(has_own_keys) {
-            return Some(Order::Release);
+            return Some(ControllerAction::Release);
         }
-        if facts.ending.is_some() {
-            return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT).then_some(Order::Exit);
+        if facts.stop_reason.is_some() {
+            return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT)
+                .then_some(ControllerAction::Exit);
         }
         let is_lease_free = facts.records.is_some_and(|records| records.holder.is_none());
         let may_claim = facts.now >= self.backoff_until
             && (!facts.maintenance || facts.now >= self.holder_seen_at + LAST_RESORT_DELAY);
-        (is_lease_free && may_claim && facts.storage && !facts.isolated).then(|| {
+        (is_lease_free && may_claim && facts.is_storage_writable && !facts.isolated).then(|| {
             self.last_resort = facts.maintenance;
-            Order::Claim
+            ControllerAction::Claim
         })
     }
 
@@ -285,7 +295,10 @@ impl LeaseController {
             (None, records) => {
                 let holder = records.and_then(|records| records.holder.as_ref()).map(|holder| holder.host.clone());
                 let holder = holder.filter(|holder| *holder != self.host);
-                Activity::Standby { serves: holder.is_some() && records.is_some_and(|records| records.serves), holder }
+                Activity::Standby {
+                    serves: holder.is_some() && records.is_some_and(|records| records.is_serving),
+                    holder,
+                }
             }
         }
     }

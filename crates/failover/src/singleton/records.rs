@@ -10,10 +10,10 @@ pub enum Key<'a> {
     /// Names the host that may run the service, and expires with its lease.
     Lease,
     /// Present while the holder's server is healthy.
-    Serves,
+    Serving,
     /// This host may be running a server. The value lists the server's unit and the host's addresses. The key stays
     /// until that host has seen the server exit.
-    Runs(&'a str),
+    Running(&'a str),
     /// The revision for which this brick has applied its fencing rules.
     Fenced(&'a str),
 }
@@ -22,8 +22,8 @@ impl Key<'_> {
     pub fn path(self, service: &str) -> String {
         match self {
             Self::Lease => format!("{PREFIX}{service}/lease"),
-            Self::Serves => format!("{PREFIX}{service}/serves"),
-            Self::Runs(host) => format!("{PREFIX}{service}/runs/{host}"),
+            Self::Serving => format!("{PREFIX}{service}/serves"),
+            Self::Running(host) => format!("{PREFIX}{service}/runs/{host}"),
             Self::Fenced(brick) => format!("{PREFIX}{service}/fenced/{brick}"),
         }
     }
@@ -38,7 +38,7 @@ pub struct Holder {
 
 /// The value of [`Key::Running`], and its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Runs {
+pub struct RunningServer {
     pub unit: String,
     pub addresses: Vec<IpAddr>,
     pub revision: u64,
@@ -48,25 +48,27 @@ pub struct Runs {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Records {
     pub holder: Option<Holder>,
-    pub serves: bool,
-    pub runs: BTreeMap<String, Runs>,
+    pub is_serving: bool,
+    pub running: BTreeMap<String, RunningServer>,
     pub fenced: BTreeMap<String, u64>,
 }
 
 impl Records {
     /// Parses entries of key, value and modification revision.
-    pub fn read<'e>(service: &str, entries: impl Iterator<Item = (&'e str, &'e [u8], u64)>) -> Self {
+    pub fn parse<'e>(service: &str, entries: impl Iterator<Item = (&'e str, &'e [u8], u64)>) -> Self {
         let (mut records, prefix) = (Self::default(), format!("{PREFIX}{service}/"));
         for (key, value, revision) in entries {
             let Some(key) = key.strip_prefix(&prefix) else { continue };
             let value = String::from_utf8_lossy(value);
             match key.split_once('/').unwrap_or((key, "")) {
                 ("lease", _) => records.holder = Some(Holder { host: value.into_owned(), revision }),
-                ("serves", _) => records.serves = true,
+                ("serves", _) => records.is_serving = true,
                 ("runs", host) => {
                     let (unit, addresses) = value.split_once(' ').unwrap_or_default();
                     let addresses = addresses.split(' ').filter_map(|address| address.parse().ok()).collect();
-                    records.runs.insert(host.to_owned(), Runs { unit: unit.to_owned(), addresses, revision });
+                    records
+                        .running
+                        .insert(host.to_owned(), RunningServer { unit: unit.to_owned(), addresses, revision });
                 }
                 ("fenced", brick) => drop(records.fenced.insert(brick.to_owned(), value.parse().unwrap_or(0))),
                 _ => {}
@@ -80,13 +82,14 @@ impl Records {
     }
 
     /// The hosts that may be running a server without the lease. Bricks reject them.
-    pub fn to_fence(&self) -> impl Iterator<Item = (&String, &Runs)> {
-        self.runs.iter().filter(|(host, _)| !self.is_held_by(host))
+    pub fn hosts_to_fence(&self) -> impl Iterator<Item = (&String, &RunningServer)> {
+        self.running.iter().filter(|(host, _)| !self.is_held_by(host))
     }
 
     /// Whether the holder still needs this brick to confirm the fencing.
     pub fn awaits_confirmation(&self, brick: &str) -> bool {
-        let since = self.holder.as_ref().filter(|_| self.to_fence().next().is_some()).map(|holder| holder.revision);
+        let since =
+            self.holder.as_ref().filter(|_| self.hosts_to_fence().next().is_some()).map(|holder| holder.revision);
         since.is_some_and(|since| self.fenced.get(brick).is_none_or(|applied| *applied < since))
     }
 

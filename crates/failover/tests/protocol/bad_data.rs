@@ -8,7 +8,7 @@ use crate::world::fault::Fault;
 use crate::world::{Setup, ms};
 
 fn cluster(hosts: usize) -> Simulation {
-    let setup = Setup { hosts, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     Simulation::new(bootstrapped(setup), 1, true)
 }
 
@@ -49,7 +49,7 @@ fn a_replica_whose_rows_differ_is_never_read_promoted_or_overwritten() {
         simulation.world.hosts[1].process.as_mut().unwrap().rows_differ = true;
         let switchover = Fault::Order(0, OperatorCommand::Switchover { to: None });
         run(&mut simulation, &[]);
-        assert!(!simulation.world.open(1));
+        assert!(!simulation.world.is_gate_open(1));
         assert_eq!(run(&mut simulation, &[switchover]), successor.or(Some(0)));
         assert_eq!(run(&mut simulation, &[Fault::PowerOff(0)]), successor);
         assert_eq!(simulation.world.hosts[1].rebuilds, 0);

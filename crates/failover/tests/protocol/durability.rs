@@ -2,7 +2,9 @@
 
 use failover::{OnReplicaLoss, OperatorCommand, Timing};
 
-use crate::simulation::{Simulation, bootstrapped, explain_failure, format_failure, run, seeded, seeds, setups};
+use crate::simulation::{
+    Simulation, bootstrapped, explain_failure, format_failure, run, seeds, setups, world_and_plan,
+};
 use crate::world::fault::Fault::{self, KillServer, Lock, PowerOff, PowerOn};
 use crate::world::relay::Durability::{self, ReplicaDisk, ReplicaMemory};
 use crate::world::{Setup, World, ms};
@@ -18,7 +20,7 @@ fn advance(simulation: &mut Simulation, milliseconds: u64) {
 /// Injects the faults while the replica has acknowledged writes that it has not applied, and forces a failover if none
 /// happens. Returns whether an acknowledged write was lost, and whether the failover was forced.
 fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
-    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let mut simulation = Simulation::new(bootstrapped(setup), 1, true);
     simulation.world.inject(&Lock(REPLICA), 0);
     for durability in settings {
@@ -71,7 +73,7 @@ fn random_faults_lose_no_writes_with_either_durability() {
     };
     let worlds: Vec<World> = setups(None).into_iter().map(bootstrapped).flat_map(with_each_setting).collect();
     for seed in seeds().step_by(2) {
-        let (world, plan) = seeded(&worlds, seed);
+        let (world, plan) = world_and_plan(&worlds, seed);
         if run(world, seed, &plan, false).is_err() {
             panic!("{:?}\n{}", world.durability, explain_failure(world, seed, &plan).unwrap_or_default());
         }

@@ -22,7 +22,7 @@ const BOUNDS: &[(u8, u8, u8)] = &[(14, 1, 1), (4, 2, 1)];
 
 const STRIDE: Duration = ms(500);
 
-struct SmallWorld {
+struct BoundedModel {
     start: World,
     strides: u8,
     disturbances: u8,
@@ -39,12 +39,12 @@ struct State {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Next {
+enum Transition {
     /// Time passes, and every agent acts.
     Stride,
     Inject(Fault),
     /// An agent probes and decides, and stalls before it executes any action.
-    Stop(usize),
+    Stall(usize),
     /// Like `Stall`, but the agent resumes, and its etcd requests succeed without a reply.
     ReplyLost(usize),
     /// A commit is transmitted or acknowledged, or the lease expires.
@@ -54,18 +54,18 @@ enum Next {
 
 /// Whether the checker schedules this step separately. All others run immediately.
 fn is_scheduled_separately(step: &Step) -> bool {
-    matches!(step, Step::Flow { .. } | Step::Acknowledge { .. } | Step::Expire)
+    matches!(step, Step::Transmit { .. } | Step::Acknowledge { .. } | Step::Expire)
 }
 
-fn asks_peers(op: &Op) -> bool {
-    matches!(op.what, Step::AskPeers { .. })
+fn is_failsafe_request(op: &Op) -> bool {
+    matches!(op.step, Step::AskPeers { .. })
 }
 
-impl SmallWorld {
+impl BoundedModel {
     /// Schedules the newly enqueued steps.
     fn schedule(world: &mut World) {
-        for (step, delay) in std::mem::take(&mut world.fresh) {
-            if !matches!(step, Step::Turn { .. } | Step::Client | Step::Notice { .. }) {
+        for (step, delay) in std::mem::take(&mut world.unscheduled) {
+            if !matches!(step, Step::Tick { .. } | Step::ClientWrite | Step::DetectDisconnect { .. }) {
                 let due = world.now + delay;
                 world.schedule(step, due, 1, Delivery::Normal);
             }
@@ -78,17 +78,17 @@ impl SmallWorld {
             Self::schedule(world);
             let ready = |op: &Op| {
                 let expired =
-                    !matches!(op.what, Step::Expire) || (world.store.quorum && world.now >= world.store.expires);
-                !op.held
+                    !matches!(op.step, Step::Expire) || (world.store.quorum && world.now >= world.store.expires);
+                !op.is_blocked
                     && op.due <= world.now
                     && expired
-                    && (commits || !is_scheduled_separately(&op.what))
-                    && !asks_peers(op)
+                    && (commits || !is_scheduled_separately(&op.step))
+                    && !is_failsafe_request(op)
             };
             let Some(position) = world.ops.iter().position(ready) else { return };
             let op = world.ops.remove(position);
             // Advance the clock, so that an effect and an observation never share a timestamp.
-            if matches!(op.what, Step::Serve { .. } | Step::Kill { .. } | Step::Admit { .. } | Step::Request { .. }) {
+            if matches!(op.step, Step::RunTask { .. } | Step::Kill { .. } | Step::Admit { .. } | Step::Request { .. }) {
                 world.now += Duration::from_micros(1);
             }
             world.run_step(op);
@@ -99,42 +99,44 @@ impl SmallWorld {
     /// that it would always confirm the primary.
     fn round(world: &mut World) {
         for host in 0..world.hosts.len() {
-            Self::turn(world, host);
+            Self::tick_agent(world, host);
             Self::settle(world, true);
         }
-        if let Some(position) = world.ops.iter().position(|op| asks_peers(op) && !op.held && op.due <= world.now) {
+        if let Some(position) =
+            world.ops.iter().position(|op| is_failsafe_request(op) && !op.is_blocked && op.due <= world.now)
+        {
             let op = world.ops.remove(position);
             world.run_step(op);
             Self::settle(world, true);
         }
     }
 
-    fn turn(world: &mut World, host: usize) {
+    fn tick_agent(world: &mut World, host: usize) {
         let agent = &world.hosts[host].agent;
         if agent.alive && !agent.paused {
             let (incarnation, due) = (agent.incarnation, world.now);
             world.run_step(Op {
-                what: Step::Turn { host, incarnation },
+                step: Step::Tick { host, incarnation },
                 due,
                 entropy: 1,
                 delivery: Delivery::Normal,
-                held: false,
+                is_blocked: false,
             });
         }
     }
 
     /// Lets an agent probe and decide, and pauses it before its decisions take effect.
-    fn stop(world: &mut World, host: usize) {
-        Self::turn(world, host);
+    fn stall_agent(world: &mut World, host: usize) {
+        Self::tick_agent(world, host);
         loop {
             Self::schedule(world);
-            let is_observation = |op: &Op| match &op.what {
+            let is_observation = |op: &Op| match &op.step {
                 Step::Request { request, .. } => *request == Request::Read,
                 Step::Probe { .. } | Step::Deliver { .. } | Step::Execute { .. } => true,
                 _ => false,
             };
             let Some(position) =
-                world.ops.iter().position(|op| op.what.initiator() == Some(host) && is_observation(op))
+                world.ops.iter().position(|op| op.step.initiator() == Some(host) && is_observation(op))
             else {
                 break;
             };
@@ -142,14 +144,14 @@ impl SmallWorld {
             world.run_step(op);
         }
         world.hosts[host].agent.paused = true;
-        for op in world.ops.iter_mut().filter(|op| op.what.initiator() == Some(host)) {
-            op.held = true;
+        for op in world.ops.iter_mut().filter(|op| op.step.initiator() == Some(host)) {
+            op.is_blocked = true;
         }
     }
 
-    fn begin(mut world: World) -> World {
+    fn initial_world(mut world: World) -> World {
         world.ops.clear();
-        world.fresh.clear();
+        world.unscheduled.clear();
         for host in &mut world.hosts {
             host.agent.reading = false;
             host.agent.probing = false;
@@ -168,12 +170,12 @@ impl SmallWorld {
             if !h.agent.paused {
                 faults.push(Fault::CrashAgent { host, server: false });
             }
-            if !world.store.refuses.contains(&host) {
+            if !world.store.write_blocked_hosts.contains(&host) {
                 faults.push(Fault::RefuseWrites(host));
             }
             let etcd = world.etcd();
             for (from, to) in [(host, 1 - host), (host, etcd), (etcd, host)] {
-                if !world.cuts.contains(&(from, to)) {
+                if !world.blocked_links.contains(&(from, to)) {
                     faults.push(Fault::Cut(from, to));
                 }
             }
@@ -185,57 +187,58 @@ impl SmallWorld {
     }
 }
 
-impl Model for SmallWorld {
+impl Model for BoundedModel {
     type State = State;
-    type Action = Next;
+    type Action = Transition;
 
     fn init_states(&self) -> Vec<State> {
-        let world = Self::begin(self.start.clone());
+        let world = Self::initial_world(self.start.clone());
         vec![State { world, strides: 0, disturbances: 0, writes: 0, violation: None }]
     }
 
-    fn actions(&self, state: &State, actions: &mut Vec<Next>) {
+    fn actions(&self, state: &State, actions: &mut Vec<Transition>) {
         if state.violation.is_some() {
             return;
         }
         let world = &state.world;
         if state.strides < self.strides {
-            actions.push(Next::Stride);
+            actions.push(Transition::Stride);
         }
         for op in &world.ops {
-            if is_scheduled_separately(&op.what)
-                && (!matches!(op.what, Step::Expire) || world.now >= world.store.expires)
+            if is_scheduled_separately(&op.step)
+                && (!matches!(op.step, Step::Expire) || world.now >= world.store.expires)
             {
-                actions.push(Next::Move(op.what.clone()));
+                actions.push(Transition::Move(op.step.clone()));
             }
         }
-        let repaired = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
-        actions.extend(repaired.map(Next::Inject));
+        let repaired = world.blocked_links.iter().map(|(from, to)| Fault::Join(*from, *to));
+        actions.extend(repaired.map(Transition::Inject));
         if !world.store.quorum {
-            actions.extend([Fault::EtcdUp, Fault::EtcdUpWithoutElection].map(Next::Inject));
+            actions.extend([Fault::EtcdUp, Fault::EtcdUpWithoutElection].map(Transition::Inject));
         }
-        actions.extend(world.store.refuses.iter().map(|host| Next::Inject(Fault::AcceptWrites(*host))));
+        actions
+            .extend(world.store.write_blocked_hosts.iter().map(|host| Transition::Inject(Fault::AcceptWrites(*host))));
         for host in 0..world.hosts.len() {
             if state.writes < self.writes && world.takes_writes(host) {
-                actions.push(Next::Write(host));
+                actions.push(Transition::Write(host));
             }
             if world.hosts[host].agent.paused {
-                actions.push(Next::Inject(Fault::Resume(host)));
+                actions.push(Transition::Inject(Fault::Resume(host)));
             } else if state.disturbances < self.disturbances {
-                actions.push(Next::Stop(host));
-                actions.push(Next::ReplyLost(host));
+                actions.push(Transition::Stall(host));
+                actions.push(Transition::ReplyLost(host));
             }
         }
         if state.disturbances < self.disturbances {
-            actions.extend(Self::faults(world).into_iter().map(Next::Inject));
+            actions.extend(Self::faults(world).into_iter().map(Transition::Inject));
         }
     }
 
-    fn next_state(&self, before: &State, next: Next) -> Option<State> {
+    fn next_state(&self, before: &State, next: Transition) -> Option<State> {
         let mut state = before.clone();
         let world = &mut state.world;
         match next {
-            Next::Stride => {
+            Transition::Stride => {
                 world.now += STRIDE;
                 state.strides += 1;
                 Self::settle(world, true);
@@ -244,7 +247,7 @@ impl Model for SmallWorld {
                     Self::round(world);
                 }
             }
-            Next::Inject(fault) => {
+            Transition::Inject(fault) => {
                 let repairs = matches!(
                     fault,
                     Fault::Resume(_)
@@ -257,34 +260,34 @@ impl Model for SmallWorld {
                 world.inject(&fault, 0);
                 Self::settle(world, false);
             }
-            Next::Stop(host) => {
+            Transition::Stall(host) => {
                 state.disturbances += 1;
-                Self::stop(world, host);
+                Self::stall_agent(world, host);
             }
-            Next::ReplyLost(host) => {
+            Transition::ReplyLost(host) => {
                 state.disturbances += 1;
-                Self::stop(world, host);
-                let requests = world.ops.iter_mut().filter(|op| op.what.initiator() == Some(host));
-                for op in requests.filter(|op| matches!(op.what, Step::Request { .. })) {
+                Self::stall_agent(world, host);
+                let requests = world.ops.iter_mut().filter(|op| op.step.initiator() == Some(host));
+                for op in requests.filter(|op| matches!(op.step, Step::Request { .. })) {
                     op.delivery = Delivery::ReplyLost;
                 }
                 world.inject(&Fault::Resume(host), 0);
                 Self::settle(world, false);
             }
-            Next::Move(what) => {
-                let position = world.ops.iter().position(|op| op.what == what)?;
+            Transition::Move(what) => {
+                let position = world.ops.iter().position(|op| op.step == what)?;
                 let op = world.ops.remove(position);
                 world.run_step(op);
                 Self::settle(world, false);
             }
-            Next::Write(host) => {
+            Transition::Write(host) => {
                 state.writes += 1;
                 world.write(host);
                 world.enqueue_possible_steps();
                 Self::settle(world, false);
             }
         }
-        if let Err(Violation { rule, what }) = world.check() {
+        if let Err(Violation { rule, message: what }) = world.check() {
             state.violation = Some(format!("{rule}: {what}"));
         }
         (state != *before).then_some(state)
@@ -296,7 +299,7 @@ impl Model for SmallWorld {
 }
 
 /// Returns the number of unique states, and the path to a violation if there is one.
-fn explore(model: SmallWorld) -> (usize, Option<String>) {
+fn explore(model: BoundedModel) -> (usize, Option<String>) {
     let checker = model.checker().threads(1).spawn_bfs().join();
     let counterexample = checker.discovery("the invariants hold").map(|path| {
         let last = path.last_state().violation.clone().unwrap_or_default();
@@ -306,16 +309,16 @@ fn explore(model: SmallWorld) -> (usize, Option<String>) {
     (checker.unique_state_count(), counterexample)
 }
 
-fn small(mutation: Option<Mutation>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
-    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: mutation };
-    SmallWorld { start: bootstrapped(setup), strides, disturbances, writes }
+fn bounded_model(mutation: Option<Mutation>, strides: u8, disturbances: u8, writes: u8) -> BoundedModel {
+    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, mutation };
+    BoundedModel { start: bootstrapped(setup), strides, disturbances, writes }
 }
 
 /// Shows that the bounds are large enough to include takeovers.
 #[test]
 fn model_checking_catches_an_ignored_challenge() {
     let (strides, disturbances, _) = BOUNDS[0];
-    let (_, counterexample) = explore(small(Some(Mutation::IgnoresChallenge), strides, disturbances, 0));
+    let (_, counterexample) = explore(bounded_model(Some(Mutation::IgnoresChallenge), strides, disturbances, 0));
     assert!(counterexample.as_ref().is_some_and(|path| path.contains("was taken over")), "{counterexample:?}");
 }
 
@@ -323,12 +326,12 @@ fn model_checking_catches_an_ignored_challenge() {
 #[test]
 fn model_checking_finds_no_split_brain_after_an_etcd_outage() {
     for mutation in [None, Some(Mutation::BreaksPromise)] {
-        let mut model = small(mutation, 7, 1, 1);
-        let mut world = SmallWorld::begin(model.start);
+        let mut model = bounded_model(mutation, 7, 1, 1);
+        let mut world = BoundedModel::initial_world(model.start);
         world.inject(&Fault::EtcdDown, 0);
         for _ in 0..30 {
             world.now += ms(100);
-            SmallWorld::round(&mut world);
+            BoundedModel::round(&mut world);
         }
         assert!(world.takes_writes(0) && world.now > world.store.expires);
         model.start = world;
@@ -350,7 +353,7 @@ fn model_checking_finds_no_lost_write() {
     };
     for (strides, disturbances, writes) in bounds {
         let begun = std::time::Instant::now();
-        let (states, counterexample) = explore(small(None, strides, disturbances, writes));
+        let (states, counterexample) = explore(bounded_model(None, strides, disturbances, writes));
         let took = begun.elapsed();
         println!("{strides} strides, {disturbances} disturbances, {writes} writes: {states} states in {took:?}");
         assert!(counterexample.is_none(), "{}", counterexample.unwrap_or_default());

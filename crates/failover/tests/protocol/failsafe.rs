@@ -15,10 +15,11 @@ fn an_etcd_outage_interrupts_no_write() {
     for (hosts, timing) in [(2, Timing::SAFE), (3, Timing::SAFE), (3, Timing::FAST)] {
         for recovery in [EtcdUp, EtcdUpWithoutElection] {
             for mut cluster in clusters(Setup { hosts, timing, ..DEFAULT }) {
-                let (acknowledged, synchronous) = (cluster.world.ledger.acked(), cluster.world.record().sync.clone());
-                assert!(cluster.stage(&[EtcdDown], 30_000), "{timing:?}");
-                assert!(cluster.world.ledger.acked() > acknowledged + 100);
-                assert!(cluster.stage(std::slice::from_ref(&recovery), 15_000), "{recovery:?}, {timing:?}");
+                let (acknowledged, synchronous) =
+                    (cluster.world.ledger.acked_count(), cluster.world.record().sync.clone());
+                assert!(cluster.run_stage(&[EtcdDown], 30_000), "{timing:?}");
+                assert!(cluster.world.ledger.acked_count() > acknowledged + 100);
+                assert!(cluster.run_stage(std::slice::from_ref(&recovery), 15_000), "{recovery:?}, {timing:?}");
                 assert_eq!((cluster.settle(), cluster.world.kills()), (0, 0));
                 assert_eq!(cluster.world.record().sync.len(), synchronous.len());
             }
@@ -29,9 +30,9 @@ fn an_etcd_outage_interrupts_no_write() {
 #[test]
 fn agent_restarts_during_an_etcd_outage_interrupt_no_write() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.stage(&[EtcdDown], 10_000);
+        cluster.run_stage(&[EtcdDown], 10_000);
         for host in 0..3 {
-            assert!(cluster.stage(&[CrashAgent { host, server: false }], 10_000), "host {host}");
+            assert!(cluster.run_stage(&[CrashAgent { host, server: false }], 10_000), "host {host}");
         }
     }
 }
@@ -39,8 +40,8 @@ fn agent_restarts_during_an_etcd_outage_interrupt_no_write() {
 #[test]
 fn one_missing_member_ends_failsafe_mode() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.stage(&[EtcdDown], 10_000);
-        cluster.stage(&[PowerOff(2)], 3600);
+        cluster.run_stage(&[EtcdDown], 10_000);
+        cluster.run_stage(&[PowerOff(2)], 3600);
         assert_eq!(cluster.world.writer(), None);
     }
 }
@@ -48,8 +49,8 @@ fn one_missing_member_ends_failsafe_mode() {
 #[test]
 fn a_primary_is_replaced_if_only_it_has_lost_etcd() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.stage(&[], 5000);
-        cluster.stage(&[Cut(0, ETCD)], 7000);
+        cluster.run_stage(&[], 5000);
+        cluster.run_stage(&[Cut(0, ETCD)], 7000);
         assert_eq!(cluster.world.writer(), Some(1));
     }
 }

@@ -9,14 +9,14 @@ use crate::simulation::{Simulation, bootstrapped, explain_failure, random_plan, 
 use crate::stages::{DEFAULT, assert_caught, clusters, isolate};
 use crate::world::fault::DETECTION_WINDOW;
 use crate::world::fault::Fault::*;
-use crate::world::{Setup, name};
+use crate::world::{Setup, host_name};
 
 #[test]
 fn a_broken_binlog_starts_a_new_lineage_and_keeps_the_primarys_data() {
     for fault in [FailLog(0), ResetLog(0)] {
         for mut cluster in setups(None).into_iter().flat_map(clusters) {
             let lineage = cluster.world.record().lineage;
-            cluster.stage(std::slice::from_ref(&fault), 2000);
+            cluster.run_stage(std::slice::from_ref(&fault), 2000);
             assert_eq!((cluster.settle(), cluster.world.hosts[0].rebuilds), (0, 0));
             assert!(cluster.world.record().lineage > lineage);
             assert_eq!(cluster.world.hosts[0].kills, u32::from(fault == FailLog(0)));
@@ -28,12 +28,12 @@ fn a_broken_binlog_starts_a_new_lineage_and_keeps_the_primarys_data() {
 fn a_broken_binlog_on_a_full_disk_prevents_failover() {
     for (policy, writer) in [(OnReplicaLoss::Degrade, Some(0)), (OnReplicaLoss::Block, None)] {
         for mut cluster in clusters(Setup { policy, ..DEFAULT }) {
-            cluster.stage(&[OutOfSpace(0, true), FailLog(0)], 20_000);
+            cluster.run_stage(&[OutOfSpace(0, true), FailLog(0)], 20_000);
             assert_eq!((cluster.world.writer(), cluster.world.kills()), (writer, 0));
-            assert!(!cluster.world.open(1), "its data is stale");
-            cluster.stage(&[PowerOff(0)], 20_000);
+            assert!(!cluster.world.is_gate_open(1), "its data is stale");
+            cluster.run_stage(&[PowerOff(0)], 20_000);
             assert_eq!(cluster.world.writer(), None);
-            cluster.stage(&[OutOfSpace(0, false), PowerOn(0)], 1);
+            cluster.run_stage(&[OutOfSpace(0, false), PowerOn(0)], 1);
             assert_eq!(cluster.settle(), 0);
         }
     }
@@ -43,7 +43,7 @@ fn a_broken_binlog_on_a_full_disk_prevents_failover() {
 fn a_binlog_reset_while_the_agent_is_down_is_detected() {
     for mut cluster in clusters(DEFAULT) {
         let lineage = cluster.world.record().lineage;
-        cluster.stage(&[CrashAgent { host: 0, server: false }, ResetLog(0)], 5000);
+        cluster.run_stage(&[CrashAgent { host: 0, server: false }, ResetLog(0)], 5000);
         assert_eq!(cluster.settle(), 0);
         assert!(cluster.world.record().lineage > lineage);
     }
@@ -53,8 +53,8 @@ fn a_binlog_reset_while_the_agent_is_down_is_detected() {
 fn an_isolated_primary_blocks_clients_if_commits_bypass_the_replica() {
     for fault in [DisableSemiSync(0), FailLog(0)] {
         for mut cluster in clusters(DEFAULT) {
-            cluster.stage(&[isolate(0), vec![fault.clone()]].concat(), 700);
-            assert!(!cluster.world.open(0), "{fault:?}");
+            cluster.run_stage(&[isolate(0), vec![fault.clone()]].concat(), 700);
+            assert!(!cluster.world.is_gate_open(0), "{fault:?}");
         }
     }
 }
@@ -62,10 +62,10 @@ fn an_isolated_primary_blocks_clients_if_commits_bypass_the_replica() {
 #[test]
 fn a_semi_sync_fallback_between_two_probes_blocks_clients() {
     for broken in [None, Some(Mutation::IgnoresPastFallback)] {
-        for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
-            cluster.stage(&isolate(0), 100);
-            cluster.stage(&[ToggleSemiSync(0)], 700);
-            assert_eq!(cluster.world.open(0), broken.is_some());
+        for mut cluster in clusters(Setup { mutation: broken, ..DEFAULT }) {
+            cluster.run_stage(&isolate(0), 100);
+            cluster.run_stage(&[ToggleSemiSync(0)], 700);
+            assert_eq!(cluster.world.is_gate_open(0), broken.is_some());
         }
     }
 }
@@ -73,11 +73,11 @@ fn a_semi_sync_fallback_between_two_probes_blocks_clients() {
 #[test]
 fn read_only_is_restored_without_a_kill() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.world.clients = false;
-        cluster.stage(&[ReadOnly(0, true)], 1500);
+        cluster.world.has_clients = false;
+        cluster.run_stage(&[ReadOnly(0, true)], 1500);
         cluster.world.hosts[2].open_until = None;
-        cluster.world.clocks = false;
-        cluster.stage(&[ReadOnly(2, false)], 1500);
+        cluster.world.has_accurate_clocks = false;
+        cluster.run_stage(&[ReadOnly(2, false)], 1500);
         let writable = cluster.world.hosts.iter().map(|host| host.process.as_ref().unwrap().writable);
         assert_eq!((writable.collect::<Vec<_>>(), cluster.world.kills()), (vec![true, false, false], 0));
     }
@@ -96,7 +96,7 @@ fn every_durability_guarantee_mutant_is_caught() {
     assert_caught(Mutation::IgnoresResetLog, "I2", &[reset, replica_returns]);
     // After more promotions, the record no longer shows that the replica's lineage was truncated.
     let [switch_away, switch_back] =
-        [(0, 1), (1, 0)].map(|(from, to)| [Order(from, OperatorCommand::Switchover { to: Some(name(to)) })]);
+        [(0, 1), (1, 0)].map(|(from, to)| [Order(from, OperatorCommand::Switchover { to: Some(host_name(to)) })]);
     let log_fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
     let repaired = (&[PowerOff(2), OutOfSpace(0, false)][..], 20_000);
     assert_caught(

@@ -15,7 +15,7 @@ use rand::rngs::StdRng;
 use crate::scenarios::{check_writes_resume, inbound_blocked};
 use crate::simulation::{bootstrapped, random_plan, run};
 use crate::world::fault::Fault;
-use crate::world::{Setup, ms, name};
+use crate::world::{Setup, host_name, ms};
 
 /// The rule that is broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -25,9 +25,9 @@ pub enum Mutation {
     /// A promoted host does not apply what it received.
     DoesNotDrain,
     /// A restarted server keeps its instance ID.
-    SameAfterRestart,
+    KeepsInstanceAfterRestart,
     /// A server keeps its instance ID after it discards its relay log.
-    SameAfterPurge,
+    KeepsInstanceAfterPurge,
     /// Commits stop waiting before the replica is removed from the record.
     DegradesFirst,
     /// Every host can replicate, even one that might acknowledge unexpectedly.
@@ -37,7 +37,7 @@ pub enum Mutation {
     /// The client port stays open after the lease's deadline.
     GateOutlivesLease,
     /// One of two synchronous replicas ignores the other's received position.
-    IgnoresOther,
+    IgnoresOtherReplica,
     /// Any host acquires the lease.
     AnyHostLeads,
     /// The unacknowledged tail is committed although a newer epoch exists.
@@ -103,7 +103,7 @@ pub fn mutate_event(mutation: Mutation, now: Duration, me: &str, node: &Node, ev
             if let Server::Up(status) = &mut local.server
                 && let Some(source) = &mut status.source
             {
-                source.io = false;
+                source.io_running = false;
             }
         }
         (Mutation::DoesNotDrain, Event::ServerFacts { local, .. }) if promoting => {
@@ -115,10 +115,10 @@ pub fn mutate_event(mutation: Mutation, now: Duration, me: &str, node: &Node, ev
         }
         (Mutation::AcknowledgesUnannounced, Event::ServerFacts { local, .. }) => {
             if let Server::Up(status) = &mut local.server {
-                status.semi_replica = false;
+                status.semi_sync_replica = false;
             }
         }
-        (Mutation::IgnoresOther, Event::EtcdFacts { view, .. }) => {
+        (Mutation::IgnoresOtherReplica, Event::EtcdFacts { view, .. }) => {
             if let Some((record, _)) = &mut view.record
                 && record.member(me).is_some()
             {
@@ -160,7 +160,7 @@ pub fn mutate_event(mutation: Mutation, now: Duration, me: &str, node: &Node, ev
         }
         (Mutation::CountsMissingPeers, Event::PeersAnswered { confirmed, .. }) => {
             if let Some(valid_for) = confirmed.values().next().copied() {
-                confirmed.extend((0..3).map(|host| (name(host), valid_for)));
+                confirmed.extend((0..3).map(|host| (host_name(host), valid_for)));
             }
         }
         (Mutation::IgnoresPause, Event::EtcdFacts { view, .. }) => {
@@ -168,14 +168,14 @@ pub fn mutate_event(mutation: Mutation, now: Duration, me: &str, node: &Node, ev
         }
         (Mutation::IgnoresBusy, Event::ServerFacts { local, .. }) => local.busy = false,
         (_, Event::ServerFacts { local: LocalState { server: Server::Up(status), .. }, .. }) => {
-            misreads_server(mutation, node, status)
+            mutate_server_status(mutation, node, status)
         }
-        (_, Event::EtcdFacts { view, as_of }) => misreads_takeover(mutation, me, view, as_of),
+        (_, Event::EtcdFacts { view, as_of }) => mutate_takeover_view(mutation, me, view, as_of),
         _ => {}
     }
 }
 
-fn misreads_server(mutation: Mutation, node: &Node, status: &mut ServerStatus) {
+fn mutate_server_status(mutation: Mutation, node: &Node, status: &mut ServerStatus) {
     let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
     match mutation {
         Mutation::IgnoresFailedLog => status.log = BinaryLog::Complete,
@@ -184,7 +184,7 @@ fn misreads_server(mutation: Mutation, node: &Node, status: &mut ServerStatus) {
         }
         Mutation::IgnoresChangedSettings => status.settings_changed = false,
         Mutation::IgnoresFallback => {
-            (status.semi_primary, status.fallbacks) = (status.semi_primary || before.semi_primary, 0)
+            (status.semi_sync_primary, status.fallbacks) = (status.semi_sync_primary || before.semi_sync_primary, 0)
         }
         Mutation::IgnoresPastFallback => status.fallbacks = 0,
         Mutation::IgnoresForeignReplica => status.foreign_replica = false,
@@ -192,7 +192,7 @@ fn misreads_server(mutation: Mutation, node: &Node, status: &mut ServerStatus) {
     }
 }
 
-fn misreads_takeover(mutation: Mutation, me: &str, view: &mut EtcdFacts, as_of: &mut Duration) {
+fn mutate_takeover_view(mutation: Mutation, me: &str, view: &mut EtcdFacts, as_of: &mut Duration) {
     let Some(leader) = view.leader.clone() else { return };
     let heartbeat = view.report_revision(&leader.host);
     match (mutation, leader.host == me) {
@@ -226,12 +226,13 @@ pub fn mutate_actions(mutation: Mutation, node: &Node, actions: &mut Vec<Action>
     let extension = Duration::from_secs(3600);
     let mut prepended = None;
     let is_first_primary =
-        node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == name(0));
+        node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == host_name(0));
     for action in actions.iter_mut() {
         match (mutation, action) {
-            (Mutation::GateOutlivesLease, Action::OpenGate { until } | Action::RunTask(Task::Writable { until })) => {
-                *until += extension
-            }
+            (
+                Mutation::GateOutlivesLease,
+                Action::OpenGate { until } | Action::RunTask(Task::AcceptWrites { until }),
+            ) => *until += extension,
             (Mutation::ReusesPositions, Action::RunTask(Task::RestartLog { after })) => *after -= 1_000_000,
             (Mutation::StaysPinned, action @ Action::OpenGate { .. }) if is_first_primary && !node.is_pinned() => {
                 *action = Action::ReleaseVip
@@ -240,14 +241,14 @@ pub fn mutate_actions(mutation: Mutation, node: &Node, actions: &mut Vec<Action>
             (Mutation::DegradesFirst, Action::UpdateRecord(update)) => {
                 let has_sync_replica = node.view().and_then(|v| v.current_record()).is_some_and(|r| !r.sync.is_empty());
                 if has_sync_replica && update.record.sync.is_empty() && update.epoch.is_some() {
-                    prepended = Some(Action::RunTask(Task::SemiPrimary(false)));
+                    prepended = Some(Action::RunTask(Task::SetSemiSyncPrimary(false)));
                 }
             }
             (Mutation::AcknowledgesUnannounced, Action::RunTask(task @ Task::StartIo)) => {
-                *task = Task::SemiReplica(true)
+                *task = Task::SetSemiSyncReplica(true)
             }
             (Mutation::AcknowledgesUnannounced, Action::RunTask(Task::Follow(_))) => {
-                prepended = Some(Action::RunTask(Task::SemiReplica(true)));
+                prepended = Some(Action::RunTask(Task::SetSemiSyncReplica(true)));
             }
             (Mutation::AcknowledgesUnannounced, Action::PublishReport { report, .. }) => report.semi = false,
             (Mutation::DeposesUnannounced, Action::PublishReport { report, .. }) => report.challenges = None,
@@ -267,13 +268,13 @@ pub fn mutate_actions(mutation: Mutation, node: &Node, actions: &mut Vec<Action>
 /// Each mutant, the invariant that it must violate, the number of hosts, and seeds that reproduce the violation.
 const CASES: &[(Mutation, &str, usize, &[u64])] = &[
     (Mutation::DoesNotDrain, "I2", 2, &[64, 91, 170]),
-    (Mutation::SameAfterRestart, "I2", 2, &[54, 72, 79]),
-    (Mutation::SameAfterPurge, "I2", 2, &[35]),
+    (Mutation::KeepsInstanceAfterRestart, "I2", 2, &[54, 72, 79]),
+    (Mutation::KeepsInstanceAfterPurge, "I2", 2, &[35]),
     (Mutation::DegradesFirst, "I2", 2, &[25]),
     (Mutation::AdmitsAll, "I2", 3, &[129, 180, 286]),
     (Mutation::AcknowledgesUnannounced, "I2", 3, &[83, 103, 109]),
     (Mutation::GateOutlivesLease, "I1", 2, &[1, 52, 64]),
-    (Mutation::IgnoresOther, "I2", 3, &[2972]),
+    (Mutation::IgnoresOtherReplica, "I2", 3, &[2972]),
     (Mutation::AnyHostLeads, "I2", 3, &[21, 29, 168]),
     (Mutation::AddsEarly, "I2", 2, &[1, 6, 9]),
     (Mutation::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
@@ -287,7 +288,7 @@ fn failing_seeds(
     seeds: impl Iterator<Item = u64>,
     limit: usize,
 ) -> Vec<u64> {
-    let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: Some(mutation) };
+    let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, mutation: Some(mutation) };
     let world = bootstrapped(setup);
     let violates_rule = |seed: &u64| {
         let plan = random_plan(setup, &mut StdRng::seed_from_u64(*seed));
@@ -312,7 +313,8 @@ fn every_mutant_violates_its_invariant() {
 #[test]
 fn a_promoted_host_that_keeps_receiving_loses_a_write() {
     let loses = |broken| {
-        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        let world =
+            bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });
         let plan = vec![(ms(100), Fault::Pause(0)), (ms(100), Fault::LoseLease), (ms(2000), Fault::Resume(0))];
         (0..1000).any(|seed| run(&world, seed, &plan, false).is_err_and(|f| f.violation.rule == "I2"))
     };
@@ -323,7 +325,8 @@ fn a_promoted_host_that_keeps_receiving_loses_a_write() {
 #[test]
 fn committing_the_unacknowledged_tail_requires_a_clone() {
     let clones = |broken| {
-        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        let world =
+            bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });
         // The last writes reach no replica, and the primary fails before it considers the replica lost.
         let plan = vec![
             (ms(0), Fault::Cut(0, 1)),
@@ -340,7 +343,8 @@ fn committing_the_unacknowledged_tail_requires_a_clone() {
 #[test]
 fn a_primary_that_acts_on_a_stale_view_prevents_failover() {
     let missed = |broken| {
-        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        let world =
+            bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });
         (0..10).filter(|seed| check_writes_resume(&world, &inbound_blocked(0, 2), *seed).is_err()).count()
     };
     assert_eq!(missed(None), 0);

@@ -16,12 +16,12 @@ const RESUME: Fault = Order(0, OperatorCommand::Pause(false));
 #[test]
 fn writes_continue_if_all_agents_stop_during_a_pause() {
     for mut cluster in clusters(DEFAULT) {
-        assert!(cluster.stage(&[PAUSE], 2000));
-        assert!(cluster.stage(&[0, 1, 2].map(StopAgent), 60_000));
-        assert!(cluster.stage(&[0, 1, 2].map(|host| CrashAgent { host, server: false }), 10_000));
-        assert!(cluster.stage(&[RESUME], 10_000));
+        assert!(cluster.run_stage(&[PAUSE], 2000));
+        assert!(cluster.run_stage(&[0, 1, 2].map(StopAgent), 60_000));
+        assert!(cluster.run_stage(&[0, 1, 2].map(|host| CrashAgent { host, server: false }), 10_000));
+        assert!(cluster.run_stage(&[RESUME], 10_000));
         assert_eq!((cluster.settle(), cluster.world.kills()), (0, 0));
-        cluster.stage(&[StopAgent(0)], 10_000);
+        cluster.run_stage(&[StopAgent(0)], 10_000);
         assert!(cluster.world.writer().is_some_and(|writer| writer != 0));
     }
 }
@@ -29,15 +29,15 @@ fn writes_continue_if_all_agents_stop_during_a_pause() {
 #[test]
 fn servers_are_not_killed_or_restarted_during_a_pause() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.stage(&[PAUSE], 2000);
-        cluster.stage(&[KillServer(1), SetTimeout(0)], 10_000);
+        cluster.run_stage(&[PAUSE], 2000);
+        cluster.run_stage(&[KillServer(1), SetTimeout(0)], 10_000);
         assert!(cluster.world.record().member("c").is_some(), "commits do not wait for the stopped replica");
         assert!(cluster.world.hosts[0].process.as_ref().unwrap().short_timeout);
-        cluster.stage(&[Freeze(0)], 60_000);
+        cluster.run_stage(&[Freeze(0)], 60_000);
         assert_eq!(cluster.world.kills(), 0);
-        cluster.stage(&[KillServer(0)], 60_000);
+        cluster.run_stage(&[KillServer(0)], 60_000);
         assert!(cluster.world.writer().is_none() && cluster.world.hosts[..2].iter().all(|host| host.process.is_none()));
-        cluster.stage(&[RESUME], 1);
+        cluster.run_stage(&[RESUME], 1);
         assert_eq!((cluster.settle(), cluster.world.record().paused), (0, false));
     }
 }
@@ -45,10 +45,10 @@ fn servers_are_not_killed_or_restarted_during_a_pause() {
 #[test]
 fn a_forced_failover_ends_the_pause() {
     for mut cluster in clusters(DEFAULT) {
-        cluster.stage(&[PAUSE], 2000);
-        cluster.stage(&[PowerOff(0)], 30_000);
+        cluster.run_stage(&[PAUSE], 2000);
+        cluster.run_stage(&[PowerOff(0)], 30_000);
         let acknowledged = cluster.world.ledger.writes().to_vec();
-        cluster.stage(&[Order(1, OperatorCommand::Force), PowerOn(0)], 10_000);
+        cluster.run_stage(&[Order(1, OperatorCommand::Force), PowerOn(0)], 10_000);
         assert_eq!((cluster.settle(), cluster.world.record().paused), (1, false));
         assert!(cluster.world.ledger.writes().starts_with(&acknowledged));
     }
@@ -81,7 +81,7 @@ fn random_faults_around_pauses_recover_without_data_loss() {
         assert_eq!(failure.as_ref().map(format_failure), None, "seed {seed}");
         cluster.lossy = false;
         cluster.world.repair();
-        cluster.stage(&pause_commands(false).collect::<Vec<_>>(), 30_000);
+        cluster.run_stage(&pause_commands(false).collect::<Vec<_>>(), 30_000);
         cluster.settle();
         assert!(!cluster.world.record().paused, "seed {seed}");
     }

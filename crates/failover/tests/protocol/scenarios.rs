@@ -9,7 +9,7 @@ use failover::{OnReplicaLoss, OperatorCommand, StopBlocker, Timing};
 
 use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, explain_failure, run};
 use crate::world::fault::Fault::{self, *};
-use crate::world::{Setup, World, ms, name};
+use crate::world::{Setup, World, host_name, ms};
 
 /// Initial faults, more faults after a varying delay, and the limit on clones.
 struct Scenario {
@@ -26,7 +26,7 @@ fn cut(host: usize, others: &[usize]) -> Vec<(u64, Fault)> {
     others.iter().flat_map(|other| [(0, Cut(host, *other)), (0, Cut(*other, host))]).collect()
 }
 
-fn join(host: usize, others: &[usize]) -> Vec<(u64, Fault)> {
+fn reconnect(host: usize, others: &[usize]) -> Vec<(u64, Fault)> {
     others.iter().flat_map(|other| [(0, Join(host, *other)), (0, Join(*other, host))]).collect()
 }
 
@@ -73,8 +73,8 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
             (10, 4000, 20),
             1,
         ),
-        scenario("the primary is cut off", cut(0, &other_ends), join(0, &other_ends), (100, 12_000, 40), 1),
-        scenario("the primary is cut off from etcd", cut(0, &[hosts]), join(0, &[hosts]), (100, 12_000, 30), 1),
+        scenario("the primary is cut off", cut(0, &other_ends), reconnect(0, &other_ends), (100, 12_000, 40), 1),
+        scenario("the primary is cut off from etcd", cut(0, &[hosts]), reconnect(0, &[hosts]), (100, 12_000, 30), 1),
         scenario(
             "the primary's replicas do not hear it",
             vec![(0, Cut(0, 1))],
@@ -256,7 +256,7 @@ fn plan(scenario: &Scenario, after: Duration) -> Plan {
     plan
 }
 
-fn moments((from, to, count): (u64, u64, usize)) -> impl Iterator<Item = Duration> {
+fn sweep_delays((from, to, count): (u64, u64, usize)) -> impl Iterator<Item = Duration> {
     (0..count as u64).map(move |n| ms(from + (to - from) * n / count as u64))
 }
 
@@ -264,7 +264,7 @@ fn worlds() -> Vec<World> {
     let mut all = Vec::new();
     for hosts in [2, 3] {
         for timing in [Timing::SAFE, Timing::FAST] {
-            all.push(bootstrapped(Setup { hosts, timing, policy: OnReplicaLoss::Degrade, broken: None }));
+            all.push(bootstrapped(Setup { hosts, timing, policy: OnReplicaLoss::Degrade, mutation: None }));
         }
     }
     all
@@ -277,7 +277,7 @@ fn every_scenario_recovers_with_every_timing() {
     let mut failed = Vec::new();
     for world in worlds() {
         for scenario in scenarios(world.setup.hosts) {
-            for (index, after) in moments(scenario.sweep).enumerate().filter(|(index, _)| index % stride == 0) {
+            for (index, after) in sweep_delays(scenario.sweep).enumerate().filter(|(index, _)| index % stride == 0) {
                 // With a seed divisible by three, only the scenario's faults lose requests.
                 let seed = index as u64 * 3;
                 let plan = plan(&scenario, after);
@@ -293,7 +293,7 @@ fn every_scenario_recovers_with_every_timing() {
                         if failed.is_empty() {
                             println!("{}", explain_failure(&world, seed, &plan).unwrap_or_default());
                         }
-                        failed.push(format!("{name}: {} {}", failure.violation.rule, failure.violation.what));
+                        failed.push(format!("{name}: {} {}", failure.violation.rule, failure.violation.message));
                     }
                 }
             }
@@ -305,7 +305,7 @@ fn every_scenario_recovers_with_every_timing() {
 /// A forced failover promotes a host that may lack acknowledged writes. No other writes are lost.
 #[test]
 fn a_forced_failover_promotes_a_stale_replica() {
-    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, mutation: None };
     let world = bootstrapped(setup);
     // The primary degrades without its replica, continues, and fails.
     let plan = vec![
@@ -325,7 +325,7 @@ fn a_forced_failover_promotes_a_stale_replica() {
 /// log bootstraps the database again. It keeps all that it has received, and the others follow or clone it.
 #[test]
 fn the_database_recovers_after_etcd_loses_the_record() {
-    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let world = bootstrapped(setup);
     for seed in (0..30).map(|n| n * 3) {
         let plan = vec![
@@ -339,7 +339,10 @@ fn the_database_recovers_after_etcd_loses_the_record() {
         match run(&world, seed, &plan, false) {
             Ok(run) => {
                 assert_eq!(run.world.store.leader.map(|l| l.host).as_deref(), Some("b"));
-                assert!(run.world.ledger.acked() >= world.ledger.acked(), "the synchronous host had everything");
+                assert!(
+                    run.world.ledger.acked_count() >= world.ledger.acked_count(),
+                    "the synchronous host had everything"
+                );
             }
             Err(_) => assert_eq!(explain_failure(&world, seed, &plan), None),
         }
@@ -349,11 +352,11 @@ fn the_database_recovers_after_etcd_loses_the_record() {
 /// Another replica becomes synchronous, so writes do not wait when the host in maintenance is stopped.
 #[test]
 fn a_replica_in_maintenance_loses_the_synchronous_role() {
-    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let is_replaced = |world: &World| {
         let (record, _) = world.store.record.as_ref().unwrap();
-        record.sync.len() == 1 && record.sync[0].host == name(2)
+        record.sync.len() == 1 && record.sync[0].host == host_name(2)
     };
     let ended = simulation.run(ms(10_000), &vec![(ms(500), Rest(1))], is_replaced);
     assert!(ended.is_ok() && is_replaced(&simulation.world), "{:?}", simulation.world.store.record);
@@ -363,26 +366,26 @@ fn a_replica_in_maintenance_loses_the_synchronous_role() {
 fn a_replica_without_its_agent_is_replaced_if_possible() {
     for (hosts, synchronous) in [(3, 2), (2, 1)] {
         for policy in [OnReplicaLoss::Degrade, OnReplicaLoss::Block] {
-            let setup = Setup { hosts, timing: Timing::SAFE, policy, broken: None };
+            let setup = Setup { hosts, timing: Timing::SAFE, policy, mutation: None };
             let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
             let now = simulation.world.now;
             assert!(simulation.run(now + ms(20_000), &vec![(now, Pause(1))], |_| false).is_ok());
             let (record, _) = simulation.world.store.record.as_ref().unwrap();
-            assert_eq!(record.sync.iter().map(|m| m.host.clone()).collect::<Vec<_>>(), [name(synchronous)]);
+            assert_eq!(record.sync.iter().map(|m| m.host.clone()).collect::<Vec<_>>(), [host_name(synchronous)]);
         }
     }
 }
 
-fn needed(world: &World, host: usize) -> Option<StopBlocker> {
+fn stop_blocker(world: &World, host: usize) -> Option<StopBlocker> {
     world.hosts[host].agent.node.stop_blocker(world.now)
 }
 
 #[test]
 fn failover_works_as_soon_as_a_replica_is_cleared_for_restart() {
-    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     for seed in 0..30 {
         let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
-        let all = [0, 1, 2].map(|host| needed(&simulation.world, host));
+        let all = [0, 1, 2].map(|host| stop_blocker(&simulation.world, host));
         assert_eq!(all, [Some(StopBlocker::HoldsLease), Some(StopBlocker::AwaitsReplacement), None]);
         let mut after = |faults: Vec<Fault>, done: &dyn Fn(&World) -> bool| {
             let now = simulation.world.now;
@@ -390,7 +393,7 @@ fn failover_works_as_soon_as_a_replica_is_cleared_for_restart() {
             simulation.run(now + ms(15_000), &plan, done).is_ok() && done(&simulation.world)
         };
         assert!(
-            after(vec![Order(1, OperatorCommand::PrepareStop)], &|world| needed(world, 1).is_none()),
+            after(vec![Order(1, OperatorCommand::PrepareStop)], &|world| stop_blocker(world, 1).is_none()),
             "seed {seed}"
         );
         assert!(after(vec![KillServer(1), PowerOff(0)], &|world| world.takes_writes(2)), "seed {seed}");
@@ -399,7 +402,7 @@ fn failover_works_as_soon_as_a_replica_is_cleared_for_restart() {
 
 #[test]
 fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
-    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let may_restart = |faults: Vec<Fault>| {
         let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
         faults
@@ -408,8 +411,8 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
             .for_each(|fault| simulation.world.inject(fault, 0));
         let now = simulation.world.now;
         assert!(simulation.run(now + ms(100), &vec![], |_| false).is_ok());
-        assert!(simulation.run(now + ms(15_000), &vec![], |world| needed(world, 1).is_none()).is_ok());
-        needed(&simulation.world, 1).is_none()
+        assert!(simulation.run(now + ms(15_000), &vec![], |world| stop_blocker(world, 1).is_none()).is_ok());
+        stop_blocker(&simulation.world, 1).is_none()
     };
     assert!(may_restart(vec![]));
     assert!(!may_restart(vec![PowerOff(0)]));
@@ -419,7 +422,7 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
 /// A rolling restart requests a switchover before the last restarted replica is synchronous again.
 #[test]
 fn a_switchover_waits_for_a_synchronous_replica() {
-    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let world = bootstrapped(setup);
     let plan = vec![
         (ms(100), PowerOff(1)),
@@ -435,7 +438,7 @@ fn a_switchover_waits_for_a_synchronous_replica() {
 /// Each failed attempt to make a replica synchronous pauses writes.
 #[test]
 fn a_frozen_replica_is_tried_as_synchronous_at_most_once() {
-    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     for seed in 0..20 {
         for frozen in [1, 2] {
             let other = 3 - frozen;
@@ -446,7 +449,7 @@ fn a_frozen_replica_is_tried_as_synchronous_at_most_once() {
             let (mut failed_attempts, mut before) = (0, None);
             let ended = simulation.run(ms(60_000), &plan, |world| {
                 let Some((record, _)) = &world.store.record else { return false };
-                let given_up = before != record.wanted && before.as_ref() == Some(&name(frozen));
+                let given_up = before != record.wanted && before.as_ref() == Some(&host_name(frozen));
                 let is_frozen = world.hosts[frozen].process.as_ref().is_some_and(|p| p.frozen);
                 failed_attempts += u32::from(given_up && is_frozen);
                 before.clone_from(&record.wanted);
@@ -461,8 +464,8 @@ fn a_frozen_replica_is_tried_as_synchronous_at_most_once() {
 /// A replica never acknowledges what it received asynchronously, so writes would otherwise pause whenever one returns.
 #[test]
 fn commits_wait_only_after_a_replica_connects_in_semi_sync_mode() {
-    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    let plan: Plan = [(100, cut(1, &[0])), (6_000, join(1, &[0]))]
+    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
+    let plan: Plan = [(100, cut(1, &[0])), (6_000, reconnect(1, &[0]))]
         .into_iter()
         .flat_map(|(at, faults)| faults.into_iter().map(move |(when, fault)| (ms(at + when), fault)))
         .collect();
@@ -472,7 +475,7 @@ fn commits_wait_only_after_a_replica_connects_in_semi_sync_mode() {
         let ended = simulation.run(ms(30_000), &plan, |world| {
             let waits = world.hosts[0].process.as_ref().is_some_and(|p| p.semi_primary);
             if !std::mem::replace(&mut waited, waits) && waits {
-                connected_at_start.push(world.streams.iter().any(|s| s.from == 0 && s.source_end && s.semi));
+                connected_at_start.push(world.streams.iter().any(|s| s.from == 0 && s.is_source_open && s.semi));
             }
             false
         });
@@ -511,11 +514,11 @@ pub fn check_writes_resume(world: &World, faults: &[Fault], seed: u64) -> Result
     let fault_at = simulation.world.now + ms(2000 + 70 * seed);
     let plan: Plan = faults.iter().map(|fault| (fault_at, fault.clone())).collect();
     let deadline = fault_at + timing.fence + timing.ttl + ms(1500);
-    let describe = |failure: Failure| failure.violation.what;
+    let describe = |failure: Failure| failure.violation.message;
     simulation.run(deadline, &plan, |_| false).map_err(describe)?;
-    let acked = simulation.world.ledger.acked();
+    let acked = simulation.world.ledger.acked_count();
     simulation.run(deadline + ms(1500), &Plan::new(), |_| false).map_err(describe)?;
-    if simulation.world.ledger.acked() > acked {
+    if simulation.world.ledger.acked_count() > acked {
         Ok(())
     } else {
         Err(format!("no writes: {:?}", simulation.world.store))
@@ -529,7 +532,7 @@ fn writes_resume_despite_any_single_persistent_fault() {
     let mut failed = Vec::new();
     // With `block`, a third host is needed to replace a lost replica.
     let blocking_worlds = [Timing::SAFE, Timing::FAST]
-        .map(|timing| bootstrapped(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, broken: None }));
+        .map(|timing| bootstrapped(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, mutation: None }));
     for world in worlds().into_iter().chain(blocking_worlds) {
         for faults in persistent_faults(world.setup.hosts) {
             for seed in 0..12 {
@@ -574,7 +577,7 @@ fn a_promotion_resumes_after_an_agent_restart() {
 /// One slow reply does not close the readers' sessions, but a replica that stays unresponsive does.
 #[test]
 fn readers_stay_connected_to_a_briefly_unresponsive_replica() {
-    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     // One replica is unresponsive for half a second, and the other permanently.
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let start = simulation.world.now;

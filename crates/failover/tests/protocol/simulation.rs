@@ -14,16 +14,16 @@ use crate::mutants::Mutation;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
-use crate::world::{Delivery, Setup, Step, World, ms, name};
+use crate::world::{Delivery, Setup, Step, World, host_name, ms};
 
 /// Faults, each with its injection time.
 pub type Plan = Vec<(Duration, Fault)>;
 
 /// The cluster must be healthy this soon after the last repair. The last primary's server may take a minute to start,
 /// and failed tasks are retried after some seconds.
-const RECOVERY: Duration = ms(90_000);
+const RECOVERY_TIMEOUT: Duration = ms(90_000);
 /// How many trace lines a failure shows.
-const TRACE: usize = 400;
+const TRACE_LINES: usize = 400;
 
 pub struct Failure {
     pub violation: Violation,
@@ -56,7 +56,7 @@ impl Simulation {
 
     /// Schedules all newly enqueued steps.
     fn schedule(&mut self) {
-        for (step, delay) in std::mem::take(&mut self.world.fresh) {
+        for (step, delay) in std::mem::take(&mut self.world.unscheduled) {
             let due = self.world.now + delay + self.delay(&step);
             let delivery = self.delivery(&step);
             let entropy = self.rng.random();
@@ -68,20 +68,20 @@ impl Simulation {
         let slow = self.rng.random_ratio(1, 40);
         let mut between = |from: u64, to: u64| Duration::from_micros(self.rng.random_range(from * 1000..to * 1000));
         match step {
-            Step::Turn { .. } => between(0, 3),
+            Step::Tick { .. } => between(0, 3),
             Step::Execute { .. } | Step::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
             Step::Request { answered: false, .. } => between(100, 6000),
             Step::Request { .. } | Step::AskPeers { .. } => between(1, if slow { 400 } else { 8 }),
             Step::Probe { .. } | Step::Kill { .. } => between(1, if slow { 200 } else { 8 }),
-            Step::Admit { .. } | Step::Serve { .. } => between(1, if slow { 500 } else { 20 }),
+            Step::Admit { .. } | Step::RunTask { .. } => between(1, if slow { 500 } else { 20 }),
             Step::Started { .. } => between(100, if slow { 3000 } else { 600 }),
             Step::Connect { .. } => between(2, if slow { 1200 } else { 50 }),
-            Step::Flow { .. } | Step::Acknowledge { .. } => between(0, if slow { 700 } else { 4 }),
-            Step::Notice { .. } => between(1, if slow { 8000 } else { 1200 }),
+            Step::Transmit { .. } | Step::Acknowledge { .. } => between(0, if slow { 700 } else { 4 }),
+            Step::DetectDisconnect { .. } => between(1, if slow { 8000 } else { 1200 }),
             Step::Apply { .. } => between(0, if slow { 300 } else { 4 }),
             Step::Expire => self.world.store.expires.saturating_sub(self.world.now) + between(1, 500),
-            Step::Client => {
-                if self.world.clients {
+            Step::ClientWrite => {
+                if self.world.has_clients {
                     between(20, 300)
                 } else {
                     between(700, 1300)
@@ -102,7 +102,7 @@ impl Simulation {
                 2 => Delivery::Late,
                 _ => Delivery::Normal,
             },
-            Step::Serve { .. } if self.rng.random_ratio(1, 40) => Delivery::Lost,
+            Step::RunTask { .. } if self.rng.random_ratio(1, 40) => Delivery::Lost,
             _ => Delivery::Normal,
         }
     }
@@ -112,11 +112,11 @@ impl Simulation {
         let mut faults = plan.iter().peekable();
         loop {
             self.schedule();
-            let next = self.world.ops.iter().enumerate().filter(|(_, op)| !op.held).min_by_key(|(_, op)| op.due);
+            let next = self.world.ops.iter().enumerate().filter(|(_, op)| !op.is_blocked).min_by_key(|(_, op)| op.due);
             let Some((position, due)) = next.map(|(position, op)| (position, op.due)) else { return Ok(()) };
             if let Some((when, fault)) = faults.next_if(|(when, _)| *when <= due.min(until)) {
                 self.world.now = self.world.now.max(*when);
-                self.note(|_| format!("fault: {fault:?}"));
+                self.record_trace(|_| format!("fault: {fault:?}"));
                 let entropy = self.rng.random();
                 self.world.inject(fault, entropy);
             } else if due > until {
@@ -125,7 +125,7 @@ impl Simulation {
             } else {
                 let op = self.world.ops.swap_remove(position);
                 self.world.now = self.world.now.max(op.due);
-                self.note(|world| trace_line(world, &op.what, op.delivery));
+                self.record_trace(|world| trace_line(world, &op.step, op.delivery));
                 self.world.run_step(op);
                 self.events += 1;
             }
@@ -142,11 +142,11 @@ impl Simulation {
         Failure { violation, at: self.world.now, trace: self.trace.take().unwrap_or_default() }
     }
 
-    fn note(&mut self, text: impl FnOnce(&World) -> String) {
+    fn record_trace(&mut self, text: impl FnOnce(&World) -> String) {
         if let Some(trace) = &mut self.trace {
             let text = text(&self.world);
             if !text.is_empty() {
-                if trace.len() == TRACE {
+                if trace.len() == TRACE_LINES {
                     trace.pop_front();
                 }
                 trace.push_back(format!("{:>9.3}  {text}", self.world.now.as_secs_f64()));
@@ -160,21 +160,24 @@ fn trace_line(world: &World, step: &Step, delivery: Delivery) -> String {
     let delivery = if delivery == Delivery::Normal { String::new() } else { format!(" ({delivery:?})") };
     let log_end = |host: usize| {
         let h = &world.hosts[host];
-        format!("log {}", h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, name(w.server))))
+        format!(
+            "log {}",
+            h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, host_name(w.server)))
+        )
     };
     match step {
-        Step::Turn { .. } | Step::AskPeers { .. } | Step::Client | Step::Notice { .. } => String::new(),
-        Step::Probe { .. } | Step::Flow { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
+        Step::Tick { .. } | Step::AskPeers { .. } | Step::ClientWrite | Step::DetectDisconnect { .. } => String::new(),
+        Step::Probe { .. } | Step::Transmit { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
         Step::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
         Step::Expire if world.now < world.store.expires => String::new(),
         Step::Expire => format!("etcd ends the lease of {:?}", world.store.leader.as_ref().map(|l| &l.host)),
         Step::Request { host, request: Request::Tell { report, record, .. }, .. } => {
             let failover::Report { instance, source, io, sql, semi, lineage, stopped_for, .. } = &**report;
-            let before = world.store.reports.get(&name(*host)).map(|(r, _)| r.clone()).unwrap_or_default();
+            let before = world.store.reports.get(&host_name(*host)).map(|(r, _)| r.clone()).unwrap_or_default();
             let same = (&before.instance, &before.source, before.io, before.sql, before.semi, before.stopped_for)
                 == (instance, source, *io, *sql, *semi, *stopped_for);
             if let Some(heartbeat) = report.challenges {
-                return format!("{} challenges heartbeat {heartbeat}{delivery}", name(*host));
+                return format!("{} challenges heartbeat {heartbeat}{delivery}", host_name(*host));
             }
             if same {
                 return String::new();
@@ -183,16 +186,16 @@ fn trace_line(world: &World, step: &Step, delivery: Delivery) -> String {
             let source = source.as_deref().unwrap_or("-");
             format!(
                 "{} tells{delivery} (if {record:?}): {instance} from {source}, {threads}, stopped {stopped_for:?}",
-                name(*host)
+                host_name(*host)
             )
         }
-        Step::Request { host, request, .. } => format!("{} -> etcd{delivery}: {request:?}", name(*host)),
+        Step::Request { host, request, .. } => format!("{} -> etcd{delivery}: {request:?}", host_name(*host)),
         Step::Deliver { host, event, .. } => match &**event {
             failover::Event::EtcdFacts { .. }
             | failover::Event::ServerFacts { .. }
             | failover::Event::Renewed { .. } => String::new(),
             failover::Event::ReportPublished(_) => String::new(),
-            event => format!("{} hears {event:?}", name(*host)),
+            event => format!("{} hears {event:?}", host_name(*host)),
         },
         Step::Execute { host, .. } => {
             let agent = &world.hosts[*host].agent;
@@ -214,31 +217,37 @@ fn trace_line(world: &World, step: &Step, delivery: Delivery) -> String {
             if actions.is_empty() {
                 String::new()
             } else {
-                format!("{} ({state:?}, {}) does {}", name(*host), log_end(*host), actions.join(", "))
+                format!("{} ({state:?}, {}) does {}", host_name(*host), log_end(*host), actions.join(", "))
             }
         }
-        Step::Serve { host, task, .. } => format!("{}'s server{delivery}, {}: {task:?}", name(*host), log_end(*host)),
-        Step::Kill { host, .. } => format!("{}'s server is ended", name(*host)),
-        Step::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", name(*host)),
-        Step::Started { host, .. } => format!("{}'s server is up, {}", name(*host), log_end(*host)),
-        Step::Connect { host } => format!("{} connects, {}", name(*host), log_end(*host)),
-        Step::RestartAgent { host, .. } => format!("{}'s agent starts", name(*host)),
+        Step::RunTask { host, task, .. } => {
+            format!("{}'s server{delivery}, {}: {task:?}", host_name(*host), log_end(*host))
+        }
+        Step::Kill { host, .. } => format!("{}'s server is ended", host_name(*host)),
+        Step::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", host_name(*host)),
+        Step::Started { host, .. } => format!("{}'s server is up, {}", host_name(*host), log_end(*host)),
+        Step::Connect { host } => format!("{} connects, {}", host_name(*host), log_end(*host)),
+        Step::RestartAgent { host, .. } => format!("{}'s agent starts", host_name(*host)),
     }
 }
 
 /// A bootstrapped world with a synchronous host.
 pub fn bootstrapped(setup: Setup) -> World {
     // Whichever replica is ready first becomes synchronous, and the scenarios expect host 1.
-    let expected = |world: &World| world.store.record.as_ref().is_some_and(|(r, _)| r.member(&name(1)).is_some());
+    let expected = |world: &World| world.store.record.as_ref().is_some_and(|(r, _)| r.member(&host_name(1)).is_some());
     (1..20).map(|seed| bootstrap(setup, seed)).find(expected).unwrap()
 }
 
 fn bootstrap(setup: Setup, seed: u64) -> World {
-    let mut simulation = Simulation::new(World::new(Setup { broken: None, ..setup }), seed, true);
+    let mut simulation = Simulation::new(World::new(Setup { mutation: None, ..setup }), seed, true);
     let plan = vec![(ms(1500), Fault::Order(0, OperatorCommand::Bootstrap))];
-    let outcome = simulation.run(ms(40_000), &plan, |world| world.settled().is_ok() && world.ledger.acked() > 3);
-    let unsettled =
-        simulation.world.settled().err().map(|what| simulation.failed(Violation { rule: "founding", what }));
+    let outcome =
+        simulation.run(ms(40_000), &plan, |world| world.healthy_primary().is_ok() && world.ledger.acked_count() > 3);
+    let unsettled = simulation
+        .world
+        .healthy_primary()
+        .err()
+        .map(|what| simulation.failed(Violation { rule: "founding", message: what }));
     let failure = outcome.err().or(unsettled);
     assert!(failure.is_none(), "{}", failure.as_ref().map(format_failure).unwrap_or_default());
     simulation.world.setup = setup;
@@ -250,7 +259,7 @@ pub fn format_failure(failure: &Failure) -> String {
     for line in &failure.trace {
         let _ = writeln!(text, "{line}");
     }
-    let Violation { rule, what } = &failure.violation;
+    let Violation { rule, message: what } = &failure.violation;
     let _ = writeln!(text, "{:>9.3}  {rule} does not hold: {what}", failure.at.as_secs_f64());
     text
 }
@@ -265,25 +274,25 @@ pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, B
     simulation.run(last, &plan, |_| false).map_err(Box::new)?;
     simulation.lossy = false;
     simulation.world.repair();
-    simulation.note(|_| "all is mended".to_owned());
+    simulation.record_trace(|_| "all is mended".to_owned());
     let repaired = simulation.world.now;
     simulation.run(repaired + ms(300), &vec![], |_| false).map_err(Box::new)?;
-    simulation.run(repaired + RECOVERY, &vec![], |world| world.settled().is_ok()).map_err(Box::new)?;
+    simulation.run(repaired + RECOVERY_TIMEOUT, &vec![], |world| world.healthy_primary().is_ok()).map_err(Box::new)?;
     let recovery = simulation.world.now.saturating_sub(repaired);
     // A new write must be acknowledged. Then clients stop, and all logs must become equal.
-    let acked = simulation.world.ledger.acked();
+    let acked = simulation.world.ledger.acked_count();
     let end = simulation.world.now + ms(5000);
-    simulation.run(end, &vec![], |world| world.ledger.acked() > acked).map_err(Box::new)?;
-    simulation.world.clients = false;
+    simulation.run(end, &vec![], |world| world.ledger.acked_count() > acked).map_err(Box::new)?;
+    simulation.world.has_clients = false;
     let end = simulation.world.now + ms(20_000);
-    simulation.run(end, &vec![], |world| world.settled().is_ok()).map_err(Box::new)?;
-    let unsettled = match simulation.world.settled() {
+    simulation.run(end, &vec![], |world| world.healthy_primary().is_ok()).map_err(Box::new)?;
+    let unsettled = match simulation.world.healthy_primary() {
         Err(what) => Some(what),
-        Ok(_) if simulation.world.ledger.acked() <= acked => Some("no write is acknowledged".to_owned()),
+        Ok(_) if simulation.world.ledger.acked_count() <= acked => Some("no write is acknowledged".to_owned()),
         Ok(_) => None,
     };
     if let Some(what) = unsettled {
-        return Err(Box::new(simulation.failed(Violation { rule: "I8", what })));
+        return Err(Box::new(simulation.failed(Violation { rule: "I8", message: what })));
     }
     Ok(Run { events: simulation.events, recovery, world: simulation.world })
 }
@@ -336,7 +345,7 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
             14 => plan.push((when, Fault::BreakApplier(host))),
             15 => plan.push((when, Fault::LoseLease)),
             16 | 17 => {
-                let to = rng.random_bool(0.5).then(|| name(other));
+                let to = rng.random_bool(0.5).then(|| host_name(other));
                 // Only the lease holder acts on the command.
                 for at in 0..setup.hosts {
                     plan.push((when, Fault::Order(at, OperatorCommand::Switchover { to: to.clone() })));
@@ -365,7 +374,7 @@ pub fn setups(mutation: Option<Mutation>) -> Vec<Setup> {
     for hosts in [2, 3] {
         for timing in [Timing::SAFE, Timing::FAST] {
             for policy in [OnReplicaLoss::Degrade, OnReplicaLoss::Block] {
-                all.push(Setup { hosts, timing, policy, broken: mutation });
+                all.push(Setup { hosts, timing, policy, mutation });
             }
         }
     }
@@ -373,7 +382,7 @@ pub fn setups(mutation: Option<Mutation>) -> Vec<Setup> {
 }
 
 /// The world and the fault plan for a seed.
-pub fn seeded(worlds: &[World], seed: u64) -> (&World, Plan) {
+pub fn world_and_plan(worlds: &[World], seed: u64) -> (&World, Plan) {
     let mut rng = StdRng::seed_from_u64(seed ^ 0x5EED);
     let world = worlds.choose(&mut rng).unwrap_or(&worlds[0]);
     let plan = random_plan(world.setup, &mut rng);
@@ -419,12 +428,12 @@ fn random_faults_recover_without_data_loss() {
     let (mut events, mut slowest, mut failed, mut acked) = (0, Duration::ZERO, Vec::new(), 0);
     let begun = std::time::Instant::now();
     for seed in seeds.clone() {
-        let (world, plan) = seeded(&worlds, seed);
+        let (world, plan) = world_and_plan(&worlds, seed);
         match run(world, seed, &plan, false) {
             Ok(run) => {
                 events += run.events;
                 slowest = slowest.max(run.recovery);
-                acked += run.world.ledger.acked();
+                acked += run.world.ledger.acked_count();
             }
             Err(failure) => {
                 if failed.len() < 3 {

@@ -8,14 +8,14 @@ use crate::world::fault::Fault;
 use crate::world::{Setup, World, ms};
 
 pub const ETCD: usize = 3;
-pub const DEFAULT: Setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+pub const DEFAULT: Setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
 
 /// One simulation for each of ten seeds, at different points between two renewals.
 pub fn clusters(setup: Setup) -> impl Iterator<Item = Simulation> {
     let world = bootstrapped(setup);
     (0..10).map(move |seed| {
         let mut simulation = Simulation::new(world.clone(), seed, true);
-        simulation.stage(&[], 1000 + 97 * seed);
+        simulation.run_stage(&[], 1000 + 97 * seed);
         simulation
     })
 }
@@ -29,8 +29,8 @@ pub fn isolate(host: usize) -> Vec<Fault> {
 pub fn assert_caught(broken: Mutation, invariant: &str, stages: &[(&[Fault], u64)]) {
     let violations = |broken| {
         let first = |mut simulation: Simulation| {
-            simulation.world.setup.broken = broken;
-            stages.iter().find_map(|(faults, duration_ms)| simulation.try_stage(faults, *duration_ms).err())
+            simulation.world.setup.mutation = broken;
+            stages.iter().find_map(|(faults, duration_ms)| simulation.try_run_stage(faults, *duration_ms).err())
         };
         clusters(DEFAULT).filter_map(first).collect::<Vec<_>>()
     };
@@ -43,11 +43,11 @@ pub fn assert_caught(broken: Mutation, invariant: &str, stages: &[(&[Fault], u64
 impl Simulation {
     /// Injects the faults and runs the simulation. Returns whether host 0 accepted writes throughout.
     #[track_caller]
-    pub fn stage(&mut self, faults: &[Fault], duration_ms: u64) -> bool {
-        self.try_stage(faults, duration_ms).unwrap_or_else(|(_, trace)| panic!("{trace}"))
+    pub fn run_stage(&mut self, faults: &[Fault], duration_ms: u64) -> bool {
+        self.try_run_stage(faults, duration_ms).unwrap_or_else(|(_, trace)| panic!("{trace}"))
     }
 
-    fn try_stage(&mut self, faults: &[Fault], duration_ms: u64) -> Result<bool, (&'static str, String)> {
+    fn try_run_stage(&mut self, faults: &[Fault], duration_ms: u64) -> Result<bool, (&'static str, String)> {
         let (now, mut served) = (self.world.now, true);
         let plan = faults.iter().map(|fault| (now, fault.clone())).collect();
         let ended = self.run(now + ms(duration_ms), &plan, |world| {
@@ -60,9 +60,9 @@ impl Simulation {
     /// Runs until the cluster is healthy, and returns the primary.
     #[track_caller]
     pub fn settle(&mut self) -> usize {
-        let failure = self.run(self.world.now + ms(90_000), &vec![], |world| world.settled().is_ok()).err();
+        let failure = self.run(self.world.now + ms(90_000), &vec![], |world| world.healthy_primary().is_ok()).err();
         assert_eq!(failure.as_ref().map(format_failure), None);
-        self.world.settled().unwrap()
+        self.world.healthy_primary().unwrap()
     }
 }
 

@@ -34,7 +34,7 @@ pub fn legacy_step(node: &mut Node, now: Duration, mut event: Event) -> Vec<Acti
 }
 
 fn cluster(timing: Timing, broken: Option<Mutation>, legacy: &[usize]) -> World {
-    let mut world = bootstrapped(Setup { hosts: HOSTS, timing, policy: OnReplicaLoss::Degrade, broken });
+    let mut world = bootstrapped(Setup { hosts: HOSTS, timing, policy: OnReplicaLoss::Degrade, mutation: broken });
     legacy.iter().for_each(|host| world.hosts[*host].legacy = true);
     world
 }
@@ -165,7 +165,7 @@ fn a_heartbeat_confirmed_after_the_deadline_does_not_extend_the_lease() {
     let mut node = world.hosts[0].agent.node.clone();
     let mut now = world.now;
     node.step(now, Event::ReportPublished(WriteOutcome::Refused));
-    node.step(now, Event::NotRenewed { gone: false });
+    node.step(now, Event::RenewalFailed { gone: false });
     let failover::NodeState::Primary { until, .. } = node.state() else { panic!("{:?}", node.state()) };
     // A read that shows a challenge permits a renewal, but does not extend the lease itself.
     let mut view = node.view().cloned().unwrap();

@@ -10,7 +10,7 @@ use survival::diagram::{Analysis, Limits};
 use survival::{Granularity, capability_tree};
 
 use super::Records;
-use super::consensus::{MERGE_MS, sweep};
+use super::consensus::{OUTAGE_MERGE_MS, for_each_period};
 use super::spans::spans;
 use super::stalls::stalls;
 
@@ -37,13 +37,14 @@ pub struct Availability {
 pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>) -> Vec<Availability> {
     let mut observed: BTreeMap<&str, (Availability, Option<i64>)> = BTreeMap::new();
     let spans = spans(records);
-    sweep(&spans, &stalls(records, &spans), |from_ms, until_ms, views| {
+    for_each_period(&spans, &stalls(records, &spans), |from_ms, until_ms, views| {
         let overlap_ms = until_ms.min(period.end) - from_ms.max(period.start);
         for (subject, works) in views.subjects().into_iter().filter(|_| overlap_ms > 0) {
             let (row, down_until_ms) = observed.entry(subject).or_default();
             *(if works { &mut row.up_ms } else { &mut row.down_ms }) += overlap_ms;
             if !works {
-                row.outages += usize::from(down_until_ms.replace(until_ms).is_none_or(|ms| from_ms - ms >= MERGE_MS));
+                row.outages +=
+                    usize::from(down_until_ms.replace(until_ms).is_none_or(|ms| from_ms - ms >= OUTAGE_MERGE_MS));
             }
         }
     });

@@ -10,9 +10,9 @@ use super::entry::{Entry, Kind};
 /// Hosts detect one event at different times, so an effect can be dated this much before or after its cause.
 pub(super) const DETECTION_MS: i64 = 3000;
 /// How long a command without a recorded end counts as running.
-const ABANDONED_MS: i64 = 600_000;
+const COMMAND_TIMEOUT_MS: i64 = 600_000;
 /// A failover can complete this long after its cause has ended, as when a partition heals.
-const AFTERMATH_MS: i64 = 10_000;
+const FAILOVER_LAG_MS: i64 = 10_000;
 /// How long a command without a result is reported as running and can explain failures.
 const UNFINISHED_MS: i64 = 30_000;
 /// The maximum delay from a failover to the end of its outage.
@@ -21,7 +21,8 @@ const RECOVERY_MS: i64 = 60_000;
 const REPAIR_LAG_MS: i64 = 1000;
 pub(super) const SERVER_KILLED: &str = "history-server-killed";
 /// Healthy members report these during a failover.
-const SYMPTOMS: [&str; 3] = [code::AGENT_NO_WRITER, code::REPLICATION_NO_PRIMARY, code::REPLICATION_NOT_SYNCHRONOUS];
+const FAILOVER_SYMPTOMS: [&str; 3] =
+    [code::AGENT_NO_WRITER, code::REPLICATION_NO_PRIMARY, code::REPLICATION_NOT_SYNCHRONOUS];
 
 /// For each entry, the index of the start of the command that was running.
 pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
@@ -35,7 +36,7 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
             let end_ms = ends.get(&entry.argument("action")).copied();
             // A command that was killed has certainly ended when the next one starts.
             running.retain(|(earlier, _)| ends.contains_key(&entries[*earlier].argument("action")));
-            running.push((index, end_ms.unwrap_or(entry.at_ms + ABANDONED_MS)));
+            running.push((index, end_ms.unwrap_or(entry.at_ms + COMMAND_TIMEOUT_MS)));
         }
         // A member that a command stopped may recover just after the command ends. A later failure is unrelated.
         let lag_ms = if entry.kind <= Kind::OutageStarted { 0 } else { DETECTION_MS };
@@ -46,17 +47,17 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
 }
 
 /// Marks a command without a result as unfinished, if it may have been killed long before `at_ms`.
-pub(super) fn qualify_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) {
+pub(super) fn mark_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) {
     let is_result =
         |entry: &Entry| entry.kind == Kind::ActionEnded && entry.argument("action") == start.argument("action");
     let later = &entries[entries.partition_point(|entry| entry.at_ms < start.at_ms)..];
     if start.kind == Kind::ActionStarted && at_ms - start.at_ms > UNFINISHED_MS && !later.iter().any(is_result) {
-        start.note = reworded(start, Note::new("history-action-unfinished"));
+        start.note = with_entry_args(start, Note::new("history-action-unfinished"));
     }
 }
 
 /// Rewrites the notes of the entries that it can explain. `commands` is the result of [`running_commands`].
-pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
+pub(super) fn attach_causes(entries: &mut [Entry], commands: &[Option<usize>]) {
     // The index and end time of the latest failure of each host and of its database components.
     let mut failures: HashMap<(String, Option<String>), (usize, Option<i64>)> = HashMap::new();
     let mut fault_ms = i64::MIN;
@@ -80,14 +81,15 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                 failures.insert(key(), (index, None));
             }
             (Kind::MemberFailed, Some(command)) => {
-                entries[index].note = reworded(entry, Note::new("history-member-stopped")).with("command", command);
+                entries[index].note =
+                    with_entry_args(entry, Note::new("history-member-stopped")).with("command", command);
             }
             (Kind::MemberFailed, None) if affects_primary(entry) => drop(failures.insert(key(), (index, None))),
             (Kind::HostReachable | Kind::HostRemoved | Kind::MemberRecovered, _) if !failures.is_empty() => {
                 failures.entry(key()).and_modify(|(_, end_ms)| *end_ms = Some(entry.at_ms));
             }
             (Kind::Failover, _) => {
-                let is_recent = |end_ms: &Option<i64>| end_ms.is_none_or(|ms| entry.at_ms - ms <= AFTERMATH_MS);
+                let is_recent = |end_ms: &Option<i64>| end_ms.is_none_or(|ms| entry.at_ms - ms <= FAILOVER_LAG_MS);
                 let candidates = failures.iter().filter(|((host, _), (_, end_ms))| {
                     Some(host.as_str()) == entry.argument("from") && is_recent(end_ms)
                 });
@@ -97,7 +99,7 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                 let mut cause = cause.map(|first| &entries[first]);
                 if command.is_none() {
                     cause = cause.or_else(|| late_failure(entry, &entries[index..]));
-                    cause = of_stopped_writes(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
+                    cause = write_outage_cause(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
                     // A client's lock can begin the outage, but never causes a kill.
                     cause = cause.map(|cause| match cause.kind {
                         Kind::WritesBlocked => later_kill(cause, &entries[..index]).unwrap_or(cause),
@@ -105,8 +107,12 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                     });
                 }
                 let note = match (cause, command) {
-                    (Some(cause), _) => reworded(entry, Note::new("history-failover")).with_note("cause", &cause.note),
-                    (None, Some(command)) => reworded(entry, Note::new("history-switchover")).with("command", command),
+                    (Some(cause), _) => {
+                        with_entry_args(entry, Note::new("history-failover")).with_note("cause", &cause.note)
+                    }
+                    (None, Some(command)) => {
+                        with_entry_args(entry, Note::new("history-switchover")).with("command", command)
+                    }
                     (None, None) => entry.note.clone(),
                 };
                 (entries[index].duration_ms, entries[index].note) = (downtime_ms, note);
@@ -130,7 +136,7 @@ fn later_kill<'a>(blocked: &Entry, earlier: &'a [Entry]) -> Option<&'a Entry> {
 }
 
 /// The most specific cause of a period without writes. `first` is the first failure, which may be only a symptom.
-pub(super) fn of_stopped_writes<'a>(
+pub(super) fn write_outage_cause<'a>(
     entries: &'a [Entry],
     period: RangeInclusive<i64>,
     first: Option<&'a Entry>,
@@ -139,7 +145,9 @@ pub(super) fn of_stopped_writes<'a>(
     let of_kind = |kind| recent.iter().take_while(|it| it.at_ms <= *period.end()).filter(move |it| it.kind == kind);
     let stopped = of_kind(Kind::WritesStopped).next();
     let is_real_failure = |entry: &&Entry| match entry.kind {
-        Kind::MemberFailed => entry.note.inner("reason").is_none_or(|reason| !SYMPTOMS.contains(&reason.code.as_str())),
+        Kind::MemberFailed => {
+            entry.note.inner("reason").is_none_or(|reason| !FAILOVER_SYMPTOMS.contains(&reason.code.as_str()))
+        }
         kind => kind == Kind::AgentUnresponsive,
     };
     let failure = first
@@ -168,7 +176,7 @@ pub(super) fn is_unexplained_stall(entry: &Entry) -> bool {
     entry.note.code == "history-writer-stalled"
 }
 
-pub(super) fn reworded(entry: &Entry, note: Note) -> Note {
+pub(super) fn with_entry_args(entry: &Entry, note: Note) -> Note {
     Note { args: entry.note.args.clone(), ..note }
 }
 

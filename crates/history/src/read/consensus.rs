@@ -12,18 +12,22 @@ use super::spans::Span;
 use super::stalls::Stall;
 
 /// Outages that are closer than this count as one. Recorders confirm changes separately, which leaves short gaps.
-pub(super) const MERGE_MS: i64 = 1000;
+pub(super) const OUTAGE_MERGE_MS: i64 = 1000;
 
 /// The views that are valid during a period, by recorder.
 #[derive(Default)]
 pub(super) struct Views<'a> {
     pub spans: BTreeMap<&'a str, Span<'a>>,
     /// Set while the database's heartbeats override the views.
-    commits: Option<bool>,
+    is_database_writable: Option<bool>,
 }
 
 /// Visits every period in which no view changes, including those between observations, as its start, end and views.
-pub(super) fn sweep<'a>(spans: &[Span<'a>], stalls: &[Stall<'_>], mut visit: impl FnMut(i64, i64, &Views<'a>)) {
+pub(super) fn for_each_period<'a>(
+    spans: &[Span<'a>],
+    stalls: &[Stall<'_>],
+    mut visit: impl FnMut(i64, i64, &Views<'a>),
+) {
     let mut times: Vec<i64> = spans.iter().flat_map(|span| [span.from_ms, span.until_ms]).collect();
     times.extend(stalls.iter().flat_map(|it| [it.period.start, it.period.end, it.works_until_ms]));
     times.sort_unstable();
@@ -39,7 +43,7 @@ pub(super) fn sweep<'a>(spans: &[Span<'a>], stalls: &[Stall<'_>], mut visit: imp
             stalled_until_ms = stalled_until_ms.max(stall.period.end);
             works_until_ms = works_until_ms.max(stall.works_until_ms);
         }
-        views.commits = (from_ms < works_until_ms).then_some(from_ms >= stalled_until_ms);
+        views.is_database_writable = (from_ms < works_until_ms).then_some(from_ms >= stalled_until_ms);
         visit(from_ms, until_ms, &views);
     }
 }
@@ -54,12 +58,12 @@ impl<'a> Views<'a> {
         let down = self.all().flat_map(|view| &view.down).map(|subject| (subject.as_str(), false));
         let mut subjects: BTreeMap<_, _> = down.collect();
         subjects.extend(self.all().flat_map(|view| &view.up).map(|subject| (subject.as_str(), true)));
-        subjects.extend(self.commits.map(|works| (Capability::Database.id(), works)));
+        subjects.extend(self.is_database_writable.map(|works| (Capability::Database.id(), works)));
         subjects
     }
 
     /// The host's state by majority vote of the other recorders; `None` if there are none.
-    pub fn host(&self, host: &str) -> Option<HostState> {
+    pub fn host_state(&self, host: &str) -> Option<HostState> {
         let others = self.spans.values().filter(|span| span.recorder != host);
         let votes = others.map(|span| span.view.hosts.get(host).copied().unwrap_or(HostState::Reachable));
         let count = |state: HostState| votes.clone().filter(|vote| *vote == state).count();

@@ -55,7 +55,7 @@ pub struct Entry {
     pub note: Note,
     /// The index of its record, while the note still lacks its arguments.
     #[serde(skip)]
-    pub(super) deferred: Option<usize>,
+    pub(super) deferred_record: Option<usize>,
     /// Whether its host was in maintenance; for the loss of a host, until its return.
     #[serde(skip)]
     pub(super) in_maintenance: bool,
@@ -71,16 +71,16 @@ impl Entry {
             duration_ms: None,
             incident: None,
             note,
-            deferred: None,
+            deferred_record: None,
             in_maintenance: false,
         }
     }
 
-    pub(super) fn on(self, host: &str) -> Self {
+    pub(super) fn with_host(self, host: &str) -> Self {
         Self { host: Some(host.to_owned()), ..self }
     }
 
-    pub(super) fn of(self, component: &str) -> Self {
+    pub(super) fn with_component(self, component: &str) -> Self {
         Self { component: Some(component.to_owned()), ..self }
     }
 

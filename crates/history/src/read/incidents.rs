@@ -6,14 +6,14 @@ use model::Capability;
 use serde::Serialize;
 use wire::Note;
 
-use super::causes::{DETECTION_MS, is_unexplained_stall, of_stopped_writes, reworded};
+use super::causes::{DETECTION_MS, is_unexplained_stall, with_entry_args, write_outage_cause};
 use super::entry::{Entry, Filter, Kind};
 use super::planned::has_unplanned_failure;
 
 /// An unresolved incident is active for this long after its latest entry.
-const RELATED_MS: i64 = 60_000;
+const ACTIVE_WINDOW_MS: i64 = 60_000;
 /// A resolved incident is active for this long after its latest entry.
-const AFTERMATH_MS: i64 = 10_000;
+const RESOLVED_WINDOW_MS: i64 = 10_000;
 /// Hosts that are lost this close together are assumed to share a cause, such as a partition or a power failure.
 const SIMULTANEOUS_MS: i64 = 10_000;
 /// A member that fails this soon after a boot is still starting.
@@ -66,29 +66,29 @@ pub(super) fn condition(entry: &Entry) -> Option<(Condition<'_>, bool)> {
 
 #[derive(Default)]
 struct Group {
-    members: Vec<usize>,
+    entry_indices: Vec<usize>,
     unresolved: usize,
     latest_ms: i64,
     resolved_ms: i64,
     /// New failures count as its symptoms until this time.
-    spreads_until_ms: i64,
-    during: Option<usize>,
+    symptoms_until_ms: i64,
+    command: Option<usize>,
 }
 
 impl Group {
     fn is_active(&self, at_ms: i64) -> bool {
-        at_ms - self.latest_ms <= if self.unresolved > 0 { RELATED_MS } else { AFTERMATH_MS }
+        at_ms - self.latest_ms <= if self.unresolved > 0 { ACTIVE_WINDOW_MS } else { RESOLVED_WINDOW_MS }
     }
 
     /// Whether the group was resolved and a later command is running, whose failures it then does not explain.
     fn is_superseded_by(&self, command: Option<usize>) -> bool {
-        self.unresolved == 0 && self.resolved_ms != 0 && command > self.during
+        self.unresolved == 0 && self.resolved_ms != 0 && command > self.command
     }
 
     /// Whether a command started after it began, and it has had no fault, lost host or new outage since.
     fn is_unrelated_to(&self, entries: &[Entry], command: Option<usize>) -> bool {
-        command.filter(|start| *start > self.members[0]).is_some_and(|start| {
-            let mut since = self.members.iter().rev().take_while(|index| **index > start);
+        command.filter(|start| *start > self.entry_indices[0]).is_some_and(|start| {
+            let mut since = self.entry_indices.iter().rev().take_while(|index| **index > start);
             !since
                 .any(|index| matches!(entries[*index].kind, Kind::Fault | Kind::HostUnreachable | Kind::OutageStarted))
         })
@@ -99,22 +99,24 @@ impl Group {
     /// links.
     fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
         let rejoins =
-            || self.members.iter().any(|index| matches!(entries[*index].kind, Kind::HostBooted | Kind::Fault));
+            || self.entry_indices.iter().any(|index| matches!(entries[*index].kind, Kind::HostBooted | Kind::Fault));
         self.unresolved > 0
             || self.resolved_ms == 0
-            || entries[self.members[0]].host == failure.host
-            || self.members.iter().rev().any(|index| entries[*index].component == failure.component)
+            || entries[self.entry_indices[0]].host == failure.host
+            || self.entry_indices.iter().rev().any(|index| entries[*index].component == failure.component)
             || (failure.component.as_deref() != Some(crate::NETWORK) && rejoins())
     }
 
     /// A lost host starts a new incident, unless the group's first entry explains the loss.
     fn explains_loss(&self, entries: &[Entry], loss: &Entry) -> bool {
-        let (first, at_ms) = (&entries[self.members[0]], loss.at_ms);
+        let (first, at_ms) = (&entries[self.entry_indices[0]], loss.at_ms);
         match first.kind {
             Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
             Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
             // The host has not returned after a gap in the recording.
-            _ if self.members.iter().any(|index| entries[*index].kind == Kind::NotRecorded) => self.resolved_ms == 0,
+            _ if self.entry_indices.iter().any(|index| entries[*index].kind == Kind::NotRecorded) => {
+                self.resolved_ms == 0
+            }
             Kind::HostBooted if first.host != loss.host => self.resolved_ms == 0,
             _ => at_ms - first.at_ms <= DETECTION_MS,
         }
@@ -122,7 +124,7 @@ impl Group {
 
     /// A repeated entry does not extend the symptom window, or a flapping member would absorb every later failure.
     fn add(&mut self, index: usize, entry: &Entry, is_repeated: bool) {
-        self.members.push(index);
+        self.entry_indices.push(index);
         if entry.kind == Kind::Alert {
             return;
         }
@@ -130,35 +132,35 @@ impl Group {
         self.latest_ms = self.latest_ms.max(end_ms);
         let window_ms = match entry.kind {
             // Each fault of a drill, and each gap in the recording, has symptoms of its own.
-            Kind::Fault | Kind::NotRecorded => RELATED_MS,
+            Kind::Fault | Kind::NotRecorded => ACTIVE_WINDOW_MS,
             _ if is_repeated => return,
-            _ if self.members.len() == 1 => RELATED_MS,
-            Kind::HostUnreachable | Kind::HostReachable | Kind::HostBooted | Kind::OutageStarted => RELATED_MS,
-            Kind::MemberFailed | Kind::Failover | Kind::Repair | Kind::OutageEnded => AFTERMATH_MS,
+            _ if self.entry_indices.len() == 1 => ACTIVE_WINDOW_MS,
+            Kind::HostUnreachable | Kind::HostReachable | Kind::HostBooted | Kind::OutageStarted => ACTIVE_WINDOW_MS,
+            Kind::MemberFailed | Kind::Failover | Kind::Repair | Kind::OutageEnded => RESOLVED_WINDOW_MS,
             _ => return,
         };
-        self.spreads_until_ms = self.spreads_until_ms.max(end_ms + window_ms);
+        self.symptoms_until_ms = self.symptoms_until_ms.max(end_ms + window_ms);
     }
 }
 
 /// Returns the incidents with an entry that the filter selects, and sets the incident ID of their entries. `commands`
 /// has the running command for each entry.
 pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>], filter: &Filter) -> Vec<Incident> {
-    let groups = assign(entries, commands);
+    let groups = assign_groups(entries, commands);
     let mut incidents: Vec<Incident> = Vec::new();
     for group in groups {
-        if !group.members.iter().any(|index| filter.matches(&entries[*index])) {
+        if !group.entry_indices.iter().any(|index| filter.matches(&entries[*index])) {
             continue;
         }
         let Some(mut incident) = summarize(entries, &group, commands) else { continue };
         incident.id = incident.id.max(incidents.last().map_or(0, |last| last.id + 1));
-        group.members.iter().for_each(|index| entries[*index].incident = Some(incident.id));
+        group.entry_indices.iter().for_each(|index| entries[*index].incident = Some(incident.id));
         incidents.push(incident);
     }
     incidents
 }
 
-fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
+fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
     let (mut groups, mut recent) = (Vec::<Group>::new(), BTreeSet::<usize>::new());
     // The group of each open condition.
     let mut open: BTreeMap<Condition<'_>, usize> = BTreeMap::new();
@@ -170,7 +172,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         recent.retain(|group| at_ms - groups[*group].latest_ms <= ALERT_DELAY_MS);
         let is_active = |group: &usize| groups[*group].is_active(at_ms);
         let accepts_failures = |group: &usize| is_active(group) && !groups[*group].is_superseded_by(commands[index]);
-        let accepts_symptoms = |group: &usize| accepts_failures(group) && at_ms <= groups[*group].spreads_until_ms;
+        let accepts_symptoms = |group: &usize| accepts_failures(group) && at_ms <= groups[*group].symptoms_until_ms;
         // The newest incident comes first, so that the events of an older one do not divert its symptoms.
         let accepting = recent.iter().copied().rfind(accepts_symptoms);
         let active = accepting.or_else(|| recent.iter().copied().rfind(is_active));
@@ -178,7 +180,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let host_group = || loss_group(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
         let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
         let boot_group = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
-        let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
+        let flapping = || seen_within(identity, ACTIVE_WINDOW_MS).filter(accepts_failures);
         let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[index]);
         let precedes_unexplained_loss = || {
             let mut following = entries[index..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_MS);
@@ -214,7 +216,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (None, Kind::Fault) => (accepting.filter(|group| groups[*group].unresolved > 0), true),
             // The last heartbeat can precede the last view.
             (None, Kind::NotRecorded) => {
-                (accepting.filter(|group| at_ms - entries[groups[*group].members[0]].at_ms <= DETECTION_MS), true)
+                (accepting.filter(|group| at_ms - entries[groups[*group].entry_indices[0]].at_ms <= DETECTION_MS), true)
             }
             (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
@@ -228,7 +230,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         };
         let Some(group_index) = group.or(may_begin.then_some(groups.len())) else { continue };
         if group_index == groups.len() {
-            groups.push(Group { during: commands[index], ..Group::default() });
+            groups.push(Group { command: commands[index], ..Group::default() });
         }
         match condition {
             Some((_, true)) if !open.contains_key(&identity) => {
@@ -258,12 +260,12 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
 
 /// `None` if members only restarted during an operator's command.
 fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Option<Incident> {
-    let members = || group.members.iter().map(|index| &entries[*index]);
+    let members = || group.entry_indices.iter().map(|index| &entries[*index]);
     let is_notable = |entry: &Entry| matches!(entry.kind, Kind::OutageStarted | Kind::Fault);
-    let is_within_command = |index: &usize| commands[*index] == group.during || condition(&entries[*index]).is_none();
-    if group.during.is_some()
+    let is_within_command = |index: &usize| commands[*index] == group.command || condition(&entries[*index]).is_none();
+    if group.command.is_some()
         && group.unresolved == 0
-        && group.members.iter().all(is_within_command)
+        && group.entry_indices.iter().all(is_within_command)
         && !members().any(is_notable)
     {
         return None;
@@ -285,7 +287,7 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
     // A host that is lost can boot again within seconds.
     let rank = |entry: &&Entry| if entry.kind == Kind::HostBooted { Kind::HostUnreachable } else { entry.kind };
     let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(rank)?;
-    let mut during = group.during.map(|index| &entries[index]);
+    let mut during = group.command.map(|index| &entries[index]);
     // If no failure explains the incident, the command caused it.
     let by_command = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
     let cause = during.take_if(|_| by_command).map_or_else(|| unplanned_cause(entries, first, &outages), Entry::clone);
@@ -303,8 +305,8 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
 fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entry {
     let mut database_outages = outages.iter().filter(|outage| outage.component == Capability::Database.id());
     let explain = |outage: &Outage| {
-        let end_ms = outage.started_ms + outage.duration_ms.unwrap_or(RELATED_MS).min(RELATED_MS);
-        of_stopped_writes(entries, outage.started_ms..=end_ms, Some(first))
+        let end_ms = outage.started_ms + outage.duration_ms.unwrap_or(ACTIVE_WINDOW_MS).min(ACTIVE_WINDOW_MS);
+        write_outage_cause(entries, outage.started_ms..=end_ms, Some(first))
     };
     let mut explained =
         database_outages.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_MS).and_then(explain);
@@ -314,7 +316,7 @@ fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entr
     }
     let mut cause = explained.unwrap_or(first).clone();
     if cause.kind == Kind::OutageStarted {
-        cause.note = reworded(&cause, Note::new("history-cause-unknown"));
+        cause.note = with_entry_args(&cause, Note::new("history-cause-unknown"));
     }
     cause
 }

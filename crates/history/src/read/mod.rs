@@ -21,7 +21,7 @@ pub use entry::{Entry, Filter, Kind, duration_text};
 pub use follow::Follower;
 pub use incidents::{Incident, Outage};
 pub use timeline::{Timeline, timeline};
-pub use unresolved::{Failed, unresolved};
+pub use unresolved::{FailedItem, unresolved};
 use wire::history::{Event, Line, Record};
 
 /// The union of the hosts' records.

@@ -7,7 +7,7 @@ use super::entry::{Entry, Kind};
 use super::spans::Span;
 
 /// An operator may end the maintenance while the host is powering on.
-const RETURN_MS: i64 = 10_000;
+const BOOT_GRACE_MS: i64 = 10_000;
 /// Services depend on these, which stall briefly when a host stops.
 const DEPENDENCIES: [&str; 4] =
     [Capability::Coordination.id(), Capability::Database.id(), Capability::Storage.id(), components::MOUNT];
@@ -35,7 +35,7 @@ fn outlasts_maintenance(loss: &Entry, later: &[Entry], spans: &[Span<'_>]) -> bo
     };
     let end_ms = later.iter().find(ends_loss).map(|it| it.at_ms).or_else(|| spans.iter().map(|it| it.until_ms).max());
     let (Some(host), Some(end_ms)) = (loss.host.as_deref(), end_ms) else { return false };
-    let at_ms = end_ms - RETURN_MS;
+    let at_ms = end_ms - BOOT_GRACE_MS;
     let current = spans.iter().filter(|span| span.recorder != host && (span.from_ms..span.until_ms).contains(&at_ms));
     let is_listed = current.map(|span| span.view.maintenance.contains(host)).max();
     at_ms > loss.at_ms && is_listed == Some(false)

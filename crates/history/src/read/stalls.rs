@@ -24,7 +24,7 @@ const WARM_UP_MS: i64 = 10_000;
 const JITTER_MS: i64 = 200;
 /// An MTU black hole is recorded after three probes, a second apart, and one exchange of reports.
 const BLACK_HOLE_DETECTION_MS: i64 = 4000;
-const DATABASE_ADDRESS: &str = "vip-database";
+const DATABASE_VIP_ROLE: &str = "vip-database";
 
 pub(super) struct Stall<'a> {
     pub period: Range<i64>,
@@ -91,7 +91,7 @@ fn black_hole_start_ms(records: &Records<'_>, writer: &str, stopped_ms: i64) -> 
     let detected = nearby.iter().find(|record| record.host == writer && is_black_hole(&record.event))?;
     let began_ms = detected.at_ms.saturating_sub(BLACK_HOLE_DETECTION_MS);
     let holder = records.sorted[..before(began_ms)].iter().rfind(
-        |record| matches!(&record.event, Event::RoleAcquired(role) | Event::RoleHeld(role) if role == DATABASE_ADDRESS),
+        |record| matches!(&record.event, Event::RoleAcquired(role) | Event::RoleHeld(role) if role == DATABASE_VIP_ROLE),
     )?;
     (holder.host != writer).then_some(began_ms)
 }
@@ -104,7 +104,7 @@ impl Stall<'_> {
             StopReason::HostDown => Note::new("history-writer-host-down"),
         };
         let entry = Entry::new(self.period.start, Kind::WritesStopped, note.with("host", self.host));
-        entry.on(self.host).of(Capability::Database.id())
+        entry.with_host(self.host).with_component(Capability::Database.id())
     }
 }
 

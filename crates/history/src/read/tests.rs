@@ -33,7 +33,7 @@ struct Simulation {
 }
 
 impl Simulation {
-    fn at(now_ms: i64) -> Self {
+    fn starting_at(now_ms: i64) -> Self {
         let observers = [(); 3].map(|()| Observer::new(ObserverMemory::default(), None));
         Self {
             now_ms,
@@ -60,7 +60,7 @@ impl Simulation {
                         (other != side).then(|| *self.silent_since.entry((me, host)).or_insert(now_ms));
                     self.silent_since.retain(|key, _| *key != (me, host) || other != side);
                     let state = if other == side { HostState::Reachable } else { HostState::Unreachable };
-                    contacts.insert(host.to_owned(), Contact { state, silent_since_ms });
+                    contacts.insert(host.to_owned(), Contact { state, unresponsive_since_ms: silent_since_ms });
                 }
                 let subjects = [("database".to_owned(), world.serving == side)].into();
                 let assessment = Assessment { subjects, ..Assessment::default() };
@@ -69,7 +69,7 @@ impl Simulation {
                     contacts: &contacts,
                     assessment: &assessment,
                     maintenance: self.maintenance.iter().map(|host| (*host).to_owned()).collect(),
-                    changing: false,
+                    is_applying: false,
                     configured_ms: 299_000,
                 };
                 for (at_ms, view) in self.observers[me].observe(&round) {
@@ -91,7 +91,7 @@ impl Simulation {
     }
 
     /// The database's up, down and unknown time, in seconds.
-    fn database(&self, hosts: &[usize], from_ms: i64) -> [i64; 3] {
+    fn database_seconds(&self, hosts: &[usize], from_ms: i64) -> [i64; 3] {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let rows = availability(&self.read(hosts), &cluster, from_ms..self.now_ms);
         let row = rows.iter().find(|row| row.capability == "database").unwrap();
@@ -106,7 +106,7 @@ fn line(entry: &Entry) -> String {
 }
 
 fn lost_primary_then_partition() -> Simulation {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.record(0, "a", Event::RoleHeld("writer".into()));
     cluster.run(100, HEALTHY);
     cluster.run(8, World { sides: [None, Some(0), Some(0)], serving: None });
@@ -139,7 +139,7 @@ fn each_event_appears_once_and_in_causal_order() {
         "299 host-removed a",
     ];
     assert_eq!(cluster.lines(&[1, 2]), expected);
-    assert_eq!(cluster.database(&[1, 2], 0), [292, 28, 0]);
+    assert_eq!(cluster.database_seconds(&[1, 2], 0), [292, 28, 0]);
 
     let Timeline { events, incidents, .. } = timeline(&cluster.read(&[1, 2]), &Filter::default());
     assert_eq!(events[3].note.inner("cause"), Some(events[0].note.clone()));
@@ -155,7 +155,7 @@ fn each_event_appears_once_and_in_causal_order() {
 fn the_loss_of_a_host_in_maintenance_is_planned_and_its_outage_counts() {
     let (one, two) = ([None, Some(0), Some(0)], [None, None, Some(0)]);
     for (host, sides, planned) in [("a", one, true), ("b", one, false), ("a", two, false)] {
-        let mut cluster = Simulation::at(0);
+        let mut cluster = Simulation::starting_at(0);
         cluster.run(10, HEALTHY);
         // The same failure again, after the maintenance has ended.
         for maintenance in [vec![host], vec![]] {
@@ -168,13 +168,13 @@ fn the_loss_of_a_host_in_maintenance_is_planned_and_its_outage_counts() {
         let summary = Vec::from_iter(incidents.iter().map(|it| (it.planned, it.outages.len())));
         assert_eq!(summary, [(planned, 1), (false, 1)], "{host} {sides:?}");
         assert_eq!(serde_json::to_value(&incidents[0]).unwrap()["planned"].as_bool(), planned.then_some(true));
-        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], 40);
+        assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], 40);
     }
 }
 
 #[test]
 fn a_short_outage_counts_only_if_a_host_was_lost() {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     for sides in [HEALTHY.sides, [None, Some(0), Some(0)]] {
         cluster.run(9, HEALTHY);
         cluster.run(1, World { sides, serving: None });
@@ -186,7 +186,7 @@ fn a_short_outage_counts_only_if_a_host_was_lost() {
 
 #[test]
 fn outages_separated_by_a_millisecond_are_merged() {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     for (at_ms, works) in [(0, true), (2000, false), (4000, true), (4001, false), (7000, true)] {
         let (mut view, database) = (View::default(), "database".to_owned());
         if works { &mut view.up } else { &mut view.down }.insert(database);
@@ -199,7 +199,7 @@ fn outages_separated_by_a_millisecond_are_merged() {
 #[test]
 fn a_failure_after_a_command_is_a_separate_incident() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
-    let (mut cluster, component) = (Simulation::at(0), || "service/web".to_owned());
+    let (mut cluster, component) = (Simulation::starting_at(0), || "service/web".to_owned());
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
     cluster.record(9000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
     cluster.record(9700, "a", Event::MemberFailed { component: component(), reason: None });
@@ -212,7 +212,7 @@ fn a_failure_after_a_command_is_a_separate_incident() {
 #[test]
 fn db_verify_and_its_findings_are_not_the_cause_of_a_later_outage() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db verify".into() };
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
     cluster.record(2000, "c", Event::MemberFailed { component: "replication".into(), reason: None });
     cluster.record(3000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
@@ -229,7 +229,7 @@ fn db_verify_and_its_findings_are_not_the_cause_of_a_later_outage() {
 
 #[test]
 fn a_host_loss_is_listed_before_its_outage_despite_a_later_timestamp() {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     let down = View { down: ["database".into()].into(), ..View::default() };
     let lost = View { hosts: [("b".into(), HostState::Unreachable)].into(), ..down.clone() };
     for (at_ms, view) in [(0, View::default()), (2000, down), (2001, lost)] {
@@ -241,12 +241,12 @@ fn a_host_loss_is_listed_before_its_outage_despite_a_later_timestamp() {
 
 #[test]
 fn a_new_recorder_does_not_revive_a_removed_host() {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.run(10, World { sides: [Some(0), Some(0), None], ..HEALTHY });
     cluster.run(280, World { sides: [None, Some(0), None], ..HEALTHY });
     cluster.run(10, World { sides: [None; 3], ..HEALTHY });
     cluster.configured.remove(0);
-    cluster.observers[2].inherit(["a", "b"].map(str::to_owned).into_iter());
+    cluster.observers[2].inherit_hosts(["a", "b"].map(str::to_owned).into_iter());
     // The other recorder is still restarting.
     cluster.run(10, World { sides: [None, None, Some(0)], ..HEALTHY });
     cluster.run(1, World { sides: [None, Some(0), Some(0)], ..HEALTHY });
@@ -257,23 +257,23 @@ fn a_new_recorder_does_not_revive_a_removed_host() {
 
 #[test]
 fn an_isolated_recorder_causes_no_outage() {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.run(10, HEALTHY);
     cluster.run(30, World { sides: [Some(0), Some(0), Some(1)], ..HEALTHY });
     assert_eq!(cluster.lines(&[0, 1, 2]), ["10 host-partitioned c"], "its position is the latest");
     cluster.run(10, HEALTHY);
     assert_eq!(cluster.lines(&[0, 1, 2]), ["10 host-partitioned c", "40 host-reachable c 30s"]);
-    assert_eq!(cluster.database(&[0, 1, 2], 0), [50, 0, 0]);
+    assert_eq!(cluster.database_seconds(&[0, 1, 2], 0), [50, 0, 0]);
 }
 
 #[test]
 fn time_without_a_recorder_counts_as_unknown_availability() {
-    let mut cluster = Simulation::at(60_000);
+    let mut cluster = Simulation::starting_at(60_000);
     cluster.run(40, HEALTHY);
     cluster.run(100, World { sides: [None; 3], serving: None });
     cluster.run(10, World { serving: None, ..HEALTHY });
     cluster.run(50, HEALTHY);
-    assert_eq!(cluster.database(&[0, 1, 2], 0), [90, 10, 160]);
+    assert_eq!(cluster.database_seconds(&[0, 1, 2], 0), [90, 10, 160]);
     let incidents = timeline(&cluster.read(&[0, 1, 2]), &Filter::default()).incidents;
     assert_eq!(Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len()))), [(Kind::NotRecorded, 1)]);
     assert_eq!(
@@ -284,19 +284,19 @@ fn time_without_a_recorder_counts_as_unknown_availability() {
 
 #[test]
 fn a_day_can_be_read_without_the_days_before() {
-    let mut cluster = Simulation::at(DAY_MS - 20_000);
+    let mut cluster = Simulation::starting_at(DAY_MS - 20_000);
     cluster.run(10, HEALTHY);
     cluster.run(30, World { serving: None, ..HEALTHY });
     cluster.run(10, HEALTHY);
     cluster.records.retain(|(_, record)| record.at_ms >= DAY_MS);
     assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-ended database"]);
-    assert_eq!(cluster.database(&[0, 1, 2], DAY_MS), [10, 20, 0]);
+    assert_eq!(cluster.database_seconds(&[0, 1, 2], DAY_MS), [10, 20, 0]);
 }
 
 #[test]
 fn a_command_appears_once_and_explains_what_happens_during_it() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db switchover".into() };
-    let mut cluster = Simulation::at(3_600_000);
+    let mut cluster = Simulation::starting_at(3_600_000);
     cluster.record(3_600_000, "a", Event::RoleHeld("writer".into()));
     for (host, at_ms) in [("a", 1000), ("b", 3_601_000), ("c", 3_601_001)] {
         cluster.record(at_ms, host, Event::ActionStarted(action.clone()));
@@ -321,7 +321,7 @@ fn a_command_appears_once_and_explains_what_happens_during_it() {
 #[test]
 fn a_service_restart_is_not_the_cause_of_a_later_host_loss() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
     cluster.record(2000, "a", Event::MemberFailed { component: "service/web".into(), reason: None });
     cluster.record(9000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
@@ -339,7 +339,7 @@ fn a_service_restart_is_not_the_cause_of_a_later_host_loss() {
 fn a_command_without_a_result_is_shown_as_unfinished() {
     for (has_result, expected) in [(true, "history-action-started"), (false, "history-action-unfinished")] {
         let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
-        let mut cluster = Simulation::at(0);
+        let mut cluster = Simulation::starting_at(0);
         cluster.record(1000, "b", Event::ActionStarted(action.clone()));
         cluster.run(60, HEALTHY);
         cluster.run(20, World { sides: [None, Some(0), Some(0)], serving: None });
@@ -369,7 +369,7 @@ fn filters_select_by_time_host_and_component() {
 
 #[test]
 fn a_follower_gets_each_entry_once_although_times_shift() {
-    let (mut cluster, mut follower, mut seen) = (Simulation::at(0), Follower::new(0), Vec::new());
+    let (mut cluster, mut follower, mut seen) = (Simulation::starting_at(0), Follower::new(0), Vec::new());
     let down = World { serving: None, ..HEALTHY };
     let without_first = World { sides: [None, Some(0), Some(0)], ..HEALTHY };
     for (world, hosts) in [(HEALTHY, 0), (down, 0), (HEALTHY, 0), (without_first, 1)] {
@@ -387,7 +387,7 @@ fn a_switchover_is_not_attributed_to_a_later_power_off() {
     let command = "maintenance enter a".to_owned();
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command };
     for (end_ms, expected) in [(9700, "8 switchover b"), (15_000, "10 failover b")] {
-        let mut cluster = Simulation::at(0);
+        let mut cluster = Simulation::starting_at(0);
         cluster.record(0, "a", Event::RoleHeld("writer".into()));
         cluster.record(4000, "b", Event::ActionStarted(action.clone()));
         cluster.record(8800, "b", Event::RoleAcquired("writer".into()));
@@ -403,7 +403,7 @@ fn a_switchover_is_not_attributed_to_a_later_power_off() {
 fn a_host_that_stays_off_after_maintenance_is_an_unplanned_incident() {
     let off = World { sides: [None, Some(0), Some(0)], ..HEALTHY };
     for (seconds, planned) in [(5, true), (23, false)] {
-        let mut cluster = Simulation::at(0);
+        let mut cluster = Simulation::starting_at(0);
         cluster.maintenance = vec!["a"];
         cluster.run(10, HEALTHY);
         cluster.run(30, off);
@@ -420,11 +420,11 @@ fn a_host_that_stays_off_after_maintenance_is_an_unplanned_incident() {
 fn a_stopped_agent_is_backdated_to_its_first_missed_poll_despite_recorder_loss() {
     // The agent on `a` stops at 10 s, which `c` never confirms. `b` confirms it after or before the loss of `c`.
     for loss_ms in [18_000, 20_500] {
-        let (mut cluster, assessment) = (Simulation::at(0), Assessment::default());
+        let (mut cluster, assessment) = (Simulation::starting_at(0), Assessment::default());
         for now_ms in (0..80).map(|tick: i64| tick * 500) {
             let contact = |since_ms: i64, grace_ms: i64, state: HostState| Contact {
                 state: if now_ms >= since_ms + grace_ms { state } else { HostState::Reachable },
-                silent_since_ms: (now_ms >= since_ms).then_some(since_ms),
+                unresponsive_since_ms: (now_ms >= since_ms).then_some(since_ms),
             };
             let contacts = BTreeMap::from([
                 ("a".to_owned(), contact(10_000, 10_000, HostState::Unresponsive)),
@@ -435,7 +435,7 @@ fn a_stopped_agent_is_backdated_to_its_first_missed_poll_despite_recorder_loss()
                 contacts: &contacts,
                 assessment: &assessment,
                 maintenance: [].into(),
-                changing: false,
+                is_applying: false,
                 configured_ms: 0,
             };
             for me in [1_usize, 2].into_iter().filter(|me| *me == 1 || now_ms <= loss_ms) {
@@ -463,7 +463,7 @@ proptest! {
     /// For any failures, downtime is as a client on the serving side measures it, and no outage starts twice.
     #[test]
     fn recorded_downtime_matches_simulated_downtime(phases in prop::collection::vec((6..12i64, [0..3u8, 0..3, 0..3], any::<bool>()), 1..6)) {
-        let mut cluster = Simulation::at(0);
+        let mut cluster = Simulation::starting_at(0);
         cluster.run(5, HEALTHY);
         let mut expected = [10, 0, 0];
         for &(seconds, sides, serves) in &phases {
@@ -473,7 +473,7 @@ proptest! {
             cluster.run(seconds, World { sides, serving });
         }
         cluster.run(5, HEALTHY);
-        let found = cluster.database(&[0, 1, 2], 0);
+        let found = cluster.database_seconds(&[0, 1, 2], 0);
         prop_assert!(found.iter().zip(expected).all(|(a, b)| (a - b).abs() <= 2), "{found:?} {expected:?}");
         let events = timeline(&cluster.read(&[0, 1, 2]), &Filter { components: ["database".into()].into(), ..Filter::default() }).events;
         prop_assert!(events.chunks(2).all(|pair| pair.iter().map(|entry| entry.kind).eq([Kind::OutageStarted, Kind::OutageEnded])));

@@ -6,7 +6,7 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 
-use super::consensus::{MERGE_MS, Views, sweep};
+use super::consensus::{OUTAGE_MERGE_MS, Views, for_each_period};
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
 use super::planned::mark_maintenance;
@@ -16,7 +16,7 @@ use super::{Records, causes};
 use crate::{AGENT_DETECTION_MS, WRITER};
 
 /// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
-const NOTABLE_GAP_MS: i64 = 30_000;
+const MIN_REPORTED_GAP_MS: i64 = 30_000;
 /// A host that records for this long after it became unreachable is running.
 const STILL_RUNNING_MS: i64 = 2000;
 /// Polling can delay the recorded time of a host loss by this much.
@@ -38,20 +38,20 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let stalls = stalls(records, &spans);
     let mut events = from_views(&spans, &stalls);
     let actions = from_actions(records);
-    let in_order = |role| before_its_effect(after_its_cause(role, &events, &actions), &events);
+    let in_order = |role| order_before_effect(order_after_cause(role, &events, &actions), &events);
     let roles: Vec<_> = from_roles(records).into_iter().map(in_order).collect();
     events.extend(roles);
     events.extend(stalls.iter().map(Stall::entry));
     events.extend(actions);
     events.extend(records.sorted.iter().enumerate().filter_map(|(index, record)| from_record(index, record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
-    events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| complete(entry, records));
+    events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| fill_note_args(entry, records));
     let commands = causes::running_commands(&events);
-    causes::explain(&mut events, &commands);
+    causes::attach_causes(&mut events, &commands);
     mark_maintenance(&mut events, &spans);
     let mut incidents = incidents::group(&mut events, &commands, filter);
     for Incident { during, cause, started_ms, .. } in &mut incidents {
-        during.iter_mut().chain([cause]).for_each(|start| causes::qualify_unfinished(start, *started_ms, &events));
+        during.iter_mut().chain([cause]).for_each(|start| causes::mark_unfinished(start, *started_ms, &events));
     }
     events.retain(|entry| filter.matches(entry));
     let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
@@ -59,13 +59,13 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let shown: BTreeSet<i64> = events.iter().filter_map(|entry| entry.incident).collect();
     incidents.retain(|incident| shown.contains(&incident.id));
     let causes = incidents.iter_mut().map(|incident| &mut incident.cause);
-    events.iter_mut().chain(causes).for_each(|entry| complete(entry, records));
+    events.iter_mut().chain(causes).for_each(|entry| fill_note_args(entry, records));
     Timeline { events, incidents, truncated: excess > 0 }
 }
 
 /// Delays a role move to the host loss that caused it: a virtual IP moves before the recorders detect the loss.
 /// `observed` is sorted by time.
-fn after_its_cause(role: Entry, observed: &[Entry], actions: &[Entry]) -> Entry {
+fn order_after_cause(role: Entry, observed: &[Entry], actions: &[Entry]) -> Entry {
     let later = &observed[observed.partition_point(|entry| entry.at_ms <= role.at_ms)..];
     let mut following = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
     let loss =
@@ -77,7 +77,7 @@ fn after_its_cause(role: Entry, observed: &[Entry], actions: &[Entry]) -> Entry 
 }
 
 /// Backdates a failover to the end of its outage: a new primary can commit before its agent records the role.
-fn before_its_effect(role: Entry, observed: &[Entry]) -> Entry {
+fn order_before_effect(role: Entry, observed: &[Entry]) -> Entry {
     let earlier = observed[..observed.partition_point(|entry| entry.at_ms <= role.at_ms)].iter().rev();
     let mut recent = earlier.take_while(|entry| role.kind == Kind::Failover && role.at_ms - entry.at_ms <= POLLING_MS);
     let end = recent.find(|entry| entry.component == role.component).filter(|entry| entry.kind == Kind::OutageEnded);
@@ -86,8 +86,8 @@ fn before_its_effect(role: Entry, observed: &[Entry]) -> Entry {
 
 /// Adds the deferred arguments to a note. Member events dominate a long history and their notes are expensive to build,
 /// so this is done only on demand.
-fn complete(entry: &mut Entry, records: &Records<'_>) {
-    let (component, reason) = match entry.deferred.take().map(|index| &records.sorted[index].event) {
+fn fill_note_args(entry: &mut Entry, records: &Records<'_>) {
+    let (component, reason) = match entry.deferred_record.take().map(|index| &records.sorted[index].event) {
         Some(Event::MemberFailed { component, reason }) => (component, reason.as_ref()),
         Some(Event::MemberRecovered { component, .. }) => (component, None),
         _ => return,
@@ -97,7 +97,7 @@ fn complete(entry: &mut Entry, records: &Records<'_>) {
 }
 
 fn from_record(index: usize, record: &Record) -> Option<Entry> {
-    let entry = |kind, note| Entry::new(record.at_ms, kind, note).on(&record.host);
+    let entry = |kind, note| Entry::new(record.at_ms, kind, note).with_host(&record.host);
     Some(match &record.event {
         Event::Booted => entry(Kind::HostBooted, Note::new("history-booted")),
         Event::MemberFailed { component, reason } => {
@@ -105,20 +105,20 @@ fn from_record(index: usize, record: &Record) -> Option<Entry> {
                 Some(_) => Note::new("history-member-failed-because"),
                 None => Note::new("history-member-failed"),
             };
-            Entry { deferred: Some(index), ..entry(Kind::MemberFailed, note).of(component) }
+            Entry { deferred_record: Some(index), ..entry(Kind::MemberFailed, note).with_component(component) }
         }
         Event::MemberRecovered { component, down_ms } => {
             let note = Note::new("history-member-recovered");
             Entry {
-                deferred: Some(index),
-                ..entry(Kind::MemberRecovered, note).of(component).with_duration(Some(*down_ms))
+                deferred_record: Some(index),
+                ..entry(Kind::MemberRecovered, note).with_component(component).with_duration(Some(*down_ms))
             }
         }
         Event::WritesBlocked(reason) => {
             let note = Note::new("history-writes-blocked").with_note("reason", reason);
-            entry(Kind::WritesBlocked, note).of(model::Capability::Database.id())
+            entry(Kind::WritesBlocked, note).with_component(model::Capability::Database.id())
         }
-        Event::Exec(action) => entry(Kind::Exec, describe(Note::new("history-exec"), action)),
+        Event::Exec(action) => entry(Kind::Exec, with_action_args(Note::new("history-exec"), action)),
         Event::Notice { topic, component, note } => {
             let kind = match topic {
                 Topic::Backup => Kind::Backup,
@@ -132,7 +132,7 @@ fn from_record(index: usize, record: &Record) -> Option<Entry> {
     })
 }
 
-fn describe(note: Note, action: &Action) -> Note {
+fn with_action_args(note: Note, action: &Action) -> Note {
     note.with("action", &action.id)
         .with("operator", &action.operator)
         .with("address", action.address.as_deref().unwrap_or("-"))
@@ -152,7 +152,7 @@ fn from_actions(records: &Records<'_>) -> Vec<Entry> {
     // Several hosts record the start, possibly before any agent has corrected their clocks.
     let started_ms = |id: &str| starts.get(id).map(|(_, times)| times[(times.len() - 1) / 2]);
     let started = starts.values().filter_map(|(action, _)| {
-        let note = describe(Note::new("history-action-started"), action);
+        let note = with_action_args(Note::new("history-action-started"), action);
         Some(Entry::new(started_ms(&action.id)?, Kind::ActionStarted, note))
     });
     let ended = ends.values().map(|&(action, at_ms, outcome)| {
@@ -165,7 +165,7 @@ fn from_actions(records: &Records<'_>) -> Vec<Entry> {
         };
         let start_ms = started_ms(&action.id);
         let at_ms = at_ms.max(start_ms.unwrap_or(at_ms));
-        Entry::new(at_ms, Kind::ActionEnded, describe(note, action))
+        Entry::new(at_ms, Kind::ActionEnded, with_action_args(note, action))
             .with_duration(start_ms.map(|start_ms| at_ms - start_ms))
     });
     started.chain(ended).collect()
@@ -182,7 +182,9 @@ fn from_roles(records: &Records<'_>) -> Vec<Entry> {
                 None if role == WRITER => note.with("type", WRITER),
                 None => note.with("type", "other").with("component", role_component(role)),
             };
-            Some(Entry::new(*at_ms, kind, note.with("role", role)).on(host).of(&role_component(role)))
+            Some(
+                Entry::new(*at_ms, kind, note.with("role", role)).with_host(host).with_component(&role_component(role)),
+            )
         };
         match event {
             Event::RoleHeld(role) => drop(holders.insert(role, host)),
@@ -220,12 +222,12 @@ fn role_component(role: &str) -> String {
 }
 
 /// The open conditions, each with its start time unless that precedes the records.
-struct Conditions<'s, 'a> {
+struct OpenConditions<'s, 'a> {
     spans: &'s [Span<'a>],
     entries: Vec<Entry>,
     now_ms: i64,
     /// Whether conditions that are found now began before the first record.
-    inherited: bool,
+    predates_records: bool,
     hosts: BTreeMap<&'a str, (HostState, Option<i64>)>,
     /// For each outage, whether it has its own entry, and its start time.
     outages: BTreeMap<&'a str, (bool, Option<i64>)>,
@@ -234,13 +236,14 @@ struct Conditions<'s, 'a> {
 
 fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     let (hosts, outages, healing) = Default::default();
-    let mut open = Conditions { spans, entries: vec![], now_ms: 0, inherited: true, hosts, outages, healing };
+    let mut open =
+        OpenConditions { spans, entries: vec![], now_ms: 0, predates_records: true, hosts, outages, healing };
     // The recorders' daily views are not simultaneous, and the earliest alone must not decide.
     let first = spans.first().filter(|span| span.view.origin == Origin::Daily);
     let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
     let mut observed_until_ms = None;
-    sweep(spans, stalls, |from_ms, until_ms, views| {
-        (open.now_ms, open.inherited) = (from_ms, from_ms <= settled_ms);
+    for_each_period(spans, stalls, |from_ms, until_ms, views| {
+        (open.now_ms, open.predates_records) = (from_ms, from_ms <= settled_ms);
         if until_ms <= settled_ms {
             return;
         }
@@ -250,7 +253,9 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
         open.update_hosts(views);
         open.update_outages(views);
         open.update_healing(views);
-        if let Some(gap_ms) = observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= NOTABLE_GAP_MS) {
+        if let Some(gap_ms) =
+            observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= MIN_REPORTED_GAP_MS)
+        {
             let entry = Entry::new(gap_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
             open.entries.push(entry.with_duration(Some(from_ms - gap_ms)));
         }
@@ -269,11 +274,11 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     entries
 }
 
-impl<'a> Conditions<'_, 'a> {
+impl<'a> OpenConditions<'_, 'a> {
     /// Adds the entry that begins a condition, and returns its time.
     fn begin(&mut self, entry: Entry) -> Option<i64> {
-        self.entries.extend((!self.inherited).then_some(entry));
-        (!self.inherited).then_some(self.now_ms)
+        self.entries.extend((!self.predates_records).then_some(entry));
+        (!self.predates_records).then_some(self.now_ms)
     }
 
     fn end(&mut self, entry: Entry, since_ms: Option<i64>) {
@@ -283,10 +288,10 @@ impl<'a> Conditions<'_, 'a> {
     fn update_hosts(&mut self, views: &Views<'a>) {
         let listed: BTreeSet<&str> = views.all().flat_map(|view| view.hosts.keys()).map(String::as_str).collect();
         for host in listed.iter().chain(self.hosts.keys()).copied().collect::<BTreeSet<_>>() {
-            let Some(state) = views.host(host) else { continue };
+            let Some(state) = views.host_state(host) else { continue };
             let (before, since_ms) = self.hosts.get(host).copied().unwrap_or((HostState::Reachable, None));
             let now_ms = self.now_ms;
-            let entry = |kind, note: Note| Entry::new(now_ms, kind, note.with("host", host)).on(host);
+            let entry = |kind, note: Note| Entry::new(now_ms, kind, note.with("host", host)).with_host(host);
             match (before, state) {
                 // The name is free again when the last recorder has the new configuration.
                 (HostState::Removed, _) if !listed.contains(host) => drop(self.hosts.remove(host)),
@@ -297,7 +302,11 @@ impl<'a> Conditions<'_, 'a> {
                     let at_ms = at_ms.max(since_ms.unwrap_or(at_ms));
                     // The recorders report the same removal at different times.
                     let is_removal = |it: &&Entry| it.kind == Kind::HostRemoved && it.host.as_deref() == Some(host);
-                    if self.entries.iter().rfind(is_removal).is_none_or(|it| (at_ms - it.at_ms).abs() > NOTABLE_GAP_MS)
+                    if self
+                        .entries
+                        .iter()
+                        .rfind(is_removal)
+                        .is_none_or(|it| (at_ms - it.at_ms).abs() > MIN_REPORTED_GAP_MS)
                     {
                         self.begin(Entry { at_ms, ..entry(Kind::HostRemoved, Note::new("history-host-removed")) });
                     }
@@ -354,7 +363,7 @@ impl<'a> Conditions<'_, 'a> {
         for (&subject, &works) in &subjects {
             let entry = |kind, note: Note| {
                 let id = subject.split_once('/').map_or(subject.to_owned(), |(_, name)| components::service_leaf(name));
-                Entry::new(now_ms, kind, note.with(components::AFFECTED, &id)).of(&id)
+                Entry::new(now_ms, kind, note.with(components::AFFECTED, &id)).with_component(&id)
             };
             match (works, self.outages.get(subject).copied()) {
                 (false, None)
@@ -385,7 +394,8 @@ impl<'a> Conditions<'_, 'a> {
 
     /// Removes an entry like `end` that was added just now, so that its outage continues.
     fn take_recent_end(&mut self, end: &Entry) -> Option<Entry> {
-        let mut recent = self.entries.iter().enumerate().rev().take_while(|(_, it)| end.at_ms - it.at_ms < MERGE_MS);
+        let mut recent =
+            self.entries.iter().enumerate().rev().take_while(|(_, it)| end.at_ms - it.at_ms < OUTAGE_MERGE_MS);
         let (index, _) = recent.find(|(_, it)| it.note == end.note)?;
         Some(self.entries.remove(index))
     }
@@ -394,8 +404,9 @@ impl<'a> Conditions<'_, 'a> {
         let listed = views.all().flat_map(|view| &view.healing);
         for member in listed.chain(self.healing.keys().copied()).collect::<BTreeSet<_>>() {
             let ((component, host), now_ms) = (member, self.now_ms);
-            let entry =
-                |kind, note: Note| Entry::new(now_ms, kind, note.with("component", component)).on(host).of(component);
+            let entry = |kind, note: Note| {
+                Entry::new(now_ms, kind, note.with("component", component)).with_host(host).with_component(component)
+            };
             match (views.is_healing(member), self.healing.get(member).copied()) {
                 (true, None) => {
                     let since_ms = self.begin(entry(Kind::HealingStarted, Note::new("history-healing-started")));

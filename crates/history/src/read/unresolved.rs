@@ -6,7 +6,7 @@ use super::entry::{Entry, Kind};
 use super::incidents::condition;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Failed {
+pub enum FailedItem {
     Host(String),
     Member {
         component: String,
@@ -17,16 +17,16 @@ pub enum Failed {
 }
 
 /// When each failure began. `entries` must be in order, and not filtered by host or component.
-pub fn unresolved(entries: &[Entry]) -> BTreeMap<Failed, i64> {
+pub fn unresolved(entries: &[Entry]) -> BTreeMap<FailedItem, i64> {
     let mut open = BTreeMap::new();
     for entry in entries {
         let Some((key, begins)) = condition(entry) else { continue };
         let failed = match key {
-            (Kind::HostUnreachable, Some(host), _) => Failed::Host(host.to_owned()),
+            (Kind::HostUnreachable, Some(host), _) => FailedItem::Host(host.to_owned()),
             (Kind::MemberFailed, Some(host), Some(id)) => {
-                Failed::Member { component: id.to_owned(), host: host.to_owned() }
+                FailedItem::Member { component: id.to_owned(), host: host.to_owned() }
             }
-            (Kind::OutageStarted, _, Some(id)) => Failed::Subject(id.to_owned()),
+            (Kind::OutageStarted, _, Some(id)) => FailedItem::Subject(id.to_owned()),
             _ => continue,
         };
         if begins {

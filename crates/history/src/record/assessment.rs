@@ -21,7 +21,7 @@ pub struct Evidence<'a> {
     /// respond is excluded, because it may be paused.
     pub agentless: &'a BTreeSet<HostName>,
     /// The results of the recorder's own [`client_probes`].
-    pub as_client: &'a [ProbeReport],
+    pub client_reports: &'a [ProbeReport],
 }
 
 impl<'a> Evidence<'a> {
@@ -32,7 +32,7 @@ impl<'a> Evidence<'a> {
         AgentEvidence {
             reports: self.snapshots.iter().map(|(host, snapshot)| (host, snapshot.reports.as_slice())).collect(),
             agentless: self.agentless,
-            as_client: self.as_client,
+            as_client: self.client_reports,
             writers: hosts_where(|snapshot| snapshot.writer),
             commits_blocked: hosts_where(|snapshot| snapshot.has_reading(COMMITS_BLOCKED)),
             failover_paused: self.snapshots.values().any(|snapshot| snapshot.has_reading(FAILOVER_PAUSED)),
@@ -128,12 +128,12 @@ mod tests {
         ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
     }
 
-    fn down(hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
-        down_in(model::preset(model::Preset::ThreeNode), hosts, writer, endpoints_answer)
+    fn down_subjects(hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
+        down_subjects_in(model::preset(model::Preset::ThreeNode), hosts, writer, endpoints_answer)
     }
 
     /// All probes pass on these hosts. The first holds the virtual IPs. Standbys of singletons name the writer's host.
-    fn down_in(file: &str, hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
+    fn down_subjects_in(file: &str, hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
         let cluster = model::parse(file).unwrap();
         let report = |probe: Probe, ok: bool, holds: bool| {
             let readings = [("holds".to_owned(), if holds { "yes" } else { "no" }.to_owned())].into();
@@ -153,17 +153,17 @@ mod tests {
         let as_client: Vec<_> =
             client_probes(&cluster, hosts[0]).into_iter().map(|probe| report(probe, endpoints_answer, false)).collect();
         let snapshots = hosts.iter().map(snapshot).collect();
-        let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &as_client };
+        let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &as_client };
         assess(&cluster, None, evidence).subjects.into_iter().filter(|(_, works)| !works).map(|(id, _)| id).collect()
     }
 
     #[test]
     fn the_database_is_down_during_a_failover_although_it_has_a_quorum() {
-        assert_eq!(down(&["node1", "node2", "node3"], "node1", true), [""; 0]);
-        assert_eq!(down(&["node2", "node3"], "node1", true), ["database"]);
-        assert_eq!(down(&["node2", "node3"], "node2", false), ["database", "ingress"]);
-        assert_eq!(down(&["node2", "node3"], "node2", true), [""; 0]);
-        assert_eq!(down(&["node2"], "node1", true), ["coordination", "database"]);
+        assert_eq!(down_subjects(&["node1", "node2", "node3"], "node1", true), [""; 0]);
+        assert_eq!(down_subjects(&["node2", "node3"], "node1", true), ["database"]);
+        assert_eq!(down_subjects(&["node2", "node3"], "node2", false), ["database", "ingress"]);
+        assert_eq!(down_subjects(&["node2", "node3"], "node2", true), [""; 0]);
+        assert_eq!(down_subjects(&["node2"], "node1", true), ["coordination", "database"]);
     }
 
     #[test]
@@ -174,7 +174,7 @@ mod tests {
             let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
             reports[0].readings.extend(blocked.then(|| (COMMITS_BLOCKED.to_owned(), "yes".to_owned())));
             let snapshots = [(host.name.clone(), Arc::new(Snapshot { reports, writer: true }))].into();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
             let assessment = assess(&cluster, None, evidence);
             assert_eq!(assessment.subjects["database"], !blocked);
             assert_eq!(assessment.writers, [host.name.clone()].into());
@@ -192,7 +192,7 @@ mod tests {
             let report = |probe| ProbeReport { ok: answers, ..assume_passed(probe) };
             let as_client: Vec<_> = client_probes(&cluster, "node2").into_iter().map(report).collect();
             let evidence =
-                Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), as_client: &as_client };
+                Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), client_reports: &as_client };
             assert_eq!(assess(&cluster, None, evidence).subjects["database"], works, "{paused} {answers}");
         }
     }
@@ -211,7 +211,7 @@ mod tests {
                 (host.name.clone(), Arc::new(Snapshot { reports, writer: false }))
             };
             let snapshots = cluster.hosts.iter().zip(&results).map(snapshot).collect();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
             assert_eq!(assess(&cluster, None, evidence).subjects["coordination"], works, "{results:?}");
         }
     }
@@ -233,11 +233,12 @@ mod tests {
                     readings: [("holds".to_owned(), holds.to_owned())].into(),
                     ..assume_passed(probe)
                 };
-                let probes = components::on(&cluster, host).flat_map(|it| it.monitoring().agent_probes(&cluster, host));
+                let probes = components::components_on_host(&cluster, host)
+                    .flat_map(|it| it.monitoring().agent_probes(&cluster, host));
                 (host.name.clone(), Arc::new(Snapshot { reports: probes.map(report).collect(), writer: false }))
             };
             let snapshots = cluster.hosts.iter().map(snapshot).collect();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
             let members = health(&cluster, evidence, &BTreeMap::new()).components;
             let on_first = members.iter().filter(|it| it.failed.contains(&HostName::from("node1")));
             assert_eq!(Vec::from_iter(on_first.map(|it| it.component.as_str())), failed, "{failing}");
@@ -252,14 +253,17 @@ mod tests {
         let job = "  services:\n    - { name: job, role: control, run: { command: [/bin/job], once: true } }\n";
         let storage = "  storage: { glusterfs: { replicas: 3 }, mounts: [{ path: /shared }] }\n";
         let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + storage + job;
-        assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
-        assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
+        assert_eq!(down_subjects_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
+        assert_eq!(down_subjects_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
 
         // Without etcd, the singleton serves for as long as it is active.
         let etcd = "    - { name: node4, address: 10.88.0.14, roles: [etcd], failureDomain: { rack: d } }\n";
         let (file, hosts) = (file.replace("  hosts:\n", &format!("  hosts:\n{etcd}")), ["node1", "node2", "node3"]);
-        assert_eq!(down_in(&file, &hosts, "node1", true), ["coordination"]);
-        assert_eq!(down_in(&file, &hosts, "node4", true), ["control", "control/job", "coordination", "database"]);
+        assert_eq!(down_subjects_in(&file, &hosts, "node1", true), ["coordination"]);
+        assert_eq!(
+            down_subjects_in(&file, &hosts, "node4", true),
+            ["control", "control/job", "coordination", "database"]
+        );
     }
 
     #[test]
@@ -279,7 +283,7 @@ mod tests {
                 (host.name.clone(), Arc::new(Snapshot { reports, writer: false }))
             };
             let snapshots = cluster.hosts.iter().map(snapshot).collect();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
             assert_eq!(assess(&cluster, None, evidence).subjects["control/job"], works, "{hung}");
         }
     }
@@ -301,7 +305,7 @@ mod tests {
                 (host.name.clone(), Arc::new(Snapshot { reports, writer: host.name.as_str() == "node2" }))
             };
             let snapshots = cluster.hosts[1..].iter().map(snapshot).collect();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), client_reports: &[] };
             assert_eq!(assess(&cluster, None, evidence).subjects["control/job"], works, "{holder} {warning:?}");
         }
     }
@@ -333,7 +337,7 @@ mod tests {
                 (host.name.clone(), Arc::new(Snapshot { reports, writer }))
             };
             let snapshots = cluster.hosts.iter().map(snapshot).collect();
-            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
             let mut memory = ObserverMemory::default();
             memory.subjects.extend(known.split_whitespace().map(str::to_owned));
             let subjects = assess_started(&cluster, None, evidence, &memory).subjects;

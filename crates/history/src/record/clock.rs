@@ -15,7 +15,7 @@ impl ClusterClock {
         Self { offset_ms: time_ms - uptime_ms, votes: BTreeMap::new() }
     }
 
-    pub fn at(&self, uptime_ms: i64) -> i64 {
+    pub fn time_at(&self, uptime_ms: i64) -> i64 {
         uptime_ms + self.offset_ms
     }
 
@@ -33,7 +33,7 @@ impl ClusterClock {
     ///
     /// `tiebreaker` is the first recorder's cluster time and the local uptime at which it was read, or `None` on that
     /// recorder. It selects one of two middle votes, so that all recorders choose the same.
-    pub fn settle(&mut self, hosts: &[&str], tiebreaker: Option<(i64, i64)>) -> bool {
+    pub fn sync_to_median(&mut self, hosts: &[&str], tiebreaker: Option<(i64, i64)>) -> bool {
         self.votes.retain(|host, _| hosts.contains(&host.as_str()));
         let mut votes: Vec<i64> = self.votes.values().copied().collect();
         votes.sort_unstable();
@@ -58,14 +58,14 @@ mod tests {
         let hosts = ["a", "b", "c"];
         let mut clock = ClusterClock::new(HOUR + 1000, 0);
         clock.vote("a", HOUR + 1000, 0);
-        assert!(!clock.settle(&hosts, None));
+        assert!(!clock.sync_to_median(&hosts, None));
         clock.vote("b", 1002, 0);
         clock.vote("c", 1000, 0);
-        assert!(clock.settle(&hosts, None));
-        assert_eq!(clock.at(500), 1502);
+        assert!(clock.sync_to_median(&hosts, None));
+        assert_eq!(clock.time_at(500), 1502);
         clock.vote("a", -HOUR, 9000);
-        clock.settle(&hosts, None);
-        assert_eq!(clock.at(9000), 10_000);
+        clock.sync_to_median(&hosts, None);
+        assert_eq!(clock.time_at(9000), 10_000);
     }
 
     #[test]
@@ -74,8 +74,8 @@ mod tests {
         for (clock, tiebreaker) in clocks.iter_mut().zip([None, Some((0, 0))]) {
             clock.vote("a", 0, 0);
             clock.vote("b", HOUR, 0);
-            clock.settle(&["a", "b"], tiebreaker);
-            assert_eq!(clock.at(7), 7);
+            clock.sync_to_median(&["a", "b"], tiebreaker);
+            assert_eq!(clock.time_at(7), 7);
         }
     }
 }

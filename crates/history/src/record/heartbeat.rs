@@ -44,7 +44,7 @@ impl HeartbeatTracker {
     }
 
     /// Returns an event for the first report of each reason in an episode.
-    pub fn blocked(&mut self, reason: Note, at_ms: i64) -> Option<(i64, Event)> {
+    pub fn observe_blocked(&mut self, reason: Note, at_ms: i64) -> Option<(i64, Event)> {
         // A new primary may be unable to commit its first heartbeat.
         self.stalled |= self.latest_ms.is_none();
         let before_ms = self.blocked_ms.insert(reason.code.clone(), at_ms);
@@ -67,7 +67,7 @@ impl HeartbeatTracker {
 /// writer.
 ///
 /// While failover is paused, clients need no agent, but one that stops just after the pause began leaves a heartbeat.
-pub fn interrupted(saved: Heartbeat, rebooted: bool, paused: bool) -> Option<(i64, Event)> {
+pub fn missed_stop_event(saved: Heartbeat, rebooted: bool, paused: bool) -> Option<(i64, Event)> {
     let (reason, after_ms) =
         if rebooted { (StopReason::HostDown, HALF_INTERVAL_MS) } else { (StopReason::AgentDown, saved.grace_ms) };
     (rebooted || !paused).then_some((saved.at_ms, Event::CommitsStopped { reason, after_ms }))
@@ -96,16 +96,17 @@ mod tests {
     #[test]
     fn an_agent_that_was_stopped_during_a_pause_caused_no_outage() {
         let is_outage =
-            |(rebooted, paused)| interrupted(Heartbeat { at_ms: 0, grace_ms: 0 }, rebooted, paused).is_some();
+            |(rebooted, paused)| missed_stop_event(Heartbeat { at_ms: 0, grace_ms: 0 }, rebooted, paused).is_some();
         assert_eq!([(false, false), (false, true), (true, true)].map(is_outage), [true, false, true]);
     }
 
     #[test]
     fn blocked_writes_are_recorded_once_per_episode() {
         let mut tracker = HeartbeatTracker::default();
-        let recorded = [0, 3000, 6000, 12_000].map(|ms| tracker.blocked(Note::new("agent-no-writer"), ms).is_some());
+        let recorded =
+            [0, 3000, 6000, 12_000].map(|ms| tracker.observe_blocked(Note::new("agent-no-writer"), ms).is_some());
         assert_eq!(recorded, [true, false, false, true]);
-        assert!(tracker.blocked(Note::new("database-locked-by"), 13_000).is_some(), "another reason");
+        assert!(tracker.observe_blocked(Note::new("database-locked-by"), 13_000).is_some(), "another reason");
         assert!(tracker.is_stalled(), "it has never committed");
     }
 }

@@ -50,13 +50,13 @@ impl Snapshot {
     }
 
     fn roles(&self) -> BTreeSet<String> {
-        let mut roles = planner::health::leads(&self.reports);
+        let mut roles = planner::health::held_roles(&self.reports);
         roles.extend(self.writer.then(|| WRITER.to_owned()));
         roles
     }
 
     /// The failed probes of each component.
-    fn members(&self) -> BTreeMap<&str, Vec<&ProbeReport>> {
+    fn failed_probes_by_member(&self) -> BTreeMap<&str, Vec<&ProbeReport>> {
         let mut members = BTreeMap::<_, Vec<_>>::new();
         // Probes of endpoints and of reachability say nothing about a member on this host.
         let is_local = |report: &&ProbeReport| {
@@ -80,7 +80,8 @@ impl Snapshot {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LocalMemory {
-    boot: String,
+    #[serde(rename = "boot")]
+    boot_id: String,
     /// The members that have ever worked, and the start time of each current failure.
     members: BTreeMap<String, Option<i64>>,
     /// When each unconfirmed recovery began. A rolling change often restarts the agent right after a member.
@@ -116,13 +117,13 @@ impl LocalTracker {
     }
 
     pub fn is_new_boot(&self, boot: &str) -> bool {
-        !self.memory.boot.is_empty() && self.memory.boot != boot
+        !self.memory.boot_id.is_empty() && self.memory.boot_id != boot
     }
 
     /// Returns whether the host has booted since the previous call.
-    pub fn note_boot(&mut self, boot: &str) -> bool {
+    pub fn record_boot(&mut self, boot: &str) -> bool {
         let is_new = self.is_new_boot(boot);
-        if std::mem::replace(&mut self.memory.boot, boot.to_owned()) != boot {
+        if std::mem::replace(&mut self.memory.boot_id, boot.to_owned()) != boot {
             self.memory.roles.clear();
             self.memory.recovering.clear();
         }
@@ -156,7 +157,7 @@ impl LocalTracker {
     }
 
     fn observe_members(&mut self, snapshot: &Snapshot, now_ms: i64) -> Vec<(i64, Event)> {
-        let (current, mut events) = (snapshot.members(), Vec::new());
+        let (current, mut events) = (snapshot.failed_probes_by_member(), Vec::new());
         self.memory.members.retain(|component, _| current.contains_key(component.as_str()));
         self.members.retain(|component, _| current.contains_key(component.as_str()));
         let mut recovering = std::mem::take(&mut self.memory.recovering);
@@ -277,11 +278,11 @@ mod tests {
     fn held_roles_are_recorded_daily_and_reset_at_boot() {
         let (writer, role) = (snapshot("etcd", true, true), || WRITER.to_owned());
         let mut tracker = LocalTracker::new(LocalMemory::default());
-        assert!(!tracker.note_boot("one"));
+        assert!(!tracker.record_boot("one"));
         assert_eq!(run(&mut tracker, 0..5, &writer), [(0, Event::RoleAcquired(role()))]);
         assert_eq!(run(&mut tracker, 86_399..86_405, &writer), [(86_400_000, Event::RoleHeld(role()))]);
         let mut tracker = LocalTracker::new(tracker.memory);
-        assert!(!tracker.note_boot("one") && tracker.note_boot("two"));
+        assert!(!tracker.record_boot("one") && tracker.record_boot("two"));
         assert_eq!(run(&mut tracker, 86_500..86_505, &writer), [(86_500_000, Event::RoleAcquired(role()))]);
     }
 
@@ -295,12 +296,12 @@ mod tests {
             ("long absence", "one", 60, &up, 60_000),
         ] {
             let mut tracker = LocalTracker::new(LocalMemory::default());
-            tracker.note_boot("one");
+            tracker.record_boot("one");
             run(&mut tracker, 0..10, &up);
             run(&mut tracker, 10..20, &down);
             assert_eq!(run(&mut tracker, 20..23, &up), [], "{case}");
             let mut tracker = LocalTracker::new(tracker.memory);
-            tracker.note_boot(boot);
+            tracker.record_boot(boot);
             assert_eq!(tracker.observe(first, resumed * 1000), [], "{case}");
             let recovered = Event::MemberRecovered { component: "galera".into(), down_ms: at_ms - 10_000 };
             assert_eq!(run(&mut tracker, resumed + 1..70, &up), [(at_ms, recovered)], "{case}");

@@ -10,7 +10,7 @@ mod observer;
 
 pub use assessment::{Assessment, Evidence, assess, assess_started, client_probes, health};
 pub use clock::ClusterClock;
-pub use heartbeat::{HeartbeatTracker, interrupted};
+pub use heartbeat::{HeartbeatTracker, missed_stop_event};
 pub use local::{LocalMemory, LocalTracker, Snapshot};
 pub use memory::ObserverMemory;
 pub use observer::{Contact, Observer, Round};

@@ -25,7 +25,7 @@ pub struct Contact {
     /// `Reachable`, `Unreachable` or `Unresponsive`.
     pub state: HostState,
     /// The time of the first missed poll. A restarting agent does not respond, but still counts as reachable.
-    pub silent_since_ms: Option<i64>,
+    pub unresponsive_since_ms: Option<i64>,
 }
 
 pub struct Round<'a> {
@@ -35,7 +35,7 @@ pub struct Round<'a> {
     /// The hosts in maintenance.
     pub maintenance: BTreeSet<String>,
     /// Whether a change is being applied.
-    pub changing: bool,
+    pub is_applying: bool,
     /// When the recorder received its configuration.
     pub configured_ms: i64,
 }
@@ -75,7 +75,7 @@ impl Observer {
 
     /// Gives a new recorder the hosts of the previous revision. Otherwise it would not report their removal, and
     /// omitting a lost host from its view would count as a vote that the host is reachable.
-    pub fn inherit(&mut self, hosts: impl Iterator<Item = String>) {
+    pub fn inherit_hosts(&mut self, hosts: impl Iterator<Item = String>) {
         if self.memory.hosts.is_empty() {
             self.memory.hosts.extend(hosts);
         }
@@ -160,12 +160,13 @@ impl Observer {
             changes.push((round.now_ms, Change::Removed(host, round.configured_ms.min(round.now_ms))));
         }
         for (host, contact) in round.contacts {
-            if contact.silent_since_ms.is_none() && !self.memory.hosts.contains(host) {
+            if contact.unresponsive_since_ms.is_none() && !self.memory.hosts.contains(host) {
                 self.memory.hosts.insert(host.clone());
             }
-            let joining = round.changing && !self.memory.hosts.contains(host);
+            let joining = round.is_applying && !self.memory.hosts.contains(host);
             let state = if joining { HostState::Joining } else { contact.state };
-            let began_ms = contact.silent_since_ms.filter(|_| state != HostState::Reachable).unwrap_or(round.now_ms);
+            let began_ms =
+                contact.unresponsive_since_ms.filter(|_| state != HostState::Reachable).unwrap_or(round.now_ms);
             let at_ms = track(&mut self.hosts, host, state, began_ms, round.now_ms);
             self.loss_ms = self.loss_ms.max(at_ms.filter(|_| state == HostState::Unreachable));
             changes.extend(at_ms.map(|at_ms| (at_ms, Change::Host(host.clone(), state))));
@@ -179,7 +180,7 @@ impl Observer {
         let mut changes: Vec<_> = removed.map(|subject| (now_ms, Change::Subject(subject.clone(), None))).collect();
         self.subjects.retain(|subject, _| current.contains_key(subject));
         self.memory.subjects.retain(|subject| current.contains_key(subject));
-        let missed_polls = round.contacts.values().filter_map(|contact| contact.silent_since_ms);
+        let missed_polls = round.contacts.values().filter_map(|contact| contact.unresponsive_since_ms);
         let cause_ms = missed_polls.filter(|since_ms| now_ms - since_ms <= DETECTION_MS).max();
         for (subject, &works) in current {
             if !self.memory.subjects.contains(subject) {

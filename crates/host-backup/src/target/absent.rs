@@ -5,16 +5,16 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use host_system::mounts::unmounted;
+use host_system::mounts::find_unmounted;
 use wire::Note;
 
 /// Why the directory is unusable, if it is. `root` is the cluster's subdirectory.
-pub(crate) fn absent(root: &Path, was_used_before: bool) -> Option<Note> {
+pub(crate) fn unavailable_reason(root: &Path, was_used_before: bool) -> Option<Note> {
     let directory = root.parent()?;
     // This access triggers an automount.
     let missing = is_missing(directory);
     let note = |code| Some(Note::new(code).with("directory", directory.display()));
-    if let Some(mount) = unmounted(directory) {
+    if let Some(mount) = find_unmounted(directory) {
         return note("backup-not-mounted").map(|n| n.with("mount", mount.display()));
     }
     if missing {
@@ -36,7 +36,7 @@ mod tests {
     fn a_missing_directory_that_was_used_before_is_reported() {
         let base = std::env::temp_dir().join(format!("quorate-absent-{}", std::process::id()));
         let root = base.join("demo");
-        let code = |was_used_before| absent(&root, was_used_before).map(|n| n.code);
+        let code = |was_used_before| unavailable_reason(&root, was_used_before).map(|n| n.code);
         assert_eq!(code(false).as_deref(), Some("backup-directory-gone"));
         fs::create_dir_all(&base).unwrap();
         assert_eq!((code(false), code(true).as_deref()), (None, Some("backup-directory-other")));

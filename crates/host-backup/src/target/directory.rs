@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 
 use wire::Note;
 
-use super::{Object, absent};
+use super::{Object, unavailable_reason};
 
 /// The prefix of incomplete objects, which listings hide.
-const PARTIAL: &str = ".partial-";
+const PARTIAL_PREFIX: &str = ".partial-";
 
 pub struct Directory {
     root: PathBuf,
@@ -19,8 +19,8 @@ pub struct Directory {
     was_used_before: bool,
 }
 
-fn partial(path: &Path) -> PathBuf {
-    path.with_file_name(format!("{PARTIAL}{}", path.file_name().unwrap_or_default().to_string_lossy()))
+fn partial_path(path: &Path) -> PathBuf {
+    path.with_file_name(format!("{PARTIAL_PREFIX}{}", path.file_name().unwrap_or_default().to_string_lossy()))
 }
 
 impl Directory {
@@ -28,12 +28,12 @@ impl Directory {
         Self { root, was_used_before }
     }
 
-    pub fn absent(&self) -> Option<Note> {
-        absent(&self.root, self.was_used_before)
+    pub fn unavailable_reason(&self) -> Option<Note> {
+        unavailable_reason(&self.root, self.was_used_before)
     }
 
     fn require_present(&self) -> io::Result<()> {
-        self.absent().map_or(Ok(()), |note| Err(io::Error::new(ErrorKind::NotFound, note.to_string())))
+        self.unavailable_reason().map_or(Ok(()), |note| Err(io::Error::new(ErrorKind::NotFound, note.to_string())))
     }
 
     pub fn root(&self) -> &Path {
@@ -74,14 +74,14 @@ impl Directory {
         // The operator or another resource creates the directory itself. Only subdirectories are created here.
         self.require_present()?;
         fs::DirBuilder::new().recursive(true).mode(0o700).create(parent)?;
-        let partial = partial(&path);
+        let partial = partial_path(&path);
         let file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&partial)?;
         Ok(Box::new(PartialFile { file, partial, path, finished: false }))
     }
 
     /// Removes the partial file of a process that was killed.
-    pub fn abandon(&self, name: &str) {
-        let _ = fs::remove_file(partial(&self.root.join(name)));
+    pub fn remove_partial(&self, name: &str) {
+        let _ = fs::remove_file(partial_path(&self.root.join(name)));
     }
 
     pub fn remove(&self, name: &str) -> io::Result<()> {

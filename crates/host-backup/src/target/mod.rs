@@ -13,7 +13,7 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{BackupConfig, BackupTarget, Credentials};
 
-pub(crate) use absent::absent;
+pub(crate) use absent::unavailable_reason;
 
 /// An object that is being written. Dropped before [`Object::finish`], it leaves nothing behind.
 pub(super) trait Object: Write {
@@ -53,7 +53,7 @@ impl Target {
             Self::Directory(d) => d.list(prefix),
             Self::S3(s) => s.list(prefix),
         }
-        .map_err(|e| self.failed(&e))
+        .map_err(|e| self.wrap_error(&e))
     }
 
     pub fn read(&self, name: &str) -> Result<Box<dyn Read + '_>, Error> {
@@ -61,7 +61,7 @@ impl Target {
             Self::Directory(d) => d.read(name),
             Self::S3(s) => s.read(name),
         }
-        .map_err(|e| self.failed(&e))
+        .map_err(|e| self.wrap_error(&e))
     }
 
     pub fn write(&self, name: &str) -> Result<Box<dyn Object + '_>, Error> {
@@ -69,20 +69,20 @@ impl Target {
             Self::Directory(d) => d.write(name),
             Self::S3(s) => s.write(name),
         }
-        .map_err(|e| self.failed(&e))
+        .map_err(|e| self.wrap_error(&e))
     }
 
     /// A small object's content.
     pub fn get(&self, name: &str, max_bytes: u64) -> Result<Vec<u8>, Error> {
         let mut bytes = Vec::new();
-        self.read(name)?.take(max_bytes).read_to_end(&mut bytes).map_err(|e| self.failed(&e))?;
+        self.read(name)?.take(max_bytes).read_to_end(&mut bytes).map_err(|e| self.wrap_error(&e))?;
         Ok(bytes)
     }
 
     /// Writes a small object.
     pub fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
         let mut object = self.write(name)?;
-        object.write_all(bytes).and_then(|()| object.finish()).map_err(|e| self.failed(&e))
+        object.write_all(bytes).and_then(|()| object.finish()).map_err(|e| self.wrap_error(&e))
     }
 
     /// Succeeds if the object does not exist.
@@ -91,13 +91,13 @@ impl Target {
             Self::Directory(d) => d.remove(name),
             Self::S3(s) => s.remove(name),
         }
-        .map_err(|e| self.failed(&e))
+        .map_err(|e| self.wrap_error(&e))
     }
 
     /// Removes the partial data of an object that will never be finished. For S3, see [`Self::abort_stale_uploads`].
-    pub fn abandon(&self, name: &str) {
+    pub fn remove_partial(&self, name: &str) {
         if let Self::Directory(d) = self {
-            d.abandon(name);
+            d.remove_partial(name);
         }
     }
 
@@ -119,7 +119,7 @@ impl Target {
     }
 
     /// Whether the target is on this host's root or database disk, and would be lost with it.
-    pub fn own_disk(&self) -> bool {
+    pub fn is_on_local_disk(&self) -> bool {
         match self {
             Self::Directory(d) => host_system::disk::is_on_root_or_database_disk(d.root()),
             Self::S3(_) => false,
@@ -127,25 +127,27 @@ impl Target {
     }
 
     /// Why a directory target is currently unusable.
-    pub fn absent(&self) -> Option<Note> {
+    pub fn unavailable_reason(&self) -> Option<Note> {
         match self {
-            Self::Directory(d) => d.absent(),
+            Self::Directory(d) => d.unavailable_reason(),
             Self::S3(_) => None,
         }
     }
 
     /// The directory of a directory target, if it exists and is usable.
-    pub fn place(&self) -> Option<PathBuf> {
+    pub fn existing_directory(&self) -> Option<PathBuf> {
         match self {
-            Self::Directory(d) => Some(d.root().to_owned()).filter(|root| root.is_dir() && d.absent().is_none()),
+            Self::Directory(d) => {
+                Some(d.root().to_owned()).filter(|root| root.is_dir() && d.unavailable_reason().is_none())
+            }
             Self::S3(_) => None,
         }
     }
 
     /// Converts an I/O error of the target into a note for the operator.
-    pub fn failed(&self, error: &std::io::Error) -> Error {
+    pub fn wrap_error(&self, error: &std::io::Error) -> Error {
         let note = Note::new("backup-target-failed").with("target", self.to_string());
-        Error::Noted(match self.absent() {
+        Error::Noted(match self.unavailable_reason() {
             Some(absent) => note.with_note("error", &absent),
             None if error.kind() == std::io::ErrorKind::StorageFull => {
                 Note::new("backup-place-full").with("directory", self.to_string())

@@ -9,7 +9,7 @@ use crate::mariadb::checksum::{Key, Table};
 use crate::mariadb::{Session, SessionError};
 
 /// A row count and a checksum.
-pub(super) type Sum = (u64, u128);
+pub(super) type RowChecksum = (u64, u128);
 
 /// A key range. The default is the whole table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,7 +23,7 @@ impl Range {
         table.range(self.after.as_ref(), self.through.as_ref())
     }
 
-    pub fn sum(&self, session: &mut Session, table: &Table) -> Result<Sum, SessionError> {
+    pub fn sum(&self, session: &mut Session, table: &Table) -> Result<RowChecksum, SessionError> {
         let query = table.checksum_query(self.after.as_ref(), self.through.as_ref());
         session.first(&query)?.ok_or_else(|| SessionError::unexpected("the checksum query returned no row"))
     }
@@ -32,8 +32,8 @@ impl Range {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Chunk {
     pub range: Range,
-    pub source: Sum,
-    pub target: Sum,
+    pub source: RowChecksum,
+    pub target: RowChecksum,
 }
 
 /// Finds one chunk at a time, so that the source still has its pages in memory when they are read.
@@ -77,7 +77,7 @@ impl Cursor {
     }
 }
 
-pub(super) fn total(sums: impl Iterator<Item = Sum>) -> Sum {
+pub(super) fn total(sums: impl Iterator<Item = RowChecksum>) -> RowChecksum {
     sums.fold((0, 0), |total, sum| (total.0 + sum.0, total.1 + sum.1))
 }
 

@@ -1,8 +1,8 @@
 //! Matches a source table with its staged copy: which columns are copied and compared, and how large a chunk is.
 
-use super::error::{CopyError, Fault};
+use super::error::{CopyError, TableError};
 use super::workers::Worker;
-use super::{Pair, Policy};
+use super::{Policy, TablePair};
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::ZonedTable;
@@ -38,7 +38,7 @@ pub(super) struct Definition {
 }
 
 impl Definition {
-    pub fn read(worker: &mut Worker<'_>, pair: &Pair) -> Result<Self, CopyError> {
+    pub fn read(worker: &mut Worker<'_>, pair: &TablePair) -> Result<Self, CopyError> {
         let id = &pair.id;
         let (source, kind, source_bytes) = describe(worker.source, &id.schema, &id.table).map_err(CopyError::source)?;
         let (target, _, target_bytes) = describe(&mut worker.target, &pair.staging_schema, &id.table)
@@ -47,7 +47,7 @@ impl Definition {
             .map_err(|fault| CopyError::Table(id.clone(), fault))?;
         let zoned = ZonedTable::read(&mut worker.target, &pair.staging_schema, &id.table);
         if let Some(zoned) = zoned.map_err(|error| CopyError::target(id, error))? {
-            definition.adapt_to_zone(zoned);
+            definition.adapt_to_time_zone(zoned);
         }
         if worker.shared.policy == Policy::Tolerant {
             definition.tolerated = definition.exclude(|column| column.origin == Origin::Stored);
@@ -55,14 +55,14 @@ impl Definition {
         Ok(definition)
     }
 
-    fn adapt_to_zone(&mut self, zoned: ZonedTable) {
+    fn adapt_to_time_zone(&mut self, zoned: ZonedTable) {
         // Rows are deleted in the server's zone, in which a TIMESTAMP literal can be ambiguous.
         if let Some(position) = self.target.key.iter().position(|column| column.data_type == "timestamp") {
             self.source.key.truncate(position);
             self.target.key.truncate(position);
         }
         // Comparisons run in UTC, so such a value would depend on whether the server reads it from an index.
-        self.exclude(|column| column.origin == Origin::Virtual && zoned.computes(&column.name));
+        self.exclude(|column| column.origin == Origin::Virtual && zoned.is_zone_dependent(&column.name));
         self.zoned = Some(zoned);
     }
 
@@ -77,9 +77,15 @@ impl Definition {
         excluded
     }
 
-    fn new(mut source: Table, mut target: Table, kind: Kind, row_bytes: u64, is_mysql: bool) -> Result<Self, Fault> {
+    fn new(
+        mut source: Table,
+        mut target: Table,
+        kind: Kind,
+        row_bytes: u64,
+        is_mysql: bool,
+    ) -> Result<Self, TableError> {
         if source.columns.iter().any(|column| column.origin == Origin::RowEnd && column.is_integer()) {
-            return Err(Fault::TransactionHistory);
+            return Err(TableError::TransactionHistory);
         }
         // Bytes are copied unchanged, so another character set would change their meaning. MySQL's JSON has none.
         let counterpart = |column: &Column| {
@@ -88,7 +94,7 @@ impl Definition {
                 .columns
                 .iter()
                 .find(|other| other.name == column.name && has_charset(other))
-                .ok_or(Fault::ColumnsDiffer)
+                .ok_or(TableError::ColumnsDiffer)
         };
         let (mut compared, mut copied) = (Vec::new(), Vec::new());
         for column in &source.columns {
@@ -98,7 +104,7 @@ impl Definition {
             copied.extend((!matches!(origin, Origin::Virtual | Origin::Stored)).then(|| column.clone()));
         }
         if compared.is_empty() {
-            return Err(Fault::ColumnsDiffer);
+            return Err(TableError::ColumnsDiffer);
         }
         if kind == Kind::Versioned {
             // History cannot be deleted by key.
@@ -145,7 +151,7 @@ mod tests {
         Column { name, data_type, charset, collation: None, is_nullable: true, origin }
     }
 
-    fn define(source: &[Column], target: &[Column], is_mysql: bool) -> Result<Definition, Fault> {
+    fn define(source: &[Column], target: &[Column], is_mysql: bool) -> Result<Definition, TableError> {
         let table = |columns: &[Column]| Table {
             name: "t".into(),
             filter: String::new(),
@@ -177,10 +183,10 @@ mod tests {
         let by_transaction = || vec![column("e", "bigint", None, Origin::RowEnd)];
         for (source, target, expected) in [
             (vec![column("a", "json", None, Origin::Written)], text("a", "utf8mb4"), None),
-            (text("a", "latin1"), text("a", "utf8mb4"), Some(Fault::ColumnsDiffer)),
-            (text("a", "latin1"), text("b", "latin1"), Some(Fault::ColumnsDiffer)),
-            (vec![], text("a", "latin1"), Some(Fault::ColumnsDiffer)),
-            (by_transaction(), by_transaction(), Some(Fault::TransactionHistory)),
+            (text("a", "latin1"), text("a", "utf8mb4"), Some(TableError::ColumnsDiffer)),
+            (text("a", "latin1"), text("b", "latin1"), Some(TableError::ColumnsDiffer)),
+            (vec![], text("a", "latin1"), Some(TableError::ColumnsDiffer)),
+            (by_transaction(), by_transaction(), Some(TableError::TransactionHistory)),
         ] {
             assert_eq!(define(&source, &target, false).err(), expected, "{source:?}");
         }

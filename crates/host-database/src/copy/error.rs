@@ -10,13 +10,13 @@ pub enum CopyError {
     /// A query on the source failed.
     Source(SessionError),
     /// The table cannot be copied, or its copy differs from the source.
-    Table(TableId, Fault),
+    Table(TableId, TableError),
     /// The target is unavailable, or the copy was cancelled.
     Other(Error),
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum TableError {
     Rejected(ServerError),
     ColumnsDiffer,
     /// The table's history refers to the source's transaction IDs.
@@ -27,7 +27,7 @@ pub enum Fault {
         warning: Option<String>,
     },
     /// The chunks cover `rows` rows, but the source or the target has a different row count.
-    Uncovered {
+    RowCountMismatch {
         rows: u64,
         source: u64,
         target: u64,
@@ -40,7 +40,7 @@ impl CopyError {
     /// Attributes the error to the table if the target rejected a statement.
     pub(super) fn target(table: &TableId, error: SessionError) -> Self {
         match error {
-            SessionError::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),
+            SessionError::Refused(why) => Self::Table(table.clone(), TableError::Rejected(why)),
             error => Self::Other(error.into()),
         }
     }

@@ -23,7 +23,7 @@ use std::time::Duration;
 use host_system::Error;
 use wire::database::import::TableId;
 
-pub use self::error::{CopyError, Fault};
+pub use self::error::{CopyError, TableError};
 use self::table::TableSync;
 use self::target::Target;
 use self::workers::{Shared, Worker, in_parallel};
@@ -51,7 +51,7 @@ pub enum Policy {
 }
 
 /// A source table and its staged copy.
-pub struct Pair {
+pub struct TablePair {
     pub id: TableId,
     pub staging_schema: String,
     pub data_bytes: u64,
@@ -74,7 +74,7 @@ pub struct Report {
 pub fn synchronize(
     sources: &mut [Session],
     target: &Target,
-    tables: &[Pair],
+    tables: &[TablePair],
     policy: Policy,
     monitor: &dyn Monitor,
 ) -> Result<Report, CopyError> {
@@ -90,10 +90,10 @@ pub fn synchronize(
 }
 
 fn configure(sources: &mut [Session], settings: &str) -> Result<(), CopyError> {
-    sources.iter_mut().try_for_each(|session| session.change(settings).map(drop).map_err(CopyError::source))
+    sources.iter_mut().try_for_each(|session| session.execute(settings).map(drop).map_err(CopyError::source))
 }
 
-fn run(workers: &mut [Worker<'_>], pairs: &[Pair]) -> Result<Report, CopyError> {
+fn run(workers: &mut [Worker<'_>], pairs: &[TablePair]) -> Result<Report, CopyError> {
     let mut tables = in_parallel(workers, pairs.iter(), TableSync::prepare)?;
     tables.sort_by_key(|table| Reverse(table.pair.data_bytes));
 

@@ -3,19 +3,19 @@
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use super::chunks::{self, Chunk, Cursor, Range, Sum};
+use super::chunks::{self, Chunk, Cursor, Range, RowChecksum};
 use super::definition::{Definition, Kind};
-use super::error::{CopyError, Fault};
+use super::error::{CopyError, TableError};
 use super::transfer::transfer;
 use super::workers::Worker;
-use super::{Pair, Report, lock};
+use super::{Report, TablePair, lock};
 use crate::mariadb::SessionError;
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::in_server_zone;
 
 pub(super) struct TableSync<'p> {
-    pub pair: &'p Pair,
+    pub pair: &'p TablePair,
     tables: Definition,
     /// An empty table is filled while it is scanned.
     was_empty: bool,
@@ -38,13 +38,13 @@ struct State {
 }
 
 impl State {
-    fn source_sum(&self) -> Sum {
+    fn source_sum(&self) -> RowChecksum {
         chunks::total(self.chunks.iter().map(|chunk| chunk.source))
     }
 }
 
 impl<'p> TableSync<'p> {
-    pub fn prepare(worker: &mut Worker<'_>, pair: &'p Pair) -> Result<Self, CopyError> {
+    pub fn prepare(worker: &mut Worker<'_>, pair: &'p TablePair) -> Result<Self, CopyError> {
         let tables = Definition::read(worker, pair)?;
         let row = worker.target.first::<u8>(&format!("SELECT 1 FROM {} LIMIT 1", tables.target.all_rows()));
         let was_empty = row.map_err(|error| CopyError::target(&pair.id, error))?.is_none();
@@ -89,7 +89,7 @@ impl<'p> TableSync<'p> {
         let mut change = |statement: &str| {
             // The server finds a row's index entries by computing its virtual columns.
             let statement = if self.tables.zoned.is_some() { in_server_zone(statement) } else { statement.to_owned() };
-            worker.shared.write(&mut worker.target, &self.pair.id, |target| target.change(&statement))
+            worker.shared.write(&mut worker.target, &self.pair.id, |target| target.execute(&statement))
         };
         let rows = |chunks: &[Chunk]| chunks::total(chunks.iter().map(|chunk| chunk.target)).0;
         let is_everything = rows(outdated) == rows(&lock(&self.state).chunks);
@@ -142,13 +142,13 @@ impl<'p> TableSync<'p> {
                 || whole.sum(worker.source, &self.tables.source).map_err(CopyError::source)? == expected)
         {
             let columns = self.different_columns(worker, &self.tables.source.columns)?;
-            return Err(self.fault(Fault::ValuesDiffer { columns, warning: state.warning.clone() }));
+            return Err(self.table_error(TableError::ValuesDiffer { columns, warning: state.warning.clone() }));
         }
         state.is_recomputed = !self.different_columns(worker, &self.tables.tolerated)?.is_empty();
         if let Some(zoned) = &self.tables.zoned {
-            let indexes = zoned.wrong_indexes(&mut worker.target).map_err(|it| self.error(it))?;
+            let indexes = zoned.wrong_indexes(&mut worker.target).map_err(|it| self.target_error(it))?;
             if !indexes.is_empty() {
-                return Err(self.fault(Fault::IndexesDiffer(indexes)));
+                return Err(self.table_error(TableError::IndexesDiffer(indexes)));
             }
         }
         if self.pair.is_stable && state.chunks.len() > 1 && !self.tables.has_integer_key() {
@@ -173,11 +173,15 @@ impl<'p> TableSync<'p> {
     fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), CopyError> {
         let count = |table: &Table| format!("SELECT COUNT(*) FROM {}", table.name);
         let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(CopyError::source)?;
-        let target = worker.target.first::<u64>(&count(&self.tables.target)).map_err(|it| self.error(it))?;
+        let target = worker.target.first::<u64>(&count(&self.tables.target)).map_err(|it| self.target_error(it))?;
         if source == Some(rows) && target == Some(rows) {
             return Ok(());
         }
-        Err(self.fault(Fault::Uncovered { rows, source: source.unwrap_or(0), target: target.unwrap_or(0) }))
+        Err(self.table_error(TableError::RowCountMismatch {
+            rows,
+            source: source.unwrap_or(0),
+            target: target.unwrap_or(0),
+        }))
     }
 
     /// Compares each of these columns separately.
@@ -190,15 +194,16 @@ impl<'p> TableSync<'p> {
             let only =
                 |table: &Table| Table { columns: period.clone().chain([column]).cloned().collect(), ..table.clone() };
             let source = whole.sum(worker.source, &only(&self.tables.source)).map_err(CopyError::source)?;
-            if whole.sum(&mut worker.target, &only(&self.tables.target)).map_err(|it| self.error(it))? != source {
+            if whole.sum(&mut worker.target, &only(&self.tables.target)).map_err(|it| self.target_error(it))? != source
+            {
                 different.push(column.name.clone());
             }
         }
         Ok(different)
     }
 
-    fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<Sum, CopyError> {
-        range.sum(&mut worker.target, &self.tables.target).map_err(|error| self.error(error))
+    fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<RowChecksum, CopyError> {
+        range.sum(&mut worker.target, &self.tables.target).map_err(|error| self.target_error(error))
     }
 
     fn advance(&self, worker: &Worker<'_>, rows: u64) {
@@ -208,11 +213,11 @@ impl<'p> TableSync<'p> {
         worker.shared.advance(0, bytes);
     }
 
-    fn fault(&self, fault: Fault) -> CopyError {
+    fn table_error(&self, fault: TableError) -> CopyError {
         CopyError::Table(self.pair.id.clone(), fault)
     }
 
-    fn error(&self, cause: SessionError) -> CopyError {
+    fn target_error(&self, cause: SessionError) -> CopyError {
         CopyError::target(&self.pair.id, cause)
     }
 }

@@ -11,7 +11,7 @@ use crate::galera::writer;
 use crate::mariadb::{SOCKET, Session, SessionError};
 
 /// The upper limit of `max_allowed_packet`.
-pub const PACKET: usize = 1 << 30;
+pub const MAX_PACKET_BYTES: usize = 1 << 30;
 pub const NOT_WRITER: &str = "import-job-not-writer";
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// For statements that read or index a whole table.
@@ -50,14 +50,14 @@ impl Target {
     }
 
     /// A [`Self::writer`] for long and large statements.
-    pub fn open(&self) -> Result<Session, Error> {
+    pub fn bulk_writer(&self) -> Result<Session, Error> {
         let _guard = PACKET_LIMIT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
         let mut admin = self.writer()?;
         // A session's limit is the global one at the time of its login.
-        let configured: usize = admin.first("SELECT @@GLOBAL.max_allowed_packet")?.unwrap_or(PACKET);
-        admin.change(&format!("SET GLOBAL max_allowed_packet = {PACKET}"))?;
+        let configured: usize = admin.first("SELECT @@GLOBAL.max_allowed_packet")?.unwrap_or(MAX_PACKET_BYTES);
+        admin.execute(&format!("SET GLOBAL max_allowed_packet = {MAX_PACKET_BYTES}"))?;
         let session = self.connect(BULK_TIMEOUT);
-        admin.change(&format!("SET GLOBAL max_allowed_packet = {configured}"))?;
+        admin.execute(&format!("SET GLOBAL max_allowed_packet = {configured}"))?;
         self.require_writable(session?)
     }
 
@@ -70,18 +70,18 @@ impl Target {
                 row => Ok(row?.is_some_and(|row| row.host == self.host)),
             };
         }
-        session.writable()
+        session.is_writable()
     }
 
     fn connect(&self, timeout: Duration) -> Result<Session, Error> {
-        let mut session = Session::open_with_packet(&self.socket, timeout, PACKET)?;
-        session.change(SETTINGS)?;
+        let mut session = Session::open_with_packet(&self.socket, timeout, MAX_PACKET_BYTES)?;
+        session.execute(SETTINGS)?;
         Ok(session)
     }
 
     /// A demotion sets `read_only` and then ends all sessions, so one check after the login is enough.
     fn require_writable(&self, mut session: Session) -> Result<Session, Error> {
-        if session.writable()? {
+        if session.is_writable()? {
             Ok(session)
         } else {
             Err(Error::Noted(Note::new(NOT_WRITER).with("host", &self.host)))

@@ -16,7 +16,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const MAX_LAG_MS: u64 = 5_000;
 /// A replica that is unreachable, or lags for another reason, must not stop the import.
 const MAX_WAIT: Duration = Duration::from_secs(60);
-const IGNORED_FOR: Duration = Duration::from_secs(60);
+const SKIP_REPLICA_DURATION: Duration = Duration::from_secs(60);
 
 /// The agent of each replica, and when to query it next. Empty unless the database uses replication.
 pub(super) struct Throttle(Mutex<Vec<(SocketAddr, Instant)>>);
@@ -38,7 +38,7 @@ impl Throttle {
                 match lag_ms(*agent) {
                     Some(lag) if lag <= MAX_LAG_MS || is_cancelled() => break CHECK_INTERVAL,
                     Some(_) if started.elapsed() < MAX_WAIT => sleep(POLL_INTERVAL),
-                    _ => break IGNORED_FOR,
+                    _ => break SKIP_REPLICA_DURATION,
                 }
             };
             *due = Instant::now() + pause;

@@ -18,7 +18,7 @@ use crate::mariadb::{Session, SessionError};
 const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
 const TEXT: &str = "SET NAMES utf8mb4";
 const INSERT_HISTORY: &str = "SET SESSION system_versioning_insert_history = 1";
-const END_OF_TIME: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
+const MAX_TIMESTAMP: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
 
 /// Returns the first warning. The target is not in strict mode, which would reject an ENUM's error value, so only the
 /// comparison shows whether a warning matters.
@@ -29,7 +29,7 @@ pub(super) fn transfer(
     range: &Range,
 ) -> Result<Option<String>, CopyError> {
     let Worker { source: reader, target, shared, .. } = worker;
-    let set = |target: &mut Session, settings: &str| target.change(settings).map_err(|it| CopyError::target(id, it));
+    let set = |target: &mut Session, settings: &str| target.execute(settings).map_err(|it| CopyError::target(id, it));
     if tables.kind == Kind::Versioned {
         set(target, INSERT_HISTORY)?;
     }
@@ -70,7 +70,7 @@ fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Res
     target.connection().exec_batch(statement, rows.iter().cloned().map(Params::Positional))?;
     let warning = first_warning(target)?;
     let Some(zoned) = &tables.zoned else { return Ok(warning) };
-    target.change(&zoned.flush_buffer(&names))?;
+    target.execute(&zoned.flush_buffer(&names))?;
     Ok(warning.or(first_warning(target)?))
 }
 
@@ -85,7 +85,7 @@ fn first_warning(target: &mut Session) -> Result<Option<String>, SessionError> {
 /// The statement's parameters are the results of [`Column::exact_value`].
 fn insert_statement(table: &str, names: &str, columns: &[Column]) -> String {
     let parameter = |column: &Column| match column.data_type.as_str() {
-        _ if column.origin == Origin::RowEnd => format!("IFNULL(?, {END_OF_TIME})"),
+        _ if column.origin == Origin::RowEnd => format!("IFNULL(?, {MAX_TIMESTAMP})"),
         "bit" | "enum" | "set" => "CAST(? AS UNSIGNED)".to_owned(),
         // These types would interpret a binary string as their packed form.
         "uuid" | "inet4" | "inet6" => "CONVERT(? USING ascii)".to_owned(),

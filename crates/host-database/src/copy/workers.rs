@@ -20,7 +20,7 @@ const SETTINGS: [&str; 2] = [
     // Gap locks would make neighbouring chunks wait for each other.
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
 ];
-const ATTEMPTS: u32 = 10;
+const MAX_ATTEMPTS: u32 = 10;
 const BACKOFF_STEP: Duration = Duration::from_millis(100);
 
 pub(super) struct Shared<'a> {
@@ -61,7 +61,7 @@ impl<'a> Shared<'a> {
         loop {
             self.checkpoint()?;
             match transaction(target) {
-                Err(error) if attempt < ATTEMPTS && error.is_lock_conflict() => {
+                Err(error) if attempt < MAX_ATTEMPTS && error.is_lock_conflict() => {
                     sleep(BACKOFF_STEP * attempt);
                     attempt += 1;
                 }
@@ -81,10 +81,10 @@ pub(super) struct Worker<'a> {
 
 impl<'a> Worker<'a> {
     pub fn new(source: &'a mut Session, target: &Target, shared: &'a Shared<'a>) -> Result<Self, CopyError> {
-        let mut target = target.open()?;
+        let mut target = target.bulk_writer()?;
         let checks = format!("SET SESSION check_constraint_checks = {}", shared.policy == Policy::Strict);
         for setting in SETTINGS.into_iter().chain([checks.as_str()]) {
-            target.change(setting).map_err(Error::from)?;
+            target.execute(setting).map_err(Error::from)?;
         }
         let version: Option<String> = source.first("SELECT VERSION()").map_err(CopyError::source)?;
         Ok(Self { source, is_mysql: version.is_some_and(|version| !version.contains("MariaDB")), target, shared })

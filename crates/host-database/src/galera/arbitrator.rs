@@ -28,7 +28,7 @@ pub fn probe_arbitrator(unit_name: &str, agents: &[SocketAddr]) -> ProbeResult {
         });
     }
     drop(sender);
-    let mut result = unit::active(unit_name);
+    let mut result = unit::probe_active(unit_name);
     if !result.ok {
         return result;
     }

@@ -21,8 +21,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Runs before each start of the server.
 pub(super) fn wait() -> Result<(), Error> {
     // A manual start resets the count.
-    let restarts =
-        command::succeed("systemctl", &["show", "--property=NRestarts", "--value", UNIT], command::DEFAULT_TIMEOUT)?;
+    let restarts = command::run_checked(
+        "systemctl",
+        &["show", "--property=NRestarts", "--value", UNIT],
+        command::DEFAULT_TIMEOUT,
+    )?;
     if restarts.stdout.trim() == "0" || !has_primary_peer() {
         return Ok(());
     }

@@ -32,14 +32,14 @@ impl Blocker {
         }
         // A desynced member does not delay the other members, as in a rolling schema upgrade.
         Status::read(session).ok().filter(|status| status.membership == Membership::Synced)?;
-        let note = blocker::statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
+        let note = blocker::oldest_statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
         Some(Self { note, blocks_cluster: true })
     }
 }
 
 /// Unless a write set is being sent, the oldest commit only waits, like all others.
 fn large_commit(session: &mut Session) -> Option<Note> {
-    let note = blocker::statement(session, blocker::RUNS_LONG).ok()??;
+    let note = blocker::oldest_statement(session, blocker::IS_LONG_RUNNING).ok()??;
     let before = Status::read(session).ok()?;
     std::thread::sleep(SAMPLE_INTERVAL);
     Status::read(session).ok()?.has_sent_fragments_since(&before).then_some(note)

@@ -14,21 +14,21 @@ use wire::{GaleraSeed, Note};
 
 use super::position_lock::PositionLock;
 use crate::mariadb;
-use crate::mariadb::{DATA, UNIT, foreign_schemas};
+use crate::mariadb::{DATA_DIR, UNIT, foreign_schemas};
 
 /// Whether this data directory has ever been part of a primary component. Galera creates its tables in the first one.
 pub fn has_formed() -> bool {
-    ["wsrep_cluster.ibd", "wsrep_cluster.frm"].iter().any(|f| Path::new(DATA).join("mysql").join(f).exists())
+    ["wsrep_cluster.ibd", "wsrep_cluster.frm"].iter().any(|f| Path::new(DATA_DIR).join("mysql").join(f).exists())
 }
 
 /// Sets `safe_to_bootstrap` on this stopped member.
-pub fn lead() -> Result<(), Error> {
-    PositionLock::of_host().wait();
+pub fn set_safe_to_bootstrap() -> Result<(), Error> {
+    PositionLock::local().wait();
     if is_running(&systemd::unit(UNIT).active) {
         // The member has started meanwhile, so it will not bootstrap, whether or not it has joined a cluster.
         return Ok(());
     }
-    let path = Path::new(DATA).join("grastate.dat");
+    let path = Path::new(DATA_DIR).join("grastate.dat");
     let text = match fs::read_to_string(&path) {
         Ok(text) => text,
         // Without the file, Galera does not require `safe_to_bootstrap`.
@@ -43,12 +43,12 @@ pub fn lead() -> Result<(), Error> {
 /// with different rows.
 pub fn reset_cluster_identity() -> Result<(), Error> {
     const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
-    PositionLock::of_host().wait();
+    PositionLock::local().wait();
     if is_running(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     let identity = fs::read_to_string(RANDOM_UUID).map_err(Error::file("cannot read", RANDOM_UUID))?;
-    let (data, state) = (Path::new(DATA), saved_state(identity.trim(), true));
+    let (data, state) = (Path::new(DATA_DIR), saved_state(identity.trim(), true));
     store::replace_with(&data.join("grastate.dat"), state.as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))?;
     for name in ["galera.cache", "gvwstate.dat"] {
         let _ = fs::remove_file(data.join(name));
@@ -104,7 +104,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
         return Err(Error::Damaged(format!("the Galera bootstrap state does not list {member}")));
     };
     crate::mariadb::initialize_if_empty()?;
-    let data = Path::new(DATA);
+    let data = Path::new(DATA_DIR);
     for name in ["galera.cache", "gvwstate.dat", "grastate.dat"] {
         let _ = fs::remove_file(data.join(name));
     }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::database::replication::{GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED};
 
-use crate::mariadb::DATA;
+use crate::mariadb::DATA_DIR;
 
 /// The result of a comparison for this member, in order of severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -114,7 +114,7 @@ impl Divergence {
 }
 
 fn path() -> PathBuf {
-    Path::new(DATA).join("quorate-galera-divergence")
+    Path::new(DATA_DIR).join("quorate-galera-divergence")
 }
 
 #[cfg(test)]

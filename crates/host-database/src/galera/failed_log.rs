@@ -14,7 +14,7 @@ use wire::Note;
 
 use super::writer;
 use crate::agent;
-use crate::mariadb::{DATA, Session, SessionError};
+use crate::mariadb::{DATA_DIR, Session, SessionError};
 
 const IS_SERVING: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
 
@@ -22,7 +22,7 @@ const IS_SERVING: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_que
 pub(super) const MARKER: &str = "quorate-log-failed";
 
 pub(super) fn marker() -> PathBuf {
-    Path::new(DATA).join(MARKER)
+    Path::new(DATA_DIR).join(MARKER)
 }
 
 /// Describes a member whose log has failed.
@@ -36,7 +36,7 @@ pub(super) fn has_binlog(session: &mut Session) -> Result<bool, SessionError> {
 
 /// `log_bin` stays on after the error. Root only.
 pub fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
-    Ok(has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty())
+    Ok(has_binlog(session)? && session.named_rows("SHOW MASTER STATUS")?.is_empty())
 }
 
 /// Detects a failed binary log and fences the member. Root only.
@@ -54,7 +54,7 @@ impl LogGuard {
             return Ok(());
         }
         // A lock on the table must not delay the fence.
-        session.change("SET SESSION lock_wait_timeout = 0, wsrep_sync_wait = 0")?;
+        session.execute("SET SESSION lock_wait_timeout = 0, wsrep_sync_wait = 0")?;
         let row = writer::read(session).ok().flatten();
         let standby_epoch = row.zip(agent::host_name()).filter(|(row, me)| row.host != *me).map(|(row, _)| row.epoch);
         let state = match has_failed(session)? {
@@ -64,7 +64,7 @@ impl LogGuard {
         };
         self.is_marker_due |= self.detector.observe(state, standby_epoch);
         if state == LogState::Failed {
-            let fenced = session.change("SET GLOBAL wsrep_reject_queries = ALL_KILL");
+            let fenced = session.execute("SET GLOBAL wsrep_reject_queries = ALL_KILL");
             // The marker matters more than the history. The caller retries the write, and reports any error.
             let _ = self.write_marker();
             record_repair(Some("galera"), Note::new("history-galera-log-failed"));
@@ -77,11 +77,11 @@ impl LogGuard {
     /// out of them.
     pub fn write_marker(&mut self) -> Result<(), Error> {
         if self.is_marker_due {
-            let linked = match fs::hard_link(Path::new(DATA).join("grastate.dat"), marker()) {
+            let linked = match fs::hard_link(Path::new(DATA_DIR).join("grastate.dat"), marker()) {
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
                 linked => linked,
             };
-            linked.and_then(|()| File::open(DATA)?.sync_all()).map_err(Error::file("cannot create", marker()))?;
+            linked.and_then(|()| File::open(DATA_DIR)?.sync_all()).map_err(Error::file("cannot create", marker()))?;
             self.is_marker_due = false;
         }
         Ok(())

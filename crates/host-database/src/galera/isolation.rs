@@ -14,7 +14,7 @@ const PATH: &str = "/run/quorate/galera-quarantine.json";
 /// An older report is from a stopped daemon, or one that waits for a hung server.
 const MAX_AGE: Duration = Duration::from_secs(3);
 /// A socket counts as failed after this many TCP retransmissions, which take about 1.5 s.
-const MAX_UNANSWERED: u32 = 3;
+const MAX_RETRANSMISSIONS: u32 = 3;
 
 /// The state that this member reports to the other members.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -51,7 +51,7 @@ impl QuarantineReport {
 /// Whether the server has no working connection to another member. Galera leaves failed sockets open.
 pub fn is_disconnected() -> bool {
     let mut sockets =
-        network::sockets(network::ESTABLISHED).into_iter().filter(|socket| socket.unanswered < MAX_UNANSWERED);
+        network::sockets(network::ESTABLISHED).into_iter().filter(|socket| socket.unanswered < MAX_RETRANSMISSIONS);
     !sockets.any(|socket| socket.local.port() == GROUP_PORT || socket.peer.port() == GROUP_PORT)
 }
 
@@ -64,5 +64,5 @@ pub fn is_applier_locked(session: &mut Session) -> Result<bool, SessionError> {
 
 /// The server keeps running, so it can be observed and keeps its buffer pool. A restart ends the isolation.
 pub fn set_isolated(session: &mut Session, isolated: bool) -> Result<(), SessionError> {
-    session.change(&format!("SET GLOBAL wsrep_provider_options = 'gmcast.isolate={}'", u8::from(isolated))).map(drop)
+    session.execute(&format!("SET GLOBAL wsrep_provider_options = 'gmcast.isolate={}'", u8::from(isolated))).map(drop)
 }

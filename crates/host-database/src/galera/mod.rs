@@ -25,17 +25,17 @@ pub mod writer;
 
 pub use arbitrator::probe_arbitrator;
 pub use blocker::Blocker;
-pub use bootstrap::{lead as mark_leader, reset_cluster_identity, seed};
+pub use bootstrap::{reset_cluster_identity, seed, set_safe_to_bootstrap as mark_leader};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use position::position as known_position;
-pub use probe::{member, unresponsive_result};
+pub use probe::{probe_member, unresponsive_result};
 pub use recovery::{
-    MemberActivity, current_activity, facts, force_stop, group, hold, is_held, join, lead, position,
-    publish_blocked_note, rejoin, starting, stop_without_peers, wait_for_restart, waits_for_peers,
+    MemberActivity, bootstrap_cluster, current_activity, facts, force_stop, hold, is_held, join, position, pre_start,
+    publish_blocked_note, rejoin, saved_identity, stop_without_peers, wait_for_restart, waits_for_peers,
 };
 pub use status::{Membership, Status};
-pub use suspect_data::{has_suspect_data, may_differ, note_switched_off, was_switched_off};
+pub use suspect_data::{has_suspect_data, may_differ, record_wsrep_off, was_wsrep_off};
 pub use verify::verify;
 pub use writability::{delay_cause, probe_writer_eligibility};

@@ -13,7 +13,7 @@ use super::Status;
 use super::bootstrap::has_formed;
 use super::position_lock::PositionLock;
 use super::saved_state::{SavedState, is_uuid, read_saved_state};
-use crate::mariadb::{DATA, Session, UNIT, foreign_servers};
+use crate::mariadb::{DATA_DIR, Session, UNIT, foreign_servers};
 
 /// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
 pub(super) const HELD_FILE: &str = "/run/quorate/galera-held.json";
@@ -38,9 +38,9 @@ pub fn position() -> GaleraPosition {
             ..GaleraPosition::default()
         };
     }
-    let unit_state = || unit::state(UNIT).unwrap_or_default();
+    let unit_state = || unit::active_state(UNIT).unwrap_or_default();
     let mut state = unit_state();
-    let data = Path::new(DATA);
+    let data = Path::new(DATA_DIR);
     let SavedState { mut uuid, mut seqno, given_up } = read_saved_state();
     let initialised = data.join("mysql").is_dir();
     // A crash while the position was being saved may have lost the cluster UUID too.
@@ -48,7 +48,7 @@ pub fn position() -> GaleraPosition {
     if needs_recovery && initialised && is_stopped(&state) {
         let held = || held_position(read_held(), uuid.as_deref());
         let recovered = held().or_else(|| {
-            PositionLock::of_host().while_stopped(|| is_stopped(&unit_state()), || held().or_else(run_recovery))
+            PositionLock::local().while_stopped(|| is_stopped(&unit_state()), || held().or_else(run_recovery))
         });
         // A start may have begun meanwhile.
         state = unit_state();

@@ -11,7 +11,7 @@ use std::time::Instant;
 pub(super) struct PositionLock(PathBuf);
 
 impl PositionLock {
-    pub fn of_host() -> Self {
+    pub fn local() -> Self {
         Self(Path::new(wire::RUNTIME_DIR).join("galera-position.lock"))
     }
 

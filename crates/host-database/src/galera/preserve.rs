@@ -10,7 +10,7 @@ use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use components::{GALERA_EVICTED as EVICTED, GALERA_PENDING as PENDING, GALERA_PRESERVED};
+use components::{GALERA_EVICTED as EVICTED_MARKER, GALERA_PENDING as PENDING_DATA_DIR, GALERA_PRESERVED};
 use host_system::history::record_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
@@ -20,7 +20,7 @@ use super::suspect_data::{may_differ, may_have_only_copy};
 use super::transfer::{self, SST_DIRECTORY};
 use super::{Status, failed_log, writer};
 use crate::agent;
-use crate::mariadb::{DATA, Session};
+use crate::mariadb::{DATA_DIR, Session};
 
 pub(super) const ONLY_COPY: &str = "galera-only-copy";
 /// Marks data that has belonged to a second primary component.
@@ -35,13 +35,13 @@ const REUSED_FILES: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat",
 const RESERVE_PERCENT: u64 = 10;
 
 /// Records a lost inconsistency vote. The writer has acknowledged the transaction that the others could not apply.
-pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
-    let marker = Path::new(DATA).join(EVICTED);
+pub fn record_eviction(session: &mut Session) -> Result<(), Error> {
+    let marker = Path::new(DATA_DIR).join(EVICTED_MARKER);
     if marker.exists() || !Status::read(session)?.is_inconsistent() {
         return Ok(());
     }
     let row = Session::open(Duration::from_secs(1)).and_then(|mut session| {
-        session.change("SET SESSION wsrep_dirty_reads = ON, wsrep_sync_wait = 0")?;
+        session.execute("SET SESSION wsrep_dirty_reads = ON, wsrep_sync_wait = 0")?;
         writer::read(&mut session)
     });
     let was_writer = row.ok().flatten().is_none_or(|row| Some(row.host) == agent::host_name());
@@ -54,37 +54,37 @@ pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
 /// Makes the next start request an SST. The fork has the cluster's UUID, so Galera would otherwise apply an incremental
 /// transfer on top of it.
 pub fn mark_forked() -> Result<(), Error> {
-    json_file::publish(Path::new(DATA).join(FORKED_MARKER), &true)
+    json_file::publish(Path::new(DATA_DIR).join(FORKED_MARKER), &true)
 }
 
 /// Why the member must not be restarted automatically.
 pub fn restart_refusal() -> Option<Note> {
-    let data = Path::new(DATA);
-    let was_writer = json_file::read(data.join(EVICTED)) == Some(true);
-    (was_writer && !has_room(data)).then(|| Note::new(ONLY_COPY).with("path", DATA))
+    let data = Path::new(DATA_DIR);
+    let was_writer = json_file::read(data.join(EVICTED_MARKER)) == Some(true);
+    (was_writer && !has_space_for_sst(data)).then(|| Note::new(ONLY_COPY).with("path", DATA_DIR))
 }
 
 /// Explains a full disk while an SST is incomplete and the preserved data occupies the space that it needs. Needs no privileges.
-pub(super) fn transfer_obstacle() -> Option<Note> {
-    let data = Path::new(DATA);
-    let kept = data.join(GALERA_PRESERVED).join(PENDING);
+pub(super) fn sst_disk_full_note() -> Option<Note> {
+    let data = Path::new(DATA_DIR);
+    let kept = data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR);
     (kept.exists() && data.join(SST_DIRECTORY).exists() && disk::is_full(data))
         .then(|| Note::new("galera-transfer-no-room").with("path", kept.display()))
 }
 
 /// Runs before each start of the server.
 pub(super) fn before_start() -> Result<(), Error> {
-    let data = Path::new(DATA);
+    let data = Path::new(DATA_DIR);
     if data.join(FORKED_MARKER).exists() {
         // Clients may have written to it, as to an evicted writer.
-        json_file::publish(data.join(EVICTED), &true)?;
+        json_file::publish(data.join(EVICTED_MARKER), &true)?;
         ["grastate.dat", "gvwstate.dat", FORKED_MARKER]
             .iter()
             .try_for_each(|name| store::remove_if_present(&data.join(name)))?;
     }
     transfer::remove_stubs(data).map_err(Error::file("cannot clean up after a failed state transfer in", data))?;
     // The links from before an interrupted SST are the only complete copy.
-    if data.join(SST_DIRECTORY).exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
+    if data.join(SST_DIRECTORY).exists() && data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR).exists() {
         return Ok(());
     }
     finalize_links(data).map_err(Error::file("cannot preserve the data in", data))?;
@@ -92,13 +92,13 @@ pub(super) fn before_start() -> Result<(), Error> {
     let has_position = read_saved_state().uuid.is_some();
     // Without enough space, a failed SST is better than the loss of acknowledged writes.
     let is_needed = has_position && may_have_only_copy();
-    if is_needed || ((data.join(EVICTED).exists() || may_differ()) && has_room(data)) {
+    if is_needed || ((data.join(EVICTED_MARKER).exists() || may_differ()) && has_space_for_sst(data)) {
         // The unit takes the directory as proof of a complete copy.
-        let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING)));
+        let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR)));
         link_data(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }
     match tablespace_id(data) {
-        Some(id) if (has_position || data.join(EVICTED).exists()) && !Path::new(STARTED_FILE).exists() => {
+        Some(id) if (has_position || data.join(EVICTED_MARKER).exists()) && !Path::new(STARTED_FILE).exists() => {
             json_file::publish(STARTED_FILE, &id)
         }
         _ => Ok(()),
@@ -107,9 +107,11 @@ pub(super) fn before_start() -> Result<(), Error> {
 
 /// Finalizes the links, and records an SST, once the server is in the primary component.
 pub fn after_start(session: &mut Session) -> Result<(), Error> {
-    let data = Path::new(DATA);
+    let data = Path::new(DATA_DIR);
     let started: Option<FileId> = json_file::read(STARTED_FILE);
-    let is_due = started.is_some() || data.join(GALERA_PRESERVED).join(PENDING).exists() || data.join(EVICTED).exists();
+    let is_due = started.is_some()
+        || data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR).exists()
+        || data.join(EVICTED_MARKER).exists();
     if !is_due || !Status::read(session)?.primary {
         return Ok(());
     }
@@ -123,13 +125,14 @@ pub fn after_start(session: &mut Session) -> Result<(), Error> {
         record_repair(Some("galera"), Note::new("history-galera-copied"));
     }
     store::remove_if_present(Path::new(STARTED_FILE))?;
-    store::remove_if_present(&data.join(EVICTED))
+    store::remove_if_present(&data.join(EVICTED_MARKER))
 }
 
 /// The warning about a failed binary log outlasts an automatic SST, until an operator deletes the replaced data.
-pub(super) fn unexamined_copy() -> Option<Note> {
-    let copies = fs::read_dir(Path::new(DATA).join(GALERA_PRESERVED)).ok()?.flatten().map(|entry| entry.path());
-    let path = copies.filter(|path| !path.ends_with(PENDING) && path.join(failed_log::MARKER).exists()).min()?;
+pub(super) fn preserved_copy_note() -> Option<Note> {
+    let copies = fs::read_dir(Path::new(DATA_DIR).join(GALERA_PRESERVED)).ok()?.flatten().map(|entry| entry.path());
+    let path =
+        copies.filter(|path| !path.ends_with(PENDING_DATA_DIR) && path.join(failed_log::MARKER).exists()).min()?;
     Some(Note::new("galera-only-copy-kept").with("path", path.display()))
 }
 
@@ -140,7 +143,7 @@ fn tablespace_id(data: &Path) -> Option<FileId> {
     fs::metadata(data.join(TABLESPACE)).ok().map(|metadata| (metadata.ino(), metadata.created().ok()))
 }
 
-fn has_room(data: &Path) -> bool {
+fn has_space_for_sst(data: &Path) -> bool {
     let Some((disk, entries)) = disk::usage_of_mount(data).zip(entries(data).ok()) else { return false };
     let size: u64 = entries.iter().map(|(_, metadata)| metadata.len()).sum();
     disk.free > size + disk.size / 100 * RESERVE_PERCENT
@@ -169,7 +172,7 @@ fn link_data(data: &Path) -> io::Result<()> {
         lchown(path, Some(owner_source.uid()), Some(owner_source.gid()))
     };
     let (root, owner) = (data.join(GALERA_PRESERVED), fs::metadata(data)?);
-    let pending = root.join(PENDING);
+    let pending = root.join(PENDING_DATA_DIR);
     create(&root, &owner)?;
     create(&pending, &owner)?;
     entries(data)?.iter().try_for_each(|(path, metadata)| match metadata.is_dir() {
@@ -181,7 +184,7 @@ fn link_data(data: &Path) -> io::Result<()> {
 /// Returns the permanent path of the pending links if the data was replaced, and deletes them otherwise.
 fn finalize_links(data: &Path) -> io::Result<Option<PathBuf>> {
     let root = data.join(GALERA_PRESERVED);
-    let pending = root.join(PENDING);
+    let pending = root.join(PENDING_DATA_DIR);
     if !pending.exists() {
         return Ok(None);
     }

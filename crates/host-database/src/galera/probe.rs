@@ -7,28 +7,28 @@ use wire::{BLOCKS_CLUSTER, Note, reading};
 use super::backoff::starting_note;
 use super::preserve::{self, ONLY_COPY};
 use super::{Blocker, Membership, QuarantineReport, Status, recovery, transfer, writability, writer};
-use crate::mariadb::{DATA, Session, SessionError, UNIT, start_failure_note};
+use crate::mariadb::{DATA_DIR, Session, SessionError, UNIT, start_failure_note};
 
 impl Status {
     /// The probe result. `members` is the expected cluster size.
     pub fn probe_result(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
         let mut seen = if self.is_inconsistent() {
-            ProbeResult::bad(
+            ProbeResult::failed(
                 recovery::blocked_note()
                     .filter(|note| note.code == ONLY_COPY)
                     .unwrap_or_else(|| Note::new("galera-inconsistent")),
             )
         } else if let Some(note) = QuarantineReport::current().and_then(|report| report.note) {
-            ProbeResult::bad(note)
+            ProbeResult::failed(note)
         } else if !self.primary && !self.is_catching_up() {
-            ProbeResult::bad(recovery::blocked_note().unwrap_or_else(|| Note::new("galera-not-primary")))
+            ProbeResult::failed(recovery::blocked_note().unwrap_or_else(|| Note::new("galera-not-primary")))
         } else if self.membership == Membership::Other && !comment.is_empty() {
-            ProbeResult::bad(Note::new("galera-joining").with("state", comment))
+            ProbeResult::failed(Note::new("galera-joining").with("state", comment))
         } else if !self.ready || self.membership == Membership::Other {
-            ProbeResult::bad(Note::new("galera-not-ready"))
+            ProbeResult::failed(Note::new("galera-not-ready"))
         } else if self.full {
-            ProbeResult::bad(Note::new("galera-disk-full").with("path", DATA))
+            ProbeResult::failed(Note::new("galera-disk-full").with("path", DATA_DIR))
         } else {
             // This member is healthy. A missing member fails its own probe.
             let note = if self.size < members {
@@ -41,7 +41,7 @@ impl Status {
             } else {
                 None
             };
-            ProbeResult { note, ..ProbeResult::good() }
+            ProbeResult { note, ..ProbeResult::passed() }
         };
         for (reading, name) in [
             ("clusterSize", "wsrep_cluster_size"),
@@ -65,18 +65,18 @@ impl Status {
 
 /// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
 pub fn unresponsive_result(error: &SessionError, is_starting: bool) -> ProbeResult {
-    ProbeResult::bad(
+    ProbeResult::failed(
         recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { error.note() }),
     )
 }
 
-pub fn member(members: usize) -> ProbeResult {
+pub fn probe_member(members: usize) -> ProbeResult {
     let mut session = match Session::open(PROBE_TIMEOUT) {
         Ok(session) => session,
         Err(error) => {
-            let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
-            let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::bad);
-            let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
+            let is_starting = || unit::active_state(UNIT).is_ok_and(|state| state == "activating");
+            let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::failed);
+            let transfer = preserve::sst_disk_full_note().map(ProbeResult::failed).or_else(transfer::receiving_sst);
             return transfer.or_else(explained).unwrap_or_else(|| unresponsive_result(&error, is_starting()));
         }
     };
@@ -89,17 +89,17 @@ pub fn member(members: usize) -> ProbeResult {
                 seen.note = None;
             }
             if let Some(note) = writability::flow_control_stall(&status, &mut session) {
-                seen = ProbeResult { note: Some(note), ..seen.reading(BLOCKS_CLUSTER, "yes") };
+                seen = ProbeResult { note: Some(note), ..seen.with_reading(BLOCKS_CLUSTER, "yes") };
             } else if let Some(blocker) = seen.ok.then(|| Blocker::find(&mut session)).flatten() {
                 seen.note = Some(blocker.note);
-                seen = if blocker.blocks_cluster { seen.reading(BLOCKS_CLUSTER, "yes") } else { seen };
+                seen = if blocker.blocks_cluster { seen.with_reading(BLOCKS_CLUSTER, "yes") } else { seen };
             }
             // The writer row only adds readings: the member is healthy even before the table exists.
             if let Ok(Some(row)) = writer::read(&mut session) {
                 seen = seen
-                    .reading("writer", row.host)
-                    .reading("writerEpoch", row.epoch)
-                    .reading(reading::WRITER_HEARTBEAT, row.beat);
+                    .with_reading("writer", row.host)
+                    .with_reading("writerEpoch", row.epoch)
+                    .with_reading(reading::WRITER_HEARTBEAT, row.beat);
             }
             seen
         }

@@ -19,7 +19,7 @@ use super::position_lock::PositionLock;
 use super::saved_state::{SavedState, is_uuid, read_saved_state};
 use super::{GROUP_PORT, Status, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
-use crate::mariadb::{DATA, Session, SessionError, UNIT, foreign_schemas, log_files};
+use crate::mariadb::{DATA_DIR, Session, SessionError, UNIT, foreign_schemas, log_files};
 
 /// The note that explains why recovery is blocked. The member's probe reports it.
 const NOTE_FILE: &str = "/run/quorate/galera-recovery.json";
@@ -39,19 +39,19 @@ const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MemberActivity {
     /// Its server responds.
-    Runs {
+    Running {
         primary: bool,
         uuid: Option<String>,
         /// Its progress, while it applies the writes that it has missed.
         catching_up: Option<CatchUp>,
     },
     /// It listens on the group port, and waits for its peers.
-    Waits,
+    WaitingForPeers,
     /// Its unit is starting or stopping, or its server is unresponsive.
     Busy,
     /// Its unit is stopping, but its server still listens on the group port. The value is the time of its last write to
     /// the redo log.
-    Leaves(SystemTime),
+    Leaving(SystemTime),
     Failed,
     /// Stopped by [`hold`], at this position.
     Held(GaleraPosition),
@@ -73,10 +73,12 @@ pub fn current_activity() -> MemberActivity {
             (None, _) if is_held(UNIT) => MemberActivity::Failed,
             (None, _) => MemberActivity::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
         },
-        "activating" if value("SubState") == "start" && network::listens(GROUP_PORT) => MemberActivity::Waits,
-        "deactivating" if network::listens(GROUP_PORT) => {
-            let written = fs::metadata(Path::new(DATA).join("ib_logfile0")).and_then(|log| log.modified());
-            MemberActivity::Leaves(written.unwrap_or(SystemTime::UNIX_EPOCH))
+        "activating" if value("SubState") == "start" && network::is_listening(GROUP_PORT) => {
+            MemberActivity::WaitingForPeers
+        }
+        "deactivating" if network::is_listening(GROUP_PORT) => {
+            let written = fs::metadata(Path::new(DATA_DIR).join("ib_logfile0")).and_then(|log| log.modified());
+            MemberActivity::Leaving(written.unwrap_or(SystemTime::UNIX_EPOCH))
         }
         _ => MemberActivity::Busy,
     }
@@ -92,7 +94,7 @@ fn query_running_state() -> Result<MemberActivity, SessionError> {
     } else {
         None
     };
-    Ok(MemberActivity::Runs { primary: status.primary, uuid, catching_up })
+    Ok(MemberActivity::Running { primary: status.primary, uuid, catching_up })
 }
 
 /// The member's position. For a stopped member, this may need a recovery run (`mariadbd --wsrep-recover`).
@@ -111,14 +113,14 @@ pub fn facts() -> GaleraPosition {
         position.writer = row.ok().flatten().map(|row| row.host).filter(|host| !host.is_empty());
     }
     // Until it opens the group port, the server is in crash recovery, which may take long and must not be interrupted.
-    if position.unit_active && !position.running && network::listens(GROUP_PORT) {
+    if position.unit_active && !position.running && network::is_listening(GROUP_PORT) {
         position.waiting_ms = systemd::starting_for(UNIT).as_millis().try_into().unwrap_or(u64::MAX);
     }
     position
 }
 
 /// The cluster identity in the saved state, if any, for a member that is not stopped. It has no sequence number.
-pub fn group() -> GaleraPosition {
+pub fn saved_identity() -> GaleraPosition {
     let SavedState { uuid, given_up, .. } = read_saved_state();
     GaleraPosition { uuid, given_up, formed: bootstrap::has_formed(), ..GaleraPosition::default() }
 }
@@ -128,7 +130,7 @@ pub fn hold() -> Result<GaleraPosition, Error> {
     // Written first, so that a process that waits for the current start can tell why it ends.
     write_flag(Path::new(HELD_FILE), "")?;
     unit::kill(UNIT)?;
-    let view = Path::new(DATA).join(VIEW);
+    let view = Path::new(DATA_DIR).join(VIEW);
     match fs::remove_file(&view) {
         Err(e) if e.kind() != std::io::ErrorKind::NotFound => return Err(Error::file("cannot remove", &view)(e)),
         _ => {}
@@ -139,8 +141,8 @@ pub fn hold() -> Result<GaleraPosition, Error> {
 }
 
 /// Bootstraps the cluster from this member. The unit reads `flag` for that one start.
-pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
-    bootstrap::lead()?;
+pub fn bootstrap_cluster(flag: &Path, content: &str) -> Result<(), Error> {
+    bootstrap::set_safe_to_bootstrap()?;
     write_flag(flag, content)?;
     join()
 }
@@ -148,16 +150,17 @@ pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
 /// Starts the member.
 pub fn join() -> Result<(), Error> {
     // Some packages' units open the data before they call `pre_start`.
-    PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
+    PositionLock::local().wait_with_flag(Path::new(components::GALERA_FLAG));
     let _ = command::run("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT);
-    command::succeed("systemctl", &["start", "--no-block", UNIT], command::DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("systemctl", &["start", "--no-block", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Runs in the member's unit before each start, whether manual or automatic.
-pub fn starting() -> Result<(), Error> {
+pub fn pre_start() -> Result<(), Error> {
     chroot::leave();
-    PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
-    let index = log_files::repair_index(Path::new(DATA)).map_err(Error::file("cannot repair the log index in", DATA));
+    PositionLock::local().wait_with_flag(Path::new(components::GALERA_FLAG));
+    let index =
+        log_files::repair_index(Path::new(DATA_DIR)).map_err(Error::file("cannot repair the log index in", DATA_DIR));
     backoff::wait().and(index).and(preserve::before_start()).and(donors::choose_donors())
 }
 
@@ -169,10 +172,10 @@ pub fn rejoin() -> Result<(), Error> {
 
 /// Kills a server that does not stop. The queued stop or restart of its unit then continues.
 pub fn force_stop() -> Result<(), Error> {
-    command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::DEFAULT_TIMEOUT)?;
+    command::run_checked("systemctl", &["kill", "--signal=KILL", UNIT], command::DEFAULT_TIMEOUT)?;
     Retry::new(command::DEFAULT_TIMEOUT, POLL_INTERVAL).until_true(|| systemd::unit(UNIT).active != "deactivating");
     // The recovery would start a failed unit again.
-    command::succeed("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Whether a unit is the member's and is held for a recovery.
@@ -183,19 +186,21 @@ pub fn is_held(name: &str) -> bool {
 /// Whether a unit is the member's and waits for its peers. Its server then ignores a request to stop, and systemd would
 /// wait two minutes before it kills it.
 pub fn waits_for_peers(name: &str) -> bool {
-    name == UNIT && current_activity() == MemberActivity::Waits
+    name == UNIT && current_activity() == MemberActivity::WaitingForPeers
 }
 
 /// Stops a member whose peers may be stopping too, and returns whether the server is a member. A joiner would wait for its
 /// donor, and a donor for its joiner. Killing either is safe, because every commit is on disk.
 pub fn stop_without_peers() -> Result<bool, Error> {
-    if !network::listens(GROUP_PORT) && !Path::new(DATA).join("galera.cache").exists() {
+    if !network::is_listening(GROUP_PORT) && !Path::new(DATA_DIR).join("galera.cache").exists() {
         return Ok(false);
     }
-    let joining =
-        matches!(current_activity(), MemberActivity::Waits | MemberActivity::Runs { catching_up: Some(_), .. });
+    let joining = matches!(
+        current_activity(),
+        MemberActivity::WaitingForPeers | MemberActivity::Running { catching_up: Some(_), .. }
+    );
     // The stop job is queued first, or systemd would restart the killed server.
-    command::succeed("systemctl", &["stop", "--no-block", UNIT], command::DEFAULT_TIMEOUT)?;
+    command::run_checked("systemctl", &["stop", "--no-block", UNIT], command::DEFAULT_TIMEOUT)?;
     if joining {
         processes::kill(UNIT)
     } else {

@@ -7,24 +7,24 @@ use host_system::{Error, json_file, store};
 use wire::Note;
 
 use super::{failed_log, preserve};
-use crate::mariadb::guarded::{self, Guarded};
+use crate::mariadb::guarded::{self, GuardedVariable};
 use crate::mariadb::{Session, SessionError};
 
-const HAZARD: &str = "/run/quorate/galera-hazard.json";
-const SPLIT: &str = "/run/quorate/galera-split";
-const VARIABLES: &[Guarded<'_>] = &[
+const HAZARD_FILE: &str = "/run/quorate/galera-hazard.json";
+const SPLIT_BRAIN_FILE: &str = "/run/quorate/galera-split";
+const VARIABLES: &[GuardedVariable<'_>] = &[
     // With other values, members apply a write differently or not at all.
-    Guarded { name: "binlog_format", value: "ROW" },
-    Guarded { name: "default_storage_engine", value: "InnoDB" },
-    Guarded { name: "wsrep_certify_nonpk", value: "1" },
-    Guarded { name: "wsrep_forced_binlog_format", value: "NONE" },
-    Guarded { name: "wsrep_osu_method", value: "TOI" },
-    Guarded { name: "wsrep_slave_fk_checks", value: "1" },
+    GuardedVariable { name: "binlog_format", value: "ROW" },
+    GuardedVariable { name: "default_storage_engine", value: "InnoDB" },
+    GuardedVariable { name: "wsrep_certify_nonpk", value: "1" },
+    GuardedVariable { name: "wsrep_forced_binlog_format", value: "NONE" },
+    GuardedVariable { name: "wsrep_osu_method", value: "TOI" },
+    GuardedVariable { name: "wsrep_slave_fk_checks", value: "1" },
     // A member without quorum would serve stale rows.
-    Guarded { name: "wsrep_dirty_reads", value: "0" },
+    GuardedVariable { name: "wsrep_dirty_reads", value: "0" },
 ];
 /// With a binary log, its flush makes a commit durable.
-const BINLOG: &[Guarded<'_>] = &[Guarded { name: "sync_binlog", value: "1" }];
+const BINLOG: &[GuardedVariable<'_>] = &[GuardedVariable { name: "sync_binlog", value: "1" }];
 /// With other values, a minority could accept writes.
 const PROVIDER_OPTIONS: [(&str, &str); 3] =
     [("pc.ignore_quorum", "false"), ("pc.ignore_sb", "false"), ("pc.weight", "1")];
@@ -37,7 +37,7 @@ pub fn restore_settings(session: &mut Session) -> Result<(), SessionError> {
     let binlog = if failed_log::has_binlog(session)? { BINLOG } else { &[] };
     guarded::restore(session, "galera", &[guarded::COMMON, VARIABLES, binlog].concat())?;
     for (name, found, value) in changed_options(&options) {
-        session.change(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
+        session.execute(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
         guarded::record("galera", name, found, value);
     }
     Ok(())
@@ -64,30 +64,34 @@ pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
         let names: Vec<String> = session.column(&unreplicated.statement())?;
         unreplicated.report(names.iter().map(|name| net::sanitize_line(name)).collect())
     };
-    json_file::publish(HAZARD, &note).map(|()| has_log_failed)
+    json_file::publish(HAZARD_FILE, &note).map(|()| has_log_failed)
 }
 
 /// Galera obeys the filters of ordinary replication, both when it sends a write and when it applies one.
 fn find_filter(session: &mut Session) -> Result<Option<String>, SessionError> {
     let mut values: Vec<(String, String)> = session.rows("SHOW GLOBAL VARIABLES LIKE 'replicate%'")?;
-    values.extend(session.named("SHOW MASTER STATUS")?.into_iter().flatten());
+    values.extend(session.named_rows("SHOW MASTER STATUS")?.into_iter().flatten());
     let is_filter = |name: &str| name.contains("_do_") || name.contains("_ignore_");
     let filter = values.into_iter().find(|(name, value)| is_filter(name) && !value.is_empty());
     Ok(filter.map(|(name, value)| format!("{name}={value}")))
 }
 
 /// Publishes whether this member is in one of two primary components.
-pub fn publish_split(is_split: bool) -> Result<(), Error> {
-    if is_split { json_file::publish(SPLIT, &true) } else { store::remove_if_present(Path::new(SPLIT)) }
+pub fn publish_split_brain(is_split: bool) -> Result<(), Error> {
+    if is_split {
+        json_file::publish(SPLIT_BRAIN_FILE, &true)
+    } else {
+        store::remove_if_present(Path::new(SPLIT_BRAIN_FILE))
+    }
 }
 
 /// The last results of [`publish_split_brain`] and [`publish_hazard`], or replaced data that an operator must examine.
 pub fn hazard() -> Option<Note> {
-    Path::new(SPLIT)
+    Path::new(SPLIT_BRAIN_FILE)
         .exists()
         .then(|| Note::new("galera-split"))
-        .or_else(|| json_file::read(HAZARD))
-        .or_else(preserve::unexamined_copy)
+        .or_else(|| json_file::read(HAZARD_FILE))
+        .or_else(preserve::preserved_copy_note)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::mariadb::DATA;
+use crate::mariadb::DATA_DIR;
 
 /// The UUID that Galera saves for a member that has never joined, or whose data it no longer trusts.
 pub(super) const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
@@ -19,7 +19,7 @@ pub(crate) struct SavedState {
 }
 
 pub(crate) fn read_saved_state() -> SavedState {
-    parse_saved_state(&fs::read_to_string(Path::new(DATA).join("grastate.dat")).unwrap_or_default())
+    parse_saved_state(&fs::read_to_string(Path::new(DATA_DIR).join("grastate.dat")).unwrap_or_default())
 }
 
 pub(crate) fn is_uuid(text: &str) -> bool {

@@ -7,7 +7,7 @@ use failover::galera::quarantine::MemberStatus;
 use host_system::disk;
 
 use super::QuarantineReport;
-use crate::mariadb::{DATA, Session, SessionError};
+use crate::mariadb::{DATA_DIR, Session, SessionError};
 
 /// An idle member also sends single messages, for example to report its position.
 const MIN_FRAGMENTS: u64 = 3;
@@ -43,7 +43,7 @@ pub struct Status {
 impl Status {
     pub fn read(session: &mut Session) -> Result<Self, SessionError> {
         let values = session.status("wsrep\\_%")?;
-        Ok(Self { full: disk::is_full(Path::new(DATA)), ..Self::new(values) })
+        Ok(Self { full: disk::is_full(Path::new(DATA_DIR)), ..Self::new(values) })
     }
 
     pub(super) fn new(values: BTreeMap<String, String>) -> Self {
@@ -79,7 +79,7 @@ impl Status {
         messages >= MIN_FRAGMENTS && self.number("wsrep_replicated") == earlier.number("wsrep_replicated")
     }
 
-    pub fn standing(&self) -> MemberStatus {
+    pub fn member_status(&self) -> MemberStatus {
         if self.primary && self.membership == Membership::Synced {
             MemberStatus::Synced { votes: self.size, arbitrators: self.arbitrators() }
         } else if self.primary || self.is_catching_up() {

@@ -5,20 +5,20 @@ use std::path::{Path, PathBuf};
 use host_system::{Error, store};
 
 use super::{Divergence, failed_log};
-use crate::mariadb::{DATA, Session};
+use crate::mariadb::{DATA_DIR, Session};
 
 /// Marks a server that has run with `wsrep_on` off. It is in the data directory, so a full state transfer deletes it.
-pub(super) fn switched_off_marker() -> PathBuf {
-    Path::new(DATA).join("quorate-wsrep-off")
+pub(super) fn wsrep_off_marker() -> PathBuf {
+    Path::new(DATA_DIR).join("quorate-wsrep-off")
 }
 
 /// Whether this member may have rows that no other one has.
-pub fn was_switched_off() -> bool {
-    switched_off_marker().exists()
+pub fn was_wsrep_off() -> bool {
+    wsrep_off_marker().exists()
 }
 
 fn has_bypassed_cluster() -> bool {
-    was_switched_off() || failed_log::marker().exists()
+    was_wsrep_off() || failed_log::marker().exists()
 }
 
 /// Whether this member may have the only copy of acknowledged writes.
@@ -38,11 +38,11 @@ pub fn may_differ() -> bool {
 
 /// Creates the marker if `wsrep_on` is off. Once it is on again, the member reports itself as synced, whatever was
 /// written to it meanwhile. Root only.
-pub fn note_switched_off(session: &mut Session) -> Result<(), Error> {
+pub fn record_wsrep_off(session: &mut Session) -> Result<(), Error> {
     // A server that has never been a member has no provider.
     let off = session.first::<bool>("SELECT NOT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_provider <> 'none'");
-    if matches!(off, Ok(Some(true))) && !was_switched_off() {
-        store::replace(&switched_off_marker(), b"", 0o644)
+    if matches!(off, Ok(Some(true))) && !was_wsrep_off() {
+        store::replace(&wsrep_off_marker(), b"", 0o644)
     } else {
         Ok(())
     }

@@ -9,7 +9,7 @@ use wire::Note;
 use wire::transfer::Kind;
 
 use super::status::{Membership, Status};
-use crate::mariadb::{DATA, UNIT, data_size};
+use crate::mariadb::{DATA_DIR, UNIT, data_size};
 
 /// Where `wsrep_sst_mariabackup` unpacks and prepares the copy.
 pub(super) const SST_DIRECTORY: &str = ".sst";
@@ -41,14 +41,14 @@ pub(super) fn remove_stubs(data: &Path) -> io::Result<()> {
 
 /// The probe's result for a member that receives an SST. Its server accepts no connections until the SST is complete.
 pub(super) fn receiving_sst() -> Option<ProbeResult> {
-    let directory = Path::new(DATA).join(SST_DIRECTORY);
+    let directory = Path::new(DATA_DIR).join(SST_DIRECTORY);
     // A failed transfer leaves the directory behind.
-    if !directory.is_dir() || unit::state(UNIT).ok()? != "activating" {
+    if !directory.is_dir() || unit::active_state(UNIT).ok()? != "activating" {
         return None;
     }
-    let result = ProbeResult::bad(Note::new("galera-joining").with("state", "SST"));
+    let result = ProbeResult::failed(Note::new("galera-joining").with("state", "SST"));
     Some(match data_size(&directory) {
-        Some(bytes) => result.reading(&Kind::Sst.done_reading(), bytes),
+        Some(bytes) => result.with_reading(&Kind::Sst.done_reading(), bytes),
         None => result,
     })
 }
@@ -57,13 +57,13 @@ pub(super) fn receiving_sst() -> Option<ProbeResult> {
 pub(super) fn add_progress(mut result: ProbeResult, status: &Status) -> ProbeResult {
     if let Some(seqno) = status.number("wsrep_last_committed") {
         if status.is_joining() {
-            result = result.reading(&Kind::Ist.done_reading(), seqno);
+            result = result.with_reading(&Kind::Ist.done_reading(), seqno);
         } else if status.primary {
-            result = result.reading(&Kind::Ist.total_reading(), seqno);
+            result = result.with_reading(&Kind::Ist.total_reading(), seqno);
         }
     }
-    match (status.membership == Membership::Donor).then(|| data_size(Path::new(DATA))).flatten() {
-        Some(bytes) => result.reading(&Kind::Sst.total_reading(), bytes),
+    match (status.membership == Membership::Donor).then(|| data_size(Path::new(DATA_DIR))).flatten() {
+        Some(bytes) => result.with_reading(&Kind::Sst.total_reading(), bytes),
         None => result,
     }
 }

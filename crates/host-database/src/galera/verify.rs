@@ -15,7 +15,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use components::agent_config::{ReservedAccess, Writer};
-use components::server::{CERTIFICATE, CERTIFICATES, CHECKSUM_ACCOUNT, PORT};
+use components::server::{CERTIFICATE_DIR, CERTIFICATE_NAME, CHECKSUM_ACCOUNT, PORT};
 use host_system::Error;
 use wire::Note;
 use wire::database::replication::Verification;
@@ -63,14 +63,14 @@ impl Member {
 }
 
 fn open(address: IpAddr) -> Result<Session, SessionError> {
-    let directory = Path::new(CERTIFICATES);
+    let directory = Path::new(CERTIFICATE_DIR);
     let mut session = Session::open_reserved(
         &ReservedAccess {
             address: SocketAddr::new(address, PORT),
             account: CHECKSUM_ACCOUNT.to_owned(),
             ca: directory.join("ca.crt"),
-            certificate: directory.join(format!("{CERTIFICATE}.crt")),
-            key: directory.join(format!("{CERTIFICATE}.key")),
+            certificate: directory.join(format!("{CERTIFICATE_NAME}.crt")),
+            key: directory.join(format!("{CERTIFICATE_NAME}.key")),
         },
         TIMEOUT,
     )?;
@@ -181,7 +181,7 @@ impl<'c> Comparison<'c> {
         }
         // The copy with the most columns and rows defines the chunks. A smaller one would overlook a lost column, or
         // put all lost rows into one chunk.
-        let largest = copies.into_iter().max_by_key(|(table, rows, _)| (table.width(), *rows));
+        let largest = copies.into_iter().max_by_key(|(table, rows, _)| (table.column_count(), *rows));
         let Some((table, _, reference)) = largest else { return Ok(Outcome::Skipped) };
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
@@ -225,7 +225,7 @@ impl<'c> Comparison<'c> {
                     table.different_columns(chunk, self.members.iter_mut().map(|member| &mut member.session));
             }
             // Fails if the transaction was aborted or has timed out. Its locks are released either way.
-            let _ = lock.change("ROLLBACK");
+            let _ = lock.execute("ROLLBACK");
             match outcome {
                 // A client holds a lock, or another member wrote to the chunk.
                 Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(RETRY_INTERVAL),
@@ -261,7 +261,7 @@ impl<'c> Comparison<'c> {
         query: &str,
     ) -> Result<Outcome, SessionError> {
         let query = checksum::with_time_limit(query);
-        lock.change("BEGIN")?;
+        lock.execute("BEGIN")?;
         let locked: Checksum = lock.first(&format!("{query} LOCK IN SHARE MODE"))?;
         let outcome = vote(&self.checksums(&query)?, self.total, self.writer);
         if outcome == Outcome::Identical {

@@ -5,9 +5,9 @@ use std::net::{Ipv4Addr, SocketAddr};
 use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
-use super::suspect_data::{switched_off_marker, was_switched_off};
+use super::suspect_data::{was_wsrep_off, wsrep_off_marker};
 use super::{Divergence, Status, failed_log, safeguards, writer};
-use crate::mariadb::{Session, blocker, takes_writes};
+use crate::mariadb::{Session, allows_writes, blocker};
 
 /// The writer sends a heartbeat every second. A merely slow member also pauses the others, but still applies
 /// heartbeats.
@@ -19,32 +19,33 @@ const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
 /// it.
 pub fn probe_writer_eligibility() -> ProbeResult {
     let query = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
-    let Ok(mut session) = Session::open(PROBE_TIMEOUT) else { return ProbeResult::good() };
+    let Ok(mut session) = Session::open(PROBE_TIMEOUT) else { return ProbeResult::passed() };
     let Ok(Some((wsrep_on, read_only, reject_queries))) = session.first::<(String, String, String)>(query) else {
-        return ProbeResult::good();
+        return ProbeResult::passed();
     };
-    let variable_error =
-        |name, value| ProbeResult::bad(Note::new("galera-refuses-writes").with("variable", name).with("value", value));
+    let variable_error = |name, value| {
+        ProbeResult::failed(Note::new("galera-refuses-writes").with("variable", name).with("value", value))
+    };
     match () {
         () if reject_queries != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
-            ProbeResult::bad(failed_log::note())
+            ProbeResult::failed(failed_log::note())
         }
         () if failed_log::marker().exists() => {
-            ProbeResult::bad(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))
+            ProbeResult::failed(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))
         }
-        () if was_switched_off() => {
-            ProbeResult::bad(Note::new("galera-was-switched-off").with("path", switched_off_marker().display()))
+        () if was_wsrep_off() => {
+            ProbeResult::failed(Note::new("galera-was-switched-off").with("path", wsrep_off_marker().display()))
         }
-        () if wsrep_on == "0" => ProbeResult::bad(Note::new("galera-switched-off")),
-        () if !takes_writes(&read_only) => variable_error("read_only", "OFF"),
+        () if wsrep_on == "0" => ProbeResult::failed(Note::new("galera-switched-off")),
+        () if !allows_writes(&read_only) => variable_error("read_only", "OFF"),
         () if reject_queries != "NONE" => variable_error("wsrep_reject_queries", "NONE"),
-        () if is_locked(&mut session) => ProbeResult::bad(Note::new("galera-locked")),
+        () if is_locked(&mut session) => ProbeResult::failed(Note::new("galera-locked")),
         // Only a warning, because a deployment starts the agents before it creates the table.
         () if writer::is_missing(&writer::read(&mut session)) => {
-            ProbeResult { note: Some(Note::new("database-no-table")), ..ProbeResult::good() }
+            ProbeResult { note: Some(Note::new("database-no-table")), ..ProbeResult::passed() }
         }
         // Only a warning: a diverged member still becomes the writer if no other does.
-        () => ProbeResult { note: Divergence::read().note().or_else(safeguards::hazard), ..ProbeResult::good() },
+        () => ProbeResult { note: Divergence::read().note().or_else(safeguards::hazard), ..ProbeResult::passed() },
     }
 }
 

@@ -19,7 +19,7 @@ pub fn reset(session: &mut Session) -> Result<(), SessionError> {
         format!("DROP EVENT IF EXISTS {event}"),
     ];
     let result = session.with_settings(&[("time_zone", "DEFAULT")], |session| {
-        statements.iter().try_for_each(|statement| session.change(statement).map(drop))
+        statements.iter().try_for_each(|statement| session.execute(statement).map(drop))
     });
     result.or_else(|error| if error.code() == Some(EVENTS_DISABLED) { Ok(()) } else { Err(error) })
 }

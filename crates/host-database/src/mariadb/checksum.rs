@@ -27,9 +27,9 @@ pub(crate) const MAX_LOCKED_ROWS: u64 = 50_000;
 pub(crate) type Checksum = Option<(u64, u128)>;
 
 pub(crate) fn prepare(session: &mut Session) -> Result<(), SessionError> {
-    session.change(SETTINGS)?;
+    session.execute(SETTINGS)?;
     // For gap locks, which keep new rows out of a locked chunk.
-    session.change("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map(drop)
+    session.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map(drop)
 }
 
 /// A query for the schema, the name and one more `column` of the application tables that use one of the `engines`.
@@ -95,7 +95,7 @@ impl Table {
         Ok(Self { name: format!("{}.{}", quote(schema), quote(table)), filter, columns, key })
     }
 
-    pub(crate) fn width(&self) -> usize {
+    pub(crate) fn column_count(&self) -> usize {
         self.columns.len()
     }
 

@@ -3,7 +3,7 @@
 use super::{Session, SessionError, quote};
 
 /// The `row_end` value of a current row version, before and since MariaDB 11.5.
-const END_OF_TIME: [&str; 2] = ["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"];
+const CURRENT_ROW_END: [&str; 2] = ["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"];
 
 /// Where a column's values come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,16 +27,16 @@ pub struct Column {
     pub origin: Origin,
 }
 
-type Described = (String, String, Option<String>, Option<String>, String, String, Option<Vec<u8>>);
+type ColumnRow = (String, String, Option<String>, Option<String>, String, String, Option<Vec<u8>>);
 
 impl Column {
     /// The columns of the table that `filter` selects in `information_schema`, including invisible ones.
     pub(super) fn list(session: &mut Session, filter: &str) -> Result<Vec<Self>, SessionError> {
-        let rows: Vec<Described> = session.rows(&format!(
+        let rows: Vec<ColumnRow> = session.rows(&format!(
             "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, IS_NULLABLE, EXTRA, \
              GENERATION_EXPRESSION FROM information_schema.COLUMNS WHERE {filter} ORDER BY ORDINAL_POSITION"
         ))?;
-        let column = |(name, data_type, charset, collation, nullable, extra, expression): Described| Self {
+        let column = |(name, data_type, charset, collation, nullable, extra, expression): ColumnRow| Self {
             name: quote(&name),
             data_type,
             // Older servers use the short name.
@@ -69,7 +69,10 @@ impl Column {
         let name = &self.name;
         match self.data_type.as_str() {
             _ if self.origin == Origin::RowEnd => {
-                format!("NULLIF(NULLIF(CAST({name} AS DATETIME(6)), '{}'), '{}')", END_OF_TIME[0], END_OF_TIME[1])
+                format!(
+                    "NULLIF(NULLIF(CAST({name} AS DATETIME(6)), '{}'), '{}')",
+                    CURRENT_ROW_END[0], CURRENT_ROW_END[1]
+                )
             }
             // A plain FLOAT is printed with six digits.
             "float" | "double" => format!("{name} + 0e0"),

@@ -14,10 +14,10 @@ pub fn probe_usage() -> ProbeResult {
     match usage {
         Ok((used, limit)) => evaluate(used, limit),
         Err(SessionError::TooMany) => {
-            ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::good() }
+            ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::passed() }
         }
         // Other probes report an unresponsive server.
-        Err(_) => ProbeResult::good(),
+        Err(_) => ProbeResult::passed(),
     }
 }
 
@@ -31,7 +31,9 @@ fn evaluate(used: u64, limit: u64) -> ProbeResult {
         _ => None,
     };
     let note = code.map(|code| Note::new(code).with("taken", used).with("limit", limit));
-    ProbeResult { note, ..ProbeResult::good() }.reading("connections", used).reading("connectionsLimit", limit)
+    ProbeResult { note, ..ProbeResult::passed() }
+        .with_reading("connections", used)
+        .with_reading("connectionsLimit", limit)
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ pub fn check_generated(
             notes.push(note);
         }
     };
-    match zoned.wrong_indexes(session).and_then(|indexes| Ok((indexes, zoned.foreign_columns(session)?))) {
+    match zoned.wrong_indexes(session).and_then(|indexes| Ok((indexes, zoned.columns_from_other_zone(session)?))) {
         Ok((indexes, columns)) => {
             report(&mut result.damaged, Note::new("db-verify-index-zone"), &indexes);
             // Clients whose sessions use another zone have the same effect.
@@ -70,7 +70,7 @@ pub(crate) fn check_sequences(
 ) -> Result<(), SessionError> {
     for lagging in sequences::lagging(session, schema, table)? {
         let note = Note::new("db-verify-sequence").with("table", format!("{}.{}", quote(schema), quote(table)));
-        result.warnings.push(note.with("sequence", &lagging.sequence).with("sql", lagging.repair()));
+        result.warnings.push(note.with("sequence", &lagging.sequence).with("sql", lagging.repair_statement()));
     }
     Ok(())
 }

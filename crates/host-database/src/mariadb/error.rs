@@ -27,9 +27,9 @@ pub mod code {
 /// The account is unknown (1045, 1698) or lacks a privilege (1044, 1142, 1143).
 const DENIED: [u16; 5] = [1044, 1045, 1142, 1143, 1698];
 /// A Galera member that is not in the primary component.
-const NOT_PREPARED: u16 = 1047;
+const WSREP_NOT_READY: u16 = 1047;
 /// All connections are taken (1040), or all of this account's (1203, 1226).
-const TOO_MANY: [u16; 3] = [1040, 1203, 1226];
+const TOO_MANY_CONNECTIONS: [u16; 3] = [1040, 1203, 1226];
 /// There is no such database or table.
 const MISSING: [u16; 2] = [1049, 1146];
 
@@ -117,8 +117,8 @@ impl From<mysql::Error> for SessionError {
     fn from(error: mysql::Error) -> Self {
         match error {
             mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => Self::Denied(e.message),
-            mysql::Error::MySqlError(e) if TOO_MANY.contains(&e.code) => Self::TooMany,
-            mysql::Error::MySqlError(e) if e.code == NOT_PREPARED => Self::NotPrepared,
+            mysql::Error::MySqlError(e) if TOO_MANY_CONNECTIONS.contains(&e.code) => Self::TooMany,
+            mysql::Error::MySqlError(e) if e.code == WSREP_NOT_READY => Self::NotPrepared,
             mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
             mysql::Error::MySqlError(e) => Self::refused(e.code, e.message),
             error if is_timeout(&error) => Self::Unresponsive(TIMED_OUT.to_owned()),

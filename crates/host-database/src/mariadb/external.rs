@@ -16,7 +16,7 @@ use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::{Difference, ExternalError, ExternalFacts, ExternalServer, Grant, SchemaFacts, Verification};
 
-use super::{first, found, rows, sql, takes_writes, verified};
+use super::{allows_writes, first, flatten_row, rows, sql, verified};
 
 /// The timeout for connecting, and for each read and write.
 pub(crate) const IO_TIMEOUT: Duration = Duration::from_secs(3);
@@ -67,10 +67,10 @@ pub struct Limits {
 
 /// Logs in, with `timeout` as the timeout of every operation. Also returns whether the session is encrypted.
 pub(crate) fn connect(server: &ExternalServer, timeout: Duration) -> Result<(Conn, bool), ExternalError> {
-    connect_within(server, Limits { connect: timeout, io: timeout, packet: 1 << 20 })
+    connect_with_limits(server, Limits { connect: timeout, io: timeout, packet: 1 << 20 })
 }
 
-pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalError> {
+pub fn connect_with_limits(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalError> {
     let mut failure = ExternalError::Unreachable(format!("{} has no address", server.host));
     // A name may resolve to several addresses. The first reachable one is used.
     for address in net::web::look_up(&server.host, command::DEFAULT_TIMEOUT).unwrap_or_default() {
@@ -204,7 +204,7 @@ pub fn collect_facts(server: &ExternalServer, schemas: &[String]) -> Result<Box<
 fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFacts> {
     let row = first(connection, "SELECT @@version, @@version_comment, @@GLOBAL.read_only")?;
     let (version, comment, read_only): (String, String, String) = row.unwrap_or_default();
-    let read_only = !takes_writes(&read_only);
+    let read_only = !allows_writes(&read_only);
     let mut facts = ExternalFacts { version, comment, read_only, round_trip_us: u64::MAX, ..Default::default() };
     let started = Instant::now();
     for sample in 0.. {
@@ -218,7 +218,7 @@ fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<Extern
         facts.round_trip_us = facts.round_trip_us.min(elapsed_us);
     }
     for name in schemas {
-        if let Some(schema) = schema(connection, name)? {
+        if let Some(schema) = read_schema(connection, name)? {
             facts.schemas.insert(name.clone(), schema);
         }
     }
@@ -236,17 +236,17 @@ fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<Extern
     Ok(facts)
 }
 
-fn schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts>> {
+fn read_schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts>> {
     let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
                  WHERE schema_name = ?";
-    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,)))?;
+    let row: Option<(String, String)> = flatten_row(connection.exec_first_opt(query, (name,)))?;
     Ok(row.map(|(charset, collation)| SchemaFacts { charset, collation }))
 }
 
 /// Checks only that the schema exists. Preflight checks its character set and collation.
 pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference, Error> {
     let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
-    let found = schema(&mut connection, name).map_err(|e| external_error(server, &classify_error(e)))?;
+    let found = read_schema(&mut connection, name).map_err(|e| external_error(server, &classify_error(e)))?;
     Ok(if found.is_some() { Difference::None } else { Difference::Missing })
 }
 
@@ -259,7 +259,7 @@ pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collatio
 }
 
 /// Executes one statement. Returns `None` if its table does not exist.
-pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
+pub fn execute(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
     let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
     let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
     match connection.exec_opt::<mysql::Row, _, _>(text, values.clone()) {

@@ -4,14 +4,14 @@ use std::fs;
 
 use host_system::store::Store;
 
-use super::{DATA, SYSTEM_SCHEMAS, UNIT};
+use super::{DATA_DIR, SYSTEM_SCHEMAS, UNIT};
 
 /// Directories of a fresh installation, in addition to the system schemas.
-const PRISTINE: [&str; 2] = ["test", "lost+found"];
+const DEFAULT_DIRECTORIES: [&str; 2] = ["test", "lost+found"];
 
 /// The schemas in the data directory, except those of a fresh installation.
 pub fn foreign_schemas() -> Vec<String> {
-    let mut found: Vec<String> = fs::read_dir(DATA)
+    let mut found: Vec<String> = fs::read_dir(DATA_DIR)
         .into_iter()
         .flatten()
         .flatten()
@@ -19,7 +19,7 @@ pub fn foreign_schemas() -> Vec<String> {
         .map(|e| e.file_name().to_string_lossy().into_owned())
         .filter(|n| {
             !SYSTEM_SCHEMAS.contains(&n.as_str())
-                && !PRISTINE.contains(&n.as_str())
+                && !DEFAULT_DIRECTORIES.contains(&n.as_str())
                 && !n.starts_with('.')
                 && !n.starts_with('#')
         })

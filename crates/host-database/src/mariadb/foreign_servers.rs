@@ -6,22 +6,22 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use components::server::{ENGINE, OPTION_FILES, OPTIONS};
+use components::server::{ENGINE, OPTION_FILES, OPTIONS_DIR};
 use host_system::resources::package;
 use wire::Note;
 
-use super::option_files::{OptionFiles, Set};
-use super::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, UNIT};
+use super::option_files::{OptionEntry, OptionFiles};
+use super::{DATA_DIR, SOCKET, STORAGE_FORMAT_SETTINGS, UNIT};
 
 /// A server with one of these options reads none of the host's option files.
-const OWN_FILES: [&str; 2] = ["--defaults-file", "--no-defaults"];
+const OPTION_FILE_OVERRIDES: [&str; 2] = ["--defaults-file", "--no-defaults"];
 /// A server with one of these options exits by itself.
-const SHORT_LIVED: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
+const SHORT_LIVED_OPTIONS: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
 /// Options for the directories that a member empties before it gets the cluster's data.
-const EMPTIED: [&str; 5] =
+const SST_CLEARED_DIR_OPTIONS: [&str; 5] =
     ["datadir", "aria_log_dir_path", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"];
 /// The first disables authentication, and the second disables TCP connections.
-const SKIPPED: [&str; 2] = ["skip_grant_tables", "skip_networking"];
+const FORBIDDEN_SKIP_OPTIONS: [&str; 2] = ["skip_grant_tables", "skip_networking"];
 
 /// A process of MariaDB or MySQL.
 struct Server {
@@ -35,10 +35,15 @@ struct Server {
 
 impl Server {
     fn all() -> Vec<Self> {
-        fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(|entry| Self::at(&entry.path())).collect()
+        fs::read_dir("/proc")
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(|entry| Self::from_proc_dir(&entry.path()))
+            .collect()
     }
 
-    fn at(process: &Path) -> Option<Self> {
+    fn from_proc_dir(process: &Path) -> Option<Self> {
         let text = |name: &str| fs::read(process.join(name)).ok().map(|b| String::from_utf8_lossy(&b).into_owned());
         let name = text("comm").filter(|name| is_server(name.trim()) || name.starts_with("ld-linux"))?;
         // A process that is still being loaded, or has exited, has no arguments to identify it.
@@ -64,7 +69,7 @@ impl Server {
             arguments,
             in_our_unit: text("cgroup")?.contains(&format!("/{UNIT}")),
             has_our_etc,
-            in_our_data: is_same_file(&process.join("cwd"), Path::new(DATA)),
+            in_our_data: is_same_file(&process.join("cwd"), Path::new(DATA_DIR)),
         })
     }
 
@@ -77,14 +82,14 @@ impl Server {
     }
 
     fn reads_our_files(&self) -> bool {
-        self.has_our_etc && !self.has_any_option(&OWN_FILES)
+        self.has_our_etc && !self.has_any_option(&OPTION_FILE_OVERRIDES)
     }
 
     fn conflicts(&self) -> bool {
         // A server in our unit and on our data is the host's own. Its schemas determine whether it may be taken over.
         let shares_files =
             if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
-        shares_files && !self.has_any_option(&SHORT_LIVED)
+        shares_files && !self.has_any_option(&SHORT_LIVED_OPTIONS)
     }
 }
 
@@ -105,7 +110,7 @@ pub(crate) fn data_in_use() -> bool {
 
 /// Whether a process, by its directory in /proc, is a server that will never be ours.
 pub fn is_foreign_server(process: &Path) -> bool {
-    Server::at(process).is_some_and(|server| !server.in_our_unit)
+    Server::from_proc_dir(process).is_some_and(|server| !server.in_our_unit)
 }
 
 /// Why our server cannot run on this host. With `from_image`, no package will be installed that includes our option
@@ -134,29 +139,31 @@ fn option_file_conflict(files: &[PathBuf; 2], from_image: bool) -> Option<Note> 
     let (parsed, [common, debian]) = (OptionFiles::read(files), files);
     // A relative path begins at the data directory.
     let with_other_path = |name: &str, expected: &str| {
-        parsed.last(name).filter(|option| !is_same_file(&Path::new(DATA).join(&option.value), Path::new(expected)))
+        parsed.last(name).filter(|option| !is_same_file(&Path::new(DATA_DIR).join(&option.value), Path::new(expected)))
     };
-    let is_enabled = |option: &&Set| !matches!(option.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
+    let is_enabled =
+        |option: &&OptionEntry| !matches!(option.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
     // MariaDB does not start with a MySQL-only option. Other options would store the data differently from other
     // members.
-    let is_incompatible = |option: &&Set| {
+    let is_incompatible = |option: &&OptionEntry| {
         option.name.starts_with("mysqlx")
             || (STORAGE_FORMAT_SETTINGS.contains(&option.name.as_str()) && option.file == *common)
     };
-    let includes_our_dir = parsed.includes(Path::new(OPTIONS));
-    let foreign = (EMPTIED.iter().filter_map(|name| with_other_path(name, DATA)))
-        .chain(SKIPPED.iter().filter_map(|name| parsed.last(name).filter(is_enabled)))
+    let includes_our_dir = parsed.includes(Path::new(OPTIONS_DIR));
+    let foreign = (SST_CLEARED_DIR_OPTIONS.iter().filter_map(|name| with_other_path(name, DATA_DIR)))
+        .chain(FORBIDDEN_SKIP_OPTIONS.iter().filter_map(|name| parsed.last(name).filter(is_enabled)))
         .chain(parsed.all().iter().filter(is_incompatible))
         // Debian's option file overrides the socket once it is installed.
         .chain(with_other_path("socket", SOCKET).filter(|_| includes_our_dir));
-    let line =
-        |option: &Set| format!("{}: {} {}", option.file.display(), option.name, option.value).trim_end().to_owned();
-    let groups = parsed.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
+    let line = |option: &OptionEntry| {
+        format!("{}: {} {}", option.file.display(), option.name, option.value).trim_end().to_owned()
+    };
+    let groups = parsed.other_server_groups.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
     let lines: Vec<_> = foreign.map(line).chain(groups).collect();
     if !lines.is_empty() {
         return Some(Note::new("preflight-options-foreign").with("options", lines.join("; ")));
     }
-    let note = || Note::new("preflight-options-unread").with("file", debian.display()).with("directory", OPTIONS);
+    let note = || Note::new("preflight-options-unread").with("file", debian.display()).with("directory", OPTIONS_DIR);
     (from_image && debian.exists() && !includes_our_dir).then(note)
 }
 
@@ -210,7 +217,7 @@ mod tests {
         let fallback = "!includedir /etc/mysql/conf.d/\n";
         assert_eq!(found("", Some(fallback), true).as_deref(), Some("preflight-options-unread -"));
         assert_eq!(found(centos, Some(fallback), false), None);
-        let socket = format!("!includedir {OPTIONS}/\n[mysqld]\nsocket = /tmp/mysql.sock\n");
+        let socket = format!("!includedir {OPTIONS_DIR}/\n[mysqld]\nsocket = /tmp/mysql.sock\n");
         assert_eq!(
             found("", Some(&socket), false).as_deref(),
             Some("preflight-options-foreign debian.cnf: socket /tmp/mysql.sock")

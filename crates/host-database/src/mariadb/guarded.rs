@@ -7,26 +7,27 @@ use super::{Session, SessionError};
 
 /// A variable and its required value, as `SELECT` returns it: booleans are `0` and `1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Guarded<'v> {
+pub struct GuardedVariable<'v> {
     pub name: &'static str,
     pub value: &'v str,
 }
 
 /// The variables that are guarded in every database mode.
-pub const COMMON: &[Guarded<'_>] = &[
+pub const COMMON: &[GuardedVariable<'_>] = &[
     // A committed transaction survives a power loss.
-    Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" },
+    GuardedVariable { name: "innodb_flush_log_at_trx_commit", value: "1" },
     // Only new sessions inherit it, so the heartbeat would not notice. A replica would keep it after its promotion.
-    Guarded { name: "tx_read_only", value: "0" },
+    GuardedVariable { name: "tx_read_only", value: "0" },
 ];
 
 /// The variables that differ, with their current values.
 pub fn changed<'v>(
     session: &mut Session,
-    variables: &[Guarded<'v>],
-) -> Result<Vec<(Guarded<'v>, String)>, SessionError> {
-    let columns: Vec<_> = variables.iter().map(|Guarded { name, .. }| format!("@@GLOBAL.{name} AS {name}")).collect();
-    let mut values = session.named(&format!("SELECT {}", columns.join(", ")))?.pop().unwrap_or_default();
+    variables: &[GuardedVariable<'v>],
+) -> Result<Vec<(GuardedVariable<'v>, String)>, SessionError> {
+    let columns: Vec<_> =
+        variables.iter().map(|GuardedVariable { name, .. }| format!("@@GLOBAL.{name} AS {name}")).collect();
+    let mut values = session.named_rows(&format!("SELECT {}", columns.join(", ")))?.pop().unwrap_or_default();
     let current =
         variables.iter().filter_map(|variable| Some((*variable, values.remove(&variable.name.to_lowercase())?)));
     Ok(current.filter(|(variable, found)| !found.eq_ignore_ascii_case(variable.value)).collect())
@@ -36,12 +37,12 @@ pub fn changed<'v>(
 pub fn restore(
     session: &mut Session,
     component: &'static str,
-    variables: &[Guarded<'_>],
+    variables: &[GuardedVariable<'_>],
 ) -> Result<usize, SessionError> {
     let changed = changed(session, variables)?;
-    for (Guarded { name, value }, found) in &changed {
+    for (GuardedVariable { name, value }, found) in &changed {
         let quote = if value.parse::<u64>().is_ok() { "" } else { "'" };
-        session.change(&format!("SET GLOBAL {name} = {quote}{value}{quote}"))?;
+        session.execute(&format!("SET GLOBAL {name} = {quote}{value}{quote}"))?;
         record(component, name, found, value);
     }
     Ok(changed.len())

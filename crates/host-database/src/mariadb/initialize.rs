@@ -8,7 +8,7 @@ use components::server::INSTALL_DB;
 use host_system::resources::unit;
 use host_system::{Error, command, mounts};
 
-use super::{DATA, UNIT, foreign_schemas, was_ever_healthy};
+use super::{DATA_DIR, UNIT, foreign_schemas, was_ever_healthy};
 
 const TIMEOUT: Duration = Duration::from_secs(300);
 const SYSTEM_SCHEMA: &str = "mysql";
@@ -16,18 +16,18 @@ const STAGING: &str = ".quorate-init";
 
 /// Does nothing if the server has ever run in this cluster: its data may then be on a disk that is not mounted.
 pub fn initialize_if_empty() -> Result<(), Error> {
-    let data = Path::new(DATA);
+    let data = Path::new(DATA_DIR);
     let has_data = data.join(SYSTEM_SCHEMA).exists() || !foreign_schemas().is_empty();
-    if has_data || was_ever_healthy() || mounts::unmounted(data).is_some() || !unit::is_stopped(UNIT) {
+    if has_data || was_ever_healthy() || mounts::find_unmounted(data).is_some() || !unit::is_stopped(UNIT) {
         return Ok(());
     }
     let staging = data.join(STAGING);
     let _ = fs::remove_dir_all(&staging);
     fs::create_dir_all(&staging).map_err(Error::file("cannot create", &staging))?;
-    command::succeed("chown", &["mysql:mysql", DATA, &staging.to_string_lossy()], command::DEFAULT_TIMEOUT)?;
+    command::run_checked("chown", &["mysql:mysql", DATA_DIR, &staging.to_string_lossy()], command::DEFAULT_TIMEOUT)?;
     let directory = format!("--datadir={}", staging.display());
     let arguments = [&INSTALL_DB[1..], &[directory.as_str(), "--skip-log-bin", "--loose-wsrep-on=OFF"]].concat();
-    command::succeed(INSTALL_DB[0], &arguments, TIMEOUT)?;
+    command::run_checked(INSTALL_DB[0], &arguments, TIMEOUT)?;
     activate(&staging, data).map_err(Error::file("cannot initialize", data))
 }
 

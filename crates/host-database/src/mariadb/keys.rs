@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use wire::backup::Dangling;
+use wire::backup::OrphanedRows;
 
 use super::{Session, SessionError, literal, qualified, quote};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Key {
+pub struct ForeignKey {
     pub schema: String,
     pub table: String,
     pub name: String,
@@ -23,12 +23,12 @@ pub struct Key {
 }
 
 /// One column of a key as the server lists it, with the referenced column and the update and delete rules.
-type Column = (String, String, String, String, String, String, String, String, String);
+type KeyColumnRow = (String, String, String, String, String, String, String, String, String);
 
-impl Key {
+impl ForeignKey {
     /// The keys that match a condition on `k`, which is `information_schema.key_column_usage`.
     pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, SessionError> {
-        let columns: Vec<Column> = session.rows(&format!(
+        let columns: Vec<KeyColumnRow> = session.rows(&format!(
             "SELECT k.table_schema, k.table_name, k.constraint_name, k.column_name, k.referenced_table_schema, \
              k.referenced_table_name, k.referenced_column_name, r.update_rule, r.delete_rule \
              FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r \
@@ -41,7 +41,7 @@ impl Key {
 
     /// The keys of these tables of a schema.
     pub fn of_tables(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
-        let (schema, tables) = (literal(schema), list(tables));
+        let (schema, tables) = (literal(schema), sql_list(tables));
         // Without a condition on `r` too, the server opens every table of every schema.
         let condition = format!("k.table_schema = {schema} AND r.constraint_schema = {schema}");
         Self::read(session, &format!("{condition} AND k.table_name IN ({tables}) AND r.table_name IN ({tables})"))
@@ -49,7 +49,7 @@ impl Key {
 
     /// The keys that refer to these tables of a schema.
     pub fn referencing(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
-        let (schema, tables) = (literal(schema), list(tables));
+        let (schema, tables) = (literal(schema), sql_list(tables));
         Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
     }
 
@@ -60,13 +60,13 @@ impl Key {
         if present.as_ref() == Some(self) {
             return Ok(());
         }
-        session.change("SET SESSION foreign_key_checks = 0")?;
+        session.execute("SET SESSION foreign_key_checks = 0")?;
         if present.is_some() {
             self.drop_from(session)?;
         }
         let indexes = self.indexes(session)?;
         let columns = |names: &[String]| names.iter().map(|n| quote(n)).collect::<Vec<_>>().join(", ");
-        session.change(&format!(
+        session.execute(&format!(
             "ALTER TABLE {}.{} ADD CONSTRAINT {} FOREIGN KEY ({}) REFERENCES {}.{} ({}){}{}",
             quote(&self.schema),
             quote(&self.table),
@@ -82,7 +82,7 @@ impl Key {
         let now = self.indexes(session)?;
         if let (Some(old), Some(new)) = (indexes.difference(&now).next(), now.difference(&indexes).next()) {
             let table = qualified(&self.schema, &self.table);
-            session.change(&format!("ALTER TABLE {table} RENAME INDEX {} TO {}", quote(new), quote(old)))?;
+            session.execute(&format!("ALTER TABLE {table} RENAME INDEX {} TO {}", quote(new), quote(old)))?;
         }
         Ok(())
     }
@@ -104,12 +104,12 @@ impl Key {
 
     pub fn drop_from(&self, session: &mut Session) -> Result<(), SessionError> {
         let (table, name) = (format!("{}.{}", quote(&self.schema), quote(&self.table)), quote(&self.name));
-        session.change(&format!("ALTER TABLE {table} DROP FOREIGN KEY {name}"))?;
+        session.execute(&format!("ALTER TABLE {table} DROP FOREIGN KEY {name}"))?;
         Ok(())
     }
 
     /// Counts the rows whose parent row is missing.
-    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, SessionError> {
+    pub fn dangling(&self, session: &mut Session) -> Result<Option<OrphanedRows>, SessionError> {
         let pairs = self.columns.iter().zip(&self.to_columns);
         let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
         let not_null: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();
@@ -125,7 +125,7 @@ impl Key {
             ))?
             .unwrap_or(0);
         let name = |schema: &str, table: &str| format!("{schema}.{table}");
-        Ok((rows > 0).then(|| Dangling {
+        Ok((rows > 0).then(|| OrphanedRows {
             table: name(&self.schema, &self.table),
             refers_to: name(&self.to_schema, &self.to_table),
             rows,
@@ -140,15 +140,15 @@ fn rule(change: &str, action: &str) -> String {
 }
 
 /// The list for an `IN` condition. It must not be empty, so it is `NULL` if there are no names.
-fn list(names: &[String]) -> String {
+fn sql_list(names: &[String]) -> String {
     let names: Vec<_> = names.iter().map(|n| literal(n)).collect();
     if names.is_empty() { "NULL".to_owned() } else { names.join(",") }
 }
 
-fn group_columns(columns: Vec<Column>) -> Vec<Key> {
-    let mut keys: BTreeMap<(String, String, String), Key> = BTreeMap::new();
+fn group_columns(columns: Vec<KeyColumnRow>) -> Vec<ForeignKey> {
+    let mut keys: BTreeMap<(String, String, String), ForeignKey> = BTreeMap::new();
     for (schema, table, name, column, to_schema, to_table, to_column, on_update, on_delete) in columns {
-        let key = keys.entry((schema.clone(), table.clone(), name.clone())).or_insert_with(|| Key {
+        let key = keys.entry((schema.clone(), table.clone(), name.clone())).or_insert_with(|| ForeignKey {
             schema,
             table,
             name,
@@ -171,7 +171,7 @@ mod tests {
 
     #[test]
     fn columns_are_joined_into_one_key_and_restrict_is_omitted() {
-        let column = |column: &str, to: &str| -> Column {
+        let column = |column: &str, to: &str| -> KeyColumnRow {
             let owned = |text: &str| text.to_owned();
             let id = (owned("shop"), owned("items"), owned("fk"));
             let rules = (owned("RESTRICT"), owned("CASCADE"));

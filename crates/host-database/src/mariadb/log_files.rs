@@ -14,12 +14,12 @@ use super::{Session, SessionError, literal};
 const INDEX: &str = "mariadb-bin.index";
 const RELAY_INDEX: &str = "mariadb-relay.index";
 
-fn listed(data: &Path) -> Vec<String> {
-    listed_in(data, INDEX)
+fn indexed_binlogs(data: &Path) -> Vec<String> {
+    indexed_files(data, INDEX)
 }
 
 /// The file names, oldest first.
-fn listed_in(data: &Path, index: &str) -> Vec<String> {
+fn indexed_files(data: &Path, index: &str) -> Vec<String> {
     let index = fs::read_to_string(data.join(index)).unwrap_or_default();
     index.lines().filter_map(|path| path.rsplit('/').next()).map(str::to_owned).collect()
 }
@@ -34,42 +34,42 @@ pub fn lacks_index(data: &Path) -> bool {
 }
 
 /// Whether the oldest or the current file is missing.
-pub fn need_repair(data: &Path) -> bool {
-    let files = listed(data);
+pub fn needs_repair(data: &Path) -> bool {
+    let files = indexed_binlogs(data);
     files.first().into_iter().chain(files.last()).any(|file| is_missing(data, file))
 }
 
 /// Whether a replica may have acknowledged writes that it can no longer apply. Its threads notice that only later.
 pub fn lacks_relay_log(data: &Path) -> bool {
     let lacks_file =
-        || is_missing(data, RELAY_INDEX) || listed_in(data, RELAY_INDEX).iter().any(|file| is_missing(data, file));
+        || is_missing(data, RELAY_INDEX) || indexed_files(data, RELAY_INDEX).iter().any(|file| is_missing(data, file));
     // The server may purge a file just after the index was read.
     (0..2).all(|_| lacks_file())
 }
 
 /// Purges no file that still exists, because a backup may need it.
 pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Result<(), SessionError> {
-    let lacks_current = || listed(data).last().is_some_and(|current| is_missing(data, current));
+    let lacks_current = || indexed_binlogs(data).last().is_some_and(|current| is_missing(data, current));
     if lacks_current() {
-        session.change("FLUSH LOCAL BINARY LOGS")?;
+        session.execute("FLUSH LOCAL BINARY LOGS")?;
         // A log that has failed ignores the statement.
         if !lacks_current() {
             record_repair(Some(component), Note::new("history-log-file-deleted"));
         }
     }
-    let files = listed(data);
+    let files = indexed_binlogs(data);
     match files.iter().position(|file| !is_missing(data, file)) {
-        Some(first @ 1..) => session.change(&format!("PURGE BINARY LOGS TO {}", literal(&files[first]))).map(drop),
+        Some(first @ 1..) => session.execute(&format!("PURGE BINARY LOGS TO {}", literal(&files[first]))).map(drop),
         _ => Ok(()),
     }
 }
 
 /// Removes missing files from the index of a stopped server.
 pub fn repair_index(data: &Path) -> io::Result<()> {
-    if !need_repair(data) {
+    if !needs_repair(data) {
         return Ok(());
     }
-    let present = listed(data).into_iter().filter(|file| !is_missing(data, file));
+    let present = indexed_binlogs(data).into_iter().filter(|file| !is_missing(data, file));
     // In place, so that the file keeps its owner.
     fs::write(data.join(INDEX), present.map(|file| format!("./{file}\n")).collect::<Vec<_>>().concat())
 }

@@ -35,7 +35,7 @@ pub mod time_zone;
 mod verified;
 pub mod zoned;
 
-pub use components::server::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, SYSTEM_SCHEMAS, UNIT};
+pub use components::server::{DATA_DIR, SOCKET, STORAGE_FORMAT_SETTINGS, SYSTEM_SCHEMAS, UNIT};
 pub use error::{ServerError, SessionError, code};
 pub(crate) use files::foreign_schemas;
 pub use files::was_ever_healthy;
@@ -43,7 +43,7 @@ pub use initialize::initialize_if_empty;
 pub use login::wait_for_login;
 pub use options::Options;
 pub use session::{Session, probe_writable_with, set_reserved_login, writable};
-pub(crate) use session::{first, found, rows, takes_writes};
+pub(crate) use session::{allows_writes, first, flatten_row, rows};
 pub use size::data_size;
 pub use start_failure::{failure_log, systemctl};
 pub(crate) use start_failure::{is_failed_recovery, start_error, start_failure_note};

@@ -13,7 +13,7 @@ const GROUPS: [&str; 6] = ["client-server", "galera", "mariadb", "mariadbd", "my
 
 /// A server option, and the file that sets it.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Set {
+pub struct OptionEntry {
     pub file: PathBuf,
     /// Normalized: with underscores, and without `loose_`.
     pub name: String,
@@ -24,10 +24,10 @@ pub struct Set {
 /// The contents of the option files and their includes, in the order in which the server reads them.
 #[derive(Debug, Default)]
 pub struct OptionFiles {
-    options: Vec<Set>,
+    options: Vec<OptionEntry>,
     directories: Vec<PathBuf>,
     /// Groups of additional servers, such as `mysqld.shop` or `mysqld2`, with their file.
-    pub others: Vec<(PathBuf, String)>,
+    pub other_server_groups: Vec<(PathBuf, String)>,
 }
 
 impl OptionFiles {
@@ -37,12 +37,12 @@ impl OptionFiles {
         all
     }
 
-    pub fn all(&self) -> &[Set] {
+    pub fn all(&self) -> &[OptionEntry] {
         &self.options
     }
 
     /// The last occurrence of an option, which takes effect.
-    pub fn last(&self, name: &str) -> Option<&Set> {
+    pub fn last(&self, name: &str) -> Option<&OptionEntry> {
         self.options.iter().rfind(|option| option.name == name)
     }
 
@@ -67,11 +67,15 @@ impl OptionFiles {
             } else if let Some((group, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
                 let group = group.trim().to_ascii_lowercase();
                 in_server_group = is_server_group(&group);
-                self.others.extend(is_other_server_group(&group).then(|| (file.to_owned(), group)));
+                self.other_server_groups.extend(is_other_server_group(&group).then(|| (file.to_owned(), group)));
             } else if in_server_group && line.starts_with(|c: char| c.is_ascii_alphabetic()) {
                 let (name, value) = line.split_once('=').unwrap_or((bare_value(line), ""));
                 let name = normalize_name(name);
-                self.options.push(Set { file: file.to_owned(), name, value: bare_value(value.trim()).to_owned() });
+                self.options.push(OptionEntry {
+                    file: file.to_owned(),
+                    name,
+                    value: bare_value(value.trim()).to_owned(),
+                });
             }
         }
     }
@@ -126,10 +130,10 @@ mod tests {
         fs::write(directory.join("c.cnf.old"), "[mysqld]\ndatadir=/no\n").unwrap();
         let parsed = OptionFiles::read(std::slice::from_ref(&top));
         let option =
-            Set { file: directory.join("a.cnf"), name: "datadir".to_owned(), value: "/data/my sql".to_owned() };
+            OptionEntry { file: directory.join("a.cnf"), name: "datadir".to_owned(), value: "/data/my sql".to_owned() };
         assert_eq!(parsed.last("datadir"), Some(&option));
         assert!(parsed.includes(&directory) && !parsed.includes(root.path()));
-        assert_eq!(parsed.others, [(directory.join("b.cnf"), "mysqld.other".to_owned())]);
+        assert_eq!(parsed.other_server_groups, [(directory.join("b.cnf"), "mysqld.other".to_owned())]);
         assert_eq!((last("socket"), last("skip_networking").as_deref()), (None, Some("")));
     }
 }

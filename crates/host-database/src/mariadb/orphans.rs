@@ -31,7 +31,7 @@ pub fn close(session: &mut Session, component: &'static str) -> Result<(), Sessi
     for (id, host) in session.rows::<(u64, String)>(SESSIONS)? {
         // The session may have ended since it was listed. A hard kill would complete a commit that waits for the replica.
         if let Some(peer) = parse_peer(&host).filter(|peer| dead.contains(peer))
-            && session.change(&format!("KILL SOFT CONNECTION {id}")).is_ok()
+            && session.execute(&format!("KILL SOFT CONNECTION {id}")).is_ok()
         {
             *closed.entry(peer.ip()).or_default() += 1;
         }

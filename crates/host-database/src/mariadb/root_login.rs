@@ -49,7 +49,7 @@ pub fn restore(session: &mut Session, component: &'static str) -> Result<(), Ses
         Err(error) => return Err(error),
     };
     let (plugin, hash) = (literal(&plugin), literal(&hash));
-    session.change(&format!("ALTER USER root@localhost IDENTIFIED VIA unix_socket OR {plugin} USING {hash}"))?;
+    session.execute(&format!("ALTER USER root@localhost IDENTIFIED VIA unix_socket OR {plugin} USING {hash}"))?;
     record_repair(Some(component), Note::new("history-root-login-restored"));
     Ok(())
 }

@@ -15,11 +15,11 @@ pub fn probe_existence(names: &[String]) -> ProbeResult {
     };
     match Session::open(PROBE_TIMEOUT).and_then(read_schemas) {
         Ok((present, ignores_case)) => match evaluate(names, &present, ignores_case) {
-            result if result.note.is_some() && is_being_cloned() => ProbeResult::good(),
+            result if result.note.is_some() && is_being_cloned() => ProbeResult::passed(),
             result => result,
         },
         // Other probes report an unresponsive server.
-        Err(_) => ProbeResult::good(),
+        Err(_) => ProbeResult::passed(),
     }
 }
 
@@ -33,7 +33,7 @@ fn evaluate(names: &[String], present: &[String], ignores_case: bool) -> ProbeRe
     let exists = |name: &&String| present.iter().any(|p| same(p, name));
     let missing: Vec<&str> = names.iter().filter(|n| !exists(n)).map(String::as_str).collect();
     let note = (!missing.is_empty()).then(|| Note::new("schemas-missing").with("schemas", missing.join(", ")));
-    ProbeResult { note, ..ProbeResult::good() }
+    ProbeResult { note, ..ProbeResult::passed() }
 }
 
 #[cfg(test)]
@@ -50,6 +50,6 @@ mod tests {
         };
         assert_eq!(missing("platform", true), "console, region");
         assert_eq!(missing("platform", false), "Platform, console, region");
-        assert_eq!(evaluate(&names, &names, false), ProbeResult::good());
+        assert_eq!(evaluate(&names, &names, false), ProbeResult::passed());
     }
 }

@@ -10,7 +10,7 @@ use host_system::{Error, command, image, resources};
 use retry::Retry;
 use wire::Note;
 
-use super::{DATA, Session, time_zone};
+use super::{DATA_DIR, Session, time_zone};
 
 /// A scratch server has nothing to recover.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
@@ -45,13 +45,13 @@ pub struct Instance {
     unit: String,
 }
 
-pub struct Launch<'a> {
+pub struct LaunchOptions<'a> {
     /// Additional properties of the unit.
     pub properties: &'a [String],
     /// Additional options of the server.
     pub options: &'a [String],
     /// The timeout for each statement of the returned session.
-    pub limit: Duration,
+    pub timeout: Duration,
     /// The error if the server does not start. The cause is added as the argument `error`.
     pub failure: Note,
 }
@@ -81,7 +81,7 @@ impl Instance {
     }
 
     /// The unit property that creates the system tables before the server starts. The options must not contain spaces.
-    pub fn initialization(&self, options: &[String]) -> String {
+    pub fn init_property(&self, options: &[String]) -> String {
         // The unit already runs as the server's user.
         let defaults = INSTALL_DB[1..].iter().filter(|option| !option.starts_with("--user="));
         let options: Vec<&str> = defaults.copied().chain(options.iter().map(String::as_str)).collect();
@@ -89,14 +89,14 @@ impl Instance {
         format!("ExecStartPre={command_line} --datadir={} {}", self.data().display(), options.join(" "))
     }
 
-    pub fn start(&self, launch: Launch<'_>) -> Result<Session, Error> {
+    pub fn start(&self, launch: LaunchOptions<'_>) -> Result<Session, Error> {
         let (root, log) = (self.root.display(), self.root.join("log"));
         let mut arguments = ["--quiet", "--collect", "--uid=mysql", "--gid=mysql"].map(str::to_owned).to_vec();
         arguments.push(format!("--unit={}", self.unit));
-        let paths = [format!("InaccessiblePaths=-{DATA}"), format!("ReadWritePaths={root}")];
+        let paths = [format!("InaccessiblePaths=-{DATA_DIR}"), format!("ReadWritePaths={root}")];
         let properties = SANDBOX.into_iter().chain(paths.iter().chain(launch.properties).map(String::as_str));
         arguments.extend(properties.map(|property| format!("--property={property}")));
-        arguments.extend(image::properties());
+        arguments.extend(image::unit_properties());
         arguments.extend(time_zone::pinned().map(|zone| format!("--setenv=TZ={zone}")));
         arguments.extend([image::ENV_PROGRAM, "/usr/sbin/mariadbd", "--no-defaults"].map(str::to_owned));
         arguments.extend([
@@ -108,9 +108,9 @@ impl Instance {
         ]);
         let options = launch.options.iter().map(String::as_str).chain(OPTIONS);
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).chain(options).collect();
-        command::succeed("systemd-run", &arguments, START_TIMEOUT)?;
+        command::run_checked("systemd-run", &arguments, START_TIMEOUT)?;
 
-        let connect = || Session::open_at(&self.socket(), launch.limit);
+        let connect = || Session::open_at(&self.socket(), launch.timeout);
         Retry::new(START_TIMEOUT, POLL_INTERVAL).while_err(connect, |_| self.is_running()).map_err(|session_error| {
             let log = fs::read_to_string(&log).unwrap_or_default();
             let logged = log.lines().rfind(|line| line.contains("[ERROR]")).map(str::to_owned);

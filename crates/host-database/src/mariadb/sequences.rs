@@ -5,29 +5,29 @@
 
 use super::{Session, SessionError, literal, qualified, quote};
 
-pub struct Lagging {
+pub struct LaggingSequence {
     /// The quoted name, with its schema.
     pub sequence: String,
     /// The column's furthest value that the sequence would still return.
     last: i64,
 }
 
-impl Lagging {
+impl LaggingSequence {
     /// The statement that moves the sequence past the column's values.
-    pub fn repair(&self) -> String {
+    pub fn repair_statement(&self) -> String {
         format!("DO SETVAL({}, {})", self.sequence, self.last)
     }
 }
 
 /// The lagging sequences among the defaults of a table. There are none if a sequence cannot be read, as after it was dropped.
-pub fn lagging(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, SessionError> {
+pub fn lagging(session: &mut Session, schema: &str, table: &str) -> Result<Vec<LaggingSequence>, SessionError> {
     match find(session, schema, table) {
         Err(SessionError::Missing(_) | SessionError::Refused(_) | SessionError::Denied(_)) => Ok(Vec::new()),
         found => found,
     }
 }
 
-fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, SessionError> {
+fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<LaggingSequence>, SessionError> {
     let defaults: Vec<(String, String)> = session.rows(&format!(
         "SELECT column_name, column_default FROM information_schema.columns WHERE table_schema = {} AND table_name = {} \
          AND data_type LIKE '%int' AND column_default REGEXP '^nextval[(](`[^`]+`)+[.](`[^`]+`)+[)]$'",
@@ -48,7 +48,7 @@ fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>
         let Some(last) = session.first::<Option<i64>>(&query)?.flatten() else { continue };
         // A client may have advanced the sequence meanwhile.
         if read(session)?.is_some_and(|(next, ..)| if descends { next >= last } else { next <= last }) {
-            found.push(Lagging { sequence, last });
+            found.push(LaggingSequence { sequence, last });
         }
     }
     Ok(found)

@@ -90,14 +90,14 @@ impl Session {
         };
         session.uses += 1;
         if session.uses > MAX_USES {
-            session.renew(timeout)?;
+            session.reconnect(timeout)?;
         }
         Ok(session)
     }
 
     /// Keeps this connection if the server refuses a new one. Fails if the server does not respond to the new
     /// connection: it is then hung, even if it still serves existing sessions.
-    pub fn renew(&mut self, timeout: Duration) -> Result<(), SessionError> {
+    pub fn reconnect(&mut self, timeout: Duration) -> Result<(), SessionError> {
         match Self::open(timeout) {
             Ok(next) => *self = next,
             Err(SessionError::Unresponsive(why)) => return Err(SessionError::Unresponsive(why)),
@@ -121,7 +121,7 @@ impl Session {
     }
 
     /// Runs a statement, and returns the number of affected rows.
-    pub fn change(&mut self, statement: &str) -> Result<u64, SessionError> {
+    pub fn execute(&mut self, statement: &str) -> Result<u64, SessionError> {
         self.run(|connection| connection.query_drop(statement))?;
         Ok(self.connection.affected_rows())
     }
@@ -136,10 +136,10 @@ impl Session {
             let assignments: Vec<_> = settings.iter().map(|(name, value)| assignment(name, value)).collect();
             format!("SET {}", assignments.join(", "))
         };
-        self.change(&set(|name, _| format!("@quorate_{name} = @@SESSION.{name}")))?;
-        self.change(&set(|name, value| format!("SESSION {name} = {value}")))?;
+        self.execute(&set(|name, _| format!("@quorate_{name} = @@SESSION.{name}")))?;
+        self.execute(&set(|name, value| format!("SESSION {name} = {value}")))?;
         let result = work(self);
-        let restored = self.change(&set(|name, _| format!("SESSION {name} = @quorate_{name}")));
+        let restored = self.execute(&set(|name, _| format!("SESSION {name} = @quorate_{name}")));
         let value = result?;
         restored?;
         Ok(value)
@@ -155,7 +155,7 @@ impl Session {
     }
 
     /// Each row as a map from lower-case column name to value. NULL values are omitted.
-    pub fn named(&mut self, query: &str) -> Result<Vec<BTreeMap<String, String>>, SessionError> {
+    pub fn named_rows(&mut self, query: &str) -> Result<Vec<BTreeMap<String, String>>, SessionError> {
         let rows: Vec<mysql::Row> = self.rows(query)?;
         let named = |row: mysql::Row| {
             let columns = row.columns();
@@ -187,8 +187,8 @@ impl Session {
     }
 
     /// Whether `read_only` is off.
-    pub fn writable(&mut self) -> Result<bool, SessionError> {
-        Ok(self.first::<String>("SELECT @@GLOBAL.read_only")?.is_some_and(|read_only| takes_writes(&read_only)))
+    pub fn is_writable(&mut self) -> Result<bool, SessionError> {
+        Ok(self.first::<String>("SELECT @@GLOBAL.read_only")?.is_some_and(|read_only| allows_writes(&read_only)))
     }
 }
 
@@ -220,7 +220,7 @@ impl Session {
 
 /// Whether this value of `read_only` allows writes. In MySQL and up to MariaDB 11, it is a number. Since MariaDB 12, it
 /// is `OFF`, `ON`, `NO_LOCK` or `NO_LOCK_NO_ADMIN`.
-pub(crate) fn takes_writes(read_only: &str) -> bool {
+pub(crate) fn allows_writes(read_only: &str) -> bool {
     matches!(read_only, "0" | "OFF")
 }
 
@@ -231,32 +231,32 @@ pub(crate) fn rows<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Res
 
 /// Like [`rows`], for the first row only.
 pub(crate) fn first<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Result<Option<R>> {
-    found(connection.query_first_opt(query))
+    flatten_row(connection.query_first_opt(query))
 }
 
 /// Flattens the library's result for a single row, so that a conversion failure is an ordinary error.
-pub(crate) fn found<R>(result: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
+pub(crate) fn flatten_row<R>(result: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
     Ok(result?.transpose()?)
 }
 
 pub fn writable() -> ProbeResult {
     match Session::open(PROBE_TIMEOUT) {
-        Ok(mut session) => evaluate_writable(session.writable()),
-        Err(error) => start_failure_note().map_or_else(|| evaluate_writable(Err(error)), ProbeResult::bad),
+        Ok(mut session) => evaluate_writable(session.is_writable()),
+        Err(error) => start_failure_note().map_or_else(|| evaluate_writable(Err(error)), ProbeResult::failed),
     }
 }
 
 fn evaluate_writable(result: Result<bool, SessionError>) -> ProbeResult {
     match result {
-        Ok(true) => ProbeResult::good(),
-        Ok(false) => ProbeResult::bad(Note::new("database-read-only")),
-        Err(error) => ProbeResult::bad(error.note()),
+        Ok(true) => ProbeResult::passed(),
+        Ok(false) => ProbeResult::failed(Note::new("database-read-only")),
+        Err(error) => ProbeResult::failed(error.note()),
     }
 }
 
-/// The [`writable`] probe on an open session.
+/// The [`is_writable`] probe on an open session.
 pub fn probe_writable_with(session: &mut Session) -> Result<ProbeResult, SessionError> {
-    session.writable().map(|w| evaluate_writable(Ok(w)))
+    session.is_writable().map(|w| evaluate_writable(Ok(w)))
 }
 
 #[cfg(test)]
@@ -265,13 +265,13 @@ mod tests {
 
     #[test]
     fn numeric_and_named_read_only_values_are_recognized() {
-        let allowed = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN", ""].map(takes_writes);
+        let allowed = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN", ""].map(allows_writes);
         assert_eq!(allowed, [true, false, true, false, false, false, false]);
     }
 
     #[test]
     fn a_read_only_server_fails_the_probe() {
-        assert_eq!(evaluate_writable(Ok(true)), ProbeResult::good());
+        assert_eq!(evaluate_writable(Ok(true)), ProbeResult::passed());
         assert_eq!(evaluate_writable(Ok(false)).note.unwrap().code, "database-read-only");
         assert_eq!(evaluate_writable(Err(SessionError::NotPrepared)).note.unwrap().code, "galera-not-primary");
     }

@@ -23,7 +23,7 @@ pub fn find_rejection(path: &Path, content: &str) -> Option<Note> {
     match validate(content) {
         Err(Error::Noted(note)) => Some(note),
         // The server accepted the settings, or could not be run to check them.
-        _ => unmet_requirement(content, Path::new(super::DATA)),
+        _ => unmet_requirement(content, Path::new(super::DATA_DIR)),
     }
 }
 

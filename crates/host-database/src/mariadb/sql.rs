@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use host_system::Error;
-use host_system::resources::{change, differs};
+use host_system::resources::{change, from_changes};
 use host_system::store::{OriginalState, Store, hex};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
@@ -11,7 +11,7 @@ use sha1::{Digest, Sha1};
 use wire::sql::quoted_string;
 use wire::{Difference, Grant, SqlAuth};
 
-use super::{SOCKET, SYSTEM_SCHEMAS, first, found, quote, rows};
+use super::{SOCKET, SYSTEM_SCHEMAS, first, flatten_row, quote, rows};
 
 fn connect() -> Result<Option<Conn>, Error> {
     if !std::path::Path::new(SOCKET).exists() {
@@ -61,7 +61,7 @@ pub fn observe_schema(
     let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
     let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
                  WHERE schema_name = ?";
-    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql_error)?;
+    let row: Option<(String, String)> = flatten_row(connection.exec_first_opt(query, (name,))).map_err(sql_error)?;
     let Some((present, present_collation)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
     if canonical_charset(&present) != canonical_charset(charset) {
@@ -72,7 +72,7 @@ pub fn observe_schema(
     {
         changes.push(change("collation", present_collation, collation));
     }
-    Ok(if is_enforced || changes.is_empty() { differs(changes) } else { Difference::Left(changes) })
+    Ok(if is_enforced || changes.is_empty() { from_changes(changes) } else { Difference::Left(changes) })
 }
 
 pub(crate) fn create_schema(name: &str, charset: &str, collation: Option<&str>) -> String {
@@ -123,9 +123,9 @@ pub(crate) fn writer_table(epoch: u64) -> [String; 2] {
 }
 
 /// The `ssl_type` of an account that requires a certificate from the server's CA.
-const X509: &str = "2";
+const SSL_TYPE_X509: &str = "2";
 /// The `ssl_type` of an account that requires a certificate with a given subject.
-const SPECIFIED: &str = "3";
+const SSL_TYPE_SPECIFIED: &str = "3";
 
 /// The stored form of a password for `mysql_native_password`: `*` and SHA1(SHA1(password)).
 pub fn native_hash(password: &str) -> String {
@@ -147,7 +147,7 @@ fn auth_clause(auth: &SqlAuth) -> Result<(String, String), Error> {
 
 /// A grant's object, quoted. In `schema.*` the schema is a pattern: `_` and `%` are literal only when escaped. A
 /// schema's name may have dots.
-fn object(on: &str) -> String {
+fn quote_grant_object(on: &str) -> String {
     match on.rsplit_once('.') {
         Some(("*", "*")) => "*.*".to_owned(),
         Some((schema, "*")) => {
@@ -160,7 +160,7 @@ fn object(on: &str) -> String {
 }
 
 /// Normalizes a grant to `(privileges, object)`.
-fn canonical(privileges: &str, on: &str) -> (BTreeSet<String>, String) {
+fn canonical_grant(privileges: &str, on: &str) -> (BTreeSet<String>, String) {
     let on = on.replace(['`', '\\'], "").to_lowercase();
     (privileges.split(',').map(|p| canonical_privilege(&p.trim().to_uppercase())).collect(), on)
 }
@@ -185,7 +185,7 @@ fn existing_grants(
     let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql_error)?;
     let parse = |line: &String| {
         let on = line.split_once(" ON ")?.1.split_once(" TO ")?.0.to_owned();
-        let is_managed = within.is_none_or(|schemas| concerns(&on, schemas));
+        let is_managed = within.is_none_or(|schemas| is_managed_grant(&on, schemas));
         is_managed.then_some(ExistingGrant { grant: parse_grant(line)?, on })
     };
     Ok(lines.iter().filter_map(parse).collect())
@@ -198,14 +198,14 @@ struct ExistingGrant {
 
 /// Whether a grant is global, or covers a system schema or one of `schemas`. `on` is in the server's format: `*.*`,
 /// `` `pattern`.* ``, `` `schema`.`table` `` or `` PROCEDURE `schema`.`name` ``.
-fn concerns(on: &str, schemas: &[String]) -> bool {
+fn is_managed_grant(on: &str, schemas: &[String]) -> bool {
     let Some((_, quoted)) = on.split_once('`') else { return true };
     let Some((schema, rest)) = quoted.replace("``", "\u{0}").split_once('`').map(|(s, r)| (s.to_owned(), r.to_owned()))
     else {
         return true;
     };
     let schema = schema.replace('\u{0}', "`");
-    let covers = |name: &str| if rest == ".*" { like(&schema, name) } else { schema == name };
+    let covers = |name: &str| if rest == ".*" { matches_like(&schema, name) } else { schema == name };
     SYSTEM_SCHEMAS
         .into_iter()
         .chain([components::server::OWN_SCHEMA])
@@ -214,12 +214,12 @@ fn concerns(on: &str, schemas: &[String]) -> bool {
 }
 
 /// Whether a name matches an SQL `LIKE` pattern.
-fn like(pattern: &str, name: &str) -> bool {
+fn matches_like(pattern: &str, name: &str) -> bool {
     let mut symbols = pattern.chars();
     match symbols.next() {
         None => name.is_empty(),
         Some('%') => {
-            name.char_indices().map(|(i, _)| i).chain([name.len()]).any(|i| like(symbols.as_str(), &name[i..]))
+            name.char_indices().map(|(i, _)| i).chain([name.len()]).any(|i| matches_like(symbols.as_str(), &name[i..]))
         }
         Some(symbol) => {
             let mut characters = name.chars();
@@ -229,7 +229,7 @@ fn like(pattern: &str, name: &str) -> bool {
                 '\\' => symbols.next() == Some(character),
                 symbol => symbol == character,
             };
-            is_match && like(symbols.as_str(), characters.as_str())
+            is_match && matches_like(symbols.as_str(), characters.as_str())
         }
     }
 }
@@ -239,7 +239,7 @@ pub(crate) fn parse_grant(line: &str) -> Option<(BTreeSet<String>, String)> {
     let (privileges, rest) = line.strip_prefix("GRANT ")?.split_once(" ON ")?;
     let (on, to) = rest.split_once(" TO ")?;
     let option = if to.ends_with(" WITH GRANT OPTION") { ", GRANT OPTION" } else { "" };
-    (privileges != "USAGE").then(|| canonical(&format!("{privileges}{option}"), on))
+    (privileges != "USAGE").then(|| canonical_grant(&format!("{privileges}{option}"), on))
 }
 
 pub fn observe_account(
@@ -254,12 +254,12 @@ pub fn observe_account(
                  COALESCE(JSON_VALUE(Priv, '$.authentication_string'), ''), COALESCE(JSON_VALUE(Priv, '$.ssl_type'), ''), \
                  COALESCE(JSON_VALUE(Priv, '$.x509_subject'), '') FROM mysql.global_priv WHERE User = ? AND Host = ?";
     let row: Option<(String, String, String, String)> =
-        found(connection.exec_first_opt(query, (user, host))).map_err(sql_error)?;
+        flatten_row(connection.exec_first_opt(query, (user, host))).map_err(sql_error)?;
     let Some((plugin, hash, tls, subject)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
     let has_requirement = match auth {
-        SqlAuth::Certificate => tls == X509,
-        SqlAuth::Subject(wanted) => tls == SPECIFIED && subject == *wanted,
+        SqlAuth::Certificate => tls == SSL_TYPE_X509,
+        SqlAuth::Subject(wanted) => tls == SSL_TYPE_SPECIFIED && subject == *wanted,
         SqlAuth::Socket | SqlAuth::Password { .. } => true,
     };
     if (plugin, hash) != auth_clause(auth)? || !has_requirement {
@@ -267,7 +267,7 @@ pub fn observe_account(
         changes.push(change("authentication", "another", "the cluster's"));
     }
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
-    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
+    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical_grant(&g.privileges, &g.on)).collect();
     let present = existing_grants(&mut connection, &account, within)?;
     let present: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
     if present != wanted {
@@ -280,7 +280,7 @@ pub fn observe_account(
         };
         changes.push(change("privileges", format_grants(&present), format_grants(&wanted)));
     }
-    Ok(differs(changes))
+    Ok(from_changes(changes))
 }
 
 pub fn apply_account(
@@ -308,7 +308,7 @@ pub fn apply_account(
             .query_drop(format!("{verb} {account} IDENTIFIED VIA {plugin}{using}{requires}"))
             .map_err(sql_error)?;
     }
-    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
+    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical_grant(&g.privileges, &g.on)).collect();
     let present = existing_grants(&mut connection, &account, within)?;
     for ExistingGrant { on, .. } in present.iter().filter(|p| !wanted.contains(&p.grant)) {
         connection.query_drop(format!("REVOKE ALL PRIVILEGES ON {on} FROM {account}")).map_err(sql_error)?;
@@ -316,7 +316,7 @@ pub fn apply_account(
         let _ = connection.query_drop(format!("REVOKE GRANT OPTION ON {on} FROM {account}"));
     }
     let existing: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
-    for grant in grants.iter().filter(|g| !existing.contains(&canonical(&g.privileges, &g.on))) {
+    for grant in grants.iter().filter(|g| !existing.contains(&canonical_grant(&g.privileges, &g.on))) {
         apply_grant(&mut connection, grant, &account).map_err(sql_error)?;
     }
     Ok(())
@@ -328,11 +328,11 @@ fn apply_grant(connection: &mut Conn, grant: &Grant, account: &str) -> Result<()
         return connection
             .query_drop(format!("GRANT ALL PRIVILEGES ON {}.* TO {account} WITH GRANT OPTION", quote(pattern)));
     }
-    let (on, privileges) = (object(&grant.on), &grant.privileges);
-    let creates = canonical(privileges, "").0.iter().any(|p| p == "CREATE" || p == "ALL PRIVILEGES");
+    let (on, privileges) = (quote_grant_object(&grant.on), &grant.privileges);
+    let creates = canonical_grant(privileges, "").0.iter().any(|p| p == "CREATE" || p == "ALL PRIVILEGES");
     if let Some(table) = grant.on.rsplit_once('.').filter(|(_, table)| *table != "*" && !creates) {
         let query = "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?";
-        if found::<u8>(connection.exec_first_opt(query, table))?.is_none() {
+        if flatten_row::<u8>(connection.exec_first_opt(query, table))?.is_none() {
             connection.query_drop(format!("GRANT {privileges}, CREATE ON {on} TO {account}"))?;
             return connection.query_drop(format!("REVOKE CREATE ON {on} FROM {account}"));
         }
@@ -353,25 +353,25 @@ mod tests {
     #[test]
     fn grants_are_normalized_for_case_order_and_aliases() {
         let line = "GRANT SELECT, UPDATE ON `quorate`.`writer` TO `quorate`@`localhost`";
-        assert_eq!(parse_grant(line), Some(canonical("update,select", "quorate.writer")));
+        assert_eq!(parse_grant(line), Some(canonical_grant("update,select", "quorate.writer")));
         let line = "GRANT PROCESS, BINLOG MONITOR ON *.* TO `monitor`@`%` IDENTIFIED BY PASSWORD '*x'";
-        assert_eq!(parse_grant(line), Some(canonical("Replication Client, PROCESS", "*.*")));
-        assert_eq!(canonical("ALL", "a.*"), canonical("ALL PRIVILEGES", "a.*"));
+        assert_eq!(parse_grant(line), Some(canonical_grant("Replication Client, PROCESS", "*.*")));
+        assert_eq!(canonical_grant("ALL", "a.*"), canonical_grant("ALL PRIVILEGES", "a.*"));
         assert_eq!(parse_grant("GRANT USAGE ON *.* TO `a`@`%` IDENTIFIED BY PASSWORD '*x'"), None);
     }
 
     #[test]
     fn wildcards_in_a_granted_schema_name_are_escaped() {
-        assert_eq!(object("my_app.*"), "`my\\_app`.*");
-        assert_eq!(object("quorate.writer"), "`quorate`.`writer`");
-        assert_eq!(canonical("select", "`my\\_app`.*").1, "my_app.*");
+        assert_eq!(quote_grant_object("my_app.*"), "`my\\_app`.*");
+        assert_eq!(quote_grant_object("quorate.writer"), "`quorate`.`writer`");
+        assert_eq!(canonical_grant("select", "`my\\_app`.*").1, "my_app.*");
     }
 
     #[test]
     fn grants_support_schema_names_with_special_characters() {
-        assert_eq!([object("web-shop.*"), object("a.b.*")], ["`web-shop`.*", "`a.b`.*"]);
+        assert_eq!([quote_grant_object("web-shop.*"), quote_grant_object("a.b.*")], ["`web-shop`.*", "`a.b`.*"]);
         let line = "GRANT ALL PRIVILEGES ON `商店`.* TO `shop`@`%`";
-        assert_eq!(parse_grant(line), Some(canonical("ALL PRIVILEGES", "商店.*")));
+        assert_eq!(parse_grant(line), Some(canonical_grant("ALL PRIVILEGES", "商店.*")));
     }
 
     #[test]
@@ -380,10 +380,10 @@ mod tests {
         for managed in
             ["*.*", r"`web\_shop`.*", "`web%`.*", "`%`.*", "`mysql`.`db`", "`a``b`.*", "PROCEDURE `web_shop`.`p`"]
         {
-            assert!(concerns(managed, &schemas), "{managed}");
+            assert!(is_managed_grant(managed, &schemas), "{managed}");
         }
         for unmanaged in ["`商店`.*", "`web-shop2`.*", r"`web\_`.*", "`webXshop`.`t`", "FUNCTION `other`.`f`"] {
-            assert!(!concerns(unmanaged, &schemas), "{unmanaged}");
+            assert!(!is_managed_grant(unmanaged, &schemas), "{unmanaged}");
         }
     }
 

@@ -52,7 +52,7 @@ pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
 /// Why the server is not running, if its last start failed.
 pub fn start_failure_note() -> Option<Note> {
     // Only root can read the server's log.
-    let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
+    let failed = rustix::process::geteuid().is_root() && unit::active_state(UNIT).is_ok_and(|s| s == "failed");
     let message = failed.then(|| start_error(UNIT)).flatten()?;
     Some(Note::new(code::DATABASE_NOT_STARTED).with("error", message))
 }

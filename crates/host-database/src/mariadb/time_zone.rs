@@ -134,11 +134,11 @@ pub fn probe() -> ProbeResult {
     });
     let query = format!("SELECT CONCAT_WS(' ', {january}, {july})");
     let Ok(Some(row)) = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.first::<String>(&query)) else {
-        return ProbeResult::good();
+        return ProbeResult::passed();
     };
     let mut offsets: Vec<_> = row.split(' ').map(|offset| format!("UTC+{offset}").replace("+-", "-")).collect();
     offsets.dedup();
-    ProbeResult::good().reading(OFFSETS, offsets.join("/"))
+    ProbeResult::passed().with_reading(OFFSETS, offsets.join("/"))
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use super::{Session, SessionError, literal, quote};
 
 /// These functions convert from or to the session's zone, whatever their arguments are.
 const FUNCTIONS: [&str; 3] = ["unix_timestamp(", "from_unixtime(", "convert_tz("];
-const BUFFER: &str = "`quorate_buffer`";
+const BUFFER_TABLE: &str = "`quorate_buffer`";
 
 /// Makes one statement run in the server's zone.
 pub fn in_server_zone(statement: &str) -> String {
@@ -16,7 +16,7 @@ pub fn in_server_zone(statement: &str) -> String {
 }
 
 #[derive(Clone, Debug)]
-struct Generated {
+struct GeneratedColumn {
     /// Quoted.
     name: String,
     expression: String,
@@ -34,7 +34,7 @@ pub struct ZonedTable {
     /// The quoted names of all generated columns.
     computed: Vec<String>,
     /// The generated columns that depend on the time zone.
-    generated: Vec<Generated>,
+    generated: Vec<GeneratedColumn>,
 }
 
 impl ZonedTable {
@@ -60,7 +60,7 @@ impl ZonedTable {
             computed.extend(is_computed.then(|| quote(&name)));
             if is_computed && (is_timestamp || mentions(&expression, &inputs)) {
                 inputs.push(quote(&name));
-                generated.push(Generated { name: quote(&name), expression, is_stored });
+                generated.push(GeneratedColumn { name: quote(&name), expression, is_stored });
             }
         }
         let is_zoned =
@@ -70,18 +70,18 @@ impl ZonedTable {
     }
 
     /// Whether this quoted column is computed differently in another zone.
-    pub fn computes(&self, column: &str) -> bool {
+    pub fn is_zone_dependent(&self, column: &str) -> bool {
         self.generated.iter().any(|generated| generated.name == column)
     }
 
     /// Creates an empty temporary table with these quoted columns, and returns its name. All columns are nullable, so
     /// that NULL keeps its special meaning for an `AUTO_INCREMENT` or TIMESTAMP column.
     pub fn create_buffer(&self, session: &mut Session, columns: &[String]) -> Result<String, SessionError> {
-        let (buffer, columns) = (format!("{}.{BUFFER}", self.schema), columns.join(", "));
-        session.change(&format!("DROP TEMPORARY TABLE IF EXISTS {buffer}"))?;
-        session.change(&format!(
+        let (buffer, columns) = (format!("{}.{BUFFER_TABLE}", self.schema), columns.join(", "));
+        session.execute(&format!("DROP TEMPORARY TABLE IF EXISTS {buffer}"))?;
+        session.execute(&format!(
             "SET STATEMENT innodb_strict_mode = 0 FOR CREATE TEMPORARY TABLE {buffer} ENGINE=InnoDB \
-             SELECT {columns} FROM (SELECT 1 AS {BUFFER}) AS {BUFFER} LEFT JOIN {} ON FALSE LIMIT 0",
+             SELECT {columns} FROM (SELECT 1 AS {BUFFER_TABLE}) AS {BUFFER_TABLE} LEFT JOIN {} ON FALSE LIMIT 0",
             self.name
         ))?;
         Ok(buffer)
@@ -98,7 +98,7 @@ impl ZonedTable {
         let changes: Vec<_> =
             defaults.map(|(column, value)| format!("ALTER {} SET DEFAULT ({value})", quote(column))).collect();
         if !changes.is_empty() {
-            session.change(&format!("ALTER TABLE {}.{BUFFER} {}", self.schema, changes.join(", ")))?;
+            session.execute(&format!("ALTER TABLE {}.{BUFFER_TABLE} {}", self.schema, changes.join(", ")))?;
         }
         Ok(())
     }
@@ -107,7 +107,10 @@ impl ZonedTable {
     pub fn flush_buffer(&self, columns: &[String]) -> String {
         let written = columns.iter().filter(|column| !self.computed.contains(column));
         let columns = written.map(String::as_str).collect::<Vec<_>>().join(", ");
-        in_server_zone(&format!("INSERT INTO {} ({columns}) SELECT {columns} FROM {}.{BUFFER}", self.name, self.schema))
+        in_server_zone(&format!(
+            "INSERT INTO {} ({columns}) SELECT {columns} FROM {}.{BUFFER_TABLE}",
+            self.name, self.schema
+        ))
     }
 
     /// The indexes whose entries differ from the virtual columns that they cover. `CHECK TABLE` would find them too, but it
@@ -134,13 +137,13 @@ impl ZonedTable {
     }
 
     /// The stored columns that were computed in another zone for some rows. The session's zone must be UTC.
-    pub(super) fn foreign_columns(&self, session: &mut Session) -> Result<Vec<String>, SessionError> {
+    pub(super) fn columns_from_other_zone(&self, session: &mut Session) -> Result<Vec<String>, SessionError> {
         let mut columns = Vec::new();
-        for Generated { name, expression, .. } in self.generated.iter().filter(|generated| generated.is_stored) {
+        for GeneratedColumn { name, expression, .. } in self.generated.iter().filter(|generated| generated.is_stored) {
             let query = format!("SELECT COUNT(*) FROM {} WHERE NOT ({name} <=> ({expression}))", self.name);
-            session.change("START TRANSACTION READ ONLY")?;
+            session.execute("START TRANSACTION READ ONLY")?;
             let counts = [in_server_zone(&query), query].map(|query| session.first::<u64>(&query));
-            session.change("ROLLBACK AND NO CHAIN NO RELEASE")?;
+            session.execute("ROLLBACK AND NO CHAIN NO RELEASE")?;
             let [local, utc] = counts;
             // A value that the column's type has rounded differs in every zone.
             let local = local?;

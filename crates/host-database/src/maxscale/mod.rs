@@ -49,10 +49,10 @@ pub fn follow_election(settings: &MaxscaleSettings) -> Result<(), Note> {
 /// MaxScale accepts connections even if it can use no member, so only its own view shows whether it works.
 pub fn probe(settings: &MaxscaleSettings) -> ProbeResult {
     match Admin::new(settings).and_then(|admin| admin.servers()) {
-        Ok(servers) => check_writer(&servers, || roles(settings)).map_or_else(ProbeResult::good, ProbeResult::bad),
+        Ok(servers) => check_writer(&servers, || roles(settings)).map_or_else(ProbeResult::passed, ProbeResult::failed),
         // MaxScale still routes, so the virtual IP can stay.
-        Err(error @ AdminError::Unauthorized) => ProbeResult { note: Some(error.into()), ..ProbeResult::good() },
-        Err(AdminError::Failed(note)) => ProbeResult::bad(note),
+        Err(error @ AdminError::Unauthorized) => ProbeResult { note: Some(error.into()), ..ProbeResult::passed() },
+        Err(AdminError::Failed(note)) => ProbeResult::failed(note),
     }
 }
 

@@ -13,43 +13,43 @@ use super::{Site, binary_log};
 use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
 
 /// The replication account's user name. There is one account for each host's address.
-pub(super) const REPLICA: &str = "quorate_replica";
+pub(super) const REPLICA_USER: &str = "quorate_replica";
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The agent's account for when clients have taken all other connections. It has root's privileges, is valid only from
 /// the host itself, and requires a cluster key that only the host's own services can read.
-const AGENT: [&str; 2] = [
+const CREATE_AGENT_ACCOUNT: [&str; 2] = [
     "CREATE USER IF NOT EXISTS 'quorate_agent'@'127.0.0.1' REQUIRE X509",
     "GRANT ALL PRIVILEGES ON *.* TO 'quorate_agent'@'127.0.0.1' WITH GRANT OPTION",
 ];
 
 /// Whether this data has ever belonged to a primary. The schema alone proves nothing: backups have a table there too.
-const CANARY: &str =
+const COUNT_CANARY_TABLE: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
 pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let existing: Vec<String> = session
-        .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
+        .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA_USER)))?;
     // A running cluster whose heartbeat table was dropped keeps its log.
-    if existing.is_empty() || !session.writable()? {
-        begin_log(&mut session)?;
+    if existing.is_empty() || !session.is_writable()? {
+        initialize_binlog(&mut session)?;
     }
     for address in site.addresses.values().filter(|a| !existing.contains(&a.to_string())) {
-        for statement in account(*address) {
-            session.change(&statement)?;
+        for statement in account_statements(*address) {
+            session.execute(&statement)?;
         }
     }
     let agent_query = format!("SELECT COUNT(*) FROM mysql.user WHERE User = {}", literal(AGENT_ACCOUNT));
     if session.first::<u64>(&agent_query)? == Some(0) {
-        for statement in AGENT {
-            session.change(statement)?;
+        for statement in CREATE_AGENT_ACCOUNT {
+            session.execute(statement)?;
         }
     }
-    if session.first::<u64>(CANARY)? != Some(1) {
-        session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
-        session.change(
+    if session.first::<u64>(COUNT_CANARY_TABLE)? != Some(1) {
+        session.execute("CREATE DATABASE IF NOT EXISTS quorate")?;
+        session.execute(
             "CREATE TABLE IF NOT EXISTS quorate.canary (id TINYINT PRIMARY KEY, host VARCHAR(255) NOT NULL, \
              beat BIGINT UNSIGNED NOT NULL, at TIMESTAMP(6) NOT NULL) ENGINE=InnoDB",
         )?;
@@ -59,8 +59,8 @@ pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
 
 /// The first primary may have been a standalone server, with data that is not in its log. Its log therefore restarts
 /// after a transaction that it does not contain, which makes every replica clone the data.
-fn begin_log(session: &mut Session) -> Result<(), SessionError> {
-    if session.first::<u64>(CANARY)? != Some(0) || foreign_schemas().is_empty() {
+fn initialize_binlog(session: &mut Session) -> Result<(), SessionError> {
+    if session.first::<u64>(COUNT_CANARY_TABLE)? != Some(0) || foreign_schemas().is_empty() {
         return Ok(());
     }
     let last: Option<u64> = session.first("SELECT MAX(seq_no) FROM mysql.gtid_slave_pos")?.flatten();
@@ -70,8 +70,8 @@ fn begin_log(session: &mut Session) -> Result<(), SessionError> {
     binary_log::restart_after(session, next)
 }
 
-fn account(address: IpAddr) -> [String; 2] {
-    let name = format!("{}@{}", literal(REPLICA), literal(&address.to_string()));
+fn account_statements(address: IpAddr) -> [String; 2] {
+    let name = format!("{}@{}", literal(REPLICA_USER), literal(&address.to_string()));
     // One transaction each: the account never exists without `REQUIRE X509`. SELECT is for table checksums.
     [
         format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"),
@@ -96,7 +96,7 @@ mod tests {
 
     #[test]
     fn the_replica_account_requires_a_certificate_and_an_address() {
-        let [user, grant] = account("10.0.0.2".parse().unwrap());
+        let [user, grant] = account_statements("10.0.0.2".parse().unwrap());
         assert_eq!(user, "CREATE USER IF NOT EXISTS 'quorate_replica'@'10.0.0.2' REQUIRE X509");
         assert_eq!(grant, "GRANT REPLICATION SLAVE, SELECT ON *.* TO 'quorate_replica'@'10.0.0.2'");
     }

@@ -6,12 +6,12 @@ use host_system::{Error, json_file};
 use super::Gate;
 
 /// The previous agent's virtual IPs, if it had several because of an address change.
-const MOVING_FILE: &str = "/run/quorate/moving-addresses.json";
+const VIP_CHANGE_FILE: &str = "/run/quorate/moving-addresses.json";
 
 /// Completes an address change when the agent starts with the `wanted` addresses. If the old address simply expired,
 /// its clients would never learn that their connections are lost.
-pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
-    let before: Vec<Vip> = json_file::read(MOVING_FILE).unwrap_or_default();
+pub fn finish_vip_change(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
+    let before: Vec<Vip> = json_file::read(VIP_CHANGE_FILE).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.is_held()) {
         gate.refuse_at(vip.address)?;
         host_system::network::close_connections_to(vip.address)?;
@@ -21,7 +21,7 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     if moving == before {
         return Ok(());
     }
-    json_file::publish(MOVING_FILE, &moving)
+    json_file::publish(VIP_CHANGE_FILE, &moving)
 }
 
 /// Releases the address, if this host holds it. The gate then rejects connections to it that still arrive here.

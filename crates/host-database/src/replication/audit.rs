@@ -17,9 +17,9 @@ use crate::mariadb::{Session, SessionError, literal};
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The error for an event larger than `max_allowed_packet`, or a damaged one. A retry would fail too.
-const UNREADABLE: u16 = 1220;
+const UNREADABLE_EVENT: u16 = 1220;
 
-const OBJECTS: &str = "SELECT 0, BINARY SCHEMA_NAME, BINARY '' FROM information_schema.SCHEMATA \
+const LIST_OBJECTS: &str = "SELECT 0, BINARY SCHEMA_NAME, BINARY '' FROM information_schema.SCHEMATA \
     UNION ALL SELECT 1, BINARY TABLE_SCHEMA, BINARY TABLE_NAME FROM information_schema.TABLES \
     UNION ALL SELECT 2, BINARY User, BINARY Host FROM mysql.global_priv";
 
@@ -37,7 +37,7 @@ pub(super) fn run(data: &Path) -> Result<(), Error> {
 
 fn check_for_gaps(session: &mut Session, data: &Path) -> Result<(), Error> {
     let (_, applied) = binary_log::positions(session)?;
-    let passed = divergence::suspect(data).map(|range| *range.start()..=applied.sequence().min(*range.end()));
+    let passed = divergence::suspect_range(data).map(|range| *range.start()..=applied.sequence().min(*range.end()));
     let Some(passed) = passed.filter(|range| !range.is_empty()) else { return Ok(()) };
     // The applier does not log the transactions that it skips.
     let (mut logged, mut previous) = (0, None);
@@ -53,7 +53,7 @@ fn check_for_gaps(session: &mut Session, data: &Path) -> Result<(), Error> {
 fn discard_harmless(session: &mut Session, errant: &Position) -> Result<bool, Error> {
     let Some((_, errant)) = errant.domains().next() else { return Ok(false) };
     instance::renew()?;
-    session.change("STOP ALL SLAVES")?;
+    session.execute("STOP ALL SLAVES")?;
     let (logged, applied) = binary_log::positions(session)?;
     let replicated = |gtid: &Position| applied.covers(gtid) && gtid.domains().all(|(_, it)| it.server != errant.server);
     let mut effects = BTreeSet::new();
@@ -64,7 +64,7 @@ fn discard_harmless(session: &mut Session, errant: &Position) -> Result<bool, Er
         _ if !complete => false,
         [] => true,
         // Both together could replace an object with an empty one.
-        [Effect::MayCreate | Effect::MayDrop] => has_primarys_objects(session)?,
+        [Effect::MayCreate | Effect::MayDrop] => has_same_objects_as_primary(session)?,
         _ => false,
     };
     if !harmless {
@@ -84,11 +84,11 @@ fn scan(
     irrelevant: impl Fn(&Position) -> bool,
     mut visit: impl FnMut(&Position, &str, &str),
 ) -> Result<bool, SessionError> {
-    let files = session.named("SHOW BINARY LOGS")?;
+    let files = session.named_rows("SHOW BINARY LOGS")?;
     for file in files.iter().rev().filter_map(|file| file.get("log_name")) {
         let (mut is_last, mut transaction) = (false, None);
         for row in session.connection().query_iter(format!("SHOW BINLOG EVENTS IN {}", literal(file)))? {
-            if matches!(&row, Err(mysql::Error::MySqlError(error)) if error.code == UNREADABLE) {
+            if matches!(&row, Err(mysql::Error::MySqlError(error)) if error.code == UNREADABLE_EVENT) {
                 return Ok(false);
             }
             let (_, _, kind, _, _, description): Event = mysql::from_row_opt(row?).map_err(mysql::Error::from)?;
@@ -111,9 +111,11 @@ fn scan(
 }
 
 /// Whether the same schemas, tables and accounts exist on the primary.
-fn has_primarys_objects(replica: &mut Session) -> Result<bool, SessionError> {
-    let Some(source) = replica.named("SHOW SLAVE STATUS")?.first().and_then(source_login) else { return Ok(false) };
-    let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(OBJECTS).map(BTreeSet::from_iter);
+fn has_same_objects_as_primary(replica: &mut Session) -> Result<bool, SessionError> {
+    let Some(source) = replica.named_rows("SHOW SLAVE STATUS")?.first().and_then(source_login) else {
+        return Ok(false);
+    };
+    let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(LIST_OBJECTS).map(BTreeSet::from_iter);
     // An error counts as a mismatch. Otherwise an unreachable primary would keep this replica from following the next
     // one.
     let expected = Session::open_reserved(&source, QUERY_TIMEOUT).and_then(|mut primary| objects(&mut primary));

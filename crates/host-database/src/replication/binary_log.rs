@@ -10,9 +10,9 @@ use crate::mariadb::{Session, SessionError, literal};
 /// returns no rows.
 pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     // The error follows the column definitions, so only reading the rows shows it.
-    match session.named("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
+    match session.named_rows("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
         // The repair restarts the server, so it needs a second check.
-        Ok(_) => Ok(session.named("SHOW MASTER STATUS")?.is_empty()),
+        Ok(_) => Ok(session.named_rows("SHOW MASTER STATUS")?.is_empty()),
         Err(SessionError::Refused(_)) => Ok(false),
         Err(error) => Err(error),
     }
@@ -20,7 +20,7 @@ pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
 
 /// Whether an option file keeps commits out of the log. Blocks while commits wait for a replica.
 pub(super) fn is_filtered(session: &mut Session) -> Result<bool, SessionError> {
-    let status = session.named("SHOW MASTER STATUS")?.pop().unwrap_or_default();
+    let status = session.named_rows("SHOW MASTER STATUS")?.pop().unwrap_or_default();
     let by_schema =
         ["binlog_do_db", "binlog_ignore_db"].iter().any(|name| status.get(*name).is_some_and(|it| !it.is_empty()));
     Ok(by_schema || session.first::<bool>("SELECT @@GLOBAL.log_bin")? == Some(false))
@@ -28,9 +28,9 @@ pub(super) fn is_filtered(session: &mut Session) -> Result<bool, SessionError> {
 
 /// Deletes the log. The new one continues from this position, and refuses replicas that are behind it.
 pub(super) fn restart_at(session: &mut Session, position: &Position) -> Result<(), SessionError> {
-    session.change("RESET MASTER")?;
+    session.execute("RESET MASTER")?;
     // A system variable as the value would deadlock the server.
-    session.change(&format!("SET GLOBAL gtid_binlog_state = {}", literal(&position.to_string()))).map(drop)
+    session.execute(&format!("SET GLOBAL gtid_binlog_state = {}", literal(&position.to_string()))).map(drop)
 }
 
 pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), SessionError> {

@@ -18,7 +18,7 @@ const SUSPECT_MARKER: &str = "quorate-apply-interrupted";
 const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
 
-pub fn is_known(data: &Path) -> bool {
+pub fn is_diverged(data: &Path) -> bool {
     needs_clone(data) || rows_differ(data) || super::filter::is_marked(data)
 }
 
@@ -52,13 +52,13 @@ pub(super) fn resolve_errant(data: &Path, harmless: bool) -> Result<(), Error> {
 }
 
 /// The sequence numbers that the applier may skip, and that have not been audited.
-pub(super) fn suspect(data: &Path) -> Option<RangeInclusive<u64>> {
+pub(super) fn suspect_range(data: &Path) -> Option<RangeInclusive<u64>> {
     json_file::read(data.join(SUSPECT_MARKER))
 }
 
 /// Extends the range that awaits an audit.
 pub(super) fn record_suspect(data: &Path, range: RangeInclusive<u64>) -> Result<(), Error> {
-    let previous = suspect(data);
+    let previous = suspect_range(data);
     let merged =
         previous.as_ref().map_or(range.clone(), |it| *it.start().min(range.start())..=*it.end().max(range.end()));
     if previous.as_ref() == Some(&merged) { Ok(()) } else { json_file::publish(data.join(SUSPECT_MARKER), &merged) }
@@ -69,13 +69,13 @@ pub(super) fn resolve_suspect(data: &Path, through: u64, is_complete: bool) -> R
     if !is_complete {
         store::replace(&data.join(SKIPPED_MARKER), b"", 0o644)?;
     }
-    match suspect(data).map(|range| through + 1..=*range.end()).filter(|rest| !rest.is_empty()) {
+    match suspect_range(data).map(|range| through + 1..=*range.end()).filter(|rest| !rest.is_empty()) {
         Some(rest) => json_file::publish(data.join(SUSPECT_MARKER), &rest),
         None => store::remove_if_present(&data.join(SUSPECT_MARKER)),
     }
 }
 
-pub(super) fn tables(data: &Path) -> BTreeSet<String> {
+pub(super) fn differing_tables(data: &Path) -> BTreeSet<String> {
     json_file::read(data.join(TABLES_MARKER)).unwrap_or_default()
 }
 
@@ -98,6 +98,6 @@ pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
     if data.join(SKIPPED_MARKER).exists() {
         return Some(Note::new(SKIPPED));
     }
-    let names = || net::sanitize_line(&Vec::from_iter(tables(data)).join(", "));
+    let names = || net::sanitize_line(&Vec::from_iter(differing_tables(data)).join(", "));
     rows_differ(data).then(|| Note::new(ROWS_DIFFER).with("host", host).with("tables", names()))
 }

@@ -10,7 +10,7 @@ use host_system::store::hex;
 
 use crate::mariadb::{Options, Session, SessionError, literal, quote};
 
-const TABLES: [&str; 2] = [
+const CREATE_TABLES: [&str; 2] = [
     "CREATE TABLE IF NOT EXISTS quorate.events (of_schema VARCHAR(64) NOT NULL, name VARCHAR(64) NOT NULL, \
      status VARCHAR(18) NOT NULL, PRIMARY KEY (of_schema, name)) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin",
     "CREATE TABLE IF NOT EXISTS quorate.event_scheduler (id TINYINT PRIMARY KEY, epoch BIGINT UNSIGNED NOT NULL, \
@@ -19,7 +19,7 @@ const TABLES: [&str; 2] = [
 const REPLICA_DISABLED: &str = "SLAVESIDE_DISABLED";
 
 /// Schema and name.
-type Name = (String, String);
+type EventName = (String, String);
 
 /// In-memory state for one epoch as the primary.
 #[derive(Debug, Default)]
@@ -27,18 +27,18 @@ pub struct EventSyncState {
     /// The epoch in which the state tables were found or created.
     epoch: Option<u64>,
     /// Events whose state could not be restored. They are not retried.
-    failed: BTreeSet<Name>,
+    failed: BTreeSet<EventName>,
     /// Events whose unknown state has already been logged.
-    warned: BTreeSet<Name>,
+    warned: BTreeSet<EventName>,
 }
 
 /// A row of `mysql.event`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Event {
-    name: Name,
+    name: EventName,
     status: String,
     /// This server created the event, or was the last to alter it.
-    own: bool,
+    is_local: bool,
     definer: String,
     /// The character set of its body. `ALTER EVENT` replaces it with the session's.
     charset: String,
@@ -49,46 +49,50 @@ struct Event {
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Changes<'e> {
     /// Events from another server, each with the state to restore.
-    put: Vec<(&'e Event, &'e str)>,
+    to_restore: Vec<(&'e Event, &'e str)>,
     /// This server's own events whose current state is not stored yet.
-    keep: Vec<&'e Event>,
-    forget: Vec<&'e Name>,
+    to_store: Vec<&'e Event>,
+    to_delete: Vec<&'e EventName>,
     /// Events from another server whose state was never stored.
-    unknown: Vec<&'e Name>,
+    unknown: Vec<&'e EventName>,
 }
 
-fn compare<'e>(events: &'e [Event], stored: &'e BTreeMap<Name, String>) -> Changes<'e> {
+fn compare<'e>(events: &'e [Event], stored: &'e BTreeMap<EventName, String>) -> Changes<'e> {
     let mut changes = Changes::default();
     for event in events {
         match stored.get(&event.name) {
-            Some(status) if event.own && *status == event.status => {}
-            _ if event.own => changes.keep.push(event),
-            Some(status) => changes.put.push((event, status)),
+            Some(status) if event.is_local && *status == event.status => {}
+            _ if event.is_local => changes.to_store.push(event),
+            Some(status) => changes.to_restore.push((event, status)),
             None if event.status == REPLICA_DISABLED => changes.unknown.push(&event.name),
             // In a clone of the previous primary, the event still has its original state.
-            None => changes.put.push((event, &event.status)),
+            None => changes.to_restore.push((event, &event.status)),
         }
     }
-    changes.forget = stored.keys().filter(|name| !events.iter().any(|e| e.name == **name)).collect();
+    changes.to_delete = stored.keys().filter(|name| !events.iter().any(|e| e.name == **name)).collect();
     changes
 }
 
 /// On a writable primary, restores the event states of the previous primary, and stores them for the next one.
-pub fn lead(session: &mut Session, epoch: u64, state: &mut EventSyncState) -> Result<(), SessionError> {
+pub fn sync_events_on_primary(
+    session: &mut Session,
+    epoch: u64,
+    state: &mut EventSyncState,
+) -> Result<(), SessionError> {
     if state.epoch != Some(epoch) {
         *state = EventSyncState::default();
         let count_tables = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME IN \
             ('events', 'event_scheduler')";
         if session.first::<u64>(count_tables)? != Some(2) {
-            session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
-            TABLES.iter().try_for_each(|table| session.change(table).map(drop))?;
+            session.execute("CREATE DATABASE IF NOT EXISTS quorate")?;
+            CREATE_TABLES.iter().try_for_each(|table| session.execute(table).map(drop))?;
         }
         state.epoch = Some(epoch);
     }
     let events = read_events(session)?;
     let stored = stored_states(session)?;
     let changes = compare(&events, &stored);
-    for (event, status) in changes.put {
+    for (event, status) in changes.to_restore {
         if state.failed.contains(&event.name) {
             continue;
         }
@@ -103,10 +107,10 @@ pub fn lead(session: &mut Session, epoch: u64, state: &mut EventSyncState) -> Re
             Err(error) => return Err(error),
         }
     }
-    changes.keep.into_iter().try_for_each(|event| store_state(session, event))?;
-    for (schema, name) in changes.forget {
+    changes.to_store.into_iter().try_for_each(|event| store_state(session, event))?;
+    for (schema, name) in changes.to_delete {
         let (schema, name) = (literal(schema), literal(name));
-        session.change(&format!("DELETE FROM quorate.events WHERE of_schema = {schema} AND name = {name}"))?;
+        session.execute(&format!("DELETE FROM quorate.events WHERE of_schema = {schema} AND name = {name}"))?;
     }
     for name in changes.unknown {
         if state.warned.insert(name.clone()) {
@@ -126,7 +130,7 @@ fn read_events(session: &mut Session) -> Result<Vec<Event>, SessionError> {
     let event = |(schema, name, status, own, definer, charset, collation)| Event {
         name: (schema, name),
         status,
-        own,
+        is_local: own,
         definer,
         charset,
         collation,
@@ -135,7 +139,7 @@ fn read_events(session: &mut Session) -> Result<Vec<Event>, SessionError> {
 }
 
 /// The stored states in `quorate.events`.
-fn stored_states(session: &mut Session) -> Result<BTreeMap<Name, String>, SessionError> {
+fn stored_states(session: &mut Session) -> Result<BTreeMap<EventName, String>, SessionError> {
     let rows = session.rows::<(String, String, String)>("SELECT of_schema, name, status FROM quorate.events")?;
     Ok(rows.into_iter().map(|(schema, name, status)| ((schema, name), status)).collect())
 }
@@ -168,14 +172,15 @@ pub fn restore(session: &mut Session, schema: &str, disable_all: bool) -> Result
 
 /// Changes only an event's state.
 fn set_status(session: &mut Session, event: &Event, status: &str) -> Result<(), SessionError> {
-    session.change(&format!(
+    session.execute(&format!(
         "SET SESSION character_set_client = {}, collation_connection = {}",
         literal(&event.charset),
         literal(&event.collation)
     ))?;
     // Hex-encoded, so that the statement is ASCII whatever the event's name is.
-    let changed = session.change(&format!("EXECUTE IMMEDIATE _utf8mb4 x'{}'", hex(alter(event, status).as_bytes())));
-    session.change("SET NAMES utf8mb4")?;
+    let changed =
+        session.execute(&format!("EXECUTE IMMEDIATE _utf8mb4 x'{}'", hex(alter_statement(event, status).as_bytes())));
+    session.execute("SET NAMES utf8mb4")?;
     changed.map(drop)
 }
 
@@ -205,13 +210,13 @@ fn restore_scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionErr
     if wanted != is_running {
         let value = if wanted { "ON" } else { "OFF" };
         // The condition skips the change if this server has just been demoted.
-        session.change(&format!(
+        session.execute(&format!(
             "BEGIN NOT ATOMIC IF @@GLOBAL.read_only IN ('0', 'OFF') THEN SET GLOBAL event_scheduler = {value}; END IF; END"
         ))?;
     }
     let (configured, wanted) = (u8::from(configured), u8::from(wanted));
     session
-        .change(&format!(
+        .execute(&format!(
             "REPLACE INTO quorate.event_scheduler (id, epoch, configured, runs) VALUES (1, {epoch}, {configured}, {wanted})"
         ))
         .map(drop)
@@ -220,36 +225,36 @@ fn restore_scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionErr
 fn store_state(session: &mut Session, event: &Event) -> Result<(), SessionError> {
     let (schema, name) = &event.name;
     let row = [schema, name, &event.status].map(|text| literal(text)).join(", ");
-    session.change(&format!("REPLACE INTO quorate.events (of_schema, name, status) VALUES ({row})")).map(drop)
+    session.execute(&format!("REPLACE INTO quorate.events (of_schema, name, status) VALUES ({row})")).map(drop)
 }
 
 /// On a Galera member that is not the writer, stops the scheduler, and stores the states of the events that were
 /// created here so that the writer takes them over.
-pub fn hand_over(session: &mut Session) -> Result<(), SessionError> {
+pub fn hand_over_events(session: &mut Session) -> Result<(), SessionError> {
     // Until a writer has created the state table, the events keep running here.
-    if remember(session)? { stop_scheduler(session) } else { Ok(()) }
+    if store_own_states(session)? { stop_scheduler(session) } else { Ok(()) }
 }
 
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
-pub fn remember(session: &mut Session) -> Result<bool, SessionError> {
+pub fn store_own_states(session: &mut Session) -> Result<bool, SessionError> {
     let stored = match stored_states(session) {
         Err(SessionError::Missing(_)) => return Ok(false),
         other => other?,
     };
     let events = read_events(session)?;
-    compare(&events, &stored).keep.into_iter().try_for_each(|event| store_state(session, event))?;
+    compare(&events, &stored).to_store.into_iter().try_for_each(|event| store_state(session, event))?;
     Ok(true)
 }
 
 /// Stops the event scheduler, on a server that is not the primary.
 pub fn stop_scheduler(session: &mut Session) -> Result<(), SessionError> {
     if session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON") {
-        session.change("SET GLOBAL event_scheduler = OFF")?;
+        session.execute("SET GLOBAL event_scheduler = OFF")?;
     }
     Ok(())
 }
 
-fn alter(Event { name: (schema, name), definer, .. }: &Event, status: &str) -> String {
+fn alter_statement(Event { name: (schema, name), definer, .. }: &Event, status: &str) -> String {
     let clause = match status {
         "ENABLED" => "ENABLE",
         REPLICA_DISABLED => "DISABLE ON SLAVE",
@@ -275,7 +280,7 @@ mod tests {
         Event {
             name: ("app".into(), name.into()),
             status: status.into(),
-            own,
+            is_local: own,
             definer: "o'neill@10.0.%".into(),
             charset: "utf8mb4".into(),
             collation: "utf8mb4_bin".into(),
@@ -294,7 +299,7 @@ mod tests {
             event("same", "ENABLED", true),
         ];
         let name = |name: &str| ("app".to_owned(), name.to_owned());
-        let stored: BTreeMap<Name, String> = [
+        let stored: BTreeMap<EventName, String> = [
             ("runs", "ENABLED"),
             ("off", "DISABLED"),
             ("switched-off", "ENABLED"),
@@ -304,18 +309,21 @@ mod tests {
         .map(|(n, status)| (name(n), status.to_owned()))
         .into();
         let changes = compare(&events, &stored);
-        assert_eq!(changes.put, [(&events[0], "ENABLED"), (&events[1], "DISABLED"), (&events[2], "ENABLED")]);
-        assert_eq!(changes.keep, [&events[4], &events[5]]);
-        assert_eq!((changes.forget, changes.unknown), (vec![&name("dropped")], vec![&name("unheard-of")]));
+        assert_eq!(changes.to_restore, [(&events[0], "ENABLED"), (&events[1], "DISABLED"), (&events[2], "ENABLED")]);
+        assert_eq!(changes.to_store, [&events[4], &events[5]]);
+        assert_eq!((changes.to_delete, changes.unknown), (vec![&name("dropped")], vec![&name("unheard-of")]));
     }
 
     #[test]
     fn altering_an_event_keeps_its_definer() {
         let with_backtick = Event { name: ("a`b".into(), "e".into()), ..event("", "", false) };
-        assert_eq!(alter(&with_backtick, "ENABLED"), r"ALTER DEFINER = 'o''neill'@'10.0.%' EVENT `a``b`.`e` ENABLE");
+        assert_eq!(
+            alter_statement(&with_backtick, "ENABLED"),
+            r"ALTER DEFINER = 'o''neill'@'10.0.%' EVENT `a``b`.`e` ENABLE"
+        );
         assert!(
-            alter(&with_backtick, "DISABLED").ends_with(" DISABLE")
-                && alter(&with_backtick, REPLICA_DISABLED).ends_with(" DISABLE ON SLAVE")
+            alter_statement(&with_backtick, "DISABLED").ends_with(" DISABLE")
+                && alter_statement(&with_backtick, REPLICA_DISABLED).ends_with(" DISABLE ON SLAVE")
         );
     }
 }

@@ -3,17 +3,17 @@
 use std::path::Path;
 use std::{fs, io};
 
-use backup::{BinlogFilter, Window};
+use backup::{BinlogFilter, ReplayRange};
 use wire::database::replication::DATA_FILE;
 use wire::facts::ReplicaFacts;
 
 use crate::agent;
-use crate::mariadb::{DATA, foreign_schemas};
+use crate::mariadb::{DATA_DIR, foreign_schemas};
 
 /// The definition file of the heartbeat table, which the first primary creates.
-const CANARY: &str = "quorate/canary.frm";
+const CANARY_FILE: &str = "quorate/canary.frm";
 /// The index of the binary logs, oldest first.
-const LOGS: &str = "mariadb-bin.index";
+const BINLOG_INDEX: &str = "mariadb-bin.index";
 
 pub fn facts() -> ReplicaFacts {
     let schemas = foreign_schemas();
@@ -25,23 +25,23 @@ pub fn facts() -> ReplicaFacts {
 
 /// The binary log position of a stopped server, read from its files. The newest file may have no transaction yet.
 fn logged_position() -> Option<u64> {
-    let index = fs::read_to_string(Path::new(DATA).join(LOGS)).ok()?;
-    let logs: Vec<_> = index.lines().map(|log| Path::new(DATA).join(log)).collect();
+    let index = fs::read_to_string(Path::new(DATA_DIR).join(BINLOG_INDEX)).ok()?;
+    let logs: Vec<_> = index.lines().map(|log| Path::new(DATA_DIR).join(log)).collect();
     logs.iter().rev().find_map(|log| {
-        let mut window = Window::everything();
+        let mut window = ReplayRange::unbounded();
         let mut filter = BinlogFilter::new(io::sink(), &mut window, 0);
         // A crash can truncate the last event. The events before it still count.
         let _ = io::copy(&mut fs::File::open(log).ok()?, &mut filter);
         drop(filter);
-        Some(wire::database::replication::last(&window.gtid())).filter(|last| *last > 0)
+        Some(wire::database::replication::gtid_sequence_sum(&window.gtid())).filter(|last| *last > 0)
     })
 }
 
 /// Whether this data has ever been served by a primary.
 pub fn has_had_primary() -> bool {
-    data_file_exists(CANARY)
+    data_file_exists(CANARY_FILE)
 }
 
 fn data_file_exists(file: &str) -> bool {
-    fs::exists(Path::new(DATA).join(file)).unwrap_or(false)
+    fs::exists(Path::new(DATA_DIR).join(file)).unwrap_or(false)
 }

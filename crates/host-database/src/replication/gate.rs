@@ -11,9 +11,9 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use host_system::netlink::{self, Change};
+use host_system::netlink::{self, SetChange};
 use host_system::{Error, clock, command, network};
-use wire::database::replication::GATE;
+use wire::database::replication::NFTABLES_TABLE;
 
 const NFT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a source stays blocked unless [`Gate::unblock_sources`] is called.
@@ -45,7 +45,7 @@ impl Gate {
     /// Admits clients until the deadline, and stops rejecting released virtual IPs. Returns `false`, with the gate
     /// closed, if the deadline passed before the change took effect.
     pub fn open(&self, until: Duration) -> Result<bool, Error> {
-        self.open_until(until, &[Change::Flush { set: "yielded" }, Change::Flush { set: "yielded6" }])
+        self.open_until(until, &[SetChange::Flush { set: "yielded" }, SetChange::Flush { set: "yielded6" }])
     }
 
     /// Like [`Self::open`], but keeps rejecting a released virtual IP, which belongs to another host.
@@ -53,36 +53,36 @@ impl Gate {
         self.open_until(until, &[])
     }
 
-    fn open_until(&self, until: Duration, extra_changes: &[Change<'static>]) -> Result<bool, Error> {
+    fn open_until(&self, until: Duration, extra_changes: &[SetChange<'static>]) -> Result<bool, Error> {
         let remaining = until.saturating_sub(clock::now());
         if remaining.as_millis() == 0 {
-            return self.shut().map(|()| false);
+            return self.close().map(|()| false);
         }
         change(&[&self.open_changes(remaining), extra_changes].concat())?;
         // The kernel starts the timeout only when it receives the change.
         if clock::now() >= until {
-            return self.shut().map(|()| false);
+            return self.close().map(|()| false);
         }
         Ok(true)
     }
 
     /// Blocks clients.
-    pub fn shut(&self) -> Result<(), Error> {
-        change(&[Change::Flush { set: "open" }])
+    pub fn close(&self) -> Result<(), Error> {
+        change(&[SetChange::Flush { set: "open" }])
     }
 
     /// Blocks clients and resets their connections. A killed server can take longer to exit than its virtual IP lasts,
     /// and a client that waits for a result would then never be notified.
     pub fn disconnect_clients(&self) -> Result<(), Error> {
-        self.shut()?;
+        self.close()?;
         let port = format!(":{}", self.port);
-        network::close(&["sport", "=", &port], |socket| socket.local.port() == self.port)?
+        network::close_connections(&["sport", "=", &port], |socket| socket.local.port() == self.port)?
             .map_err(Error::file("closing the connections to", port))
     }
 
     /// Temporarily rejects connections to an address that this host is about to release.
     pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
-        change(&[Change::Add {
+        change(&[SetChange::Add {
             set: set_of("yielded", address),
             key: key(address),
             life: Some(ADDRESS_REJECT_DURATION),
@@ -100,38 +100,42 @@ impl Gate {
     /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
     /// (see [`super::close_stale_connections`]).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
-        change(&[Change::Add { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_BLOCK_DURATION) }])
+        change(&[SetChange::Add {
+            set: set_of("forsaken", source),
+            key: key(source),
+            life: Some(SOURCE_BLOCK_DURATION),
+        }])
     }
 
     /// Reverts [`Self::block_source`] for all sources.
     pub fn unblock_sources(&self) -> Result<(), Error> {
-        change(&[Change::Flush { set: "forsaken" }, Change::Flush { set: "forsaken6" }])
+        change(&[SetChange::Flush { set: "forsaken" }, SetChange::Flush { set: "forsaken6" }])
     }
 
     fn rules(&self) -> String {
         let Self { port, replication_port } = self;
         // One transaction, so there is no moment without rules. The sets keep their elements.
         format!(
-            "add table inet {GATE}
-add set inet {GATE} open {{ type inet_service; flags timeout; }}
-add set inet {GATE} replicas {{ type ipv4_addr; }}
-add set inet {GATE} replicas6 {{ type ipv6_addr; }}
-add set inet {GATE} forsaken {{ type ipv4_addr; flags timeout; }}
-add set inet {GATE} forsaken6 {{ type ipv6_addr; flags timeout; }}
-add set inet {GATE} yielded {{ type ipv4_addr; flags timeout; }}
-add set inet {GATE} yielded6 {{ type ipv6_addr; flags timeout; }}
-add chain inet {GATE} arriving {{ type filter hook input priority -10; policy accept; }}
-add chain inet {GATE} leaving {{ type filter hook output priority -10; policy accept; }}
-flush chain inet {GATE} arriving
-flush chain inet {GATE} leaving
-add rule inet {GATE} arriving tcp dport {port} tcp dport @open accept
-add rule inet {GATE} arriving tcp dport {port} reject with tcp reset
-add rule inet {GATE} arriving iifname lo tcp dport {replication_port} ip saddr 127.0.0.1 accept
-add rule inet {GATE} arriving tcp dport {replication_port} ip saddr @replicas accept
-add rule inet {GATE} arriving tcp dport {replication_port} ip6 saddr @replicas6 accept
-add rule inet {GATE} arriving tcp dport {replication_port} drop
-add rule inet {GATE} leaving tcp dport {replication_port} tcp flags syn / fin,syn,rst,ack ip daddr @forsaken reject with tcp reset
-add rule inet {GATE} leaving tcp dport {replication_port} tcp flags syn / fin,syn,rst,ack ip6 daddr @forsaken6 reject with tcp reset"
+            "add table inet {NFTABLES_TABLE}
+add set inet {NFTABLES_TABLE} open {{ type inet_service; flags timeout; }}
+add set inet {NFTABLES_TABLE} replicas {{ type ipv4_addr; }}
+add set inet {NFTABLES_TABLE} replicas6 {{ type ipv6_addr; }}
+add set inet {NFTABLES_TABLE} forsaken {{ type ipv4_addr; flags timeout; }}
+add set inet {NFTABLES_TABLE} forsaken6 {{ type ipv6_addr; flags timeout; }}
+add set inet {NFTABLES_TABLE} yielded {{ type ipv4_addr; flags timeout; }}
+add set inet {NFTABLES_TABLE} yielded6 {{ type ipv6_addr; flags timeout; }}
+add chain inet {NFTABLES_TABLE} arriving {{ type filter hook input priority -10; policy accept; }}
+add chain inet {NFTABLES_TABLE} leaving {{ type filter hook output priority -10; policy accept; }}
+flush chain inet {NFTABLES_TABLE} arriving
+flush chain inet {NFTABLES_TABLE} leaving
+add rule inet {NFTABLES_TABLE} arriving tcp dport {port} tcp dport @open accept
+add rule inet {NFTABLES_TABLE} arriving tcp dport {port} reject with tcp reset
+add rule inet {NFTABLES_TABLE} arriving iifname lo tcp dport {replication_port} ip saddr 127.0.0.1 accept
+add rule inet {NFTABLES_TABLE} arriving tcp dport {replication_port} ip saddr @replicas accept
+add rule inet {NFTABLES_TABLE} arriving tcp dport {replication_port} ip6 saddr @replicas6 accept
+add rule inet {NFTABLES_TABLE} arriving tcp dport {replication_port} drop
+add rule inet {NFTABLES_TABLE} leaving tcp dport {replication_port} tcp flags syn / fin,syn,rst,ack ip daddr @forsaken reject with tcp reset
+add rule inet {NFTABLES_TABLE} leaving tcp dport {replication_port} tcp flags syn / fin,syn,rst,ack ip6 daddr @forsaken6 reject with tcp reset"
         )
     }
 
@@ -139,24 +143,24 @@ add rule inet {GATE} leaving tcp dport {replication_port} tcp flags syn / fin,sy
     fn refusal_rules(&self) -> String {
         let port = self.port;
         format!(
-            "add chain inet {GATE} passing {{ type filter hook prerouting priority -10; policy accept; }}
-flush chain inet {GATE} passing
-add rule inet {GATE} passing tcp dport {port} ip daddr @yielded reject with tcp reset
-add rule inet {GATE} passing tcp dport {port} ip6 daddr @yielded6 reject with tcp reset"
+            "add chain inet {NFTABLES_TABLE} passing {{ type filter hook prerouting priority -10; policy accept; }}
+flush chain inet {NFTABLES_TABLE} passing
+add rule inet {NFTABLES_TABLE} passing tcp dport {port} ip daddr @yielded reject with tcp reset
+add rule inet {NFTABLES_TABLE} passing tcp dport {port} ip6 daddr @yielded6 reject with tcp reset"
         )
     }
 
     /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
-    fn open_changes(&self, remaining: Duration) -> [Change<'static>; 3] {
+    fn open_changes(&self, remaining: Duration) -> [SetChange<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
-        let new = Change::Add { set: "open", key: key(), life: Some(remaining) };
-        [new.clone(), Change::Delete { set: "open", key: key() }, new]
+        let new = SetChange::Add { set: "open", key: key(), life: Some(remaining) };
+        [new.clone(), SetChange::Delete { set: "open", key: key() }, new]
     }
 }
 
-fn admit_changes(replicas: &[IpAddr]) -> Vec<Change<'static>> {
-    let mut changes = vec![Change::Flush { set: "replicas" }, Change::Flush { set: "replicas6" }];
-    let member = |r: &IpAddr| Change::Add { set: set_of("replicas", *r), key: key(*r), life: None };
+fn admit_changes(replicas: &[IpAddr]) -> Vec<SetChange<'static>> {
+    let mut changes = vec![SetChange::Flush { set: "replicas" }, SetChange::Flush { set: "replicas6" }];
+    let member = |r: &IpAddr| SetChange::Add { set: set_of("replicas", *r), key: key(*r), life: None };
     changes.extend(replicas.iter().map(member));
     changes
 }
@@ -178,14 +182,14 @@ fn key(address: IpAddr) -> Vec<u8> {
     }
 }
 
-fn change(changes: &[Change<'_>]) -> Result<(), Error> {
-    netlink::change(GATE, changes)
+fn change(changes: &[SetChange<'_>]) -> Result<(), Error> {
+    netlink::change_sets(NFTABLES_TABLE, changes)
         .map_err(|e| Error::Damaged(format!("cannot update the database's nftables rules: {e}")))
 }
 
 /// Runs an `nft` script as one transaction.
 fn run(script: &str) -> Result<(), Error> {
-    command::succeed("nft", &[script], NFT_TIMEOUT).map(drop)
+    command::run_checked("nft", &[script], NFT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]
@@ -215,17 +219,17 @@ mod tests {
         let [first, deletion, last] = GATE.open_changes(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));
-        assert_eq!(first, Change::Add { set: "open", key: key.clone(), life });
-        assert_eq!((last, deletion), (first, Change::Delete { set: "open", key }));
+        assert_eq!(first, SetChange::Add { set: "open", key: key.clone(), life });
+        assert_eq!((last, deletion), (first, SetChange::Delete { set: "open", key }));
     }
 
     #[test]
     fn admitting_replicas_replaces_the_ipv4_and_ipv6_sets() {
         let changes = admit_changes(&["10.0.0.2".parse().unwrap(), "fd00::3".parse().unwrap()]);
-        let empty = |set| Change::Flush { set };
+        let empty = |set| SetChange::Flush { set };
         assert_eq!(changes[..2], [empty("replicas"), empty("replicas6")]);
-        assert_eq!(changes[2], Change::Add { set: "replicas", key: vec![10, 0, 0, 2], life: None });
-        assert!(matches!(&changes[3], Change::Add { set: "replicas6", key, life: None } if key.len() == 16));
+        assert_eq!(changes[2], SetChange::Add { set: "replicas", key: vec![10, 0, 0, 2], life: None });
+        assert!(matches!(&changes[3], SetChange::Add { set: "replicas6", key, life: None } if key.len() == 16));
     }
 
     #[test]

@@ -13,7 +13,7 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
 use super::{Site, accounts, binary_log, data_identity, divergence, filter, instance};
-use crate::mariadb::{Session, SessionError, blocker, log_files, takes_writes};
+use crate::mariadb::{Session, SessionError, allows_writes, blocker, log_files};
 
 /// The timeout of each query.
 const QUERY_TIMEOUT: Duration = Duration::from_millis(500);
@@ -58,9 +58,9 @@ impl Inspector {
     /// With `reconnect`, the server must also accept a new connection.
     pub fn inspect(&mut self, reconnect: bool) -> Inspection {
         let mut found = Inspection::default();
-        found.local.data = data_identity::identity(&self.site.data_dir);
-        let is_running = processes::runs(&self.site.unit);
-        self.session.take_if(|open| !is_running || (reconnect && open.renew(QUERY_TIMEOUT).is_err()));
+        found.local.data_id = data_identity::identity(&self.site.data_dir);
+        let is_running = processes::has_processes(&self.site.unit);
+        self.session.take_if(|open| !is_running || (reconnect && open.reconnect(QUERY_TIMEOUT).is_err()));
         if !is_running {
             return found;
         }
@@ -68,7 +68,7 @@ impl Inspector {
         let can_retry = self.session.is_some();
         match self.query().or_else(|error| if can_retry { self.query() } else { Err(error) }) {
             Ok((raw, status)) => {
-                (found.lag, found.halted) = (raw.lag(&status), raw.halted(&self.site, &status));
+                (found.lag, found.halted) = (raw.lag(&status), raw.halt_reason(&self.site, &status));
                 found.local.server = Server::Up(Box::new(status));
             }
             Err(error) => (found.local.server, found.refuses_sessions) = (Server::Unresponsive, !error.is_timeout()),
@@ -88,20 +88,21 @@ impl Inspector {
         let session = Session::reuse_or_open(&mut kept, QUERY_TIMEOUT)?;
         let instance = instance::current_id(&self.site.unit).ok_or_else(restarted)?;
         let raw = read(session)?;
-        if let Err(error) = raw.record_suspicions(&self.site.data_dir) {
+        if let Err(error) = raw.record_possible_divergence(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
         let parse_error = || SessionError::Unresponsive("cannot parse the server's responses".to_owned());
         let mut status = raw.evaluate(&self.site, instance).ok_or_else(parse_error)?;
         // Following the primary again starts a new relay log, and fetches the deleted transactions again.
-        if let Some(source) = status.source.as_mut().filter(|source| source.sql && source.io) {
-            source.sql = !log_files::lacks_relay_log(&self.site.data_dir);
+        if let Some(source) = status.source.as_mut().filter(|source| source.sql_running && source.io_running) {
+            source.sql_running = !log_files::lacks_relay_log(&self.site.data_dir);
         }
         status.out_of_space = disk::is_full(&self.site.data_dir);
         status.settings_changed =
-            self.settings.have_changed(session, raw.role())? || log_files::need_repair(&self.site.data_dir);
+            self.settings.have_changed(session, raw.role())? || log_files::needs_repair(&self.site.data_dir);
         // Checked after the position was read, so that an intact log contains every commit up to that position.
-        status.log = if self.has_relay_failed(&raw, &status) { BinaryLog::Failed } else { self.log(session, &status)? };
+        status.log =
+            if self.has_relay_failed(&raw, &status) { BinaryLog::Failed } else { self.binlog_state(session, &status)? };
         self.track_applier(&raw, &status);
         instance::current_id(&self.site.unit).filter(|now| *now == status.instance).ok_or_else(restarted)?;
         self.session = kept;
@@ -139,9 +140,9 @@ impl Inspector {
         self.relay_failed.is_some()
     }
 
-    fn log(&mut self, session: &mut Session, status: &ServerStatus) -> Result<BinaryLog, SessionError> {
+    fn binlog_state(&mut self, session: &mut Session, status: &ServerStatus) -> Result<BinaryLog, SessionError> {
         self.filtered.take_if(|(instance, _)| *instance != status.instance);
-        if self.filtered.is_none() && status.waiting == 0 {
+        if self.filtered.is_none() && status.waiting_commits == 0 {
             self.filtered = Some((status.instance.clone(), binary_log::is_filtered(session)?));
         }
         let now = clock::now();
@@ -177,8 +178,8 @@ const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_s
 
 fn read(session: &mut Session) -> Result<RawStatus, SessionError> {
     // The replica status is read first, so that the log position is at least as recent as the received position.
-    let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
-    let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
+    let mut source = session.named_rows("SHOW ALL SLAVES STATUS")?.into_iter().next();
+    let variables = session.named_rows(VARIABLES)?.into_iter().next().unwrap_or_default();
     let status = session.status("Rpl_semi_sync_%")?;
     if let Some(source) = &mut source {
         source.extend(
@@ -191,7 +192,7 @@ fn read(session: &mut Session) -> Result<RawStatus, SessionError> {
         threads => threads?,
     };
     let applier = threads.iter().find(|(_, applies, _)| *applies).map(|(id, ..)| *id);
-    let foreign_replica = threads.iter().any(|(_, applies, user)| !applies && user != accounts::REPLICA);
+    let foreign_replica = threads.iter().any(|(_, applies, user)| !applies && user != accounts::REPLICA_USER);
     Ok(RawStatus { variables, status, source, applier, foreign_replica })
 }
 
@@ -204,14 +205,14 @@ impl RawStatus {
         let acknowledges = self.variables.get("semi_replica").is_some_and(|on| on == "1");
         match &self.source {
             Some(_) => Role::Replica { applies: self.applier.is_some(), acknowledges },
-            None if self.variables.get("read_only").is_some_and(|it| takes_writes(it)) => Role::Primary,
+            None if self.variables.get("read_only").is_some_and(|it| allows_writes(it)) => Role::Primary,
             None => Role::Unassigned,
         }
     }
 
     /// Persists filters, errant transactions and apply errors. The server forgets them as soon as the filter is removed
     /// or replication is restarted.
-    fn record_suspicions(&self, data: &Path) -> Result<(), Error> {
+    fn record_possible_divergence(&self, data: &Path) -> Result<(), Error> {
         if let Some(filter) = self.source.as_ref().and_then(filter::find) {
             filter::mark(data, &filter)?;
         }
@@ -246,7 +247,7 @@ impl RawStatus {
         Some(format!("{domain}-{server_id}-{}", gtid.sequence))
     }
 
-    fn halted(&self, site: &Site, server: &ServerStatus) -> Option<Note> {
+    fn halt_reason(&self, site: &Site, server: &ServerStatus) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::find(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
@@ -272,7 +273,7 @@ impl RawStatus {
         let status = self.source.as_ref()?;
         let source = server.source.as_ref()?;
         // A connected I/O thread has heard from the source within `slave_net_timeout`.
-        if status.get("slave_io_running").map(String::as_str) != Some("Yes") || !source.sql {
+        if status.get("slave_io_running").map(String::as_str) != Some("Yes") || !source.sql_running {
             return None;
         }
         if server.written.covers(&source.received) {
@@ -293,15 +294,15 @@ impl RawStatus {
         let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
         Some(ServerStatus {
             instance,
-            writable: variable("read_only").is_some_and(takes_writes),
+            writable: variable("read_only").is_some_and(allows_writes),
             source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
             written,
-            semi_primary: is_on(variable("semi_primary")) && is_on(status("master_status")) && !bypasses,
+            semi_sync_primary: is_on(variable("semi_primary")) && is_on(status("master_status")) && !bypasses,
             // After the variable is turned off, the replica keeps acknowledging until it reconnects.
-            semi_replica: is_on(variable("semi_replica")) || is_on(status("slave_status")),
-            acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
-            waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
-            acknowledged: count("master_yes_tx"),
+            semi_sync_replica: is_on(variable("semi_replica")) || is_on(status("slave_status")),
+            acking_replicas: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
+            waiting_commits: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
+            acked_commits: count("master_yes_tx"),
             fallbacks: count("master_no_times"),
             foreign_replica: self.foreign_replica,
             ..ServerStatus::default()
@@ -318,13 +319,13 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
     let host = address.parse::<IpAddr>().ok().and_then(|a| site.host_at(a));
     let filters = filter::find(status).is_some();
     let may_have_skipped =
-        divergence::suspect(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());
+        divergence::suspect_range(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());
     Some(Source {
         // An unknown source is reported by its address, which matches no host name.
         host: host.unwrap_or(address).to_owned(),
-        io: field("slave_io_running") != "No",
+        io_running: field("slave_io_running") != "No",
         // A delayed replica could not take over in time. Following the primary again removes the delay.
-        sql: field("slave_sql_running") == "Yes" && !filters && matches!(field("sql_delay"), "" | "0"),
+        sql_running: field("slave_sql_running") == "Yes" && !filters && matches!(field("sql_delay"), "" | "0"),
         received: field("gtid_io_pos").parse().ok()?,
         // The clone waits until the filter is removed, because one in an option file would corrupt every new clone too.
         diverged: field("last_io_errno") == POSITION_NOT_IN_SOURCE
@@ -383,13 +384,16 @@ mod tests {
         };
         let server = raw.evaluate(&site(), "i".into()).unwrap();
         let source = server.source.unwrap();
-        assert_eq!((source.host.as_str(), source.io, source.sql, source.diverged), ("b", true, true, false));
+        assert_eq!(
+            (source.host.as_str(), source.io_running, source.sql_running, source.diverged),
+            ("b", true, true, false)
+        );
         assert_eq!(source.received, Position::at(2, 12));
         assert_eq!(server.written, Position::at(2, 11));
         // The lag is unknown while the replica is disconnected.
         assert_eq!(raw.lag(&raw.evaluate(&site(), "i".into()).unwrap()), None);
         // The variable is already off, but the connection still acknowledges.
-        assert!(server.semi_replica && !server.writable && !server.semi_primary);
+        assert!(server.semi_sync_replica && !server.writable && !server.semi_sync_primary);
     }
 
     #[test]
@@ -398,7 +402,7 @@ mod tests {
             let status = map(&[("rpl_semi_sync_master_status", "ON"), ("rpl_semi_sync_master_clients", clients)]);
             let variables = map(&[("semi_primary", "1"), ("waits_alone", waits_alone)]);
             let server = RawStatus { variables, status, ..RawStatus::default() }.evaluate(&site(), "i".into()).unwrap();
-            assert_eq!(server.semi_primary, expected, "{waits_alone} {clients}");
+            assert_eq!(server.semi_sync_primary, expected, "{waits_alone} {clients}");
         }
     }
 
@@ -413,7 +417,7 @@ mod tests {
         };
         let server = raw.evaluate(&site(), "i".into()).unwrap();
         let source = server.source.unwrap();
-        assert!(source.diverged && !source.io);
+        assert!(source.diverged && !source.io_running);
         assert_eq!(source.host, "10.0.0.9");
         // A clone that has not applied anything yet.
         assert_eq!(server.written, Position::at(1, 10));
@@ -447,8 +451,11 @@ mod tests {
                 source: Some(source),
                 ..RawStatus::default()
             };
-            let applies = raw.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql;
-            (applies, raw.halted(&site(), &ServerStatus::default()).map(|note| note.to_string()).unwrap_or_default())
+            let applies = raw.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql_running;
+            (
+                applies,
+                raw.halt_reason(&site(), &ServerStatus::default()).map(|note| note.to_string()).unwrap_or_default(),
+            )
         };
         assert_eq!(inspect("Yes", ("replicate_do_db", "")), (true, String::new()));
         assert_eq!(
@@ -466,15 +473,15 @@ mod tests {
         raw.variables.insert("read_only".into(), "0".into());
         raw.status = map(&[("rpl_semi_sync_master_status", "OFF"), ("rpl_semi_sync_master_wait_sessions", "2")]);
         let server = raw.evaluate(&site(), "i".into()).unwrap();
-        assert!(!server.semi_primary && server.writable);
-        assert_eq!((server.waiting, server.source), (2, None));
+        assert!(!server.semi_sync_primary && server.writable);
+        assert_eq!((server.waiting_commits, server.source), (2, None));
         // The values of MariaDB 12.
         for (value, writable) in [("OFF", true), ("ON", false), ("NO_LOCK", false)] {
             raw.variables.insert("read_only".into(), value.into());
             assert_eq!(raw.evaluate(&site(), "i".into()).unwrap().writable, writable, "{value}");
         }
         raw.status.insert("rpl_semi_sync_master_status".into(), "ON".into());
-        assert!(raw.evaluate(&site(), "i".into()).unwrap().semi_primary);
+        assert!(raw.evaluate(&site(), "i".into()).unwrap().semi_sync_primary);
         raw.variables.insert("gtid_binlog_pos".into(), "garbage".into());
         assert_eq!(raw.evaluate(&site(), "i".into()), None);
     }

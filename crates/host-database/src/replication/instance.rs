@@ -28,7 +28,7 @@ fn format_id(invocation: &str, suffix: &str) -> String {
 pub fn renew() -> Result<String, Error> {
     let path = Path::new(RUN).join(FILE);
     let before = fs::read_to_string(&path).unwrap_or_default();
-    write_suffix(&random()?)?;
+    write_suffix(&random_hex()?)?;
     Ok(before)
 }
 
@@ -45,7 +45,7 @@ fn write_suffix(suffix: &str) -> Result<(), Error> {
 }
 
 /// 64 random bits in hexadecimal.
-pub fn random() -> Result<String, Error> {
+pub fn random_hex() -> Result<String, Error> {
     let mut bytes = [0u8; 8];
     let read = rustix::rand::getrandom(&mut bytes, rustix::rand::GetRandomFlags::empty());
     read.map_err(|e| Error::file("reading random bytes for", FILE)(io::Error::from(e)))?;
@@ -60,6 +60,6 @@ mod tests {
     fn an_instance_id_has_the_invocation_and_a_suffix() {
         assert_eq!(format_id("0a1b", ""), "0a1b");
         assert_eq!(format_id("0a1b", "77"), "0a1b-77");
-        assert_ne!(random().unwrap(), random().unwrap());
+        assert_ne!(random_hex().unwrap(), random_hex().unwrap());
     }
 }

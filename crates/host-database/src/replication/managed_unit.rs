@@ -4,15 +4,15 @@
 use std::fs;
 use std::path::Path;
 
-use host_system::mounts::unmounted;
+use host_system::mounts::find_unmounted;
 use host_system::procfs::Process;
-use host_system::resources::{change, differs, unit};
+use host_system::resources::{change, from_changes, unit};
 use host_system::store::{OriginalState, Store};
 use host_system::{Error, procfs, systemd};
 use wire::database::replication::{AgentReply, AgentRequest, DATA_FILE, MemberState};
 use wire::{Difference, Note, UnitEffect};
 
-use crate::mariadb::{DATA, UNIT};
+use crate::mariadb::{DATA_DIR, UNIT};
 use crate::{agent, mariadb};
 
 pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
@@ -24,7 +24,7 @@ pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
     if unit.enabled {
         changes.push(change("enabled", true, false));
     }
-    if !unit::runs(&unit.active) {
+    if !unit::is_running_state(&unit.active) {
         changes.push(change("active", &unit.active, "active"));
     }
     if let Some(effect) = store.pending_effects()?.get(name) {
@@ -33,16 +33,16 @@ pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
     if has_new_disk(store, name)? {
         changes.push(change("data", "none", "a copy of the primary's"));
     }
-    Ok(differs(changes))
+    Ok(from_changes(changes))
 }
 
 /// Whether this cluster's server has lost its data with its disk: the directory is empty, and no filesystem is waiting
 /// to be mounted. `apply` then requests a clone. The agent never does so by itself, because a disk that is merely
 /// missing may hold the only copy.
 fn has_new_disk(store: &Store, name: &str) -> Result<bool, Error> {
-    let Ok(entries) = fs::read_dir(DATA) else { return Ok(false) };
+    let Ok(entries) = fs::read_dir(DATA_DIR) else { return Ok(false) };
     let is_empty = entries.flatten().all(|entry| entry.file_name() == "lost+found");
-    Ok(is_empty && store.owns(&format!("unit:{name}"))? && unmounted(Path::new(DATA)).is_none())
+    Ok(is_empty && store.owns(&format!("unit:{name}"))? && find_unmounted(Path::new(DATA_DIR)).is_none())
 }
 
 /// Records ownership of a server that is already in its desired state, because the agent started it in an interrupted
@@ -64,7 +64,7 @@ pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
         own_gate_and_address(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
     }
     let is_recorded = store.owns(&format!("unit:{UNIT}"))?;
-    if is_recorded || !is_agent_managed(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
+    if is_recorded || !is_agent_managed(UNIT) || !unit::is_running_state(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     adopt(store, cluster, UNIT, None)
@@ -72,7 +72,7 @@ pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
 
 /// Whether the agent has started this unit's server. It may have done so before the unit's earlier state was recorded.
 pub fn is_agent_managed(name: &str) -> bool {
-    name == UNIT && Path::new(DATA).join(DATA_FILE).exists()
+    name == UNIT && Path::new(DATA_DIR).join(DATA_FILE).exists()
 }
 
 /// Records ownership of the gate and the virtual IP, which the agent creates.
@@ -94,7 +94,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     unit::take_over(store, cluster, name)?;
     own_gate_and_address(store, cluster, address)?;
     let pending_effect = store.pending_effects()?.get(name).copied();
-    if unit::runs(&before.active) {
+    if unit::is_running_state(&before.active) {
         if !is_owned {
             stop(name)?;
         } else if pending_effect == Some(UnitEffect::Restart) {
@@ -114,7 +114,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
 /// Stops the running server. The agent restarts it as soon as its last process has exited, possibly before systemd
 /// notices. systemd then reports the stop as cancelled, although it has succeeded.
 fn stop(name: &str) -> Result<(), Error> {
-    let before = procfs::processes(name)?;
+    let before = procfs::unit_processes(name)?;
     match mariadb::systemctl("stop", name) {
         Err(_) if !before.is_empty() && before.iter().all(Process::has_exited) => Ok(()),
         result => result,

@@ -33,18 +33,18 @@ use std::path::PathBuf;
 
 pub use accounts::ensure_accounts;
 pub use accounts::source_login;
-pub use address::{end_move, release_address};
+pub use address::{finish_vip_change, release_address};
 pub use copy::{Donor, serve_clone};
 pub use copy::{LogSelection, fetch_logs};
-pub use events::{EventSyncState, hand_over, lead, stop_scheduler};
-pub use events::{remember as remember_events, restore as restore_events};
+pub use events::{EventSyncState, hand_over_events, stop_scheduler, sync_events_on_primary};
+pub use events::{restore as restore_events, store_own_states as remember_events};
 pub use facts::facts;
 pub use facts::has_had_primary;
 pub use gate::Gate;
 pub use handover::before_shutdown;
-pub use heartbeat::{Beat, beat};
+pub use heartbeat::{HeartbeatOutcome, write_heartbeat};
 pub use inspect::{Inspection, Inspector};
-pub use probe::member;
+pub use probe::probe_member;
 pub use server::allow_start;
 pub use settings::Settings;
 pub use stale::{close_dead_connections, close_stale_connections};
@@ -79,7 +79,7 @@ impl Site {
         self.addresses.iter().find(|(_, a)| **a == address).map(|(host, _)| host.as_str())
     }
 
-    pub fn others(&self) -> impl Iterator<Item = IpAddr> {
+    pub fn peer_addresses(&self) -> impl Iterator<Item = IpAddr> {
         self.addresses.iter().filter(|(host, _)| **host != self.me).map(|(_, address)| *address)
     }
 }

@@ -11,10 +11,10 @@ use crate::agent;
 /// A replica with more lag could not take over quickly, because a promotion must first receive and apply the backlog.
 const MAX_LAG_MS: u64 = 5_000;
 
-pub fn member() -> ProbeResult {
+pub fn probe_member() -> ProbeResult {
     match agent::status() {
-        Ok(status) => transfer::report(evaluate(&status), Kind::ReplicaClone),
-        Err(error) => ProbeResult::bad(Note::new("replication-agent-silent").with("error", error)),
+        Ok(status) => transfer::add_progress(evaluate(&status), Kind::ReplicaClone),
+        Err(error) => ProbeResult::failed(Note::new("replication-agent-silent").with("error", error)),
     }
 }
 
@@ -44,7 +44,7 @@ fn evaluate(status: &Status) -> ProbeResult {
         MemberState::Following => evaluate_replica(status),
     };
     let mut seen = match verdict {
-        None => ProbeResult::good(),
+        None => ProbeResult::passed(),
         Some((ok, note)) => ProbeResult { ok, note: Some(note), ..ProbeResult::default() },
     };
     let role = match status.state {

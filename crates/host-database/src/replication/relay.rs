@@ -32,9 +32,9 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Flushes every event. MariaDB cannot flush only the events that it acknowledges.
-const SYNCED: &str = "SET GLOBAL sync_relay_log = 1";
+const ENABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 1";
 /// MariaDB's default. An asynchronous replica that flushed every event could not catch up with a busy primary.
-pub(super) const UNSYNCED: &str = "SET GLOBAL sync_relay_log = 10000";
+pub(super) const DISABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 10000";
 /// Bounds the search for the first unapplied transaction.
 pub(super) const LIMIT_SIZE: &str = "SET GLOBAL max_relay_log_size = 67108864";
 
@@ -44,7 +44,9 @@ pub(super) type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
 /// Whether a [`replay`] has failed or was interrupted, and replication has not resumed since.
 pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Result<bool, SessionError> {
     let is_replay = |host: &String| host.is_empty() || host == NO_SOURCE;
-    Ok(is_marked(data) && replica_status(session)?.get("master_host").is_none_or(is_replay) && !session.writable()?)
+    Ok(is_marked(data)
+        && replica_status(session)?.get("master_host").is_none_or(is_replay)
+        && !session.is_writable()?)
 }
 
 /// Whether an error stopped ordinary replication while the relay log could hold acknowledged writes.
@@ -63,7 +65,7 @@ pub(super) fn protect(session: &mut Session, data: &Path, synced: bool) -> Resul
     if !is_marked(data) {
         store::replace(&data.join(MARKER), b"", 0o644)?;
     }
-    session.change(if synced { SYNCED } else { UNSYNCED })?;
+    session.execute(if synced { ENABLE_SYNC } else { DISABLE_SYNC })?;
     if synced {
         let index = index_path(session)?;
         flush(&index).map_err(Error::file("flushing the relay logs of", &index))?;
@@ -82,7 +84,7 @@ pub(super) fn unmark(data: &Path) -> Result<(), Error> {
 
 /// Preserves the files of a relay log that could not be applied. A failure must not prevent a failover, so it is only logged.
 pub(super) fn preserve(session: &mut Session, data: &Path) {
-    let kept = data.join(copy::OLD).join(format!("relay-{}", clock::now_ms()));
+    let kept = data.join(copy::REPLACED_DIR).join(format!("relay-{}", clock::now_ms()));
     let link = |index: PathBuf| {
         fs::create_dir_all(&kept)?;
         log_names(&index)?.iter().try_for_each(|name| fs::hard_link(index.with_file_name(name), kept.join(name)))
@@ -94,7 +96,7 @@ pub(super) fn preserve(session: &mut Session, data: &Path) {
 }
 
 /// Prepares the stopped server for [`replay`].
-pub(super) fn forget_positions(data: &Path) -> Result<(), Error> {
+pub(super) fn remove_position_files(data: &Path) -> Result<(), Error> {
     POSITION_FILES.iter().try_for_each(|name| store::remove_if_present(&data.join(name)))
 }
 
@@ -121,7 +123,7 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
         }
     }
     unmark(data)?;
-    session.change("RESET SLAVE")?;
+    session.execute("RESET SLAVE")?;
     Ok(())
 }
 
@@ -132,8 +134,8 @@ fn apply(session: &mut Session) -> Result<Option<String>, Error> {
         return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
     }
     // A parallel applier reports the end of the log before its workers have committed.
-    session.change("SET GLOBAL slave_parallel_mode = 'none'")?;
-    session.change("START SLAVE SQL_THREAD")?;
+    session.execute("SET GLOBAL slave_parallel_mode = 'none'")?;
+    session.execute("START SLAVE SQL_THREAD")?;
     let stopped_by = loop {
         let mut status = replica_status(session)?;
         if status.get("slave_sql_running").is_none_or(|running| running != "Yes") {
@@ -145,7 +147,7 @@ fn apply(session: &mut Session) -> Result<Option<String>, Error> {
         std::thread::sleep(POLL_INTERVAL);
     };
     // Rolls back a transaction whose end was never received.
-    session.change("STOP SLAVE")?;
+    session.execute("STOP SLAVE")?;
     Ok(stopped_by)
 }
 
@@ -192,7 +194,7 @@ fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), SessionErr
         "CHANGE MASTER TO MASTER_HOST = '{NO_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",
         literal(file)
     );
-    session.change(&statement).map(drop)
+    session.execute(&statement).map(drop)
 }
 
 fn committed(session: &mut Session) -> Result<Position, Error> {
@@ -201,7 +203,7 @@ fn committed(session: &mut Session) -> Result<Position, Error> {
 }
 
 fn replica_status(session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
-    Ok(session.named("SHOW SLAVE STATUS")?.into_iter().next().unwrap_or_default())
+    Ok(session.named_rows("SHOW SLAVE STATUS")?.into_iter().next().unwrap_or_default())
 }
 
 /// The file that lists the relay logs.

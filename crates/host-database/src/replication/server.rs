@@ -32,7 +32,7 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     allow_start(role)?;
     // Earlier failures and the start rate limit must not prevent this start.
     let _ = command::run("systemctl", &["reset-failed", unit], SYSTEMCTL_TIMEOUT);
-    let started = command::succeed("systemctl", &["start", unit], START_TIMEOUT);
+    let started = command::run_checked("systemctl", &["start", unit], START_TIMEOUT);
     let _ = fs::remove_file(ROLE_FILE);
     started.map(drop).map_err(|error| match start_error(unit) {
         Some(message) if role == Role::Replica && is_failed_recovery(&message) => Error::RecoveryFailed(message),
@@ -57,6 +57,6 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
 /// Waits for systemd to finish stopping the unit. Its last action deletes the role file, which would be the next
 /// start's.
 fn wait_until_stopped(unit: &str) {
-    let is_up = || unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating");
+    let is_up = || unit::active_state(unit).is_ok_and(|state| state == "active" || state == "deactivating");
     Retry::new(STOP_TIMEOUT, Duration::from_millis(20)).until_true(|| !is_up());
 }

@@ -1,23 +1,23 @@
 //! The variables that replication's guarantee depends on. The protocol itself manages `read_only` and the semi-sync switches.
 
 use super::COMPONENT;
-use crate::mariadb::guarded::{self, COMMON, Guarded};
+use crate::mariadb::guarded::{self, COMMON, GuardedVariable};
 use crate::mariadb::{Session, SessionError};
 
-const REQUIRED: &[Guarded<'_>] = &[
+const REQUIRED: &[GuardedVariable<'_>] = &[
     // Commits wait for the replica, indefinitely, and before other sessions can see them.
-    Guarded { name: "rpl_semi_sync_master_timeout", value: "1000000000000" },
-    Guarded { name: "rpl_semi_sync_master_wait_no_slave", value: "1" },
-    Guarded { name: "rpl_semi_sync_master_wait_point", value: "AFTER_SYNC" },
+    GuardedVariable { name: "rpl_semi_sync_master_timeout", value: "1000000000000" },
+    GuardedVariable { name: "rpl_semi_sync_master_wait_no_slave", value: "1" },
+    GuardedVariable { name: "rpl_semi_sync_master_wait_point", value: "AFTER_SYNC" },
     // A restarted primary still has every transaction that it sent.
-    Guarded { name: "sync_binlog", value: "1" },
+    GuardedVariable { name: "sync_binlog", value: "1" },
     // Equal positions mean equal data.
-    Guarded { name: "binlog_format", value: "ROW" },
-    Guarded { name: "gtid_domain_id", value: "0" },
-    Guarded { name: "gtid_strict_mode", value: "1" },
-    Guarded { name: "slave_exec_mode", value: "STRICT" },
+    GuardedVariable { name: "binlog_format", value: "ROW" },
+    GuardedVariable { name: "gtid_domain_id", value: "0" },
+    GuardedVariable { name: "gtid_strict_mode", value: "1" },
+    GuardedVariable { name: "slave_exec_mode", value: "STRICT" },
 ];
-const SYNCED_RELAY_LOG: Guarded<'_> = Guarded { name: "sync_relay_log", value: "1" };
+const SYNCED_RELAY_LOG: GuardedVariable<'_> = GuardedVariable { name: "sync_relay_log", value: "1" };
 
 /// The server's current role. During a role change, the agent's tasks set the server ID.
 #[derive(Clone, Copy, Debug)]
@@ -53,7 +53,7 @@ impl Settings {
         self.with_required(role, |required| guarded::restore(session, COMPONENT, required).map(drop))
     }
 
-    fn with_required<T>(self, role: Role, action: impl FnOnce(&[Guarded<'_>]) -> T) -> T {
+    fn with_required<T>(self, role: Role, action: impl FnOnce(&[GuardedVariable<'_>]) -> T) -> T {
         let server_id = match role {
             Role::Primary => Some(self.server_id.to_string()),
             Role::Replica { applies, .. } => applies.then(|| self.replica_id().to_string()),
@@ -62,7 +62,7 @@ impl Settings {
         let syncs_relay_log = self.sync_relay_log && matches!(role, Role::Replica { acknowledges: true, .. });
         let mut required = [REQUIRED, COMMON].concat();
         required.extend(syncs_relay_log.then_some(SYNCED_RELAY_LOG));
-        required.extend(server_id.as_deref().map(|value| Guarded { name: "server_id", value }));
+        required.extend(server_id.as_deref().map(|value| GuardedVariable { name: "server_id", value }));
         action(&required)
     }
 }

@@ -31,12 +31,14 @@ pub fn close_dead_connections(port: u16) -> Result<usize, Error> {
 fn close_selected(port: u16, select_peers: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     let local = format!(":{port}");
     let established = ["state", "established", "sport", "=", &local];
-    let output = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), COMMAND_TIMEOUT)?;
+    let output = command::run_checked("ss", &[&["-tinH"], &established[..]].concat(), COMMAND_TIMEOUT)?;
     let peers = select_peers(&output.stdout);
     for peer in &peers {
         let address = peer.parse::<SocketAddr>().ok().map(|it| SocketAddr::new(it.ip().to_canonical(), it.port()));
-        network::close(&["sport", "=", &local, "dst", peer], |it| it.local.port() == port && Some(it.peer) == address)?
-            .map_err(Error::file("closing the connection of", *peer))?;
+        network::close_connections(&["sport", "=", &local, "dst", peer], |it| {
+            it.local.port() == port && Some(it.peer) == address
+        })?
+        .map_err(Error::file("closing the connection of", *peer))?;
     }
     Ok(peers.len())
 }

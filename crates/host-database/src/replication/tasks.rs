@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use failover::{Position, Task};
 use host_system::history::record_repair;
-use host_system::tls::Trust;
+use host_system::tls::TlsFiles;
 use host_system::{Error, clock, processes};
 
 use super::{
@@ -34,7 +34,7 @@ pub struct Tasks {
     pub certificates: PathBuf,
     /// The port on which the agents serve clones. `trust` has the certificates for it.
     pub copy_port: u16,
-    pub trust: Trust,
+    pub trust: TlsFiles,
 }
 
 impl Tasks {
@@ -44,12 +44,12 @@ impl Tasks {
             Task::Follow(host) => self.follow(host),
             Task::StopIo => self.stop_io(),
             Task::StartIo => start_io(&mut open()?, false),
-            Task::SemiReplica(on) => self.set_semi_sync_replica(*on),
-            Task::SemiPrimary(on) => set_semi_sync_primary(*on),
-            Task::Confirm(received) => confirm(received),
-            Task::CloseSessions => end_sessions(&mut open()?),
+            Task::SetSemiSyncReplica(on) => self.set_semi_sync_replica(*on),
+            Task::SetSemiSyncPrimary(on) => set_semi_sync_primary(*on),
+            Task::ReleaseWaitingCommits(received) => release_waiting_commits(received),
+            Task::CloseSessions => kill_client_sessions(&mut open()?),
             Task::Detach => self.detach(),
-            Task::Writable { until } => self.writable(*until),
+            Task::AcceptWrites { until } => self.make_writable(*until),
             Task::Quiesce => quiesce(),
             Task::Rebuild(host) => self.rebuild(host),
             Task::RestoreSettings => {
@@ -67,12 +67,12 @@ impl Tasks {
     /// Applies the configured durability to a replica that was already synchronous when the agent started, and finishes
     /// a relay log replay that the previous agent began.
     pub fn apply_durability(&self) -> Result<(), Error> {
-        if !processes::runs(&self.site.unit) {
+        if !processes::has_processes(&self.site.unit) {
             return Ok(());
         }
         let mut session = open()?;
         self.resume_replay(&mut session)?;
-        if acknowledges(&mut session)? {
+        if is_semi_sync_replica(&mut session)? {
             relay::protect(&mut session, &self.site.data_dir, self.settings.sync_relay_log)?;
         }
         Ok(())
@@ -90,7 +90,7 @@ impl Tasks {
         }
         let replays = relay::is_marked(&self.site.data_dir);
         if replays {
-            relay::forget_positions(&self.site.data_dir)?;
+            relay::remove_position_files(&self.site.data_dir)?;
         }
         // A synchronous replica keeps its binary log's tail: the relay log may no longer have those transactions.
         server::start(&self.site.unit, if replays { failover::Role::Primary } else { role })?;
@@ -108,18 +108,18 @@ impl Tasks {
     }
 
     fn replay(&self) -> Result<(), Error> {
-        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
+        execute(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
         // The primary normally has the same transactions, so a failure must not keep this host from following it.
         if let Err(error) = relay::replay(&self.site.data_dir) {
             tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
             relay::preserve(&mut open()?, &self.site.data_dir);
         }
-        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.server_id))
+        execute(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.server_id))
     }
 
     fn resume_replay(&self, session: &mut Session) -> Result<(), Error> {
         if relay::has_unfinished_replay(session, &self.site.data_dir)? {
-            sql(session, "STOP ALL SLAVES")?;
+            execute(session, "STOP ALL SLAVES")?;
             self.replay()?;
         }
         Ok(())
@@ -138,34 +138,35 @@ impl Tasks {
         if waiting.values().any(|count| count != "0") {
             return Err(Error::Sql("a commit on this server is waiting for a semi-sync acknowledgement".to_owned()));
         }
-        let delay =
-            status(&mut session)?.and_then(|mut status| status.remove("sql_delay")).filter(|delay| delay != "0");
+        let delay = replica_status(&mut session)?
+            .and_then(|mut status| status.remove("sql_delay"))
+            .filter(|delay| delay != "0");
         instance::renew()?;
         events::stop_scheduler(&mut session).map_err(sql_error)?;
         self.block_failed_source(&mut session);
-        sql(&mut session, "STOP ALL SLAVES")?;
+        execute(&mut session, "STOP ALL SLAVES")?;
         self.gate.unblock_sources()?;
-        sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
-        sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
-        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
+        execute(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
+        execute(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
+        execute(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
         relay::unmark(&self.site.data_dir)?;
-        sql(&mut session, relay::UNSYNCED)?;
+        execute(&mut session, relay::DISABLE_SYNC)?;
         // A replay turns parallel replication off.
-        sql(&mut session, "SET GLOBAL slave_parallel_mode = 'conservative'")?;
+        execute(&mut session, "SET GLOBAL slave_parallel_mode = 'conservative'")?;
         self.set_start_position(&mut session)?;
-        sql(&mut session, &format!("SET GLOBAL slave_net_timeout = {NET_TIMEOUT_S}"))?;
+        execute(&mut session, &format!("SET GLOBAL slave_net_timeout = {NET_TIMEOUT_S}"))?;
         // Changing the source discards the relay log anyway. The position files are rarely flushed, so after a power
         // loss they may refer to missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
-        sql(&mut session, "RESET SLAVE")?;
-        sql(&mut session, &self.change_master(address))?;
+        execute(&mut session, "RESET SLAVE")?;
+        execute(&mut session, &self.change_master(address))?;
         if let Some(delay) = delay {
             guarded::record(COMPONENT, "MASTER_DELAY", &delay, "0");
         }
-        sql(&mut session, relay::LIMIT_SIZE)?;
-        if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::find) {
+        execute(&mut session, relay::LIMIT_SIZE)?;
+        if let Some(filter) = replica_status(&mut session)?.as_ref().and_then(filter::find) {
             return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
         }
-        sql(&mut session, "START SLAVE")?;
+        execute(&mut session, "START SLAVE")?;
         copy::remove_position(&self.site.data_dir)
     }
 
@@ -180,8 +181,8 @@ impl Tasks {
         {
             // Without a binary log state, a clone could not serve other replicas from its position.
             let copied = literal(&copied.to_string());
-            sql(session, &format!("SET GLOBAL gtid_binlog_state = {copied}"))?;
-            return sql(session, &format!("SET GLOBAL gtid_slave_pos = {copied}"));
+            execute(session, &format!("SET GLOBAL gtid_binlog_state = {copied}"))?;
+            return execute(session, &format!("SET GLOBAL gtid_slave_pos = {copied}"));
         }
         if applied.sequence() > log.sequence() && !binary_log::has_failed(session)? {
             // The log was off for a while. After a promotion, a lagging replica would read across the gap.
@@ -191,7 +192,7 @@ impl Tasks {
             return Ok(());
         }
         let all = literal(&applied.max_per_domain(&log).to_string());
-        sql(session, &format!("SET GLOBAL gtid_slave_pos = {all}"))
+        execute(session, &format!("SET GLOBAL gtid_slave_pos = {all}"))
     }
 
     fn change_master(&self, source: IpAddr) -> String {
@@ -203,7 +204,7 @@ impl Tasks {
              MASTER_USE_GTID = slave_pos",
             literal(&source.to_string()),
             self.site.replication_port,
-            literal(accounts::REPLICA),
+            literal(accounts::REPLICA_USER),
             file("ca.crt"),
             file("server.crt"),
             file("server.key"),
@@ -216,7 +217,7 @@ impl Tasks {
     fn stop_io(&self) -> Result<(), Error> {
         let mut session = open()?;
         self.block_failed_source(&mut session);
-        let stopped = sql(&mut session, "STOP SLAVE IO_THREAD");
+        let stopped = execute(&mut session, "STOP SLAVE IO_THREAD");
         self.gate.unblock_sources()?;
         stopped?;
         match threads(&mut session)? {
@@ -234,10 +235,10 @@ impl Tasks {
         if on {
             relay::protect(&mut session, &self.site.data_dir, self.settings.sync_relay_log)?;
         }
-        sql(&mut session, &format!("SET GLOBAL rpl_semi_sync_slave_enabled = {}", u8::from(on)))?;
+        execute(&mut session, &format!("SET GLOBAL rpl_semi_sync_slave_enabled = {}", u8::from(on)))?;
         start_io(&mut session, true)?;
         if !on {
-            sql(&mut session, relay::UNSYNCED)?;
+            execute(&mut session, relay::DISABLE_SYNC)?;
             relay::unmark(&self.site.data_dir)?;
         }
         Ok(())
@@ -251,27 +252,27 @@ impl Tasks {
         }
         self.resume_replay(&mut session)?;
         self.block_failed_source(&mut session);
-        let stopped = sql(&mut session, "STOP ALL SLAVES");
+        let stopped = execute(&mut session, "STOP ALL SLAVES");
         self.gate.unblock_sources()?;
         stopped?;
-        sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
+        execute(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
         relay::unmark(&self.site.data_dir)?;
-        sql(&mut session, "RESET SLAVE ALL")?;
+        execute(&mut session, "RESET SLAVE ALL")?;
         divergence::clear(&self.site.data_dir)
     }
 
     /// Makes the server writable, unless `until` has passed.
-    fn writable(&self, until: Duration) -> Result<(), Error> {
+    fn make_writable(&self, until: Duration) -> Result<(), Error> {
         // A server whose replay never began has no source, so it is promoted without `detach`.
         relay::unmark(&self.site.data_dir)?;
         let mut session = open()?;
-        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.server_id))?;
+        execute(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.server_id))?;
         // Existing sessions would log their writes with the server ID from the time that they connected.
-        end_sessions(&mut session)?;
+        kill_client_sessions(&mut session)?;
         if clock::now() >= until {
             return Err(Error::Sql("the lease expired before the server became writable".to_owned()));
         }
-        sql(&mut session, "SET GLOBAL read_only = 0")
+        execute(&mut session, "SET GLOBAL read_only = 0")
     }
 
     /// Replaces the data with a clone of `host`.
@@ -291,7 +292,7 @@ impl Tasks {
 
     fn block_failed_source(&self, session: &mut Session) {
         // Best effort: without the block, stopping replication only takes longer.
-        let source = status(session).ok().flatten().and_then(|s| s.get("master_host")?.parse::<IpAddr>().ok());
+        let source = replica_status(session).ok().flatten().and_then(|s| s.get("master_host")?.parse::<IpAddr>().ok());
         if let Some(source) = source
             && let Err(error) = self.gate.block_source(source)
         {
@@ -300,7 +301,7 @@ impl Tasks {
     }
 }
 
-fn acknowledges(session: &mut Session) -> Result<bool, SessionError> {
+fn is_semi_sync_replica(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled")? == Some(true))
 }
 
@@ -308,9 +309,9 @@ fn set_semi_sync_primary(on: bool) -> Result<(), Error> {
     let mut session = open()?;
     // After a fallback to asynchronous mode the variable is still on, and only switching it off rearms it.
     if !on || session.status("Rpl_semi_sync_master_status")?.values().any(|status| status == "OFF") {
-        sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
+        execute(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
     }
-    if on { sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 1") } else { Ok(()) }
+    if on { execute(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 1") } else { Ok(()) }
 }
 
 fn restore_read_only(on: bool) -> Result<(), Error> {
@@ -318,9 +319,9 @@ fn restore_read_only(on: bool) -> Result<(), Error> {
     let mut session = open()?;
     if on {
         // The clients' locks would block the change.
-        end_sessions(&mut session)?;
+        kill_client_sessions(&mut session)?;
     }
-    sql(&mut session, &format!("SET GLOBAL read_only = {value}"))?;
+    execute(&mut session, &format!("SET GLOBAL read_only = {value}"))?;
     guarded::record(COMPONENT, "read_only", found, value);
     Ok(())
 }
@@ -328,7 +329,7 @@ fn restore_read_only(on: bool) -> Result<(), Error> {
 fn restart_log(after: u64) -> Result<(), Error> {
     let mut session = open()?;
     // The sessions are killed first, so that no waiting commit is reported as successful.
-    end_sessions(&mut session)?;
+    kill_client_sessions(&mut session)?;
     set_semi_sync_primary(false)?;
     kill_sessions(&mut session, "COMMAND = 'Binlog Dump'")?;
     Ok(binary_log::restart_after(&mut session, after)?)
@@ -336,7 +337,7 @@ fn restart_log(after: u64) -> Result<(), Error> {
 
 /// Releases the waiting commit and its commit group, if the replica has received the entire binary log. Query IDs are
 /// unique, so the kill affects no other statement if the commit has finished meanwhile.
-fn confirm(received: &Position) -> Result<(), Error> {
+fn release_waiting_commits(received: &Position) -> Result<(), Error> {
     let mut session = open()?;
     let waiting = "SELECT QUERY_ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'";
     let waiting: Vec<u64> = session.rows(waiting).map_err(sql_error)?;
@@ -349,7 +350,7 @@ fn confirm(received: &Position) -> Result<(), Error> {
         )));
     }
     for query in waiting {
-        if let Err(error) = session.change(&format!("KILL QUERY ID {query}")) {
+        if let Err(error) = session.execute(&format!("KILL QUERY ID {query}")) {
             tracing::info!(query, trouble = %error, "cannot kill a waiting commit; it may have finished");
         }
     }
@@ -363,14 +364,14 @@ struct Threads {
 }
 
 fn threads(session: &mut Session) -> Result<Option<Threads>, Error> {
-    let status = status(session)?;
+    let status = replica_status(session)?;
     let field = |s: &BTreeMap<String, String>, name: &str| s.get(name).cloned().unwrap_or_default();
     Ok(status
         .map(|s| Threads { io: field(&s, "slave_io_running") != "No", sql: field(&s, "slave_sql_running") == "Yes" }))
 }
 
-fn status(session: &mut Session) -> Result<Option<BTreeMap<String, String>>, Error> {
-    let all = session.named("SHOW ALL SLAVES STATUS").map_err(sql_error)?;
+fn replica_status(session: &mut Session) -> Result<Option<BTreeMap<String, String>>, Error> {
+    let all = session.named_rows("SHOW ALL SLAVES STATUS").map_err(sql_error)?;
     Ok(all.into_iter().find(|s| s.get("master_host").is_some_and(|h| !h.is_empty())))
 }
 
@@ -387,9 +388,9 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
         )));
     }
     if reconnect {
-        sql(session, "STOP SLAVE IO_THREAD")?;
+        execute(session, "STOP SLAVE IO_THREAD")?;
     }
-    sql(session, "START SLAVE IO_THREAD")?;
+    execute(session, "START SLAVE IO_THREAD")?;
     if threads(session)?.is_some_and(|t| t.sql) {
         return instance::restore(&before);
     }
@@ -401,12 +402,12 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
 /// truncation, which on a replica would be an errant transaction and break replication.
 fn open_memory_tables() -> Result<(), Error> {
     let mut session = open()?;
-    sql(&mut session, "SET SESSION sql_log_bin = 0")?;
+    execute(&mut session, "SET SESSION sql_log_bin = 0")?;
     let tables = "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES \
         WHERE ENGINE = 'MEMORY' AND TABLE_TYPE = 'BASE TABLE'";
     for (schema, table) in session.rows::<(String, String)>(tables).map_err(sql_error)? {
         // If the table cannot be read, no client can open it either.
-        match session.change(&format!("DO (SELECT COUNT(*) FROM {}.{})", quote(&schema), quote(&table))) {
+        match session.execute(&format!("DO (SELECT COUNT(*) FROM {}.{})", quote(&schema), quote(&table))) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(error) => return Err(sql_error(error)),
         }
@@ -419,18 +420,18 @@ fn quiesce() -> Result<(), Error> {
     let mut session = open()?;
     // An event that runs as root would bypass `read_only`.
     events::stop_scheduler(&mut session).map_err(sql_error)?;
-    end_sessions(&mut session)?;
+    kill_client_sessions(&mut session)?;
     let mut session = Session::open(QUIESCE_TIMEOUT).map_err(sql_error)?;
-    sql(&mut session, &format!("SET SESSION lock_wait_timeout = {}", QUIESCE_TIMEOUT.as_secs()))?;
-    sql(&mut session, "SET GLOBAL read_only = 1")?;
+    execute(&mut session, &format!("SET SESSION lock_wait_timeout = {}", QUIESCE_TIMEOUT.as_secs()))?;
+    execute(&mut session, "SET GLOBAL read_only = 1")?;
     // Sessions that connected meanwhile may be in a transaction.
-    end_sessions(&mut session)?;
+    kill_client_sessions(&mut session)?;
     // Otherwise an event that was created or altered in the last second would be disabled on the next primary.
-    events::remember(&mut session).map(drop).map_err(sql_error)
+    events::store_own_states(&mut session).map(drop).map_err(sql_error)
 }
 
 /// Kills all sessions except system threads, replicas and this one. The agent reopens its other sessions.
-fn end_sessions(session: &mut Session) -> Result<(), Error> {
+fn kill_client_sessions(session: &mut Session) -> Result<(), Error> {
     let others = "ID <> CONNECTION_ID() \
         AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump', 'Slave_IO', \
         'Slave_SQL', 'Slave_worker')";
@@ -442,7 +443,7 @@ fn end_sessions(session: &mut Session) -> Result<(), Error> {
 
 fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
     for id in session.column::<u64>(&format!("SELECT ID FROM information_schema.PROCESSLIST WHERE {condition}"))? {
-        match session.change(&format!("KILL HARD CONNECTION {id}")) {
+        match session.execute(&format!("KILL HARD CONNECTION {id}")) {
             // The session may have ended already.
             Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(error) => return Err(sql_error(error)),
@@ -455,8 +456,8 @@ fn open() -> Result<Session, Error> {
     Session::open(STATEMENT_TIMEOUT).map_err(sql_error)
 }
 
-fn sql(session: &mut Session, statement: &str) -> Result<(), Error> {
-    session.change(statement).map(drop).map_err(sql_error)
+fn execute(session: &mut Session, statement: &str) -> Result<(), Error> {
+    session.execute(statement).map(drop).map_err(sql_error)
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is given to map_err")]
@@ -483,7 +484,7 @@ mod tests {
             settings: Settings { server_id: 7, sync_relay_log: true },
             certificates: "/etc/quorate/mariadb".into(),
             copy_port: 9347,
-            trust: Trust { ca: "ca".into(), certificate: "c".into(), key: "k".into() },
+            trust: TlsFiles { ca: "ca".into(), certificate: "c".into(), key: "k".into() },
         };
         let statement = tasks.change_master("10.0.0.2".parse().unwrap());
         for part in [

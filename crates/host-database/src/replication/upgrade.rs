@@ -11,7 +11,7 @@ use host_system::procfs;
 /// Whether the tables are not yet upgraded to this version, and the unit has a process other than the server.
 pub(super) fn is_in_progress(unit: &str, version: &str) -> bool {
     let done = |path: &&str| fs::read_to_string(path).is_ok_and(|recorded| same_series(&recorded, version));
-    !ENGINE.noted.iter().any(done) && procfs::processes(unit).is_ok_and(|all| all.len() > 1)
+    !ENGINE.version_files.iter().any(done) && procfs::unit_processes(unit).is_ok_and(|all| all.len() > 1)
 }
 
 fn same_series(one: &str, other: &str) -> bool {

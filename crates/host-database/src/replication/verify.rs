@@ -39,7 +39,7 @@ pub fn verify(data: &Path) -> Option<Verification> {
 }
 
 fn current_source(replica: &mut Session) -> Option<ReservedAccess> {
-    source_login(replica.named("SHOW SLAVE STATUS").ok()?.first()?)
+    source_login(replica.named_rows("SHOW SLAVE STATUS").ok()?.first()?)
 }
 
 struct Comparison {
@@ -63,7 +63,7 @@ impl Comparison {
     fn run(&mut self, data: &Path, result: &mut Verification) -> Result<(), Error> {
         let tables: Vec<(String, String, bool)> =
             self.primary.rows(&checksum::list_tables("ENGINE = 'InnoDB'", "'InnoDB', 'Aria', 'MyISAM'"))?;
-        let mut recorded = divergence::tables(data);
+        let mut recorded = divergence::differing_tables(data);
         for (schema, table, has_row_locks) in tables {
             let name = format!("{schema}.{table}");
             let outcome = self.compare_table(&schema, &table, has_row_locks);
@@ -123,12 +123,12 @@ impl Comparison {
                 return Ok(Outcome::Identical);
             }
             if attempt > 0 && has_row_locks && expected.is_some_and(|(rows, _)| rows <= MAX_LOCKED_ROWS) {
-                self.primary.change("BEGIN")?;
+                self.primary.execute("BEGIN")?;
                 let outcome = self.compare_locked(query);
                 if outcome == Ok(Outcome::Different) {
                     self.columns = table.different_columns(chunk, [&mut self.primary, &mut self.replica]);
                 }
-                self.primary.change("ROLLBACK AND NO CHAIN NO RELEASE")?;
+                self.primary.execute("ROLLBACK AND NO CHAIN NO RELEASE")?;
                 match outcome {
                     // A client holds a lock, or the replica lags.
                     Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(LOCKED_CATCH_UP_TIMEOUT),
@@ -150,7 +150,7 @@ impl Comparison {
         }
         // The locks prove nothing if another server has become the primary in the meantime.
         let same_source = current_source(&mut self.replica).is_some_and(|source| source.address == self.source);
-        Ok(if same_source && self.primary.writable()? { Outcome::Different } else { Outcome::Skipped })
+        Ok(if same_source && self.primary.is_writable()? { Outcome::Different } else { Outcome::Skipped })
     }
 
     /// Returns whether the replica reached the primary's current position in time.

@@ -1,6 +1,6 @@
 //! The triggers that reject writes to a new table until it is complete.
 
-use super::{Move, NEW, Name, OLD, digest, existing, triggers};
+use super::{Move, NEW_PREFIX, OLD_PREFIX, TableName, digest, existing_tables, triggers};
 use crate::mariadb::{Session, SessionError, code, qualified};
 
 const PREFIX: &str = "quorate_guard_";
@@ -16,7 +16,7 @@ fn name(table: &Move, event: &str) -> String {
     qualified(&table.live.schema, &(prefix(table) + event))
 }
 
-pub(super) fn is_of(table: &Move, trigger: &str) -> bool {
+pub(super) fn is_guard_of(table: &Move, trigger: &str) -> bool {
     trigger.starts_with(&prefix(table))
 }
 
@@ -24,11 +24,11 @@ pub(super) fn is_of(table: &Move, trigger: &str) -> bool {
 /// back only their statement, and which many of them retry.
 pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), SessionError> {
     for event in EVENTS {
-        session.change(&format!(
+        session.execute(&format!(
             "CREATE TRIGGER IF NOT EXISTS {} BEFORE {event} ON {} FOR EACH ROW \
              SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = {}, MESSAGE_TEXT = '{MESSAGE}'",
             name(table, event),
-            table.live.hidden(NEW).sql(),
+            table.live.hidden(NEW_PREFIX).sql(),
             code::LOCK_WAIT_TIMEOUT
         ))?;
     }
@@ -37,7 +37,7 @@ pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), SessionE
 
 pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), SessionError> {
     for event in EVENTS {
-        match session.change(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
+        match session.execute(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
             // The swap was interrupted before its schema was created.
             Ok(_) | Err(SessionError::Missing(_)) => {}
             Err(error) => return Err(error),
@@ -47,23 +47,23 @@ pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), SessionE
 }
 
 /// Drops the guards and hidden tables that a backup contains if it was taken during a swap. Only for a scratch server.
-pub fn discard_remains(session: &mut Session, schema: &str) -> Result<(), SessionError> {
-    let schema = [Name::new(schema, "")];
+pub fn discard_leftovers(session: &mut Session, schema: &str) -> Result<(), SessionError> {
+    let schema = [TableName::new(schema, "")];
     for (table, trigger) in triggers(session, schema.iter())? {
         if trigger.starts_with(PREFIX) {
-            session.change(&format!("DROP TRIGGER {}", qualified(&table.schema, &trigger)))?;
+            session.execute(&format!("DROP TRIGGER {}", qualified(&table.schema, &trigger)))?;
         }
     }
-    for table in existing(session, schema.iter())?.iter().filter(|table| is_hidden(&table.table)) {
+    for table in existing_tables(session, schema.iter())?.iter().filter(|table| is_hidden(&table.table)) {
         for kind in ["TABLE", "VIEW"] {
             session
-                .change(&format!("SET STATEMENT foreign_key_checks = 0 FOR DROP {kind} IF EXISTS {}", table.sql()))?;
+                .execute(&format!("SET STATEMENT foreign_key_checks = 0 FOR DROP {kind} IF EXISTS {}", table.sql()))?;
         }
     }
     Ok(())
 }
 
 fn is_hidden(table: &str) -> bool {
-    let suffix = table.strip_prefix(NEW).or_else(|| table.strip_prefix(OLD));
+    let suffix = table.strip_prefix(NEW_PREFIX).or_else(|| table.strip_prefix(OLD_PREFIX));
     suffix.is_some_and(|suffix| suffix.len() == digest("").len() && suffix.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }

@@ -23,21 +23,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-pub use self::guards::discard_remains;
+pub use self::guards::discard_leftovers;
 pub use self::plan::Move;
-use crate::mariadb::keys::Key;
+use crate::mariadb::keys::ForeignKey;
 use crate::mariadb::{Session, SessionError, literal, qualified};
 
-const NEW: &str = "quorate_new_";
-const OLD: &str = "quorate_old_";
+const NEW_PREFIX: &str = "quorate_new_";
+const OLD_PREFIX: &str = "quorate_old_";
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Name {
+pub struct TableName {
     pub schema: String,
     pub table: String,
 }
 
-impl Name {
+impl TableName {
     pub fn new(schema: &str, table: &str) -> Self {
         Self { schema: schema.to_owned(), table: table.to_owned() }
     }
@@ -57,23 +57,24 @@ pub struct Swap {
     incoming: Vec<Move>,
     outgoing: Vec<Move>,
     /// The live names of the incoming tables that get guards.
-    guarded: BTreeSet<Name>,
+    guarded: BTreeSet<TableName>,
     /// The outgoing tables that have triggers.
-    with_triggers: BTreeSet<Name>,
+    with_triggers: BTreeSet<TableName>,
     /// Views whose names the incoming tables need.
-    views: BTreeSet<Name>,
+    views: BTreeSet<TableName>,
     /// Foreign keys of staged tables whose names are taken until the old tables have been moved out.
-    deferred_keys: Vec<Key>,
+    deferred_keys: Vec<ForeignKey>,
 }
 
 impl Swap {
     /// The destination schemas must exist.
     pub fn prepare(&self, session: &mut Session) -> Result<(), SessionError> {
-        let tables = existing(session, self.guarded.iter())?;
-        let waiting = self.guarded_moves().filter(|table| !tables.contains(&table.live.hidden(NEW)));
-        let moves: Vec<_> = waiting.map(|table| (table.aside.sql(), table.live.hidden(NEW).sql())).collect();
+        let tables = existing_tables(session, self.guarded.iter())?;
+        let waiting = self.guarded_moves().filter(|table| !tables.contains(&table.live.hidden(NEW_PREFIX)));
+        let moves: Vec<_> = waiting.map(|table| (table.aside.sql(), table.live.hidden(NEW_PREFIX).sql())).collect();
         if !moves.is_empty() {
-            let present = keys_of(session, self.deferred_keys.iter().map(|key| Name::new(&key.schema, &key.table)))?;
+            let present =
+                keys_of(session, self.deferred_keys.iter().map(|key| TableName::new(&key.schema, &key.table)))?;
             present.iter().filter(|key| self.deferred_keys.contains(key)).try_for_each(|key| key.drop_from(session))?;
             rename(session, &moves)?;
         }
@@ -83,9 +84,12 @@ impl Swap {
     /// Returns the tables of an uncommitted swap to their staging schemas, as they were.
     pub fn cancel(&self, session: &mut Session) -> Result<(), SessionError> {
         self.release(session)?;
-        let tables = existing(session, self.guarded.iter())?;
-        let hidden = self.guarded_moves().filter(|table| tables.contains(&table.live.hidden(NEW)));
-        rename(session, &hidden.map(|table| (table.live.hidden(NEW).sql(), table.aside.sql())).collect::<Vec<_>>())?;
+        let tables = existing_tables(session, self.guarded.iter())?;
+        let hidden = self.guarded_moves().filter(|table| tables.contains(&table.live.hidden(NEW_PREFIX)));
+        rename(
+            session,
+            &hidden.map(|table| (table.live.hidden(NEW_PREFIX).sql(), table.aside.sql())).collect::<Vec<_>>(),
+        )?;
         self.deferred_keys.iter().try_for_each(|key| key.ensure(session))
     }
 
@@ -96,41 +100,41 @@ impl Swap {
         &self,
         session: &mut Session,
         marker: (String, String),
-        referencing: &[Key],
+        referencing: &[ForeignKey],
         wait_seconds: u32,
     ) -> Result<(), SessionError> {
-        let views = self.views.iter().map(|view| (view.sql(), view.hidden(OLD).sql()));
+        let views = self.views.iter().map(|view| (view.sql(), view.hidden(OLD_PREFIX).sql()));
         let outgoing = self.outgoing.iter().map(|Move { live, aside }| {
-            (live.sql(), if self.with_triggers.contains(live) { live.hidden(OLD).sql() } else { aside.sql() })
+            (live.sql(), if self.with_triggers.contains(live) { live.hidden(OLD_PREFIX).sql() } else { aside.sql() })
         });
         let incoming = self.incoming.iter().map(|Move { live, aside }| {
-            (if self.guarded.contains(live) { live.hidden(NEW).sql() } else { aside.sql() }, live.sql())
+            (if self.guarded.contains(live) { live.hidden(NEW_PREFIX).sql() } else { aside.sql() }, live.sql())
         });
         let moves: Vec<_> = views.chain(outgoing).chain(incoming).chain([marker]).collect();
         let others: BTreeSet<_> = referencing.iter().map(|key| qualified(&key.schema, &key.table)).collect();
         session.with_settings(&[("lock_wait_timeout", &wait_seconds.to_string())], |session| {
             // Waits for long transactions on these tables now, and not later while the guards reject writes.
             for table in others {
-                session.change(&format!("LOCK TABLES {table} WRITE"))?;
-                session.change("UNLOCK TABLES")?;
+                session.execute(&format!("LOCK TABLES {table} WRITE"))?;
+                session.execute("UNLOCK TABLES")?;
             }
             rename(session, &moves)
         })
     }
 
     /// Removes the rest of the old tables from the live schemas, and adds the deferred foreign keys.
-    pub fn clear(&self, session: &mut Session) -> Result<(), SessionError> {
+    pub fn remove_old_tables(&self, session: &mut Session) -> Result<(), SessionError> {
         for view in &self.views {
-            session.change(&format!("DROP VIEW IF EXISTS {}", view.hidden(OLD).sql()))?;
+            session.execute(&format!("DROP VIEW IF EXISTS {}", view.hidden(OLD_PREFIX).sql()))?;
         }
-        let hidden: BTreeSet<_> = self.with_triggers.iter().map(|table| table.hidden(OLD)).collect();
+        let hidden: BTreeSet<_> = self.with_triggers.iter().map(|table| table.hidden(OLD_PREFIX)).collect();
         for (table, trigger) in triggers(session, hidden.iter())? {
             if hidden.contains(&table) {
-                session.change(&format!("DROP TRIGGER IF EXISTS {}", qualified(&table.schema, &trigger)))?;
+                session.execute(&format!("DROP TRIGGER IF EXISTS {}", qualified(&table.schema, &trigger)))?;
             }
         }
-        let tables = existing(session, hidden.iter())?;
-        let moves = self.outgoing.iter().map(|table| (table.live.hidden(OLD), &table.aside));
+        let tables = existing_tables(session, hidden.iter())?;
+        let moves = self.outgoing.iter().map(|table| (table.live.hidden(OLD_PREFIX), &table.aside));
         let moves: Vec<_> =
             moves.filter(|(from, _)| tables.contains(from)).map(|(from, to)| (from.sql(), to.sql())).collect();
         rename(session, &moves)?;
@@ -139,7 +143,7 @@ impl Swap {
         let aside: BTreeSet<_> = self.outgoing.iter().map(|table| &table.aside.schema).collect();
         let keys = keys_of(session, self.outgoing.iter().map(|table| table.aside.clone()))?;
         keys.iter().filter(|key| !aside.contains(&key.to_schema)).try_for_each(|key| key.drop_from(session))?;
-        self.deferred_keys.iter().try_for_each(|key| self.published(key).ensure(session))
+        self.deferred_keys.iter().try_for_each(|key| self.with_live_names(key).ensure(session))
     }
 
     /// Lets clients write to the new tables.
@@ -148,7 +152,8 @@ impl Swap {
         for attempt in 1..=stale_triggers::ATTEMPTS {
             guarded.iter().try_for_each(|table| guards::remove(session, table))?;
             let present = triggers(session, guarded.iter().map(|table| &table.live))?;
-            guarded.retain(|table| present.iter().any(|(on, name)| *on == table.live && guards::is_of(table, name)));
+            guarded
+                .retain(|table| present.iter().any(|(on, name)| *on == table.live && guards::is_guard_of(table, name)));
             if guarded.is_empty() {
                 return Ok(());
             }
@@ -168,9 +173,9 @@ impl Swap {
     }
 
     /// A key of a staged table, with the final names of its tables.
-    fn published(&self, key: &Key) -> Key {
+    fn with_live_names(&self, key: &ForeignKey) -> ForeignKey {
         let live = |schema: &str, table: &str| {
-            let staged = Name::new(schema, table);
+            let staged = TableName::new(schema, table);
             let name = self.incoming.iter().find(|table| table.aside == staged).map_or(&staged, |table| &table.live);
             (name.schema.clone(), name.table.clone())
         };
@@ -190,7 +195,7 @@ pub fn digest(text: &str) -> String {
 pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), SessionError> {
     let moves: Vec<_> = moves.iter().map(|(from, to)| format!("{from} TO {to}")).collect();
     if !moves.is_empty() {
-        session.change(&format!("RENAME TABLE {}", moves.join(", ")))?;
+        session.execute(&format!("RENAME TABLE {}", moves.join(", ")))?;
     }
     Ok(())
 }
@@ -198,19 +203,22 @@ pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), S
 /// Runs a query once for the schema of each name. With a condition on one schema, the server opens no other.
 fn in_schemas<'n>(
     session: &mut Session,
-    names: impl Iterator<Item = &'n Name>,
+    names: impl Iterator<Item = &'n TableName>,
     query: &str,
-) -> Result<Vec<(Name, String)>, SessionError> {
+) -> Result<Vec<(TableName, String)>, SessionError> {
     let mut found = Vec::new();
     for schema in names.map(|name| &name.schema).collect::<BTreeSet<_>>() {
         let rows: Vec<(String, String)> = session.rows(&format!("{query} = {}", literal(schema)))?;
-        found.extend(rows.into_iter().map(|(table, value)| (Name { schema: schema.clone(), table }, value)));
+        found.extend(rows.into_iter().map(|(table, value)| (TableName { schema: schema.clone(), table }, value)));
     }
     Ok(found)
 }
 
 /// All tables and views in the schemas of `names`.
-fn existing<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<BTreeSet<Name>, SessionError> {
+fn existing_tables<'n>(
+    session: &mut Session,
+    names: impl Iterator<Item = &'n TableName>,
+) -> Result<BTreeSet<TableName>, SessionError> {
     let query = "SELECT table_name, '' FROM information_schema.tables WHERE table_schema";
     Ok(in_schemas(session, names, query)?.into_iter().map(|(table, _)| table).collect())
 }
@@ -218,18 +226,18 @@ fn existing<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) ->
 /// All triggers in the schemas of `names`, each with its table.
 fn triggers<'n>(
     session: &mut Session,
-    names: impl Iterator<Item = &'n Name>,
-) -> Result<Vec<(Name, String)>, SessionError> {
+    names: impl Iterator<Item = &'n TableName>,
+) -> Result<Vec<(TableName, String)>, SessionError> {
     let query = "SELECT event_object_table, trigger_name FROM information_schema.triggers WHERE event_object_schema";
     in_schemas(session, names, query)
 }
 
-fn keys_of(session: &mut Session, tables: impl Iterator<Item = Name>) -> Result<Vec<Key>, SessionError> {
+fn keys_of(session: &mut Session, tables: impl Iterator<Item = TableName>) -> Result<Vec<ForeignKey>, SessionError> {
     let mut by_schema = BTreeMap::<_, Vec<_>>::new();
     tables.for_each(|name| by_schema.entry(name.schema).or_default().push(name.table));
     let mut keys = Vec::new();
     for (schema, tables) in by_schema {
-        keys.extend(Key::of_tables(session, &schema, &tables)?);
+        keys.extend(ForeignKey::of_tables(session, &schema, &tables)?);
     }
     Ok(keys)
 }

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Name, Swap, in_schemas, keys_of, triggers};
-use crate::mariadb::keys::Key;
+use super::{Swap, TableName, in_schemas, keys_of, triggers};
+use crate::mariadb::keys::ForeignKey;
 use crate::mariadb::{Session, SessionError};
 
 /// The two names of a table that enters or leaves a live schema.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
-    pub live: Name,
+    pub live: TableName,
     /// In a schema that clients do not use.
-    pub aside: Name,
+    pub aside: TableName,
 }
 
 impl Swap {
@@ -22,12 +22,12 @@ impl Swap {
         session: &mut Session,
         incoming: Vec<Move>,
         outgoing: Vec<Move>,
-        incomplete: impl IntoIterator<Item = Name>,
+        incomplete: impl IntoIterator<Item = TableName>,
     ) -> Result<Self, SessionError> {
         let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
-        let fold = |name: Name| {
+        let fold = |name: TableName| {
             if ignores_case {
-                Name { schema: name.schema.to_lowercase(), table: name.table.to_lowercase() }
+                TableName { schema: name.schema.to_lowercase(), table: name.table.to_lowercase() }
             } else {
                 name
             }
@@ -61,15 +61,15 @@ impl Swap {
     /// Two keys with one name conflict if their tables are ever in the schema together: a guarded table arrives before the
     /// commit, and an old one with triggers leaves after it. Both tables of a deferred key are guarded, which can cause
     /// more conflicts.
-    fn defer_conflicting(&mut self, mut staged_keys: Vec<Key>, old_keys: &[Key]) {
+    fn defer_conflicting(&mut self, mut staged_keys: Vec<ForeignKey>, old_keys: &[ForeignKey]) {
         loop {
-            let conflicts = |staged: &Key| {
-                let key = self.published(staged);
-                let is_early = self.guarded.contains(&Name::new(&key.schema, &key.table));
+            let conflicts = |staged: &ForeignKey| {
+                let key = self.with_live_names(staged);
+                let is_early = self.guarded.contains(&TableName::new(&key.schema, &key.table));
                 old_keys.iter().any(|old| {
                     old.schema == key.schema
                         && old.name.to_lowercase() == key.name.to_lowercase()
-                        && (is_early || self.with_triggers.contains(&Name::new(&old.schema, &old.table)))
+                        && (is_early || self.with_triggers.contains(&TableName::new(&old.schema, &old.table)))
                 })
             };
             let deferred: Vec<_> = staged_keys.extract_if(.., |key| conflicts(key)).collect();
@@ -77,7 +77,7 @@ impl Swap {
                 return;
             }
             for key in deferred {
-                let ends = [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)];
+                let ends = [TableName::new(&key.schema, &key.table), TableName::new(&key.to_schema, &key.to_table)];
                 let tables = self.incoming.iter().filter(|table| ends.contains(&table.aside));
                 self.guarded.extend(tables.map(|table| table.live.clone()));
                 self.deferred_keys.push(key);
@@ -92,12 +92,12 @@ mod tests {
 
     #[test]
     fn a_foreign_key_name_conflict_defers_the_key_and_guards_both_tables() {
-        let names = |tables: &[&str]| tables.iter().map(|table| Name::new("shop", table)).collect::<BTreeSet<_>>();
+        let names = |tables: &[&str]| tables.iter().map(|table| TableName::new("shop", table)).collect::<BTreeSet<_>>();
         let keys = |schema| {
             [("a", "items", "orders"), ("b", "orders", "users"), ("c", "notes", "items")]
-                .map(|(name, table, parent)| Key::between(name, schema, table, parent))
+                .map(|(name, table, parent)| ForeignKey::between(name, schema, table, parent))
         };
-        let moved = |table| Move { live: Name::new("shop", table), aside: Name::new("staged", table) };
+        let moved = |table| Move { live: TableName::new("shop", table), aside: TableName::new("staged", table) };
         let cases: [[&[&str]; 4]; 4] = [
             // Incomplete tables, old tables with triggers; deferred keys, guarded tables.
             [&[], &[], &[], &[]],

@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use super::{NEW, Name, rename};
+use super::{NEW_PREFIX, TableName, rename};
 use crate::mariadb::{Session, SessionError, code};
 
 pub const ATTEMPTS: u32 = 10;
@@ -20,26 +20,26 @@ pub fn pause_after(attempt: u32) {
 
 /// Whether `CREATE TRIGGER` was refused because of the table's other triggers. The error number is that of any syntax
 /// error.
-pub fn blames_other_trigger(error: &str) -> bool {
+pub fn is_other_trigger_error(error: &str) -> bool {
     error.contains("has an error in its body")
 }
 
 /// Runs a statement that may be `CREATE TRIGGER`. Members that already have the trigger ignore a repetition.
 pub fn create(session: &mut Session, statement: &str) -> Result<(), SessionError> {
     for attempt in 1..ATTEMPTS {
-        match session.change(statement) {
-            Err(error) if error.code() == Some(code::SYNTAX) && blames_other_trigger(&error.to_string()) => {
+        match session.execute(statement) {
+            Err(error) if error.code() == Some(code::SYNTAX) && is_other_trigger_error(&error.to_string()) => {
                 pause_after(attempt);
             }
             result => return result.map(drop),
         }
     }
-    session.change(statement).map(drop)
+    session.execute(statement).map(drop)
 }
 
 /// A failed `DROP TRIGGER` deletes the file by which the server finds the trigger's table. A rename writes it again, and
 /// quotes the table's name in the definitions of its triggers.
-pub(super) fn make_droppable(session: &mut Session, table: &Name) -> Result<(), SessionError> {
-    let (live, hidden) = (table.sql(), table.hidden(NEW).sql());
+pub(super) fn make_droppable(session: &mut Session, table: &TableName) -> Result<(), SessionError> {
+    let (live, hidden) = (table.sql(), table.hidden(NEW_PREFIX).sql());
     rename(session, &[(live.clone(), hidden.clone()), (hidden, live)])
 }

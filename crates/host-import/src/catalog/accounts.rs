@@ -6,12 +6,13 @@ use secret::Secret;
 use wire::database::external::ExternalServer;
 use wire::database::import::{Account, Flavor, SourceServer};
 
-use super::{Row, batch, field, optional};
+use super::{Row, field, query_batch, query_first_supported};
 
-const NATIVE: &str = "mysql_native_password";
+const NATIVE_PLUGIN: &str = "mysql_native_password";
 /// Columns of `mysql.user`, with their keywords in `CREATE USER`.
-const TLS: [(&str, &str); 3] = [("x509_subject", "SUBJECT"), ("x509_issuer", "ISSUER"), ("ssl_cipher", "CIPHER")];
-const LIMITS: [(&str, &str); 5] = [
+const TLS_COLUMNS: [(&str, &str); 3] =
+    [("x509_subject", "SUBJECT"), ("x509_issuer", "ISSUER"), ("ssl_cipher", "CIPHER")];
+const LIMIT_COLUMNS: [(&str, &str); 5] = [
     ("max_questions", "MAX_QUERIES_PER_HOUR"),
     ("max_updates", "MAX_UPDATES_PER_HOUR"),
     ("max_connections", "MAX_CONNECTIONS_PER_HOUR"),
@@ -19,7 +20,7 @@ const LIMITS: [(&str, &str); 5] = [
     ("max_statement_time", "MAX_STATEMENT_TIME"),
 ];
 /// MariaDB's `mysql.user` does not show locks.
-const LOCKED: &str =
+const LOCKED_ACCOUNTS: &str =
     "SELECT user, host FROM mysql.global_priv WHERE JSON_VALUE(priv, '$.account_locked') IN ('1', 'true')";
 /// MySQL's granted roles, and those that are active after a login.
 const ROLES: &str =
@@ -32,26 +33,26 @@ pub(super) fn read(
     server: &SourceServer,
     login: &ExternalServer,
 ) -> Result<Vec<Account>, SessionError> {
-    let users = session.named("SELECT * FROM mysql.user ORDER BY user, host")?;
-    let locked = optional(session, &[LOCKED])?;
-    let roles = optional(session, &[ROLES])?;
+    let users = session.named_rows("SELECT * FROM mysql.user ORDER BY user, host")?;
+    let locked = query_first_supported(session, &[LOCKED_ACCOUNTS])?;
+    let roles = query_first_supported(session, &[ROLES])?;
     let activates_all = server.variables.get("activate_all_roles_on_login").is_some_and(|value| value == "ON");
-    let default_roles = if activates_all { roles.clone() } else { optional(session, &[DEFAULT_ROLES])? };
+    let default_roles = if activates_all { roles.clone() } else { query_first_supported(session, &[DEFAULT_ROLES])? };
     let mandatory = server.variables.get("mandatory_roles").filter(|roles| !roles.is_empty());
 
     let mut accounts = Vec::new();
     for row in &users {
         let mut account = parse(row);
         let id = (account.user.clone(), account.host.clone());
-        account.is_locked |= locked.iter().any(|row| pair(row, "") == id);
+        account.is_locked |= locked.iter().any(|row| user_and_host(row, "") == id);
         if server.flavor == Flavor::MySql {
             // MySQL's roles are locked accounts without a password, which expires at their creation.
-            let is_granted = roles.iter().any(|edge| pair(edge, "role_") == id);
+            let is_granted = roles.iter().any(|edge| user_and_host(edge, "role_") == id);
             let cannot_log_in = account.is_locked && row.get("authentication_string").is_some_and(String::is_empty);
             account.is_role = cannot_log_in && (is_granted || field(row, "password_expired") == "Y");
         }
-        let defaults = default_roles.iter().filter(|edge| pair(edge, "") == id);
-        account.default_roles.extend(defaults.map(|edge| pair(edge, "role_")));
+        let defaults = default_roles.iter().filter(|edge| user_and_host(edge, "") == id);
+        account.default_roles.extend(defaults.map(|edge| user_and_host(edge, "role_")));
         // The only password that is known in plain text.
         let password = login.password.as_ref().map(Secret::expose).filter(|password| !password.is_empty());
         if let Some(password) = password.filter(|_| server.account == format!("{}@{}", id.0, id.1)) {
@@ -75,23 +76,23 @@ pub(super) fn read(
 /// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and has no grants for them.
 fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
     let is_ignored = |error: &SessionError| error.code() == Some(code::NO_SUCH_GRANT);
-    match batch(session, statements) {
+    match query_batch(session, statements) {
         Err(error) if is_ignored(&error) => {}
         result => return result,
     }
-    let query_grants = |statement: &String| match session.named(statement) {
+    let query_grants = |statement: &String| match session.named_rows(statement) {
         Err(error) if is_ignored(&error) => Ok(Vec::new()),
         result => result,
     };
     statements.iter().map(query_grants).collect()
 }
 
-fn pair(row: &Row, prefix: &str) -> (String, String) {
+fn user_and_host(row: &Row, prefix: &str) -> (String, String) {
     (field(row, &format!("{prefix}user")).to_owned(), field(row, &format!("{prefix}host")).to_owned())
 }
 
 fn parse(row: &Row) -> Account {
-    let (user, host) = pair(row, "");
+    let (user, host) = user_and_host(row, "");
     let plugin = field(row, "plugin");
     // Before 10.4, MariaDB can keep the hash in either column.
     let hash = [field(row, "authentication_string"), field(row, "password")].into_iter().find(|it| !it.is_empty());
@@ -101,7 +102,9 @@ fn parse(row: &Row) -> Account {
         host,
         is_role: field(row, "is_role") == "Y",
         plugin: plugin.to_owned(),
-        authentication: hash.filter(|_| plugin.is_empty() || plugin == NATIVE).map(|hash| Secret::new(hash.to_owned())),
+        authentication: hash
+            .filter(|_| plugin.is_empty() || plugin == NATIVE_PLUGIN)
+            .map(|hash| Secret::new(hash.to_owned())),
         has_secondary_password: field(row, "user_attributes").contains("\"additional_password\""),
         is_locked: field(row, "account_locked") == "Y",
         grants: Vec::new(),
@@ -113,12 +116,14 @@ fn parse(row: &Row) -> Account {
 fn clauses(row: &Row) -> String {
     let value =
         |column: &str| Some(field(row, column)).filter(|value| !value.is_empty() && value.parse() != Ok(0.0_f64));
-    let tls: Vec<String> = TLS
+    let tls: Vec<String> = TLS_COLUMNS
         .into_iter()
         .filter_map(|(column, keyword)| Some(format!("{keyword} {}", wire::sql::quoted_string(value(column)?))))
         .collect();
-    let limits: Vec<String> =
-        LIMITS.into_iter().filter_map(|(column, keyword)| Some(format!("{keyword} {}", value(column)?))).collect();
+    let limits: Vec<String> = LIMIT_COLUMNS
+        .into_iter()
+        .filter_map(|(column, keyword)| Some(format!("{keyword} {}", value(column)?)))
+        .collect();
     let require = match field(row, "ssl_type") {
         "" => None,
         "ANY" => Some("REQUIRE SSL".to_owned()),

@@ -5,11 +5,11 @@ use host_system::Error;
 use wire::Note;
 use wire::database::import::{Object, ObjectKind, Options, Schema, Table};
 
-use super::{Row, batch, field, list};
+use super::{Row, field, query_batch, sql_list};
 use crate::source::error;
 
 /// Each query returns `db`, `name` and `kind`. `{}` stands for the selected schemas.
-const LISTS: [&str; 4] = [
+const LIST_QUERIES: [&str; 4] = [
     "SELECT table_schema AS db, table_name AS name, table_type AS kind, data_length, index_length \
      FROM information_schema.TABLES WHERE table_schema IN ({}) ORDER BY CAST(table_name AS BINARY)",
     "SELECT routine_schema AS db, routine_name AS name, routine_type AS kind \
@@ -52,9 +52,9 @@ pub(super) fn schemas(session: &mut Session, options: &Options) -> Result<Vec<Sc
     Ok(rows.into_iter().map(schema).collect())
 }
 
-pub(super) fn fill(session: &mut Session, schemas: &mut [Schema]) -> Result<(), Error> {
-    let names = list(schemas.iter().map(|schema| &schema.name));
-    let entries = batch(session, &LISTS.map(|query| query.replace("{}", &names))).map_err(error)?.concat();
+pub(super) fn read_contents(session: &mut Session, schemas: &mut [Schema]) -> Result<(), Error> {
+    let names = sql_list(schemas.iter().map(|schema| &schema.name));
+    let entries = query_batch(session, &LIST_QUERIES.map(|query| query.replace("{}", &names))).map_err(error)?.concat();
     for schema in schemas {
         // With the schema as the default one, a definition qualifies only the names in other schemas.
         let mut statements = vec![format!("USE {}", quote(&schema.name))];
@@ -67,7 +67,7 @@ pub(super) fn fill(session: &mut Session, schemas: &mut [Schema]) -> Result<(), 
             statements.push(format!("SHOW CREATE {} {}", kind.1, quote(field(entry, "name"))));
             requested.push((entry, kind));
         }
-        let results = batch(session, &statements).map_err(error)?;
+        let results = query_batch(session, &statements).map_err(error)?;
         for ((entry, kind), rows) in requested.into_iter().zip(results.into_iter().skip(1)) {
             add(session, schema, entry, kind, rows.into_iter().next().unwrap_or_default())?;
         }

@@ -7,7 +7,7 @@ use host_database::mariadb::{Session, SessionError};
 use import::TargetFacts;
 use wire::database::import::{Catalog, Options, TableId};
 
-use super::{list, server};
+use super::{server, sql_list};
 
 /// The collations of Unicode 14 are listed once for all character sets, without a prefix.
 const COLLATIONS: &str = "SELECT IF(collation_name LIKE 'uca%', CONCAT(character_set_name, '_', collation_name), \
@@ -24,7 +24,7 @@ pub(super) fn read(
         .get("datadir")
         .filter(|_| !is_staged)
         .and_then(|path| host_system::disk::usage_of_mount(Path::new(path)));
-    let occupied_schemas = occupied(session, catalog)?;
+    let occupied_schemas = non_empty_schemas(session, catalog)?;
     let replaces = options.replace && !occupied_schemas.is_empty();
     Ok(TargetFacts {
         variables,
@@ -36,9 +36,9 @@ pub(super) fn read(
     })
 }
 
-fn occupied(session: &mut Session, catalog: &Catalog) -> Result<BTreeSet<String>, SessionError> {
+fn non_empty_schemas(session: &mut Session, catalog: &Catalog) -> Result<BTreeSet<String>, SessionError> {
     let selected = || catalog.schemas.iter().map(|schema| &schema.name);
-    let names = list(selected());
+    let names = sql_list(selected());
     let mut found = BTreeSet::new();
     for (column, table) in [("table_schema", "information_schema.TABLES"), ("db", "mysql.proc"), ("db", "mysql.event")]
     {
@@ -52,7 +52,7 @@ fn dependent_tables(session: &mut Session, replaced: &BTreeSet<String>) -> Resul
     let keys: Vec<(String, String, String)> = session.rows(&format!(
         "SELECT constraint_schema, table_name, unique_constraint_schema FROM information_schema.REFERENTIAL_CONSTRAINTS \
          WHERE constraint_schema NOT LIKE 'quorate\\_%' AND unique_constraint_schema IN ({})",
-        list(replaced.iter())
+        sql_list(replaced.iter())
     ))?;
     let keys = keys.into_iter().filter(|(schema, _, parent)| replaced.contains(parent) && !replaced.contains(schema));
     Ok(keys.map(|(schema, table, _)| TableId { schema, table }).collect())

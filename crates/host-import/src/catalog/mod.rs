@@ -20,7 +20,7 @@ use wire::database::import::{Catalog, Options};
 use crate::source::error;
 use crate::target::Target;
 
-const BATCH: usize = 200;
+const BATCH_SIZE: usize = 200;
 
 /// Values by the lower-case name of their column, without NULLs.
 type Row = BTreeMap<String, String>;
@@ -44,7 +44,7 @@ pub(crate) fn read(source: &mut Session, login: &ExternalServer, options: &Optio
         return Err(Error::Noted(note.with("sql", missing.join(" "))));
     }
 
-    definitions::fill(source, &mut catalog.schemas)?;
+    definitions::read_contents(source, &mut catalog.schemas)?;
     if !options.skip_accounts {
         catalog.accounts = accounts::read(source, &catalog.server, login).map_err(error)?;
     }
@@ -62,14 +62,14 @@ fn field<'r>(row: &'r Row, name: &str) -> &'r str {
 }
 
 /// The list for `IN (…)`. It is valid even without names.
-fn list<'n>(names: impl Iterator<Item = &'n String>) -> String {
+fn sql_list<'n>(names: impl Iterator<Item = &'n String>) -> String {
     names.map(|name| literal(name)).chain(["''".to_owned()]).collect::<Vec<_>>().join(", ")
 }
 
 /// The rows of the first query that this server supports and permits. Empty if there is no such query.
-fn optional(session: &mut Session, queries: &[&str]) -> Result<Vec<Row>, SessionError> {
+fn query_first_supported(session: &mut Session, queries: &[&str]) -> Result<Vec<Row>, SessionError> {
     for query in queries {
-        match session.named(query) {
+        match session.named_rows(query) {
             Err(SessionError::Refused(_) | SessionError::Denied(_) | SessionError::Missing(_)) => {}
             result => return result,
         }
@@ -78,12 +78,12 @@ fn optional(session: &mut Session, queries: &[&str]) -> Result<Vec<Row>, Session
 }
 
 /// The rows of each statement. Bytes that are not UTF-8 become replacement characters.
-fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
+fn query_batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
     let mut results = Vec::new();
-    for chunk in statements.chunks(BATCH) {
+    for chunk in statements.chunks(BATCH_SIZE) {
         let mut result = session.connection().query_iter(chunk.join(";"))?;
         while let Some(rows) = result.iter() {
-            results.push(rows.map(|row| row.map(named)).collect::<Result<Vec<Row>, _>>()?);
+            results.push(rows.map(|row| row.map(to_row)).collect::<Result<Vec<Row>, _>>()?);
         }
     }
     if results.len() == statements.len() {
@@ -93,7 +93,7 @@ fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, 
     }
 }
 
-fn named(row: mysql::Row) -> Row {
+fn to_row(row: mysql::Row) -> Row {
     let columns = row.columns();
     let entry = |(column, value): (&mysql::Column, Option<Value>)| match value {
         Some(Value::Bytes(bytes)) => {

@@ -6,7 +6,7 @@ use host_database::mariadb::{Session, SessionError};
 use import::{NAMED_TIME_ZONES, UTC_OFFSETS};
 use wire::database::import::{Flavor, SourceServer, Upstream};
 
-use super::{Row, field, optional};
+use super::{Row, field, query_first_supported};
 
 /// A variable's name in some versions, and the name that the check uses.
 const ALIASES: [(&str, &str); 2] =
@@ -14,7 +14,7 @@ const ALIASES: [(&str, &str); 2] =
 
 pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
     let names = import::variable_names().collect::<Vec<_>>().join("', '");
-    let rows = session.named(&format!("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{names}')"))?;
+    let rows = session.named_rows(&format!("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{names}')"))?;
     let entry = |row: &Row| {
         let name = field(row, "variable_name");
         let name = ALIASES.into_iter().find(|(alias, _)| *alias == name).map_or(name, |(_, name)| name);
@@ -26,7 +26,7 @@ pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String
         let date = format!("CAST(MAKEDATE(YEAR(NOW()), {day}) AS DATETIME)");
         format!("TIMESTAMPDIFF(MINUTE, {date}, CONVERT_TZ({date}, '+00:00', @@GLOBAL.time_zone))")
     });
-    let derived = session.named(&format!(
+    let derived = session.named_rows(&format!(
         "SELECT CONCAT({january}, ' ', {july}) AS {UTC_OFFSETS}, \
          CONVERT_TZ(NOW(), '+00:00', 'Europe/London') IS NOT NULL AS {NAMED_TIME_ZONES}"
     ))?;
@@ -42,7 +42,7 @@ pub(super) fn identify(session: &mut Session) -> Result<SourceServer, SessionErr
 
 pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Result<(), SessionError> {
     server.variables = variables(session)?;
-    let cipher = optional(session, &["SHOW SESSION STATUS LIKE 'Ssl\\_cipher'"])?;
+    let cipher = query_first_supported(session, &["SHOW SESSION STATUS LIKE 'Ssl\\_cipher'"])?;
     server.is_encrypted = cipher.iter().any(|row| !field(row, "value").is_empty());
     // This form includes the privileges of active roles.
     server.grants = session.column::<String>("SHOW GRANTS")?.iter().map(|it| import::without_credentials(it)).collect();
@@ -50,15 +50,17 @@ pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Resul
     // Amazon RDS purges the log by this setting, where NULL means as soon as possible.
     let retention = "SELECT IFNULL(value, 0) AS rds_log_retention_hours FROM mysql.rds_configuration \
          WHERE name = 'binlog retention hours'";
-    server.variables.extend(optional(session, &[retention])?.into_iter().flatten());
+    server.variables.extend(query_first_supported(session, &[retention])?.into_iter().flatten());
 
-    for log in optional(session, &["SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"])? {
+    for log in query_first_supported(session, &["SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"])? {
         let schemas = |name: &str| -> Vec<String> {
             field(&log, name).split(',').filter(|schema| !schema.is_empty()).map(str::to_owned).collect()
         };
         (server.logged_schemas, server.unlogged_schemas) = (schemas("binlog_do_db"), schemas("binlog_ignore_db"));
     }
-    for channel in optional(session, &["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"])? {
+    for channel in
+        query_first_supported(session, &["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"])?
+    {
         let either = |old: &str, new: &str| [field(&channel, old), field(&channel, new)].concat();
         server.upstreams.push(Upstream {
             host: either("master_host", "source_host"),

@@ -43,9 +43,9 @@ impl Run<'_> {
         self.catch_up()?;
         let definitions = self.source_definitions()?;
         let mut snapshot = Snapshot::take(server, self.jobs(), true, &self.job.options, &self.control)?;
-        self.reach(snapshot.cursor.as_ref())?;
+        self.advance_to(snapshot.cursor.as_ref())?;
         self.follower = None;
-        self.read_definitions(false)?;
+        self.refresh_definitions(false)?;
         self.require_log()?;
         self.synchronize(&mut snapshot.sessions, &suspect.unwrap_or_else(|| self.tables.clone()), true)?;
         snapshot.sessions.clear();
@@ -65,7 +65,7 @@ impl Run<'_> {
             return Err(Error::Noted(Note::new("import-job-writes-continue")));
         }
         self.follower = None;
-        self.note_peers(&peers);
+        self.warn_about_writable_peers(&peers);
         self.enter(Phase::Publishing)
     }
 

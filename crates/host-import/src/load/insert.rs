@@ -33,7 +33,7 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
     let statement = statement(buffer.as_deref().unwrap_or(&table), &head, values)
         .map_err(|error| rejected(SessionError::unexpected(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
-    session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
+    session.execute(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
     let mut unproven_error = None;
     for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
         match execute(session, &statement, None) {
@@ -87,7 +87,7 @@ fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<Stri
 
 /// `reset` runs before each attempt, because a rollback does not restore variables.
 fn execute(session: &mut Session, statement: &str, reset: Option<&str>) -> Result<(), SessionError> {
-    let mut attempt = || reset.into_iter().chain([statement]).try_for_each(|sql| session.change(sql).map(drop));
+    let mut attempt = || reset.into_iter().chain([statement]).try_for_each(|sql| session.execute(sql).map(drop));
     for _ in 1..ATTEMPTS {
         match attempt() {
             Err(SessionError::Refused(error)) if error.code == code::DEADLOCK => {}

@@ -19,7 +19,7 @@ use crate::record;
 use crate::staging::Staging;
 use crate::target::Target;
 
-const HOLD_PAUSE: Duration = Duration::from_millis(100);
+const HOLD_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal. SQL
 /// notes are off: they report only conversions that the source makes too, even in a strict mode, such as rounding a
 /// number to the scale of its column.
@@ -31,7 +31,11 @@ const MYSQL_SETTINGS: &str = "SET SESSION sql_mode = CONCAT(@@sql_mode, ',TIME_R
 /// The load of this process's connection, which spans many requests.
 static LOAD: Mutex<Option<Arc<Load>>> = Mutex::new(None);
 
-pub(crate) fn answer(target: &Target, request: DumpRequest, is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
+pub(crate) fn handle_dump_request(
+    target: &Target,
+    request: DumpRequest,
+    is_abandoned: &dyn Fn() -> bool,
+) -> Result<(), Error> {
     let current = || lock(&LOAD).clone().ok_or_else(|| Error::Noted(Note::new("import-job-aborted")));
     match request {
         DumpRequest::Open { id } => {
@@ -47,14 +51,14 @@ pub(crate) fn answer(target: &Target, request: DumpRequest, is_abandoned: &dyn F
         DumpRequest::Insert { number, batch } => current()?.insert(number, *batch),
         DumpRequest::Close { rows } => {
             let closed = current()?.close(&rows, is_abandoned);
-            end();
+            end_load();
             closed
         }
     }
 }
 
 /// The lease is released once the requests in progress have finished.
-fn end() {
+fn end_load() {
     let load = lock(&LOAD).take();
     drop(load);
 }
@@ -65,8 +69,8 @@ fn hold(is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
         if is_abandoned() {
             control.cancel();
         }
-        control.checkpoint().inspect_err(|_| end())?;
-        std::thread::sleep(HOLD_PAUSE);
+        control.checkpoint().inspect_err(|_| end_load())?;
+        std::thread::sleep(HOLD_POLL_INTERVAL);
     }
 }
 
@@ -81,7 +85,7 @@ struct Load {
     is_from_mariadb: bool,
     tables: Vec<TableId>,
     /// The number of rows of each table that `INSERT IGNORE` has skipped or `REPLACE` has replaced.
-    repeated: Mutex<BTreeMap<TableId, u64>>,
+    duplicates: Mutex<BTreeMap<TableId, u64>>,
     zoned: BTreeMap<TableId, ZonedTable>,
     /// There are as many sessions as the CLI has had batches in progress.
     idle: Mutex<Vec<Session>>,
@@ -92,11 +96,11 @@ struct Load {
 impl Load {
     fn open(target: &Target, id: String) -> Result<Self, Error> {
         let lease = Lease::for_load(target, &id)?;
-        let mut session = target.open()?;
+        let mut session = target.bulk_writer()?;
         let plan = record::plan(&mut session, &id)?;
         let staging = Staging::new(&id, &plan);
         staging.reconcile(&mut session, &plan)?;
-        require_single_statements(&mut target.open()?, &staging, &plan)?;
+        require_single_statements(&mut target.bulk_writer()?, &staging, &plan)?;
         lease.control().checkpoint()?;
         staging.rehearse(&mut session, &plan)?;
         let tables: Vec<_> = plan.tables().map(|(id, _)| id).collect();
@@ -112,7 +116,7 @@ impl Load {
             staging,
             is_from_mariadb: plan.check.version.as_ref().is_some_and(|version| version.contains("MariaDB")),
             tables,
-            repeated: Mutex::default(),
+            duplicates: Mutex::default(),
             zoned,
             idle: Mutex::default(),
             parts: Mutex::default(),
@@ -131,24 +135,24 @@ impl Load {
         control.checkpoint()?;
         let table = batch.head.table.clone();
         let duplicates = insert::run(&mut session, &self.staged_schema(&table)?, self.zoned.get(&table), batch)?;
-        *lock(&self.repeated).entry(table).or_default() += duplicates;
+        *lock(&self.duplicates).entry(table).or_default() += duplicates;
         control.advance(0, bytes);
         lock(&self.idle).push(session);
         Ok(())
     }
 
     fn connect(&self) -> Result<Session, Error> {
-        let mut session = self.target.open()?;
-        session.change(SETTINGS)?;
+        let mut session = self.target.bulk_writer()?;
+        session.execute(SETTINGS)?;
         if !self.is_from_mariadb {
-            session.change(MYSQL_SETTINGS)?;
+            session.execute(MYSQL_SETTINGS)?;
         }
         Ok(session)
     }
 
     fn close(&self, rows: &[(TableId, u64)], is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
-        let (mut session, control) = (self.target.open()?, self.lease.control());
-        let duplicates = |table| lock(&self.repeated).get(table).copied().unwrap_or(0);
+        let (mut session, control) = (self.target.bulk_writer()?, self.lease.control());
+        let duplicates = |table| lock(&self.duplicates).get(table).copied().unwrap_or(0);
         let counts: BTreeMap<_, _> =
             rows.iter().map(|(table, rows)| (table, rows.saturating_sub(duplicates(table)))).collect();
         for table in &self.tables {
@@ -165,7 +169,7 @@ impl Load {
             }
             control.advance(1, 0);
         }
-        record::count_loaded(&mut session, &self.id, self.tables.len() as u64, counts.values().sum())
+        record::record_dump_loaded(&mut session, &self.id, self.tables.len() as u64, counts.values().sum())
     }
 
     fn staged_schema(&self, table: &TableId) -> Result<String, Error> {
@@ -179,11 +183,12 @@ impl Load {
 fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
     for schema in &plan.schemas {
         let Some(staged) = staging.schema(&schema.name) else { continue };
-        session.change(&format!("USE {}", quote(&staged)))?;
+        session.execute(&format!("USE {}", quote(&staged)))?;
         for object in schema.objects.iter().filter(|object| object.create.contains(';')) {
             let sql_mode = object.sql_mode.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
-            session.change(&format!("SET @definition = {}, SESSION sql_mode = {sql_mode}", literal(&object.create)))?;
-            match session.change("PREPARE definition FROM @definition") {
+            session
+                .execute(&format!("SET @definition = {}, SESSION sql_mode = {sql_mode}", literal(&object.create)))?;
+            match session.execute("PREPARE definition FROM @definition") {
                 Err(SessionError::Refused(error)) if error.code == code::SYNTAX => {
                     let note = Note::new("import-dump-object-syntax").with("error", error);
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));

@@ -12,21 +12,26 @@ use crate::staging::{Staging, hidden_name};
 
 impl Record {
     /// Removes the remaining old objects from the destination schemas, once the publication has begun.
-    pub(super) fn clear(&mut self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
+    pub(super) fn drop_replaced_objects(
+        &mut self,
+        session: &mut Session,
+        staging: &Staging,
+        plan: &Plan,
+    ) -> Result<(), Error> {
         if !self.is_finished {
             for schema in &self.schemas {
                 schema.objects.iter().try_for_each(|object| object.drop_from(session, &schema.name))?;
             }
-            self.swap.iter().try_for_each(|swap| swap.clear(session))?;
+            self.swap.iter().try_for_each(|swap| swap.remove_old_tables(session))?;
             self.is_finished = true;
             self.store(session, &State::published(staging.id()))?;
         }
-        if self.swap.is_none() { self.finish_earlier_release(session, staging, plan) } else { Ok(()) }
+        if self.swap.is_none() { self.finish_legacy_publication(session, staging, plan) } else { Ok(()) }
     }
 
     /// Completes a publication that version 5afc82c0 started. That version hid the old tables first, and renamed the
     /// tables in several steps.
-    fn finish_earlier_release(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
+    fn finish_legacy_publication(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
         let mut moves = Vec::new();
         for schema in &self.schemas {
             let mut live = Contents::read_tables(session, &schema.name)?;

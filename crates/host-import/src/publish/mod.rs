@@ -10,7 +10,7 @@ mod tasks;
 
 use host_database::mariadb::Session;
 use host_database::replication::remember_events;
-use host_database::swap::{Move, Name, Swap};
+use host_database::swap::{Move, Swap, TableName};
 use host_system::Error;
 use import::{Plan, PlannedSchema};
 use wire::Note;
@@ -61,7 +61,7 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     let present = schemas_with_prefix(session, "")?;
     for schema in &plan.schemas {
         let contents = Contents::read(session, &schema.name)?;
-        record.created.extend((!present.contains(&contents.fold(&schema.name))).then(|| schema.name.clone()));
+        record.created.extend((!present.contains(&contents.fold_case(&schema.name))).then(|| schema.name.clone()));
         if contents.is_empty() {
             continue;
         }
@@ -74,10 +74,11 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     let mut outgoing = Vec::new();
     for (schema, contents) in &occupied {
         let kept = ReplacedSchema::save(session, staging.id(), &schema.name, contents)?;
-        outgoing.extend(contents.tables.iter().map(|table| moved(&kept.name, &kept.kept_in, table)));
+        outgoing.extend(contents.tables.iter().map(|table| table_move(&kept.name, &kept.kept_in, table)));
         record.schemas.push(kept);
     }
-    let incoming = plan.tables().map(|(id, _)| moved(&id.schema, &staging.name_of(&id.schema), &id.table)).collect();
+    let incoming =
+        plan.tables().map(|(id, _)| table_move(&id.schema, &staging.name_of(&id.schema), &id.table)).collect();
     let swap = Swap::plan(session, incoming, outgoing, plan.schemas.iter().flat_map(incomplete_tables))?;
     record.swap = Some(swap.clone());
     let state = State::staged(staging.id());
@@ -96,23 +97,23 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     }
 }
 
-fn moved(schema: &str, aside: &str, table: &str) -> Move {
-    Move { live: Name::new(schema, table), aside: Name::new(aside, table) }
+fn table_move(schema: &str, aside: &str, table: &str) -> Move {
+    Move { live: TableName::new(schema, table), aside: TableName::new(aside, table) }
 }
 
 /// The tables that get triggers or sequence defaults.
-fn incomplete_tables(schema: &PlannedSchema) -> impl Iterator<Item = Name> {
+fn incomplete_tables(schema: &PlannedSchema) -> impl Iterator<Item = TableName> {
     let with_triggers = schema.objects.iter().filter_map(|object| rewrite::trigger_table(schema, object));
     let with_defaults =
         schema.tables.iter().filter(|table| !rewrite::split_sequence_defaults(&table.create).1.is_empty());
-    with_triggers.chain(with_defaults).map(|table| Name::new(&schema.name, &table.name))
+    with_triggers.chain(with_defaults).map(|table| TableName::new(&schema.name, &table.name))
 }
 
 fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec<Note>, Error> {
     let state = State::published(staging.id());
     let mut record =
         Record::read(session, &state)?.ok_or_else(|| Error::Damaged(format!("{} is empty", state.name())))?;
-    record.clear(session, staging, plan)?;
+    record.drop_replaced_objects(session, staging, plan)?;
     let mut work = Work::default();
     for account in &plan.accounts {
         work.for_writes.extend(account.statements.iter().map(|statement| Task::Account { account, statement }));

@@ -1,7 +1,7 @@
 //! The state that a publication stores before it changes a live schema. Afterwards, old and new contents cannot be
 //! distinguished.
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, quote};
 use host_database::swap::Swap;
 use host_system::Error;
@@ -22,7 +22,7 @@ pub(crate) struct Record {
     pub(super) created: Vec<String>,
     pub(super) schemas: Vec<ReplacedSchema>,
     /// Foreign keys from tables outside the import to replaced tables.
-    pub(super) incoming_keys: Vec<Key>,
+    pub(super) incoming_keys: Vec<ForeignKey>,
     /// All old objects have been removed from the destination schemas.
     pub(super) is_finished: bool,
 }
@@ -50,7 +50,7 @@ impl Record {
             record.swap.iter().try_for_each(|swap| swap.cancel(session))?;
             for schema in &record.created {
                 if Contents::read(session, schema)?.is_empty() {
-                    session.change(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
+                    session.execute(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
                 }
             }
             state.delete(session, [STATE_KEY.to_owned()])?;

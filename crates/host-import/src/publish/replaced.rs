@@ -2,7 +2,7 @@
 //! one more table holds the definitions of the views, routines, triggers and events. Only the operator ever drops that
 //! schema.
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, SessionError, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 use wire::Note;
 
 use crate::staging::contents::{Contents, StoredObject, schemas_with_prefix};
-use crate::staging::execute::{qualified, rejection};
+use crate::staging::execute::{qualified, rejection_reason};
 
-const DEFINITIONS: &str = "quorate_definitions";
-const MAX_NAME: usize = 64;
+const DEFINITIONS_TABLE: &str = "quorate_definitions";
+const MAX_NAME_LENGTH: usize = 64;
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -40,27 +40,30 @@ impl ReplacedSchema {
 /// Undoes [`ReplacedSchema::save`] for a publication that has not begun.
 pub(super) fn discard(session: &mut Session, id: &str) -> Result<(), Error> {
     for schema in schemas_with_prefix(session, &archive_prefix(id))? {
-        if Contents::read_tables(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS) {
-            session.change(&format!("DROP DATABASE {}", quote(&schema)))?;
+        if Contents::read_tables(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS_TABLE) {
+            session.execute(&format!("DROP DATABASE {}", quote(&schema)))?;
         }
     }
     Ok(())
 }
 
 /// The foreign keys from other schemas to the replaced tables. Fails if one would lose its parent table.
-pub(super) fn incoming_keys(session: &mut Session, occupied: &[(&PlannedSchema, Contents)]) -> Result<Vec<Key>, Error> {
+pub(super) fn incoming_keys(
+    session: &mut Session,
+    occupied: &[(&PlannedSchema, Contents)],
+) -> Result<Vec<ForeignKey>, Error> {
     if occupied.is_empty() {
         return Ok(vec![]);
     }
     let names: Vec<_> = occupied.iter().map(|(schema, _)| literal(&schema.name)).collect();
-    let mut keys = Key::read(session, &format!("k.referenced_table_schema IN ({})", names.join(", ")))?;
+    let mut keys = ForeignKey::read(session, &format!("k.referenced_table_schema IN ({})", names.join(", ")))?;
     // The server compares these names without regard to case.
-    let find = |name: &str| occupied.iter().find(|(schema, contents)| contents.fold(&schema.name) == name);
+    let find = |name: &str| occupied.iter().find(|(schema, contents)| contents.fold_case(&schema.name) == name);
     keys.retain(|key| find(&key.schema).is_none());
     keys.retain(|key| find(&key.to_schema).is_some_and(|(_, contents)| contents.has_table(&key.to_table)));
-    let is_imported = |key: &Key| {
+    let is_imported = |key: &ForeignKey| {
         find(&key.to_schema).is_some_and(|(schema, contents)| {
-            schema.tables.iter().any(|table| contents.fold(&table.name) == key.to_table)
+            schema.tables.iter().any(|table| contents.fold_case(&table.name) == key.to_table)
         })
     };
     if let Some(key) = keys.iter().find(|key| !is_imported(key)) {
@@ -78,19 +81,19 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
             Err(error) => {
                 let note = Note::new("import-publish-unreadable").with("kind", &object.kind);
                 let note = note.with("name", format!("{}.{}", schema.name, object.name));
-                return Err(Error::Noted(note.with("error", rejection(error)?)));
+                return Err(Error::Noted(note.with("error", rejection_reason(error)?)));
             }
         }
     }
-    let table = qualified(&schema.kept_in, DEFINITIONS);
-    session.change(&format!("CREATE DATABASE {}", quote(&schema.kept_in)))?;
-    session.change(&format!(
+    let table = qualified(&schema.kept_in, DEFINITIONS_TABLE);
+    session.execute(&format!("CREATE DATABASE {}", quote(&schema.kept_in)))?;
+    session.execute(&format!(
         "CREATE TABLE {table} (position INT UNSIGNED NOT NULL PRIMARY KEY, kind VARCHAR(16) NOT NULL, \
          name VARCHAR(64) NOT NULL, definition LONGTEXT NOT NULL, sql_mode TEXT, time_zone TEXT, \
          collation_connection TEXT) ENGINE=InnoDB CHARACTER SET utf8mb4"
     ))?;
     if !rows.is_empty() {
-        session.change(&format!("INSERT INTO {table} VALUES {}", rows.join(", ")))?;
+        session.execute(&format!("INSERT INTO {table} VALUES {}", rows.join(", ")))?;
     }
     Ok(())
 }
@@ -98,9 +101,9 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
 /// The object's values for the table of definitions.
 fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, SessionError> {
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
-    let create_row = match object.in_dialect(session, |session| session.named(&query)) {
+    let create_row = match object.in_dialect(session, |session| session.named_rows(&query)) {
         // The server cannot open a broken view, but still has its text.
-        Err(SessionError::Refused(_) | SessionError::Missing(_)) if object.kind == "VIEW" => session.named(&format!(
+        Err(SessionError::Refused(_) | SessionError::Missing(_)) if object.kind == "VIEW" => session.named_rows(&format!(
             "SELECT CONCAT({}, view_definition) AS `create view`, collation_connection FROM information_schema.views \
              WHERE table_schema = {} AND table_name = {} AND view_definition <> ''",
             literal(&format!("CREATE VIEW {} AS ", quote(&object.name))),
@@ -127,7 +130,7 @@ fn archive_prefix(id: &str) -> String {
 fn archive_name(id: &str, schema: &str) -> String {
     let prefix = archive_prefix(id);
     let is_plain = schema.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));
-    if is_plain && prefix.len() + schema.len() <= MAX_NAME { prefix + schema } else { prefix + &digest(schema) }
+    if is_plain && prefix.len() + schema.len() <= MAX_NAME_LENGTH { prefix + schema } else { prefix + &digest(schema) }
 }
 
 #[cfg(test)]
@@ -141,7 +144,9 @@ mod tests {
         assert_eq!(archive_name("7", "shop"), "quorate_kept_7_shop");
         let names =
             ["shop", "Shop", "商店", &"a".repeat(63), &"a".repeat(64)].map(|name| archive_name("20270102193000", name));
-        assert!(names.iter().all(|name| name.len() <= MAX_NAME && name.is_ascii() && *name == name.to_lowercase()));
+        assert!(
+            names.iter().all(|name| name.len() <= MAX_NAME_LENGTH && name.is_ascii() && *name == name.to_lowercase())
+        );
         assert_eq!(names.iter().collect::<BTreeSet<_>>().len(), names.len());
     }
 }

@@ -1,6 +1,6 @@
 //! The statements of a publication whose rejection is reported without stopping it.
 
-use host_database::mariadb::keys::Key;
+use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, SessionError, quote};
 use host_system::Error;
 use import::PlannedAccount;
@@ -8,7 +8,7 @@ use secret::Secret;
 use wire::Note;
 use wire::database::import::Object;
 
-use crate::staging::execute::{create_object, qualified, rejection, run_until_stable};
+use crate::staging::execute::{create_object, qualified, rejection_reason, run_until_stable};
 use crate::staging::rewrite::{self, SequenceDefault};
 
 pub(super) enum Task<'p> {
@@ -28,13 +28,13 @@ pub(super) enum Task<'p> {
         default: SequenceDefault,
     },
     /// A foreign key of a table outside the import. The rename has redirected it to the replaced table.
-    ForeignKey(&'p Key),
+    ForeignKey(&'p ForeignKey),
 }
 
 /// Returns a note for each task that the server rejects.
 pub(super) fn run(session: &mut Session, tasks: Vec<Task<'_>>) -> Result<Vec<Note>, Error> {
     let rejected = run_until_stable(session, tasks, |session, task| task.attempt(session))?;
-    rejected.into_iter().map(|(task, error)| Ok(task.note(&rejection(error)?))).collect()
+    rejected.into_iter().map(|(task, error)| Ok(task.note(&rejection_reason(error)?))).collect()
 }
 
 impl Task<'_> {
@@ -43,16 +43,16 @@ impl Task<'_> {
             // In any other mode, a grant to an account that could not be created would create it without a password.
             Self::Account { statement, .. } => session
                 .with_settings(&[("sql_mode", "'NO_AUTO_CREATE_USER'")], |session| {
-                    session.change(statement.expose()).map(drop)
+                    session.execute(statement.expose()).map(drop)
                 }),
             Self::Object { schema, object, table } => {
                 create_object(session, schema, object, rewrite::in_default_schema(object, *table).as_deref())
             }
             Self::SequenceDefault { schema, table, default: SequenceDefault { column, expression } } => {
                 let (table, column) = (qualified(schema, table), quote(column));
-                session.change(&format!("USE {}", quote(schema)))?;
+                session.execute(&format!("USE {}", quote(schema)))?;
                 session
-                    .change(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({expression})"))
+                    .execute(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({expression})"))
                     .map(drop)
             }
             Self::ForeignKey(key) => key.ensure(session),

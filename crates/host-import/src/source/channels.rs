@@ -12,7 +12,7 @@ impl Channel {
     pub fn read_all(session: &mut Session) -> Result<Vec<Self>, SessionError> {
         let statements = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
         // Skip only a syntax that this server does not support. A missing privilege must not hide a channel.
-        let mut results = statements.iter().map(|statement| session.named(statement));
+        let mut results = statements.iter().map(|statement| session.named_rows(statement));
         let result =
             results.find(|result| !matches!(result, Err(SessionError::Refused(why)) if why.code == code::SYNTAX));
         Ok(result.transpose()?.unwrap_or_default().into_iter().map(Self::new).collect())

@@ -35,14 +35,14 @@ pub(super) enum Attempt<T> {
 ///
 /// The lock includes a flush, which waits for every table in use. Even if the flush is cancelled, MySQL blocks new
 /// statements on such a table until the running ones finish. So flush only while no statement is long-running.
-pub(super) fn globally<T>(
+pub(super) fn with_global_read_lock<T>(
     server: &ExternalServer,
     monitor: &mut Session,
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
 ) -> Result<Attempt<T>, Error> {
     let holder = open_short(server)?;
     match await_short_statements(monitor) {
-        Ok(true) => hold(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
+        Ok(true) => with_lock(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
         Ok(false) => Ok(Attempt::Blocked),
         Err(cause @ SessionError::Unresponsive(_)) => Err(error(cause)),
         Err(cause) => Ok(Attempt::Refused(cause)),
@@ -50,7 +50,7 @@ pub(super) fn globally<T>(
 }
 
 /// Runs `work` while the selected schemas' tables are locked. This waits for open transactions, but not for queries.
-pub(super) fn tables<T>(
+pub(super) fn with_table_locks<T>(
     server: &ExternalServer,
     monitor: &mut Session,
     options: &Options,
@@ -65,23 +65,23 @@ pub(super) fn tables<T>(
     let locks: Vec<_> =
         tables.iter().map(|(schema, table)| format!("{}.{} READ", quote(schema), quote(table))).collect();
     let statement = if locks.is_empty() { "DO 0".to_owned() } else { format!("LOCK TABLES {}", locks.join(", ")) };
-    hold(open_short(server)?, monitor, &statement, work)
+    with_lock(open_short(server)?, monitor, &statement, work)
 }
 
-fn hold<T>(
+fn with_lock<T>(
     mut holder: Session,
     monitor: &mut Session,
     statement: &str,
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
 ) -> Result<Attempt<T>, Error> {
     let id = holder.connection().connection_id();
-    holder.change(TIMEOUTS).map_err(error)?;
+    holder.execute(TIMEOUTS).map_err(error)?;
     let (sender, receiver) = mpsc::channel();
     let locked = scope(|threads| {
-        threads.spawn(|| sender.send(holder.change(statement)).is_ok());
+        threads.spawn(|| sender.send(holder.execute(statement)).is_ok());
         let locked = receiver.recv_timeout(LOCK_WAIT).ok();
         if locked.is_none()
-            && let Err(error) = monitor.change(&format!("KILL CONNECTION {id}"))
+            && let Err(error) = monitor.execute(&format!("KILL CONNECTION {id}"))
         {
             tracing::warn!(%error, "cannot end the session that waits for a lock on the source");
         }
@@ -97,7 +97,7 @@ fn hold<T>(
     }
     let result = work(&mut holder);
     // If `UNLOCK` succeeds, the session survived, so the lock was held throughout.
-    match (result, holder.change("UNLOCK TABLES")) {
+    match (result, holder.execute("UNLOCK TABLES")) {
         (Err(error), Ok(_)) => Err(error),
         (Ok(value), Ok(_)) => Ok(Attempt::Done(value)),
         (_, Err(_)) => Ok(Attempt::Blocked),
@@ -107,7 +107,7 @@ fn hold<T>(
 /// Waits until no long-running statement would block a flush. Returns false on timeout.
 fn await_short_statements(session: &mut Session) -> Result<bool, SessionError> {
     // Checks the PROCESS privilege. Without it, the process list would show only this account's sessions.
-    session.change("SHOW ENGINE INNODB STATUS")?;
+    session.execute("SHOW ENGINE INNODB STATUS")?;
     let mut earlier = Activity::read(session)?;
     for _ in 0..SAMPLES {
         sleep(SAMPLE_PAUSE);
@@ -129,7 +129,7 @@ struct Activity {
 
 impl Activity {
     fn read(session: &mut Session) -> Result<Self, SessionError> {
-        let tables = session.named("SHOW OPEN TABLES WHERE In_use > 0")?;
+        let tables = session.named_rows("SHOW OPEN TABLES WHERE In_use > 0")?;
         let statements: Vec<(u64, i64, Vec<u8>)> = session.rows(STATEMENTS)?;
         let decode =
             |(id, seconds, text): (_, _, Vec<u8>)| (id, seconds, String::from_utf8_lossy(&text).to_lowercase());

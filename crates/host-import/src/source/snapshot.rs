@@ -43,7 +43,7 @@ impl Snapshot {
     ) -> Result<Self, Error> {
         let (mut sessions, mut monitor) = (open_all(server, jobs)?, open_short(server)?);
         for session in &mut sessions {
-            session.change("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map_err(error)?;
+            session.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map_err(error)?;
         }
         let version: Option<String> = monitor.first("SELECT VERSION()").map_err(error)?;
         let position = if !with_position {
@@ -67,7 +67,7 @@ fn begin_without_position(
 ) -> Result<(), Error> {
     let rounds = if sessions.len() > 1 { ROUNDS_WITHOUT_POSITION } else { 0 };
     for _ in 0..rounds {
-        match lock::globally(server, monitor, |_| begin(sessions))? {
+        match lock::with_global_read_lock(server, monitor, |_| begin(sessions))? {
             Attempt::Done(()) => return Ok(()),
             Attempt::Blocked => sleep(ROUND_PAUSE),
             Attempt::Refused(_) => break,
@@ -132,9 +132,9 @@ fn begin_on_mysql(
             sleep(RETRY_PAUSE);
         }
         let mut start = |holder: &mut Session| begin(sessions).and_then(|()| position(holder));
-        let mut attempt = lock::globally(server, monitor, &mut start)?;
+        let mut attempt = lock::with_global_read_lock(server, monitor, &mut start)?;
         if let Attempt::Refused(_) = attempt {
-            attempt = lock::tables(server, monitor, options, &mut start)?;
+            attempt = lock::with_table_locks(server, monitor, options, &mut start)?;
         }
         failure = match attempt {
             Attempt::Done(position) => return Ok(position),
@@ -157,7 +157,7 @@ fn is_committing(session: &mut Session) -> Result<bool, SessionError> {
 /// Starts the transactions in parallel, so that it takes one round trip.
 fn begin(sessions: &mut [Session]) -> Result<(), Error> {
     scope(|threads| {
-        let start = |session: &mut Session| session.change("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
+        let start = |session: &mut Session| session.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
         let handles: Vec<_> = sessions.iter_mut().map(|session| threads.spawn(move || start(session))).collect();
         let mut results = handles.into_iter().map(|handle| handle.join().unwrap_or_else(|panic| resume_unwind(panic)));
         results.try_for_each(|result| result.map(drop).map_err(error))

@@ -22,7 +22,7 @@ pub(crate) struct StoredObject {
 impl StoredObject {
     pub fn drop_from(&self, session: &mut Session, schema: &str) -> Result<(), SessionError> {
         let statement = format!("DROP {} IF EXISTS {}", self.kind, qualified(schema, &self.name));
-        self.in_dialect(session, |session| session.change(&statement).map(drop))
+        self.in_dialect(session, |session| session.execute(&statement).map(drop))
     }
 
     /// Runs `work` in an SQL mode that supports this object. Before MariaDB 11.4, packages need the Oracle mode.
@@ -57,7 +57,7 @@ impl Contents {
         let mut contents = Self { tables: BTreeSet::new(), objects: vec![], replicated_events: vec![], ignores_case };
         let tables: Vec<(String, String)> = session.rows(&format!(
             "SELECT table_name, table_type FROM information_schema.tables WHERE table_schema = {}",
-            literal(&contents.fold(schema))
+            literal(&contents.fold_case(schema))
         ))?;
         for (name, kind) in tables {
             if kind == "VIEW" {
@@ -71,7 +71,7 @@ impl Contents {
 
     pub fn read(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
         let mut contents = Self::read_tables(session, schema)?;
-        let schema = literal(&contents.fold(schema));
+        let schema = literal(&contents.fold_case(schema));
         let routines = format!("SELECT type, name, NULL FROM mysql.proc WHERE db = {schema}");
         let triggers = format!(
             "SELECT 'TRIGGER', trigger_name, event_object_table FROM information_schema.triggers \
@@ -95,17 +95,17 @@ impl Contents {
     }
 
     /// The name of a table or schema as the server stores it.
-    pub fn fold(&self, name: &str) -> String {
+    pub fn fold_case(&self, name: &str) -> String {
         if self.ignores_case { name.to_lowercase() } else { name.to_owned() }
     }
 
     pub fn has_table(&self, name: &str) -> bool {
-        self.tables.contains(&self.fold(name))
+        self.tables.contains(&self.fold_case(name))
     }
 
     pub fn has_object(&self, object: &Object) -> bool {
         let is_named = |stored: &StoredObject| {
-            stored.name == object.name || (stored.kind == "VIEW" && stored.name == self.fold(&object.name))
+            stored.name == object.name || (stored.kind == "VIEW" && stored.name == self.fold_case(&object.name))
         };
         self.objects.iter().any(|stored| stored.kind == keyword(object.kind) && is_named(stored))
     }

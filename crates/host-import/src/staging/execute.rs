@@ -11,7 +11,7 @@ use wire::database::import::{Object, ObjectKind};
 const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
 /// The server's reason for rejecting a statement, or the error if another attempt might succeed.
-pub(crate) fn rejection(error: SessionError) -> Result<String, Error> {
+pub(crate) fn rejection_reason(error: SessionError) -> Result<String, Error> {
     match error {
         SessionError::Denied(reason) | SessionError::Missing(reason) => Ok(reason),
         SessionError::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
@@ -44,7 +44,7 @@ pub(crate) fn create_object(
     if object.sql_mode.is_some() || object.kind != ObjectKind::View {
         settings.push(("sql_mode", sql_mode.as_str()));
     }
-    session.change(&format!("USE {}", quote(schema)))?;
+    session.execute(&format!("USE {}", quote(schema)))?;
     session.with_settings(&settings, |session| stale_triggers::create(session, statement))
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn run_until_stable<T>(
         let (count, mut rejected) = (tasks.len(), Vec::new());
         for task in tasks {
             if let Err(error) = attempt(session, &task) {
-                rejection(error.clone())?;
+                rejection_reason(error.clone())?;
                 rejected.push((task, error));
             }
         }
@@ -77,7 +77,7 @@ pub(crate) fn drop_tables<'t>(
 ) -> Result<(), SessionError> {
     let tables: Vec<_> = tables.into_iter().map(|table| qualified(schema, table)).collect();
     if !tables.is_empty() {
-        session.change(&format!("DROP TABLE IF EXISTS {}", tables.join(", ")))?;
+        session.execute(&format!("DROP TABLE IF EXISTS {}", tables.join(", ")))?;
     }
     Ok(())
 }
@@ -97,7 +97,7 @@ mod tests {
             (SessionError::Unresponsive("reset".into()), false),
             (SessionError::NotPrepared, false),
         ] {
-            assert_eq!(rejection(error.clone()).is_ok(), is_rejection, "{error}");
+            assert_eq!(rejection_reason(error.clone()).is_ok(), is_rejection, "{error}");
         }
     }
 }

@@ -18,7 +18,7 @@ use wire::Note;
 use wire::database::import::{STAGING_PREFIX, TableId};
 
 use self::contents::Contents;
-use self::execute::{qualified, rejection, without_key_checks};
+use self::execute::{qualified, rejection_reason, without_key_checks};
 use self::state::State;
 use self::timestamps::Ambiguous;
 use crate::publish::record::Record;
@@ -110,11 +110,12 @@ impl Staging {
             ))?;
             let counters: BTreeMap<_, _> = counters.into_iter().collect();
             for table in &schema.tables {
-                if let (Some(wanted), Some(current)) = (table.auto_increment, counters.get(&staged.fold(&table.name)))
+                if let (Some(wanted), Some(current)) =
+                    (table.auto_increment, counters.get(&staged.fold_case(&table.name)))
                     && *current < wanted
                 {
                     session
-                        .change(&format!("ALTER TABLE {} AUTO_INCREMENT = {wanted}", qualified(&name, &table.name)))?;
+                        .execute(&format!("ALTER TABLE {} AUTO_INCREMENT = {wanted}", qualified(&name, &table.name)))?;
                 }
             }
         }
@@ -137,7 +138,7 @@ impl Staging {
                 !missing.contains(&TableId { schema: schema.name.clone(), table: table.name.clone() })
             };
             let current: BTreeSet<_> =
-                schema.tables.iter().filter(is_current).map(|table| staged.fold(&table.name)).collect();
+                schema.tables.iter().filter(is_current).map(|table| staged.fold_case(&table.name)).collect();
             execute::drop_tables(session, &name, staged.tables.difference(&current))?;
         }
         drop_schemas(session, &unused)
@@ -147,14 +148,14 @@ impl Staging {
         let (create, _) = rewrite::split_sequence_defaults(&table.create);
         let create = rewrite::with_auto_increment(&create, table.auto_increment);
         let create = rename_schemas(&create, |schema| self.schema(schema));
-        session.change(&format!("USE {}", quote(&self.name_of(&id.schema))))?;
+        session.execute(&format!("USE {}", quote(&self.name_of(&id.schema))))?;
         let create = match &table.time_zone {
             Some(zone) => timestamps::in_server_zone(session, &create, zone)?.map_err(|Ambiguous(value)| {
                 TableError::Ambiguous(Note::new("import-publish-ambiguous-time").with("table", id).with("value", value))
             })?,
             None => create,
         };
-        Ok(session.change(&create).map(drop)?)
+        Ok(session.execute(&create).map(drop)?)
     }
 }
 
@@ -175,7 +176,7 @@ impl TableError {
         let rejected =
             |error| Error::Noted(Note::new("import-publish-table-rejected").with("table", id).with("error", error));
         match self {
-            Self::Server(error) => rejection(error).map_or_else(|error| error, rejected),
+            Self::Server(error) => rejection_reason(error).map_or_else(|error| error, rejected),
             Self::Ambiguous(note) => Error::Noted(note),
         }
     }
@@ -218,7 +219,7 @@ pub(crate) fn set_defaults(session: &mut Session, name: &str, planned: &PlannedS
     };
     let options =
         option("CHARACTER SET", planned.charset.as_deref()) + &option("COLLATE", planned.collation.as_deref());
-    session.change(&format!("{verb} DATABASE {}{options}", quote(name)))?;
+    session.execute(&format!("{verb} DATABASE {}{options}", quote(name)))?;
     Ok(())
 }
 
@@ -237,7 +238,7 @@ fn fingerprint_key(id: &TableId) -> String {
 
 fn drop_schemas(session: &mut Session, schemas: &BTreeSet<String>) -> Result<(), Error> {
     for schema in schemas {
-        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
+        session.execute(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use wire::Note;
 use wire::database::import::{Object, ObjectKind};
 
 use super::contents::Contents;
-use super::execute::{create_object, drop_tables, qualified, rejection, run_until_stable};
+use super::execute::{create_object, drop_tables, qualified, rejection_reason, run_until_stable};
 use super::{Staging, TableError, hidden_name, rewrite, set_defaults};
 
 /// An unknown column, and a view or definer outside the import that is broken or missing.
@@ -19,7 +19,7 @@ const DANGLING: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
 /// The names of the tables, views and routines in each schema.
 type Names<'p> = BTreeMap<&'p str, BTreeSet<&'p str>>;
 
-type Placed<'p> = (&'p PlannedSchema, &'p Object);
+type SchemaObject<'p> = (&'p PlannedSchema, &'p Object);
 
 /// A definition that the server does not accept.
 pub(crate) struct Rejection {
@@ -50,7 +50,7 @@ impl Staging {
             let error = error.split_whitespace().collect::<Vec<_>>().join(" ");
             self.schemas.iter().fold(error, |error, schema| error.replace(&self.name_of(schema), schema))
         };
-        session.change("SET SESSION foreign_key_checks = 0")?;
+        session.execute("SET SESSION foreign_key_checks = 0")?;
         for schema in &plan.schemas {
             set_defaults(session, &self.name_of(&schema.name), schema)?;
         }
@@ -59,14 +59,14 @@ impl Staging {
             let cause = match self.create_table(session, &id, table) {
                 Ok(()) => continue,
                 Err(TableError::Server(error)) => {
-                    Cause::Invalid { code: error.code(), error: readable(&rejection(error)?) }
+                    Cause::Invalid { code: error.code(), error: readable(&rejection_reason(error)?) }
                 }
                 Err(TableError::Ambiguous(note)) => Cause::Explained(note),
             };
             rejections.push(Rejection { kind: "TABLE", name: id.to_string(), cause });
         }
         for ((schema, object), failure) in self.try_objects(session, plan)? {
-            let error = readable(&rejection(failure.clone())?);
+            let error = readable(&rejection_reason(failure.clone())?);
             let cause = match failure {
                 _ if is_dangling_view(object, &failure) => Cause::Dangling(error),
                 SessionError::Missing(_) => Cause::Missing(error),
@@ -91,11 +91,17 @@ impl Staging {
         let note = Note::new("import-publish-object-rejected")
             .with("kind", rewrite::keyword(object.kind))
             .with("name", format!("{}.{}", schema.name, object.name));
-        Err(Error::Noted(note.with("error", rejection(error)?.replace(&self.name_of(&schema.name), &schema.name))))
+        Err(Error::Noted(
+            note.with("error", rejection_reason(error)?.replace(&self.name_of(&schema.name), &schema.name)),
+        ))
     }
 
     /// Returns the rejected objects.
-    fn try_objects<'p>(&self, session: &mut Session, plan: &'p Plan) -> Result<Vec<(Placed<'p>, SessionError)>, Error> {
+    fn try_objects<'p>(
+        &self,
+        session: &mut Session,
+        plan: &'p Plan,
+    ) -> Result<Vec<(SchemaObject<'p>, SessionError)>, Error> {
         let mut objects: Vec<_> =
             plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
         objects.sort_by_key(|(_, object)| object.kind);
@@ -114,14 +120,14 @@ impl Staging {
         let table = rewrite::trigger_table(schema, object).map(|table| (&table.name, hidden_name(&table.name)));
         if let Some((table, copy)) = &table {
             let (table, copy) = (qualified(&staged, table), qualified(&staged, copy));
-            session.change(&format!("CREATE TABLE IF NOT EXISTS {copy} LIKE {table}"))?;
+            session.execute(&format!("CREATE TABLE IF NOT EXISTS {copy} LIKE {table}"))?;
         }
         let staged_schema = |schema: &str, name: &str| names.get(schema)?.contains(name).then(|| self.name_of(schema));
         let statement = rewrite::for_rehearsal(object, table.as_ref().map(|(_, copy)| copy.as_str()), staged_schema);
         create_object(session, &staged, object, statement.as_deref())?;
         if object.kind == ObjectKind::Function {
             // A view that calls it would need the definer, whose account is created only at publication.
-            session.change(&format!("ALTER FUNCTION {} SQL SECURITY INVOKER", qualified(&staged, &object.name)))?;
+            session.execute(&format!("ALTER FUNCTION {} SQL SECURITY INVOKER", qualified(&staged, &object.name)))?;
         }
         Ok(())
     }

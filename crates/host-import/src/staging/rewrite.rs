@@ -38,7 +38,7 @@ pub(crate) fn split_sequence_defaults(create: &str) -> (String, Vec<SequenceDefa
         } else if depth == 1
             && token.is("DEFAULT")
             && let Some(open) = (index + 1..index + 3).find(|at| code.get(*at).is_some_and(|token| token.is("(")))
-            && let Some(close) = closing(&code, open)
+            && let Some(close) = closing_parenthesis(&code, open)
             && code[index..close].iter().any(|token| ["nextval", "lastval", "setval"].iter().any(|name| token.is(name)))
             && let Some(column) = column.clone()
         {
@@ -53,7 +53,7 @@ pub(crate) fn split_sequence_defaults(create: &str) -> (String, Vec<SequenceDefa
 /// Inserts the option right after the columns, because none may follow `PARTITION BY`.
 pub(crate) fn with_auto_increment(create: &str, value: Option<u64>) -> String {
     let code = code(create);
-    let close = code.iter().position(|token| token.is("(")).and_then(|open| closing(&code, open));
+    let close = code.iter().position(|token| token.is("(")).and_then(|open| closing_parenthesis(&code, open));
     let edit = value.zip(close).map(|(value, close)| {
         let end = code[close].end();
         (end..end, format!(" AUTO_INCREMENT={value}"))
@@ -71,7 +71,7 @@ pub(crate) fn trigger_table<'p>(schema: &'p PlannedSchema, object: &Object) -> O
 
 /// The statement that creates the object in the session's default schema; a trigger is created on `table`.
 pub(crate) fn in_default_schema(object: &Object, table: Option<&str>) -> Option<String> {
-    Some(apply(&object.create, Header::parse(object)?.relocation(table)?))
+    Some(apply(&object.create, Header::parse(object)?.relocation_edits(table)?))
 }
 
 /// Like [`in_default_schema`], but disables an event and gives a view `SQL SECURITY INVOKER`. `staged` maps a schema
@@ -82,12 +82,12 @@ pub(crate) fn for_rehearsal(
     staged: impl Fn(&str, &str) -> Option<String>,
 ) -> Option<String> {
     let header = Header::parse(object)?;
-    let mut edits = header.relocation(table)?;
+    let mut edits = header.relocation_edits(table)?;
     match object.kind {
-        ObjectKind::Event => edits.push(header.disabling()?),
+        ObjectKind::Event => edits.push(header.disable_event_edit()?),
         ObjectKind::View => {
             edits.push(header.invoker_security());
-            edits.extend(header.qualifiers(staged));
+            edits.extend(header.qualifier_edits(staged));
         }
         ObjectKind::Function | ObjectKind::Procedure | ObjectKind::Trigger => {}
     }
@@ -122,7 +122,7 @@ impl<'s> Header<'s> {
         name_at(&self.code, self.find(self.name.1, &["ON"])? + 1)
     }
 
-    fn relocation(&self, table: Option<&str>) -> Option<Vec<Edit>> {
+    fn relocation_edits(&self, table: Option<&str>) -> Option<Vec<Edit>> {
         let mut edits = vec![(self.code[self.name.0].start..self.code[self.name.1].start, String::new())];
         if self.code[self.keyword].is("TRIGGER") {
             let (first, last) = self.table()?;
@@ -131,7 +131,7 @@ impl<'s> Header<'s> {
         Some(edits)
     }
 
-    fn disabling(&self) -> Option<Edit> {
+    fn disable_event_edit(&self) -> Option<Edit> {
         let end = self.find(self.name.1, &["COMMENT", "DO"])?;
         let status = self.find(self.name.1, &["ENABLE", "DISABLE"]).filter(|status| *status < end).unwrap_or(end);
         Some((self.code[status].start..self.code[end].start, "DISABLE ".to_owned()))
@@ -146,7 +146,7 @@ impl<'s> Header<'s> {
     }
 
     /// In `a.b`, `a` is a schema only if it has a `b`: a table or an alias may be named like a schema.
-    fn qualifiers(&self, staged: impl Fn(&str, &str) -> Option<String>) -> Vec<Edit> {
+    fn qualifier_edits(&self, staged: impl Fn(&str, &str) -> Option<String>) -> Vec<Edit> {
         let edit = |window: &[Token<'_>]| match window {
             [before, schema, dot, name] if !before.is(".") && dot.is(".") => {
                 Some((schema.start..schema.end(), quote(&staged(&schema.name()?, &name.name()?)?)))
@@ -162,7 +162,7 @@ fn name_at(code: &[Token<'_>], first: usize) -> Option<(usize, usize)> {
     (code.get(last)?.kind != Kind::Symbol).then_some((first, last))
 }
 
-fn closing(code: &[Token<'_>], open: usize) -> Option<usize> {
+fn closing_parenthesis(code: &[Token<'_>], open: usize) -> Option<usize> {
     let mut depth = 0_usize;
     (open..code.len()).find(|at| {
         depth = depth + usize::from(code[*at].is("(")) - usize::from(code[*at].is(")"));

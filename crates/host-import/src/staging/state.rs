@@ -33,7 +33,7 @@ impl State {
 
     pub fn exists(&self, session: &mut Session) -> Result<bool, SessionError> {
         // Unlike a query of `information_schema`, this waits for a running `RENAME` whose client has died.
-        match session.change(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
+        match session.execute(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
             Ok(_) => Ok(true),
             Err(SessionError::Missing(_)) => Ok(false),
             Err(error) => Err(error),
@@ -44,13 +44,13 @@ impl State {
         if self.exists(session)? {
             return Ok(());
         }
-        session.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)))?;
+        session.execute(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)))?;
         let own = Contents::read_tables(session, OWN_SCHEMA)?;
         let earlier = own.tables.iter().filter(|table| table.starts_with(PREFIX) && table.ends_with(PUBLISHED));
         drop_tables(session, OWN_SCHEMA, earlier)?;
         let columns = "name VARCHAR(64) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL";
         let options = "ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
-        session.change(&format!("CREATE TABLE {} ({columns}) {options}", self.name())).map(drop)
+        session.execute(&format!("CREATE TABLE {} ({columns}) {options}", self.name())).map(drop)
     }
 
     pub fn remove(&self, session: &mut Session) -> Result<(), SessionError> {
@@ -73,7 +73,7 @@ impl State {
         let rows: Vec<_> =
             rows.into_iter().map(|(name, value)| format!("({}, {})", literal(&name), literal(&value))).collect();
         if !rows.is_empty() {
-            session.change(&format!("REPLACE INTO {} (name, value) VALUES {}", self.name(), rows.join(", ")))?;
+            session.execute(&format!("REPLACE INTO {} (name, value) VALUES {}", self.name(), rows.join(", ")))?;
         }
         Ok(())
     }
@@ -81,7 +81,7 @@ impl State {
     pub fn delete(&self, session: &mut Session, names: impl IntoIterator<Item = String>) -> Result<(), SessionError> {
         let names: Vec<_> = names.into_iter().map(|name| literal(&name)).collect();
         if !names.is_empty() {
-            session.change(&format!("DELETE FROM {} WHERE name IN ({})", self.name(), names.join(", ")))?;
+            session.execute(&format!("DELETE FROM {} WHERE name IN ({})", self.name(), names.join(", ")))?;
         }
         Ok(())
     }

@@ -11,8 +11,8 @@ use wire::Note;
 use wire::kubernetes::{KUBELET, Node};
 
 use super::lock::{self, Lock};
-use super::{claims, gate, is_terminating, pods_on};
-use crate::api::has_ended;
+use super::{claims, gate, is_terminating, node_pods_path};
+use crate::api::has_terminated;
 use crate::{api, stale};
 
 /// Lets a mount call that had already passed the gate appear in the mount table.
@@ -63,9 +63,9 @@ impl Attacher {
         if node.storage.is_none() && shared_mount::mount_point().is_none() {
             return Ok(());
         }
-        let api = api::node(None).map_err(Error::Noted)?;
+        let api = api::node_client(None).map_err(Error::Noted)?;
         // From the API server's cache. An outdated list causes a delay, but safety does not depend on it.
-        let pods = api.list(&format!("{}&resourceVersion=0", pods_on(&node.name))).map_err(Error::Noted)?;
+        let pods = api.list(&format!("{}&resourceVersion=0", node_pods_path(&node.name))).map_err(Error::Noted)?;
         let (wanted, mut outcome) = self.demands(&api, &pods);
         let open = gate::list_open()?;
         if self.idle && wanted.is_empty() && open.is_empty() {
@@ -94,11 +94,11 @@ impl Attacher {
     fn demands(&mut self, api: &Api, pods: &[Value]) -> (BTreeMap<String, (Demand, Volume)>, Result<(), Error>) {
         let mut known = std::mem::take(&mut self.volumes);
         let (mut wanted, mut outcome) = (BTreeMap::<String, (Demand, Volume)>::new(), Ok(()));
-        for pod in pods.iter().filter(|pod| !has_ended(pod)) {
+        for pod in pods.iter().filter(|pod| !has_terminated(pod)) {
             let demand = if is_terminating(pod) { Demand::Terminating } else { Demand::Active };
             for claim in claims(pod) {
                 let key = (pod["metadata"]["uid"].as_str().unwrap_or_default().to_owned(), claim);
-                match known.remove(&key).map_or_else(|| look_up(api, &key.1), |volume| Ok(Some(volume))) {
+                match known.remove(&key).map_or_else(|| look_up_volume(api, &key.1), |volume| Ok(Some(volume))) {
                     Ok(Some(volume)) => {
                         if let Some(volume) = &volume {
                             let entry = wanted.entry(volume.id.clone()).or_insert_with(|| (demand, volume.clone()));
@@ -116,7 +116,7 @@ impl Attacher {
 }
 
 /// The claim's volume: `None` if the claim is unbound, `Some(None)` if the volume has no gate.
-fn look_up(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note> {
+fn look_up_volume(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note> {
     let path = format!("/api/v1/namespaces/{}", claim.replacen('/', "/persistentvolumeclaims/", 1));
     let object = api.get(&path)?.unwrap_or_default();
     let Some(name) = object["spec"]["volumeName"].as_str() else { return Ok(None) };

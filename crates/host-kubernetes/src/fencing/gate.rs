@@ -41,8 +41,8 @@ pub(crate) fn of_volume(volume: &Value) -> Option<(&str, &str)> {
 }
 
 pub(super) fn open(id: &str, storage: &str) -> Result<(), Error> {
-    crate::directory(Path::new(GATES))?;
-    crate::link(&Path::new(GATES).join(id), Path::new(storage))
+    crate::create_directory(Path::new(GATES))?;
+    crate::replace_symlink(&Path::new(GATES).join(id), Path::new(storage))
 }
 
 pub(super) fn close(id: &str) -> Result<(), Error> {
@@ -58,7 +58,7 @@ pub(super) fn list_all() -> Result<BTreeSet<String>, Error> {
 }
 
 fn list(has_target: fn(&Path) -> bool) -> Result<BTreeSet<String>, Error> {
-    crate::directory(Path::new(GATES))?;
+    crate::create_directory(Path::new(GATES))?;
     let paths = fs::read_dir(GATES).map_err(Error::file("cannot read", GATES))?.flatten().map(|entry| entry.path());
     // An extension marks a link that is being replaced.
     let gates = paths.filter(|path| path.extension().is_none() && fs::read_link(path).is_ok_and(|to| has_target(&to)));
@@ -107,8 +107,13 @@ mod tests {
             ("/".to_owned(), "nas:/export".to_owned(), false),
             ("/kube-volumes/default_data_other".to_owned(), "glusterfs:shared".to_owned(), false),
         ] {
-            let mount =
-                Mount { device: String::new(), root: root.into(), point: "/data".into(), kind: String::new(), source };
+            let mount = Mount {
+                device: String::new(),
+                root: root.into(),
+                point: "/data".into(),
+                fs_type: String::new(),
+                source,
+            };
             assert_eq!(is_mount_of(ID, &mount), expected, "{:?} {}", mount.root, mount.source);
         }
     }

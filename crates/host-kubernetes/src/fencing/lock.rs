@@ -4,7 +4,7 @@ use net::kubernetes::Api;
 use serde_json::{Value, json};
 use wire::Note;
 
-use crate::api::{items, name};
+use crate::api::{items, namespaced_name};
 
 const NAMESPACE: &str = "quorate-volumes";
 const LOCKS: &str = "/api/v1/namespaces/quorate-volumes/configmaps";
@@ -22,7 +22,7 @@ pub(super) struct Lock {
 impl Lock {
     pub fn parse(map: &Value) -> Option<Self> {
         Some(Self {
-            id: name(map)[1].to_owned(),
+            id: namespaced_name(map)[1].to_owned(),
             node: map["metadata"]["labels"][HOLDER].as_str()?.to_owned(),
             claim: map["data"]["claim"].as_str()?.to_owned(),
             version: map["metadata"]["resourceVersion"].as_str()?.to_owned(),

@@ -13,11 +13,11 @@ pub(crate) mod waiting;
 
 use serde_json::Value;
 
-use crate::api::{items, name};
+use crate::api::{items, namespaced_name};
 
 /// The claims that a pod mounts, as `NAMESPACE/NAME`.
 fn claims(pod: &Value) -> Vec<String> {
-    let [namespace, pod_name] = name(pod);
+    let [namespace, pod_name] = namespaced_name(pod);
     let claim = |volume: &Value| match volume["persistentVolumeClaim"]["claimName"].as_str() {
         Some(claim) => Some(format!("{namespace}/{claim}")),
         None if volume["ephemeral"].is_object() => Some(format!("{namespace}/{pod_name}-{}", volume["name"].as_str()?)),
@@ -30,7 +30,7 @@ fn is_terminating(pod: &Value) -> bool {
     !pod["metadata"]["deletionTimestamp"].is_null()
 }
 
-fn pods_on(node: &str) -> String {
+fn node_pods_path(node: &str) -> String {
     format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}")
 }
 

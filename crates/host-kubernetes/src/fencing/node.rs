@@ -9,8 +9,8 @@ use wire::Note;
 
 use super::lock::{self, Lock};
 use super::waiting::{blocking_lock, pending_pods};
-use super::{claims, is_terminating, pods_on};
-use crate::api::{self, controller, has_ended, is_evictable, is_ready, items, name, node_path};
+use super::{claims, is_terminating, node_pods_path};
+use crate::api::{self, check_node_ready, controller, has_terminated, is_evictable, items, namespaced_name, node_path};
 use crate::control_plane::ControlPlaneRecord;
 use crate::retry_until;
 
@@ -28,10 +28,10 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     let registered = retry_until(FENCE_TIMEOUT, || {
         let Some(object) = api.get(&node_path(node))? else { return Ok(false) };
-        if is_ready(node, Some(&object)).is_ok() {
+        if check_node_ready(node, Some(&object)).is_ok() {
             return Err(Note::new("kubernetes-fence-ready").with("node", node));
         }
-        api.merge(&node_path(node), &patch(&object, true)).map(|()| true)
+        api.merge_patch(&node_path(node), &patch(&object, true)).map(|()| true)
     })?;
     let locks = retry_until(FENCE_TIMEOUT, || lock::held_by(&api, node))?;
     if !registered && !removed && locks.is_empty() {
@@ -43,7 +43,9 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
         let is_replaceable = |pod: &Value| controller(pod).is_some_and(|owner| owner["kind"] == "ReplicaSet");
         let mut pods = pending_pods(&api)?;
         pods.retain(|pod| is_replaceable(pod) && blocking_lock(pod, &locks).is_some());
-        pods.extend(api.list(&pods_on(node))?.into_iter().filter(|pod| is_evictable(pod) || is_terminating(pod)));
+        pods.extend(
+            api.list(&node_pods_path(node))?.into_iter().filter(|pod| is_evictable(pod) || is_terminating(pod)),
+        );
         pods.iter().try_for_each(|pod| force_delete(&api, pod))?;
         locks.iter().try_for_each(|lock| lock.release(&api))
     })
@@ -53,8 +55,8 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
 pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
     retry_until(RELEASE_TIMEOUT, || {
         let locks = lock::held_by(api, node)?;
-        let pods = if locks.is_empty() { vec![] } else { api.list(&pods_on(node))? };
-        let needed: Vec<_> = pods.iter().filter(|pod| !has_ended(pod)).flat_map(claims).collect();
+        let pods = if locks.is_empty() { vec![] } else { api.list(&node_pods_path(node))? };
+        let needed: Vec<_> = pods.iter().filter(|pod| !has_terminated(pod)).flat_map(claims).collect();
         let unreleased =
             |lock: &Lock| Note::new("kubernetes-volume-unreleased").with("node", node).with("claim", &lock.claim);
         locks.iter().find(|lock| !needed.contains(&lock.claim)).map(unreleased).map_or(Ok(()), Err)
@@ -62,7 +64,7 @@ pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
 }
 
 fn force_delete(api: &Api, pod: &Value) -> Result<(), Note> {
-    let [namespace, name] = name(pod);
+    let [namespace, name] = namespaced_name(pod);
     let options = json!({
         "apiVersion": "v1", "kind": "DeleteOptions", "gracePeriodSeconds": 0,
         // Match the UID, because a StatefulSet's replacement pod has the same name.
@@ -83,14 +85,14 @@ fn patch(node: &Value, fenced: bool) -> Value {
 }
 
 /// One round of the node daemon on a control plane node, because a kubelet may not change its own taints.
-pub(crate) fn readmit_returned() -> Result<(), Note> {
+pub(crate) fn unfence_ready_nodes() -> Result<(), Note> {
     if ControlPlaneRecord::load().is_none() {
         return Ok(());
     }
     let api = api::admin_client()?;
     for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED}&resourceVersion=0"))? {
-        let [_, name] = name(&node);
-        if is_ready(name, Some(&node)).is_ok() {
+        let [_, name] = namespaced_name(&node);
+        if check_node_ready(name, Some(&node)).is_ok() {
             api.request("PATCH", &node_path(name), Some(("merge-patch+json", &patch(&node, false))), &[404, 409])?;
         }
     }

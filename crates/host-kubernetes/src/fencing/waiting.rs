@@ -13,8 +13,8 @@ use wire::kubernetes::{EVICTION_WITHHELD, UNFENCED_CLAIMS};
 use wire::registry::abbreviated_list;
 
 use super::lock::{self, Lock};
-use super::{claims, is_terminating, pods_on};
-use crate::api::{self, controller, is_ready, name};
+use super::{claims, is_terminating, node_pods_path};
+use crate::api::{self, check_node_ready, controller, namespaced_name};
 use crate::eviction::{self, Untainted};
 
 /// Longer than a normal move of a volume between healthy nodes.
@@ -27,14 +27,17 @@ pub(crate) fn probe() -> ProbeResult {
         let Untainted { stalled, withheld } = eviction::untainted(&api, &nodes)?;
         let not_evicted = (!stalled.is_empty())
             .then(|| Note::new("kubernetes-eviction-stalled").with("nodes", abbreviated_list(&stalled)));
-        let result = ProbeResult { note: inspect(&api, &nodes)?.or(not_evicted), ..ProbeResult::good() };
-        let result =
-            if withheld.is_empty() { result } else { result.reading(EVICTION_WITHHELD, abbreviated_list(&withheld)) };
+        let result = ProbeResult { note: inspect(&api, &nodes)?.or(not_evicted), ..ProbeResult::passed() };
+        let result = if withheld.is_empty() {
+            result
+        } else {
+            result.with_reading(EVICTION_WITHHELD, abbreviated_list(&withheld))
+        };
         // A failure must not hide the waiting pods.
         let unfenced = crate::volumes::unfenced_claims(&api).unwrap_or_default();
-        Ok(if unfenced.is_empty() { result } else { result.reading(UNFENCED_CLAIMS, abbreviated_list(&unfenced)) })
+        Ok(if unfenced.is_empty() { result } else { result.with_reading(UNFENCED_CLAIMS, abbreviated_list(&unfenced)) })
     });
-    found.unwrap_or_else(ProbeResult::bad)
+    found.unwrap_or_else(ProbeResult::failed)
 }
 
 pub(super) fn pending_pods(api: &Api) -> Result<Vec<Value>, Note> {
@@ -49,21 +52,28 @@ pub(super) fn blocking_lock<'l>(pod: &Value, locks: &'l [Lock]) -> Option<&'l Lo
 
 fn inspect(api: &Api, nodes: &[Value]) -> Result<Option<Note>, Note> {
     let locks = lock::all(api)?;
-    let (ready, lost): (Vec<_>, Vec<_>) = nodes.iter().partition(|node| is_ready("", Some(node)).is_ok());
+    let (ready, lost): (Vec<_>, Vec<_>) = nodes.iter().partition(|node| check_node_ready("", Some(node)).is_ok());
     let mut pods = if locks.is_empty() { vec![] } else { pending_pods(api)? };
     for node in lost {
         pods.extend(
-            api.list(&format!("{}&resourceVersion=0", pods_on(name(node)[1])))?.into_iter().filter(is_terminating),
+            api.list(&format!("{}&resourceVersion=0", node_pods_path(namespaced_name(node)[1])))?
+                .into_iter()
+                .filter(is_terminating),
         );
     }
-    Ok(explain(&pods, &locks, &ready.into_iter().map(|node| name(node)[1]).collect(), OffsetDateTime::now_utc()))
+    Ok(explain(
+        &pods,
+        &locks,
+        &ready.into_iter().map(|node| namespaced_name(node)[1]).collect(),
+        OffsetDateTime::now_utc(),
+    ))
 }
 
 /// Reports the pods that wait for one node, and prefers a node that is not ready.
 fn explain(pods: &[Value], locks: &[Lock], ready: &BTreeSet<&str>, now: OffsetDateTime) -> Option<Note> {
     let mut waiting = Vec::new();
     for pod in pods {
-        let pod_name = name(pod).join("/");
+        let pod_name = namespaced_name(pod).join("/");
         let created =
             pod["metadata"]["creationTimestamp"].as_str().and_then(|at| OffsetDateTime::parse(at, &Rfc3339).ok());
         let is_stateful = controller(pod).is_some_and(|owner| owner["kind"] == "StatefulSet");

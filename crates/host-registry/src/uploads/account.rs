@@ -26,7 +26,7 @@ impl Account {
     }
 
     /// Checks an `Authorization` header.
-    pub(super) fn admits(&self, header: &str) -> bool {
+    pub(super) fn authenticates(&self, header: &str) -> bool {
         let presented = match header.split_once(' ') {
             Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Some(token.to_owned()),
             Some((scheme, login)) if scheme.eq_ignore_ascii_case("basic") => {
@@ -38,7 +38,7 @@ impl Account {
     }
 
     /// Checks an OAuth form, as Helm and containerd send it. A generated password needs no form escaping.
-    pub(super) fn admits_form(&self, form: &str) -> bool {
+    pub(super) fn authenticates_form(&self, form: &str) -> bool {
         let password = field(form, "password").filter(|_| field(form, "username") == Some(UPLOADER));
         password.is_some_and(|password| self.has_token(Self::new(password).token()))
     }

@@ -13,17 +13,17 @@ use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, i
 
 use crate::blobs::{create_directory, digest_in_name, entries};
 use crate::generations::incomplete_error;
-use crate::{Depot, publish};
+use crate::{BlobStore, publish};
 
 /// How long an unreferenced blob is kept: its manifest may still arrive, or a pull may be in progress.
 const HOLD_TIME: Duration = Duration::from_secs(3600);
-const DIGITS: usize = 64;
+const DIGEST_HEX_LENGTH: usize = 64;
 /// The file with [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
-const COUNT: &str = "uploads-count";
+const COUNT_FILE: &str = "uploads-count";
 
 /// `None` if the list is damaged.
 pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
-    let (digest, list) = (file.get(..DIGITS)?, file.get(DIGITS + 1..)?);
+    let (digest, list) = (file.get(..DIGEST_HEX_LENGTH)?, file.get(DIGEST_HEX_LENGTH + 1..)?);
     serde_json::from_slice(list)
         .ok()
         .filter(|uploads| hash::digest_bytes(list).hex().as_bytes() == digest && has_valid_names(uploads))
@@ -38,8 +38,8 @@ pub(super) fn has_valid_names(uploads: &Uploads) -> bool {
     })
 }
 
-impl Depot {
-    fn holds(&self) -> PathBuf {
+impl BlobStore {
+    fn holds_directory(&self) -> PathBuf {
         self.root.join("held")
     }
 
@@ -57,7 +57,7 @@ impl Depot {
 
     /// Reads only the digest at the start of the list.
     pub(crate) fn uploads_digest(&self) -> Option<Digest> {
-        let mut digits = [0; DIGITS];
+        let mut digits = [0; DIGEST_HEX_LENGTH];
         File::open(self.root.join(UPLOADS)).ok()?.read_exact(&mut digits).ok()?;
         Digest::from_hex(std::str::from_utf8(&digits).ok()?)
     }
@@ -67,7 +67,7 @@ impl Depot {
     }
 
     fn uploads_count(&self) -> u64 {
-        crate::read(self.root.join(COUNT)).unwrap_or(0)
+        crate::read(self.root.join(COUNT_FILE)).unwrap_or(0)
     }
 
     pub(crate) fn revision(&self) -> Revision {
@@ -77,25 +77,26 @@ impl Depot {
     /// Raises the count to the one that the peer reported before its list was merged.
     pub(crate) fn adopt_uploads_count(&self, peer_count: u64) -> Result<(), Error> {
         let _lock = self.lock()?;
-        if peer_count > self.uploads_count() { publish(self.root.join(COUNT), &peer_count) } else { Ok(()) }
+        if peer_count > self.uploads_count() { publish(self.root.join(COUNT_FILE), &peer_count) } else { Ok(()) }
     }
 
     pub(crate) fn damaged_uploads(&self) -> Vec<String> {
         let Some(uploads) = self.uploads().map(|uploads| uploads.catalogue()) else { return vec![UPLOADS.to_owned()] };
-        uploads.needing(&self.missing_blobs(&uploads.sizes).into_keys().collect())
+        uploads.items_using(&self.missing_blobs(&uploads.sizes).into_keys().collect())
     }
 
     /// The blobs that uploads reference, and the temporarily held ones.
     pub(crate) fn upload_blobs(&self) -> Option<BTreeSet<Digest>> {
-        let held = entries(&self.holds()).filter_map(|path| digest_in_name(&path));
+        let held = entries(&self.holds_directory()).filter_map(|path| digest_in_name(&path));
         Some(self.uploads()?.catalogue().sizes.into_keys().chain(held).collect())
     }
 
     /// Keeps these blobs for [`HOLD_TIME`], even if no image references them.
     pub(crate) fn hold<'d>(&self, blobs: impl IntoIterator<Item = &'d Digest>) -> Result<(), Error> {
-        let hold = |digest: &Digest| File::create(self.holds().join(digest.hex()))?.set_modified(SystemTime::now());
-        let held = create_directory(&self.holds()).and_then(|()| blobs.into_iter().try_for_each(hold));
-        held.map_err(Error::file("cannot write", self.holds()))
+        let hold =
+            |digest: &Digest| File::create(self.holds_directory().join(digest.hex()))?.set_modified(SystemTime::now());
+        let held = create_directory(&self.holds_directory()).and_then(|()| blobs.into_iter().try_for_each(hold));
+        held.map_err(Error::file("cannot write", self.holds_directory()))
     }
 
     /// Removes expired sessions and unreferenced uploaded blobs. Other unreferenced blobs belong to a resumable push.
@@ -108,11 +109,11 @@ impl Depot {
             entries(&directory).filter(is_old).filter_map(|path| Some((digest_in_name(&path)?, path)))
         };
         old(self.sessions()).for_each(|(_, path)| drop(fs::remove_file(path)));
-        if old(self.holds()).next().is_none() || self.in_use().is_none() {
+        if old(self.holds_directory()).next().is_none() || self.in_use().is_none() {
             return;
         }
         let Ok(_lock) = self.lock() else { return };
-        let freed: Vec<_> = old(self.holds()).filter(|(_, path)| fs::remove_file(path).is_ok()).collect();
+        let freed: Vec<_> = old(self.holds_directory()).filter(|(_, path)| fs::remove_file(path).is_ok()).collect();
         let Some(in_use) = self.in_use() else { return };
         freed.iter().filter(|(digest, _)| !in_use.contains(digest)).for_each(|(digest, _)| drop(self.remove(digest)));
     }
@@ -121,12 +122,12 @@ impl Depot {
     pub(super) fn accept_uploads(&self, changes: &Uploads) -> Result<(), Error> {
         let lock = self.lock()?;
         let (own, wanted) = (self.require_uploads()?, changes.catalogue());
-        match wanted.needing(&self.missing_blobs(&wanted.sizes).into_keys().collect())[..] {
+        match wanted.items_using(&self.missing_blobs(&wanted.sizes).into_keys().collect())[..] {
             [] => self.merge(&lock, Some(own), changes)?,
             ref missing => return Err(incomplete_error(missing)),
         }
         // Increment even if the daemon has already merged the changes: an earlier snapshot must have a lower count.
-        publish(self.root.join(COUNT), &self.uploads_count().saturating_add(1))
+        publish(self.root.join(COUNT_FILE), &self.uploads_count().saturating_add(1))
     }
 
     /// Merges the peer's whole list, which also replaces a damaged local one.

@@ -22,7 +22,7 @@ use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
 use self::account::Account;
 use self::protocol::Registry;
 use self::refusal::Refusal;
-use super::{Depot, connect, repair, settings, status};
+use super::{BlobStore, connect, repair, settings, status};
 
 /// Timeout for the peer to copy an image.
 const COPY_TIMEOUT: Duration = Duration::from_secs(3600);
@@ -36,7 +36,7 @@ trait Peer {
     /// Replicates these uploads and their blobs to the peer.
     fn offer(&self, changes: &Uploads, account: &Account) -> Result<(), Refusal>;
     /// Fetches the blobs that `store` lacks from the peer.
-    fn fetch_blobs(&self, store: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
+    fn fetch_blobs(&self, store: &BlobStore, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
 }
 
 impl Peer for Settings {
@@ -65,7 +65,7 @@ impl Peer for Settings {
         Err(Refusal::peer_unavailable(&peer.host))
     }
 
-    fn fetch_blobs(&self, store: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    fn fetch_blobs(&self, store: &BlobStore, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
         repair::fetch(store, self, blobs)
     }
 }
@@ -76,6 +76,6 @@ pub fn answer(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
     let (Ok(settings), Some(password)) = (settings(), password) else {
         return Refusal::unsupported("uploads are disabled on this registry: see `bootstrap.uploads`").into();
     };
-    let (store, account) = (Depot::at(DIRECTORY), Account::new(&password));
-    Registry { depot: &store, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)
+    let (store, account) = (BlobStore::new(DIRECTORY), Account::new(&password));
+    Registry { store: &store, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)
 }

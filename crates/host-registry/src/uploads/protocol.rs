@@ -6,7 +6,7 @@ use std::io::Read;
 
 use net::hash;
 use net::oci::{self, Descriptor, MAX_INDEX_BYTES, MAX_MANIFEST_BYTES};
-use net::registry::OFFER;
+use net::registry::OFFER_PATH;
 use serde_json::json;
 use ureq::http::request::Parts;
 use ureq::http::{Request, Response};
@@ -14,10 +14,10 @@ use wire::registry::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag}
 use wire::{Note, code};
 
 use super::account::field;
-use super::refusal::{Refusal, json_answer};
+use super::refusal::{Refusal, json_response};
 use super::sessions::Session;
 use super::{Account, Peer, list};
-use crate::Depot;
+use crate::BlobStore;
 
 /// The maximum number of tags and digests. Each upload rewrites the whole list.
 pub(super) const MAX_NAMES: usize = 10_000;
@@ -27,26 +27,26 @@ const NO_IMAGE: &str =
     "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
 const MAX_FORM_BYTES: u64 = 16 << 10;
 
-type Answer = Result<Response<Vec<u8>>, Refusal>;
+type HttpResult = Result<Response<Vec<u8>>, Refusal>;
 
 pub(super) struct Registry<'r> {
-    pub(super) depot: &'r Depot,
+    pub(super) store: &'r BlobStore,
     pub(super) account: &'r Account,
     pub(super) peer: &'r dyn Peer,
     pub(super) now_ms: i64,
 }
 
-fn respond(status: u16, headers: &[(&str, String)]) -> Answer {
+fn respond(status: u16, headers: &[(&str, String)]) -> HttpResult {
     let response = headers.iter().fold(Response::builder().status(status), |it, (name, value)| it.header(*name, value));
     response.body(vec![]).map_err(Refusal::denied)
 }
 
-fn created_response(repository: &str, kind: &str, digest: &Digest) -> Answer {
+fn created_response(repository: &str, kind: &str, digest: &Digest) -> HttpResult {
     let location = format!("/v2/{repository}/{kind}/{digest}");
     respond(201, &[("location", location), ("docker-content-digest", digest.to_string())])
 }
 
-fn progress_response(status: u16, repository: &str, session: &Session<'_>) -> Answer {
+fn progress_response(status: u16, repository: &str, session: &Session<'_>) -> HttpResult {
     let (id, last) = (session.id.hex(), session.size().saturating_sub(1));
     let location = format!("/v2/{repository}/blobs/uploads/{id}");
     respond(status, &[("location", location), ("range", format!("0-{last}")), ("docker-upload-uuid", id.to_owned())])
@@ -91,13 +91,13 @@ impl Registry<'_> {
         self.serve(&head, body).unwrap_or_else(Response::from)
     }
 
-    fn serve(&self, head: &Parts, body: &mut dyn Read) -> Answer {
+    fn serve(&self, head: &Parts, body: &mut dyn Read) -> HttpResult {
         let (method, path) = (head.method.as_str(), head.uri.path());
         let is_authenticated = match (method, path) {
             ("POST", TOKEN_PATH) => {
-                self.account.admits_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?))
+                self.account.authenticates_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?))
             }
-            _ => header(head, "authorization").is_some_and(|credentials| self.account.admits(credentials)),
+            _ => header(head, "authorization").is_some_and(|credentials| self.account.authenticates(credentials)),
         };
         if !is_authenticated {
             let hint =
@@ -106,51 +106,51 @@ impl Registry<'_> {
         }
         let token = self.account.token();
         match (method, path, route(path)) {
-            (_, TOKEN_PATH, _) => Ok(json_answer(&json!({ "token": token, "access_token": token }))),
-            ("POST", OFFER, _) => self.accept_offer(body),
+            (_, TOKEN_PATH, _) => Ok(json_response(&json!({ "token": token, "access_token": token }))),
+            ("POST", OFFER_PATH, _) => self.accept_offer(body),
             (.., Some((repository, ..))) if !is_repository(repository) => {
                 Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
             }
-            ("HEAD", _, Some((_, "blobs", reference))) => self.has(&parse_digest(reference)?),
-            ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
+            ("HEAD", _, Some((_, "blobs", reference))) => self.head_blob(&parse_digest(reference)?),
+            ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin_upload(repository, head, body),
             (_, _, Some((repository, "blobs/uploads", id))) => {
-                continue_upload(repository, self.depot.session(id)?, head, body)
+                continue_upload(repository, self.store.session(id)?, head, body)
             }
             ("PUT", _, Some((repository, "manifests", reference))) => {
-                self.put(repository, reference, &read_limited(body, MAX_MANIFEST_BYTES)?)
+                self.put_manifest(repository, reference, &read_limited(body, MAX_MANIFEST_BYTES)?)
             }
-            ("DELETE", _, Some((repository, "manifests", reference))) => self.delete(repository, reference),
+            ("DELETE", _, Some((repository, "manifests", reference))) => self.delete_manifest(repository, reference),
             _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
         }
     }
 
     /// Ignores the repository, because an uploader may pull everything. Holds the blob, because the client will skip
     /// it.
-    fn has(&self, digest: &Digest) -> Answer {
-        let size = || fs::metadata(self.depot.blob(digest)).map(|file| file.len());
+    fn head_blob(&self, digest: &Digest) -> HttpResult {
+        let size = || fs::metadata(self.store.blob(digest)).map(|file| file.len());
         let unknown = |_| Refusal::new(404, "BLOB_UNKNOWN", digest);
         size().map_err(unknown)?;
-        self.depot.hold([digest])?;
+        self.store.hold([digest])?;
         let size = size().map_err(unknown)?;
         respond(200, &[("content-length", size.to_string()), ("docker-content-digest", digest.to_string())])
     }
 
     /// Rejects an upload before the client sends its data.
     fn require_writable(&self) -> Result<(), Refusal> {
-        if self.depot.current().is_none() {
+        if self.store.current().is_none() {
             return Err(Refusal::denied("no bundle has been pushed yet: run `quorate bootstrap push`"));
         }
         self.peer.require_available()
     }
 
-    fn begin(&self, repository: &str, head: &Parts, body: &mut dyn Read) -> Answer {
+    fn begin_upload(&self, repository: &str, head: &Parts, body: &mut dyn Read) -> HttpResult {
         self.require_writable()?;
         if let Some(known) =
-            parameter(head, "mount").and_then(|it| parse_digest(it).ok()).filter(|it| self.has(it).is_ok())
+            parameter(head, "mount").and_then(|it| parse_digest(it).ok()).filter(|it| self.head_blob(it).is_ok())
         {
             return created_response(repository, "blobs", &known);
         }
-        let session = self.depot.begin(self.now_ms)?;
+        let session = self.store.begin_session(self.now_ms)?;
         match parameter(head, "digest") {
             Some(_) => continue_upload(repository, session, head, body),
             None => progress_response(202, repository, &session),
@@ -158,7 +158,7 @@ impl Registry<'_> {
     }
 
     /// The full name of a manifest, and its tag if it is referenced by one.
-    fn name<'n>(repository: &str, reference: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
+    fn manifest_name<'n>(repository: &str, reference: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
         match is_tag(reference) {
             true => Ok((format!("{repository}:{reference}"), Some(reference))),
             false => Ok((format!("{repository}@{}", parse_digest(reference)?), None)),
@@ -167,19 +167,19 @@ impl Registry<'_> {
 
     /// The digest of the bundle's image with this name.
     fn bundled(&self, name: &str) -> Result<Option<Digest>, Refusal> {
-        let Some(current) = self.depot.current() else { return Ok(None) };
-        Ok(self.depot.catalogue(&current.content.catalogue)?.images.remove(name).map(|image| image.manifest))
+        let Some(current) = self.store.current() else { return Ok(None) };
+        Ok(self.store.catalogue(&current.content.catalogue)?.images.remove(name).map(|image| image.manifest))
     }
 
     fn upload_list(&self) -> Result<Uploads, Refusal> {
-        self.depot
+        self.store
             .uploads()
             .ok_or_else(|| Refusal::denied("the list of uploads is damaged: run `quorate bootstrap status`"))
     }
 
-    fn put(&self, repository: &str, reference: &str, bytes: &[u8]) -> Answer {
+    fn put_manifest(&self, repository: &str, reference: &str, bytes: &[u8]) -> HttpResult {
         self.require_writable()?;
-        let ((name, tag), digest) = (Self::name(repository, reference)?, hash::digest_bytes(bytes));
+        let ((name, tag), digest) = (Self::manifest_name(repository, reference)?, hash::digest_bytes(bytes));
         if tag.is_none() && parse_digest(reference)? != digest {
             return Err(Refusal::new(
                 400,
@@ -191,14 +191,14 @@ impl Registry<'_> {
             return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
         }
         let (uploaded, listed) = (self.complete_image(&digest, bytes)?, self.upload_list()?);
-        let changes = listed.with(repository, tag, &uploaded, self.now_ms);
+        let changes = listed.entries_to_add(repository, tag, &uploaded, self.now_ms);
         let names = listed.live().filter(|(name, _)| !changes.0.contains_key(*name)).count() + changes.0.len();
         // The peer must be able to read the whole list, even after one more upload.
-        if names > MAX_NAMES || self.depot.uploads_size() > MAX_INDEX_BYTES / 2 {
+        if names > MAX_NAMES || self.store.uploads_size() > MAX_INDEX_BYTES / 2 {
             return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
         }
-        self.depot.hold(uploaded.sizes.keys())?;
-        self.depot.receive(&digest, bytes.len() as u64, 0, &mut &*bytes)?;
+        self.store.hold(uploaded.sizes.keys())?;
+        self.store.receive(&digest, bytes.len() as u64, 0, &mut &*bytes)?;
         self.publish(&changes)?;
         created_response(repository, "manifests", &digest)
     }
@@ -212,7 +212,7 @@ impl Registry<'_> {
             if manifest.digest == *manifest_digest {
                 return Ok(bytes.to_vec());
             }
-            let file = fs::File::open(self.depot.blob(&manifest.digest)).ok();
+            let file = fs::File::open(self.store.blob(&manifest.digest)).ok();
             let bytes = file.and_then(|mut file| read_limited(&mut file, MAX_MANIFEST_BYTES).ok());
             bytes.ok_or_else(|| Note::new(ABSENT).with("digest", &manifest.digest))
         };
@@ -229,7 +229,7 @@ impl Registry<'_> {
             }
         })?;
         sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
-        match self.depot.missing_blobs(&sizes).into_keys().find(|digest| digest != manifest_digest) {
+        match self.store.missing_blobs(&sizes).into_keys().find(|digest| digest != manifest_digest) {
             Some(digest) => Err(Refusal::new(
                 400,
                 "MANIFEST_BLOB_UNKNOWN",
@@ -239,10 +239,10 @@ impl Registry<'_> {
         }
     }
 
-    fn delete(&self, repository: &str, reference: &str) -> Answer {
+    fn delete_manifest(&self, repository: &str, reference: &str) -> HttpResult {
         self.require_writable()?;
-        let (name, _) = Self::name(repository, reference)?;
-        let changes = self.upload_list()?.without(&name, self.now_ms);
+        let (name, _) = Self::manifest_name(repository, reference)?;
+        let changes = self.upload_list()?.entries_to_delete(&name, self.now_ms);
         if changes.0.is_empty() {
             return Err(Refusal::new(
                 404,
@@ -256,25 +256,25 @@ impl Registry<'_> {
     /// Publishes on the peer first: a rejected change is served nowhere, and an accepted one syncs back to this host.
     fn publish(&self, changes: &Uploads) -> Result<(), Refusal> {
         self.peer.offer(changes, self.account)?;
-        Ok(self.depot.accept_uploads(changes)?)
+        Ok(self.store.accept_uploads(changes)?)
     }
 
-    fn accept_offer(&self, body: &mut dyn Read) -> Answer {
+    fn accept_offer(&self, body: &mut dyn Read) -> HttpResult {
         let changes = serde_json::from_slice(&read_limited(body, MAX_INDEX_BYTES)?).ok().filter(list::has_valid_names);
         let changes = changes.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
         let blobs = changes.catalogue().sizes;
-        self.depot.hold(blobs.keys())?;
-        self.depot.require_upload_space(
-            self.depot.missing_blobs(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add),
+        self.store.hold(blobs.keys())?;
+        self.store.require_upload_space(
+            self.store.missing_blobs(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add),
         )?;
-        self.peer.fetch_blobs(self.depot, &blobs)?;
-        self.depot.accept_uploads(&changes)?;
+        self.peer.fetch_blobs(self.store, &blobs)?;
+        self.store.accept_uploads(&changes)?;
         respond(204, &[])
     }
 }
 
 /// Handles a request in an existing upload session.
-fn continue_upload(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> Answer {
+fn continue_upload(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> HttpResult {
     let first = |range: &str| range.trim_start_matches("bytes ").split('-').next()?.parse::<u64>().ok();
     match head.method.as_str() {
         "GET" | "HEAD" => progress_response(204, repository, &session),

@@ -54,7 +54,7 @@ impl From<Error> for Refusal {
                 "DIGEST_INVALID",
                 format!("the uploaded content does not match digest {}", argument(note, "digest")),
             ),
-            Error::Noted(note) if note.code == code::BOOTSTRAP_NO_ROOM => {
+            Error::Noted(note) if note.code == code::BOOTSTRAP_NO_SPACE => {
                 let [directory, free, needed] = ["directory", "free", "needed"].map(|name| argument(note, name));
                 Self::denied(format!(
                     "{directory} has {free} MiB free, and needs {needed}: delete images or free disk space"
@@ -67,12 +67,12 @@ impl From<Error> for Refusal {
 
 impl From<Refusal> for Response<Vec<u8>> {
     fn from(Refusal { status, code, message }: Refusal) -> Self {
-        let mut response = json_answer(&json!({ "errors": [{ "code": code, "message": message }] }));
+        let mut response = json_response(&json!({ "errors": [{ "code": code, "message": message }] }));
         *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         response
     }
 }
 
-pub(super) fn json_answer(value: &Value) -> Response<Vec<u8>> {
+pub(super) fn json_response(value: &Value) -> Response<Vec<u8>> {
     Response::builder().header("content-type", "application/json").body(value.to_string().into()).unwrap_or_default()
 }

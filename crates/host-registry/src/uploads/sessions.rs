@@ -10,7 +10,7 @@ use net::hash;
 use wire::registry::Digest;
 
 use super::refusal::Refusal;
-use crate::Depot;
+use crate::BlobStore;
 use crate::blobs::{RESERVED_SPACE, create_directory};
 
 /// Free space is checked after this many bytes.
@@ -19,11 +19,11 @@ const CHUNK_BYTES: u64 = 4 << 20;
 /// Holds a file lock, so concurrent requests for a session are serialized.
 pub(super) struct Session<'d> {
     pub(super) id: Digest,
-    depot: &'d Depot,
+    store: &'d BlobStore,
     file: File,
 }
 
-impl Depot {
+impl BlobStore {
     pub(super) fn sessions(&self) -> PathBuf {
         self.root.join("sessions")
     }
@@ -34,10 +34,10 @@ impl Depot {
             .map_or(0, |disk| disk.size / 10)
             .max(RESERVED_SPACE)
             .saturating_add(bytes);
-        if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_space_error(needed)) }
+        if bytes == 0 || self.free_bytes() >= needed { Ok(()) } else { Err(self.no_space_error(needed)) }
     }
 
-    pub(super) fn begin(&self, now_ms: i64) -> Result<Session<'_>, Refusal> {
+    pub(super) fn begin_session(&self, now_ms: i64) -> Result<Session<'_>, Refusal> {
         static BEGUN: AtomicU64 = AtomicU64::new(0);
         let number = BEGUN.fetch_add(1, Ordering::Relaxed);
         let id = hash::digest_bytes(format!("{now_ms} {} {number}", std::process::id()).as_bytes());
@@ -60,13 +60,13 @@ impl Depot {
         let path = self.sessions().join(id.hex());
         let file = File::options().read(true).append(true).open(&path).and_then(|file| file.lock().map(|()| file));
         // The previous request may have completed the upload.
-        Ok(Session { id, depot: self, file: file.ok().filter(|_| path.exists()).ok_or_else(unknown)? })
+        Ok(Session { id, store: self, file: file.ok().filter(|_| path.exists()).ok_or_else(unknown)? })
     }
 }
 
 impl Session<'_> {
     fn path(&self) -> PathBuf {
-        self.depot.sessions().join(self.id.hex())
+        self.store.sessions().join(self.id.hex())
     }
 
     pub(super) fn size(&self) -> u64 {
@@ -80,7 +80,7 @@ impl Session<'_> {
             chunk.clear();
             let read = reader.take(CHUNK_BYTES).read_to_end(&mut chunk);
             let written = self
-                .depot
+                .store
                 .require_upload_space(chunk.len() as u64)
                 .and_then(|()| self.file.write_all(&chunk).map_err(Error::file("cannot write", self.path())));
             if let Err(error) = written {
@@ -97,8 +97,8 @@ impl Session<'_> {
 
     pub(super) fn finish(mut self, digest: &Digest) -> Result<(), Error> {
         let path = self.path();
-        self.depot.hold([digest])?;
-        self.depot.place(&mut self.file, &path, digest).map(drop)
+        self.store.hold([digest])?;
+        self.store.store_verified(&mut self.file, &path, digest).map(drop)
     }
 
     pub(super) fn cancel(&self) {

@@ -29,7 +29,7 @@ pub(super) fn brick_source_addresses(site: &SingletonSite) -> BTreeSet<IpAddr> {
 }
 
 /// Holds the virtual IP until `until`, when the kernel removes it. `announced` is the time of the last announcement.
-pub(super) fn hold(
+pub(super) fn hold_vip(
     vip: IpNet,
     site: &SingletonSite,
     until: Duration,
@@ -54,7 +54,7 @@ pub(super) fn is_isolated(vip: IpNet, site: &SingletonSite) -> bool {
     site.service_addresses.get(&vip.addr()).is_some_and(|own| host_system::link::state(*own).isolated)
 }
 
-pub(super) fn leave(vip: IpNet) -> Result<(), Error> {
+pub(super) fn release_vip(vip: IpNet) -> Result<(), Error> {
     interface_of(vip.addr()).map_or(Ok(()), |interface| vip_on_interface(vip, interface).release())
 }
 

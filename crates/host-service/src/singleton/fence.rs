@@ -14,7 +14,7 @@ use host_system::processes::binary_was_replaced;
 use host_system::{Error, clock, command, store};
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
-use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
+use wire::singleton::{FENCE_CONFIG, FENCE_UNIT, FENCED};
 use wire::storage::PORT;
 use wire::{Note, STATE_DIR};
 
@@ -43,17 +43,17 @@ fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
 
-fn wanted(site: &SingletonSite, all: &[(String, Records)]) -> FencedAddresses {
+fn addresses_to_fence(site: &SingletonSite, all: &[(String, Records)]) -> FencedAddresses {
     // A permanently lost host never deletes its key, and another host may get its address.
     let is_reassigned =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
     let for_service = |(service, records): &(String, Records)| {
-        let for_host = |(host, runs): (&String, &failover::singleton::Runs)| {
+        let for_host = |(host, runs): (&String, &failover::singleton::RunningServer)| {
             let addresses: Vec<_> =
                 runs.addresses.iter().filter(|a| a.is_ipv4() && !is_reassigned(host, a)).copied().collect();
             (format!("{service}/{host}"), addresses)
         };
-        records.to_fence().map(for_host).filter(|(_, addresses)| !addresses.is_empty()).collect::<Vec<_>>()
+        records.hosts_to_fence().map(for_host).filter(|(_, addresses)| !addresses.is_empty()).collect::<Vec<_>>()
     };
     all.iter().flat_map(for_service).collect()
 }
@@ -67,11 +67,11 @@ fn rules(refused: &FencedAddresses) -> String {
 }
 
 fn load(refused: &FencedAddresses) -> Result<(), Error> {
-    command::succeed("nft", &[&rules(refused)], SYNC_TIMEOUT).map(drop)
+    command::run_checked("nft", &[&rules(refused)], SYNC_TIMEOUT).map(drop)
 }
 
 /// Restores the last saved rules.
-pub fn starting() -> Result<(), Error> {
+pub fn restore_rules() -> Result<(), Error> {
     load(&read(saved_path()).unwrap_or_default())
 }
 
@@ -79,18 +79,18 @@ pub fn starting() -> Result<(), Error> {
 pub fn lift() -> Result<(), Error> {
     let _ = fs::remove_file(saved_path());
     let _ = Path::new(STATUS_FILE).parent().map(fs::remove_dir_all);
-    command::succeed("nft", &[&format!("add table {TABLE}\ndelete table {TABLE}")], SYNC_TIMEOUT).map(drop)
+    command::run_checked("nft", &[&format!("add table {TABLE}\ndelete table {TABLE}")], SYNC_TIMEOUT).map(drop)
 }
 
 /// Syncs the rules with etcd until the binary is replaced.
 pub fn watch() -> Result<(), Error> {
-    let mut connection = EtcdConnection::new(FENCE.into())?;
+    let mut connection = EtcdConnection::new(FENCE_CONFIG.into())?;
     let mut facts = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !binary_was_replaced() {
         connection.refresh();
         facts.error =
-            follow(&mut connection, &mut facts.refused).err().map(|error| net::sanitize_line(&error.to_string()));
+            sync_rules(&mut connection, &mut facts.refused).err().map(|error| net::sanitize_line(&error.to_string()));
         if facts.error.is_none() {
             facts.at = clock::now();
         }
@@ -105,12 +105,12 @@ pub fn watch() -> Result<(), Error> {
 }
 
 /// The acknowledgement to the lease holder comes last, when the rules are loaded and would survive a power loss.
-fn follow(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
+fn sync_rules(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
     let etcd_error = |error| Error::Damaged(format!("etcd: {error}"));
     let range = connection.range().map_err(etcd_error)?;
     let all: Vec<_> =
         connection.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
-    let (wanted, host) = (wanted(&connection.site, &all), connection.site.host.clone());
+    let (wanted, host) = (addresses_to_fence(&connection.site, &all), connection.site.host.clone());
     let unacknowledged: Vec<_> = all.iter().filter(|(_, records)| records.awaits_confirmation(&host)).collect();
     if wanted != *refused || !unacknowledged.is_empty() {
         load(&wanted)?;
@@ -126,17 +126,17 @@ fn follow(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Res
 }
 
 pub fn probe() -> ProbeResult {
-    let unit_result = unit::active(FENCE_UNIT);
+    let unit_result = unit::probe_active(FENCE_UNIT);
     if !unit_result.ok {
         return unit_result;
     }
     let facts = read::<FenceFacts>(Path::new(STATUS_FILE)).unwrap_or_default();
     let result = match facts.error {
-        _ if clock::now() < facts.at + SYNC_TIMEOUT => ProbeResult::good(),
-        Some(error) => ProbeResult::bad(Note::new("fence-fails").with("error", error)),
-        None => ProbeResult::bad(Note::new("fence-silent")),
+        _ if clock::now() < facts.at + SYNC_TIMEOUT => ProbeResult::passed(),
+        Some(error) => ProbeResult::failed(Note::new("fence-fails").with("error", error)),
+        None => ProbeResult::failed(Note::new("fence-silent")),
     };
-    result.reading(FENCED, facts.refused.into_keys().collect::<Vec<_>>().join(" "))
+    result.with_reading(FENCED, facts.refused.into_keys().collect::<Vec<_>>().join(" "))
 }
 
 #[cfg(test)]
@@ -147,12 +147,12 @@ mod tests {
     fn hosts_without_the_lease_are_fenced_except_at_reassigned_addresses() {
         let keys = [
             (Key::Lease, "b"),
-            (Key::Runs("a"), "u 10.0.0.1 10.0.0.9"),
-            (Key::Runs("b"), "u 10.0.0.2"),
-            (Key::Runs("lost"), "u 10.0.0.3"),
+            (Key::Running("a"), "u 10.0.0.1 10.0.0.9"),
+            (Key::Running("b"), "u 10.0.0.2"),
+            (Key::Running("lost"), "u 10.0.0.3"),
         ];
         let keys = keys.map(|(key, value)| (key.path("s"), value));
-        let records = Records::read("s", keys.iter().map(|(key, value)| (key.as_str(), value.as_bytes(), 1)));
+        let records = Records::parse("s", keys.iter().map(|(key, value)| (key.as_str(), value.as_bytes(), 1)));
         let addresses = [("a", 1), ("b", 2), ("c", 3)].map(|(host, n)| (host.to_owned(), IpAddr::from([10, 0, 0, n])));
         let site = SingletonSite {
             host: "c".into(),
@@ -162,7 +162,7 @@ mod tests {
             addresses: addresses.into(),
             service_addresses: [].into(),
         };
-        let rules = rules(&wanted(&site, &[("s".to_owned(), records)]));
+        let rules = rules(&addresses_to_fence(&site, &[("s".to_owned(), records)]));
         let refused: Vec<_> = rules.split("saddr ").skip(1).filter_map(|rest| rest.split(' ').next()).collect();
         assert_eq!(refused, ["10.0.0.1", "10.0.0.9"]);
     }

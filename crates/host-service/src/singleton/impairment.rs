@@ -9,7 +9,7 @@ use std::time::Duration;
 use components::SingletonSite;
 use host_system::json_file::read;
 use host_system::network_quality;
-use wire::singleton::SITE;
+use wire::singleton::MOUNT_FENCE_CONFIG;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Rounds without a report after which the last result expires. A faulty link loses many of the peers' reports.
@@ -22,7 +22,7 @@ pub(super) fn watch() -> Arc<AtomicBool> {
     thread::spawn(move || {
         let mut unanswered = 0_u32;
         loop {
-            let report = read::<SingletonSite>(SITE).and_then(|site| {
+            let report = read::<SingletonSite>(MOUNT_FENCE_CONFIG).and_then(|site| {
                 let etcd = site.etcd.endpoints.iter().map(std::net::SocketAddr::ip);
                 let peers =
                     || site.addresses.values().copied().chain(etcd).collect::<BTreeSet<_>>().into_iter().collect();

@@ -27,12 +27,12 @@ struct EtcdConnection {
     path: PathBuf,
     site: SingletonSite,
     client: Option<Client>,
-    answering: EndpointPreference,
+    preference: EndpointPreference,
 }
 
 impl EtcdConnection {
     fn new(path: PathBuf) -> Result<Self, Error> {
-        Ok(Self { site: read_required(&path)?, path, client: None, answering: EndpointPreference::default() })
+        Ok(Self { site: read_required(&path)?, path, client: None, preference: EndpointPreference::default() })
     }
 
     /// Reloads the configuration. A missing file is ignored, because removing a service deletes it before the unit.
@@ -47,7 +47,7 @@ impl EtcdConnection {
 
     fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, EtcdError>) -> Result<A, EtcdError> {
         let client =
-            self.client.take().map_or_else(|| Client::with_preference(&self.site.etcd, &self.answering), Ok)?;
+            self.client.take().map_or_else(|| Client::with_preference(&self.site.etcd, &self.preference), Ok)?;
         let response = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
         // Keep the client only on success, so that a failure reloads the certificates.
         self.client = Some(client);
@@ -60,5 +60,5 @@ impl EtcdConnection {
 }
 
 fn records(service: &str, range: &Range) -> Records {
-    Records::read(service, range.entries.iter().map(|e| (e.key.as_str(), e.value.as_slice(), e.mod_revision)))
+    Records::parse(service, range.entries.iter().map(|e| (e.key.as_str(), e.value.as_slice(), e.mod_revision)))
 }

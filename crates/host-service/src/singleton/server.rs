@@ -4,12 +4,12 @@ use std::fs;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use failover::singleton::Server;
-use host_system::probes::unit::active;
+use failover::singleton::ServerState;
+use host_system::probes::unit::probe_active;
 use host_system::resources::file::write_flag;
 use host_system::resources::unit::{is_stopped, systemctl};
 use host_system::{Error, command, processes};
-use wire::singleton::permit;
+use wire::singleton::permit_file;
 
 use crate::instance;
 
@@ -26,8 +26,8 @@ impl<'a> Unit<'a> {
         Self { service, name, start: None }
     }
 
-    pub fn is_gone(&self) -> bool {
-        !self.is_starting() && !processes::runs(self.name) && is_stopped(self.name)
+    pub fn has_exited(&self) -> bool {
+        !self.is_starting() && !processes::has_processes(self.name) && is_stopped(self.name)
     }
 
     fn is_starting(&self) -> bool {
@@ -35,25 +35,29 @@ impl<'a> Unit<'a> {
     }
 
     /// `check`: whether there is time to run the health check.
-    pub fn observe(&self, check: bool) -> Server {
+    pub fn observe(&self, check: bool) -> ServerState {
         if self.is_starting() {
-            return Server::Starting;
+            return ServerState::Starting;
         }
-        if processes::runs(self.name) && active(self.name).ok {
-            return if check && instance::is_healthy(self.service) { Server::Healthy } else { Server::Unhealthy };
+        if processes::has_processes(self.name) && probe_active(self.name).ok {
+            return if check && instance::is_healthy(self.service) {
+                ServerState::Healthy
+            } else {
+                ServerState::Unhealthy
+            };
         }
-        if self.is_gone() {
-            return Server::Stopped;
+        if self.has_exited() {
+            return ServerState::Stopped;
         }
         // A package's unit may leave processes behind.
         if is_stopped(self.name) {
             self.run_systemctl(&["kill", "--signal=KILL"]);
         }
-        Server::Unhealthy
+        ServerState::Unhealthy
     }
 
     pub fn start(&mut self) -> Result<(), Error> {
-        write_flag(&permit(self.service), "")?;
+        write_flag(&permit_file(self.service), "")?;
         let name = self.name.to_owned();
         self.start = Some(thread::spawn(move || {
             if systemctl("start", &name).is_err() {
@@ -64,17 +68,17 @@ impl<'a> Unit<'a> {
     }
 
     /// Also prevents a start that is already queued.
-    pub fn forbid(&self) {
-        let _ = fs::remove_file(permit(self.service));
+    pub fn forbid_start(&self) {
+        let _ = fs::remove_file(permit_file(self.service));
     }
 
     pub fn stop(&self) {
-        self.forbid();
+        self.forbid_start();
         self.run_systemctl(&["stop", "--no-block"]);
     }
 
     pub fn kill(&self) {
-        self.forbid();
+        self.forbid_start();
         self.run_systemctl(&["kill", "--signal=KILL"]);
         self.run_systemctl(&["stop", "--no-block"]);
     }

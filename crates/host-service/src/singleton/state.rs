@@ -57,7 +57,7 @@ pub(super) fn stop_request(service: &str) -> Option<ControllerStop> {
     Some(if request == "restart" { ControllerStop::Restart } else { ControllerStop::Stop })
 }
 
-fn main_process() -> Option<u32> {
+fn main_pid() -> Option<u32> {
     std::env::var("MAINPID")
         .ok()?
         .parse()
@@ -71,7 +71,7 @@ fn main_process() -> Option<u32> {
 /// When the server has failed on this host.
 pub fn started(service: &str) -> Result<(), Error> {
     let started_at = clock::now();
-    while let Some(process) = main_process() {
+    while let Some(process) = main_pid() {
         match State::read(service).filter(|state| state.process == process).map(|state| state.activity) {
             Some(Activity::Serves | Activity::Standby { holder: Some(_), .. }) => break,
             Some(Activity::Rests) => return Err(Error::Noted(Note::new("service-ended"))),
@@ -90,7 +90,7 @@ pub fn stopping(service: &str) -> Result<(), Error> {
         &stop_request_file(service),
         if systemd::has_stop_job(&lease_controller_unit(service)) { "stop" } else { "restart" },
     )?;
-    while main_process().is_some() {
+    while main_pid().is_some() {
         thread::sleep(POLL_INTERVAL);
     }
     Ok(())
@@ -103,20 +103,20 @@ pub fn stopping(service: &str) -> Result<(), Error> {
 pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Error> {
     let _ = fs::remove_file(stop_request_file(service));
     let unit = Unit::new(service, server);
-    unit.forbid();
-    if !unit.is_gone() {
+    unit.forbid_start();
+    if !unit.has_exited() {
         unit.kill();
     }
-    let vip_released = vip.map_or(Ok(()), address::leave);
+    let vip_released = vip.map_or(Ok(()), address::release_vip);
     // systemd runs no `ExecStop` for a unit that is still starting.
     if State::read(service).is_some_and(|state| state.term.is_some())
         && systemd::has_stop_job(&lease_controller_unit(service))
     {
         let started_at = clock::now();
-        while !unit.is_gone() && clock::now() < started_at + STALE_AGE {
+        while !unit.has_exited() && clock::now() < started_at + STALE_AGE {
             thread::sleep(POLL_INTERVAL);
         }
-        if unit.is_gone() {
+        if unit.has_exited() {
             release::release_after_controller_exit(service);
         }
     }
@@ -126,23 +126,23 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
 /// Passes if the server runs here and `probe_server` passes, or if this host could take over.
 pub(crate) fn probe(service: &str, server: &str, probe_server: impl FnOnce() -> ProbeResult) -> ProbeResult {
     let controller_unit = lease_controller_unit(service);
-    let unit_result = unit::active(&controller_unit);
+    let unit_result = unit::probe_active(&controller_unit);
     // The lease controller's unit stays `activating` while its server starts.
-    if !unit_result.ok && !host_system::processes::runs(&controller_unit) {
+    if !unit_result.ok && !host_system::processes::has_processes(&controller_unit) {
         return unit_result;
     }
     let note = |code| Note::new(code).with("service", service);
     let Some(state) = State::read(service).filter(|state| clock::now() < state.at + STALE_AGE) else {
-        return ProbeResult::bad(note("once-keeper-silent").with("unit", controller_unit));
+        return ProbeResult::failed(note("once-keeper-silent").with("unit", controller_unit));
     };
-    ProbeResult::bad(match (state.activity, state.address) {
+    ProbeResult::failed(match (state.activity, state.address) {
         (Activity::Serves, Some(error)) => note("once-address-fails").with("error", error),
         (Activity::Serves | Activity::Changes, _) => {
             let result = probe_server();
-            return if result.ok { result.reading(wire::LEADS, leader_role(service)) } else { result };
+            return if result.ok { result.with_reading(wire::LEADS, leader_role(service)) } else { result };
         }
         (Activity::Standby { holder, serves }, _) => {
-            return ProbeResult::good().reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());
+            return ProbeResult::passed().with_reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());
         }
         (Activity::Nowhere, _) => note("once-no-standby"),
         (Activity::NoEtcd, _) => note("once-no-etcd").with("error", state.etcd),

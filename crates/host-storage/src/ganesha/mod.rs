@@ -36,7 +36,7 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
 
 /// Runs nfs-ganesha until it exits or fails to export, and logs its output. Calls `ready` when it accepts clients.
 fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Error> {
-    let mut command = command::engine(PROGRAM);
+    let mut command = command::build_command(PROGRAM);
     command.args(["-F", "-L", "STDERR", "-p", pid_file, "-f"]).arg(configuration).stderr(Stdio::piped());
     let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
     let mut in_volfile_dump = false;

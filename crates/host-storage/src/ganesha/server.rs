@@ -20,7 +20,7 @@ pub fn serve() -> Result<(), Error> {
     super::supervise(Path::new(GANESHA_CONFIGURATION), PID, || drop(sd_notify::notify(&[NotifyState::Ready])))
 }
 
-pub fn data() -> Option<PathBuf> {
+pub fn exported_directory() -> Option<PathBuf> {
     json_file::read::<Server>(CONFIGURATION).map(|server| server.files()).filter(|files| files.is_dir())
 }
 

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-use net::rpc::{answer, length, opaque, words};
+use net::rpc::{answer, encode_words, length, opaque};
 use wire::storage::VOLUME_ID;
 
 const HANDSHAKE: u32 = 14_398_633;
@@ -14,14 +14,14 @@ const GET_VOLUME_INFO: u32 = 6;
 /// The server needs one connection, but any local user can connect.
 const MAX_CONNECTIONS: usize = 8;
 
-fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
+fn rpc_reply(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
     let (key, value) = (b"volume_id", format!("{VOLUME_ID}\0").into_bytes());
-    let dictionary = [&words(&[1, length(key), length(&value)]), &key[..], b"\0", &value].concat();
+    let dictionary = [&encode_words(&[1, length(key), length(&value)]), &key[..], b"\0", &value].concat();
     match (program, procedure) {
-        (HANDSHAKE, GET_SPEC) => [words(&[length(text), 0]), opaque(text), opaque(b"")].concat(),
-        (HANDSHAKE, GET_VOLUME_INFO) => [words(&[0, 0]), opaque(b""), opaque(&dictionary)].concat(),
+        (HANDSHAKE, GET_SPEC) => [encode_words(&[length(text), 0]), opaque(text), opaque(b"")].concat(),
+        (HANDSHAKE, GET_VOLUME_INFO) => [encode_words(&[0, 0]), opaque(b""), opaque(&dictionary)].concat(),
         // Pings.
-        _ => [words(&[0, 0]), opaque(b"")].concat(),
+        _ => [encode_words(&[0, 0]), opaque(b"")].concat(),
     }
 }
 
@@ -32,7 +32,7 @@ pub(super) fn serve(listener: &TcpListener, text: &[u8]) {
         for mut stream in listener.incoming().flatten().filter(|_| open.load(Ordering::SeqCst) < MAX_CONNECTIONS) {
             open.fetch_add(1, Ordering::SeqCst);
             scope.spawn(move || {
-                while answer(&mut stream, |program, procedure| result(text, program, procedure)).is_ok() {}
+                while answer(&mut stream, |program, procedure| rpc_reply(text, program, procedure)).is_ok() {}
                 open.fetch_sub(1, Ordering::SeqCst);
             });
         }

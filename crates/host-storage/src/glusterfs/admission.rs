@@ -11,9 +11,9 @@ use failover::bricks::{Admission, Contact, Peer, SetView};
 use host_system::json_file::{publish, read};
 use host_system::{Error, clock, mounts, processes};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, WatcherConfig};
 
-pub use super::local_state::is_pending;
+pub use super::local_state::is_start_pending;
 use super::local_state::{PENDING, has_process, load};
 use super::peers::{self, Report};
 use super::{brick, changelog, isolation, refill, withdrawal};
@@ -29,7 +29,7 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(3);
 /// jump.
 const LOST_AFTER_FAILURES: u32 = 20;
 
-fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
+fn start_blocker(watch: &WatcherConfig, view: &SetView) -> Option<Note> {
     if let Some(recovery) = view.recovery() {
         return Some(refill::describe(watch, &recovery));
     }
@@ -52,8 +52,8 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
         let (before, admission) = (view.own.ledger.clone(), view.admission());
         view.own.ledger.excluded = view.exclusion();
         grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
-        let refusal =
-            obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE_PERIOD));
+        let refusal = start_blocker(&watch, &view)
+            .filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE_PERIOD));
         let refusal = withdrawal::reason().or(refusal);
         // A partition can end for one peer first, but `isolation::rejoin` needs both.
         let awaits_peer = refusal.is_none() && isolation::has_stopped_brick() && !view.unreachable().is_empty();
@@ -89,7 +89,7 @@ struct PeerStates {
 }
 
 /// Starts one thread per peer, so that an unreachable host does not delay the others.
-pub(super) fn monitor(watch: &Watch) {
+pub(super) fn monitor(watch: &WatcherConfig) {
     let peers = watch.peers().into_iter().map(|position| (position, Peer::Unreachable)).collect();
     let latest = Arc::new(Mutex::new(PeerStates { peers, lost: BTreeSet::new() }));
     for position in watch.peers() {
@@ -119,9 +119,11 @@ fn poll_peer(position: usize, latest: &Mutex<PeerStates>) {
     }
 }
 
-fn update(watch: &Watch, latest: &PeerStates, position: usize) -> Result<(), Error> {
+fn update(watch: &WatcherConfig, latest: &PeerStates, position: usize) -> Result<(), Error> {
     // A disk that is not mounted yet may have the newest data, so it is not reported as empty.
-    if brick::require_startable(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
+    if brick::require_startable(&watch.directory).is_err()
+        && mounts::find_unmounted(&watch.directory.join(DATA)).is_none()
+    {
         return Report::default().publish();
     }
     let (file, mut view) = load(watch, latest.peers.clone())?;
@@ -133,7 +135,7 @@ fn update(watch: &Watch, latest: &PeerStates, position: usize) -> Result<(), Err
         tracing::warn!(reason = ?view.own.ledger.excluded, "stopped the brick");
     }
     match view.peers.get(&position) {
-        Some(Peer::Tracked(peer)) => view.own.exchange(peer),
+        Some(Peer::Tracked(peer)) => view.own.advance_counter(peer),
         _ if latest.lost.contains(&position) && view.own.serving => view.own.record_absence(position, Contact::Lost),
         _ => {}
     }
@@ -141,7 +143,7 @@ fn update(watch: &Watch, latest: &PeerStates, position: usize) -> Result<(), Err
         file.store(&view.own.ledger)?;
     }
     Report {
-        obstacle: obstacle(watch, &view).filter(|_| is_pending() || view.own.ledger.excluded.is_some()),
+        obstacle: start_blocker(watch, &view).filter(|_| is_start_pending() || view.own.ledger.excluded.is_some()),
         rolled_back: view.rolled_back(),
         unreachable: latest.lost.iter().copied().collect(),
         in_sync: view.is_in_sync(),

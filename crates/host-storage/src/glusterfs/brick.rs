@@ -9,15 +9,15 @@ use failover::bricks::Ledger;
 use host_system::{Error, disk, mounts, store};
 use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, WatcherConfig};
 
 use super::INTERNAL_PREFIX;
 use super::ledger::{self, LedgerFile};
 use super::temporary_mount::TemporaryMount;
 
-const ID: &str = "trusted.glusterfs.volume-id";
+const VOLUME_ID_ATTRIBUTE: &str = "trusted.glusterfs.volume-id";
 /// Followed by a subvolume, an attribute of the volume's root: the generation of the latest brick at that position.
-const LATEST: &str = "trusted.quorate.";
+const GENERATION_ATTRIBUTE_PREFIX: &str = "trusted.quorate.";
 /// The file next to the brick with its generation. `LAST_CREATED` has that of the last brick created on this host.
 const GENERATION: &str = "generation";
 const LAST_CREATED: &str = "/var/lib/quorate/brick-generation";
@@ -29,7 +29,7 @@ fn volume_id() -> [u8; 16] {
 
 fn is_prepared(data: &Path) -> bool {
     let mut id = [0; 16];
-    getxattr(data, ID, &mut id).is_ok() && id == volume_id()
+    getxattr(data, VOLUME_ID_ATTRIBUTE, &mut id).is_ok() && id == volume_id()
 }
 
 /// Whether the directory has user files. An unreadable one does not count as empty.
@@ -51,7 +51,7 @@ pub(super) fn generation(directory: &Path) -> u64 {
     read_number(&directory.join(GENERATION))
 }
 
-pub(super) fn configuration() -> Result<Watch, Error> {
+pub(super) fn configuration() -> Result<WatcherConfig, Error> {
     crate::read_config(BRICK_DIR).map_err(|_| Error::Noted(Note::new("brick-not-configured")))
 }
 
@@ -59,7 +59,7 @@ pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
     let mut names = vec![0; 64 << 10];
     let length = listxattr(data, &mut names[..]).unwrap_or(0);
     let read_generation = |name: &str| {
-        let (subvolume, mut value) = (name.strip_prefix(LATEST)?, [0; 8]);
+        let (subvolume, mut value) = (name.strip_prefix(GENERATION_ATTRIBUTE_PREFIX)?, [0; 8]);
         getxattr(data, name, &mut value).ok().map(|_| (subvolume.to_owned(), u64::from_be_bytes(value)))
     };
     String::from_utf8_lossy(&names[..length]).split('\0').filter_map(read_generation).collect()
@@ -74,12 +74,12 @@ pub fn facts(directory: &Path) -> BrickFacts {
         generation: generation(directory),
         generations: generations(&data),
         system_disk: disk::is_on_root_or_database_disk(&data),
-        unmounted: mounts::unmounted(&data),
+        unmounted: mounts::find_unmounted(&data),
     }
 }
 
 /// The brick's data directory, if it has files.
-pub fn data() -> Option<std::path::PathBuf> {
+pub fn data_directory() -> Option<std::path::PathBuf> {
     crate::read_config(BRICK_DIR).ok().map(|config| config.directory.join(DATA)).filter(|data| has_files(data))
 }
 
@@ -125,7 +125,7 @@ fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
 pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
     create_directory(&data.join(INTERNAL_PREFIX).join("indices"), 0o700)?;
     LedgerFile::open(data, true)?.store(ledger)?;
-    setxattr(data, ID, &volume_id(), XattrFlags::empty())
+    setxattr(data, VOLUME_ID_ATTRIBUTE, &volume_id(), XattrFlags::empty())
         .map_err(|e| Error::file("cannot set an attribute of", data)(e.into()))?;
     fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))
 }
@@ -140,10 +140,10 @@ pub(super) fn mark_empty(
 ) -> Result<(), String> {
     let set = TemporaryMount::of_set(point)?;
     set.wait_for(sources)?;
-    let (latest, generation) = (format!("{LATEST}{}", counter.0), counter.1.to_be_bytes());
+    let (latest, generation) = (format!("{GENERATION_ATTRIBUTE_PREFIX}{}", counter.0), counter.1.to_be_bytes());
     setxattr(&set.point, latest, &generation, XattrFlags::empty()).map_err(|e| e.to_string())?;
     set.blame(subvolume, Path::new(".")).map_err(|e| e.to_string())?;
-    set.reaches(sources)
+    set.check_connected(sources)
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ const NONE: Counters = [0; 12];
 pub(super) const ENTRIES_OFFSET: usize = 8;
 
 /// The GFIDs of the files with pending heals.
-pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
+pub(super) fn pending_gfids(data: &Path) -> impl Iterator<Item = String> + use<> {
     let entries = fs::read_dir(data.join(INDEX)).into_iter().flatten().flatten();
     // Skip the `xattrop-` base file, to which the other entries are hard links.
     entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
@@ -35,7 +35,7 @@ pub(super) fn changed_directories(data: &Path) -> Vec<String> {
 /// The GFID paths of the files with pending heals, from which their attributes can be read.
 pub(super) fn pending_files(data: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let internal = data.join(super::INTERNAL_PREFIX);
-    waiting(data).filter_map(move |id| {
+    pending_gfids(data).filter_map(move |id| {
         let file = internal.join(id.get(..2)?).join(id.get(2..4)?).join(&id);
         // A directory's GFID path is a symlink with one link. A real symlink's is a hard link, so it has at least two.
         let is_directory = fs::symlink_metadata(&file).is_ok_and(|it| it.nlink() == 1 && it.is_symlink());

@@ -9,21 +9,21 @@ use host_system::resources::unit::systemctl;
 use host_system::store::replace;
 use rustix::fs::{XattrFlags, lsetxattr, syncfs};
 use rustix::io::Errno;
-use wire::storage::{DATA, Growth, HELD, MOUNT_UNIT, PLACE, STOPPED};
+use wire::storage::{DATA, MOUNT_HOLD_FILE, MOUNT_UNIT, PLACE, STOPPED, VolumeExpansion};
 
 use super::INTERNAL_PREFIX;
 
 /// For the root: the whole hash range belongs to this set.
-const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
+const ROOT_LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
 /// For other directories: this set is the source of the owner and mode.
-const SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
+const METADATA_SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
 
 /// Sets the DHT attributes, which single-set clients do not write. Without them, multi-set clients find no source for a
 /// directory's owner and mode, and GlusterFS 10.3 sets them to zero on all bricks.
-fn mark(root: &Path) -> Result<(), Error> {
+fn set_dht_attributes(root: &Path) -> Result<(), Error> {
     let mut pending = vec![root.to_owned()];
     while let Some(directory) = pending.pop() {
-        let (name, value) = if directory == root { LAYOUT } else { SOURCE };
+        let (name, value) = if directory == root { ROOT_LAYOUT } else { METADATA_SOURCE };
         let mut visit = || {
             match lsetxattr(&directory, name, value, XattrFlags::CREATE) {
                 Ok(()) | Err(Errno::EXIST) => {}
@@ -48,18 +48,20 @@ fn mark(root: &Path) -> Result<(), Error> {
     fs::File::open(root).and_then(|root| Ok(syncfs(root)?)).map_err(Error::file("cannot write", root))
 }
 
-pub fn perform(growth: &Growth) -> Result<(), Error> {
-    let held = Path::new(HELD);
+pub fn perform(growth: &VolumeExpansion) -> Result<(), Error> {
+    let held = Path::new(MOUNT_HOLD_FILE);
     match growth {
-        Growth::Mark { directory } => mark(&directory.join(DATA)),
-        Growth::Place { directory, place } => replace(&directory.join(PLACE), format!("{place}\n").as_bytes(), 0o644),
-        Growth::Hold => {
+        VolumeExpansion::Mark { directory } => set_dht_attributes(&directory.join(DATA)),
+        VolumeExpansion::Place { directory, place } => {
+            replace(&directory.join(PLACE), format!("{place}\n").as_bytes(), 0o644)
+        }
+        VolumeExpansion::Hold => {
             replace(held, b"", 0o644)?;
             // systemd first stops the services that use the mount.
             systemctl("stop", MOUNT_UNIT)?;
             replace(held, STOPPED.as_bytes(), 0o644)
         }
-        Growth::Release => match fs::remove_file(held) {
+        VolumeExpansion::Release => match fs::remove_file(held) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", held)(error)),
             _ => Ok(()),
         },

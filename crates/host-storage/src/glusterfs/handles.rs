@@ -20,7 +20,7 @@ fn is_full(data: &Path) -> bool {
     host_system::disk::usage_of_directory(data).is_some_and(|disk| disk.free < disk.size / 100)
 }
 
-pub(super) fn note_if_full(data: &Path) {
+pub(super) fn record_if_full(data: &Path) {
     if is_full(data) && !Path::new(WAS_FULL).exists() {
         let _ = store::replace(Path::new(WAS_FULL), b"", 0o644);
     }
@@ -44,7 +44,7 @@ pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
 }
 
 /// The path of a file's GFID link, relative to `.glusterfs`.
-pub(super) fn handle(path: &Path) -> Option<PathBuf> {
+pub(super) fn gfid_path(path: &Path) -> Option<PathBuf> {
     let mut id = [0; 16];
     lgetxattr(path, "trusted.gfid", &mut id).ok()?;
     let hex = store::hex(&id);
@@ -60,8 +60,9 @@ fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
         for entry in fs::read_dir(&directory).into_iter().flatten().flatten().filter(|entry| entry.path() != internal) {
             let (path, Ok(metadata)) = (entry.path(), entry.metadata()) else { continue };
             pending.extend(metadata.is_dir().then(|| path.clone()));
-            let Some(link) =
-                handle(&path).map(|handle| internal.join(handle)).filter(|link| !link.is_symlink() && !link.exists())
+            let Some(link) = gfid_path(&path)
+                .map(|handle| internal.join(handle))
+                .filter(|link| !link.is_symlink() && !link.exists())
             else {
                 continue;
             };
@@ -70,7 +71,7 @@ fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
                 continue;
             }
             fs::DirBuilder::new().recursive(true).mode(0o700).create(link.parent().unwrap_or(&internal))?;
-            let created = match handle(&directory).filter(|_| metadata.is_dir()) {
+            let created = match gfid_path(&directory).filter(|_| metadata.is_dir()) {
                 Some(parent) => symlink(Path::new("../..").join(parent).join(entry.file_name()), &link),
                 None => fs::hard_link(&path, &link),
             };

@@ -40,12 +40,12 @@ const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
 const MAX_NAMED: usize = 5;
 
 /// Parses the file list in the output of `glfsheal … split-brain-info`.
-fn split_files(output: &str) -> BTreeSet<String> {
+fn split_brain_files(output: &str) -> BTreeSet<String> {
     output.lines().filter(|line| line.starts_with(['/', '<'])).map(net::sanitize_line).collect()
 }
 
 /// The file that lists the split-brain files. Only root may read it.
-fn split_list() -> std::path::PathBuf {
+fn split_brain_list_path() -> std::path::PathBuf {
     Path::new(FACTS_FILE).with_file_name("split-brain")
 }
 
@@ -61,9 +61,9 @@ fn watch_split_brain(facts: &Mutex<HealingFacts>) {
             let args = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
             let argv = [&program::command_line(&GLFSHEAL_PATHS)[..], &args].concat();
             let Ok(output) = command::run(argv[0], &argv[1..], SPLIT_CHECK_TIMEOUT) else { continue };
-            let files = split_files(&output.stdout);
+            let files = split_brain_files(&output.stdout);
             let names = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
-            let _ = host_system::store::replace(&split_list(), names.as_bytes(), 0o600);
+            let _ = host_system::store::replace(&split_brain_list_path(), names.as_bytes(), 0o600);
             lock().split = files.len();
             // Use at most a tenth of the time: healing stalls for as long as a host is offline.
             std::thread::sleep(clock::now().saturating_sub(started) * 9);
@@ -74,7 +74,7 @@ fn watch_split_brain(facts: &Mutex<HealingFacts>) {
 /// Restarts the self-heal daemon, which creates its directory in each brick only once and needs it to heal renames.
 fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, current: BTreeMap<String, u64>) {
     if *known != current {
-        match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::DEFAULT_TIMEOUT) {
+        match command::run_checked("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::DEFAULT_TIMEOUT) {
             Ok(_) => *known = current,
             Err(error) => tracing::warn!(%error, "the self-heal daemon has not detected the new brick"),
         }
@@ -103,7 +103,7 @@ pub fn watch() -> Result<(), Error> {
     });
     let mut generations = brick::generations(&data);
     while !binary_was_replaced() {
-        handles::note_if_full(&data);
+        handles::record_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
         let observed = observe(&read_config(BRICK_DIR)?);
         {
@@ -132,25 +132,25 @@ fn can_read_attributes() -> bool {
 pub fn probe() -> ProbeResult {
     let config = match brick::configuration() {
         Ok(config) => config,
-        Err(error) => return ProbeResult::bad(error.note()),
+        Err(error) => return ProbeResult::failed(error.note()),
     };
     let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), Summary::load());
     let split = watched.as_ref().map_or(0, |facts| facts.split);
     // The quorum guard needs the current state, not that of a second ago.
     let facts = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
     let directory = &config.directory;
-    let unit_result = unit::active(BRICK_UNIT);
+    let unit_result = unit::probe_active(BRICK_UNIT);
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
-    let warning = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
+    let warning = |note| ProbeResult { note: Some(note), ..ProbeResult::passed() };
     let result = if !unit_result.ok {
         let startup_error = can_read_attributes().then(|| brick::require_startable(directory).err()).flatten();
         startup_error
             .map(|error| error.note())
             .or_else(withdrawal::reason)
             .or(report.obstacle)
-            .map_or(unit_result, ProbeResult::bad)
+            .map_or(unit_result, ProbeResult::failed)
     } else if has_just_started() {
-        ProbeResult::bad(Note::new("brick-starting"))
+        ProbeResult::failed(Note::new("brick-starting"))
     } else if withdrawal::is_stalling() {
         warning(Note::new(STALLING))
     } else if split > 0 && facts.unhealed > 0 {
@@ -159,12 +159,13 @@ pub fn probe() -> ProbeResult {
             format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
         warning(
-            note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", resolve_command),
+            note.with("files", fs::read_to_string(split_brain_list_path()).unwrap_or_default())
+                .with("command", resolve_command),
         )
-    } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
+    } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::probe_active(unit).ok) {
         warning(Note::new("brick-unaided").with("unit", unit).with("task", task))
     } else {
-        scrub.note(&config).map_or_else(ProbeResult::good, warning)
+        scrub.note(&config).map_or_else(ProbeResult::passed, warning)
     };
     let rolled_back = config.hosts(&report.rolled_back);
     // The pending heals of an excluded brick are as outdated as its files.
@@ -174,15 +175,15 @@ pub fn probe() -> ProbeResult {
     let saved: Vec<_> =
         refill::list_set_aside(directory, refill::PRESERVED_PREFIX).iter().map(|it| it.display().to_string()).collect();
     result
-        .reading(COPY, "yes")
-        .reading(BEHIND, behind)
-        .reading(reading::UNHEALED, facts.unhealed)
-        .reading("splitBrain", split)
-        .reading(ROLLED_BACK, rolled_back.join(" "))
-        .reading("staleBricks", rolled_back.len())
-        .reading(UNCHECKED, config.hosts(&report.unreachable).join(" "))
-        .reading(DIVERGENT, scrub.divergent.len())
-        .reading(SAVED, saved.join(", "))
+        .with_reading(COPY, "yes")
+        .with_reading(BEHIND, behind)
+        .with_reading(reading::UNHEALED, facts.unhealed)
+        .with_reading("splitBrain", split)
+        .with_reading(ROLLED_BACK, rolled_back.join(" "))
+        .with_reading("staleBricks", rolled_back.len())
+        .with_reading(UNCHECKED, config.hosts(&report.unreachable).join(" "))
+        .with_reading(DIVERGENT, scrub.divergent.len())
+        .with_reading(SAVED, saved.join(", "))
 }
 
 #[cfg(test)]
@@ -198,6 +199,6 @@ mod tests {
     fn a_split_brain_file_listed_by_both_bricks_counts_once() {
         let brick =
             "Brick 10.0.0.1:brick\n/a\u{1b}[2J\n<gfid:1>\nStatus: Connected\nNumber of entries in split-brain: 2\n\n";
-        assert_eq!(split_files(&brick.repeat(2)), ["/a [2J".to_owned(), "<gfid:1>".to_owned()].into());
+        assert_eq!(split_brain_files(&brick.repeat(2)), ["/a [2J".to_owned(), "<gfid:1>".to_owned()].into());
     }
 }

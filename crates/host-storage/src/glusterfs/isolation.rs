@@ -18,7 +18,7 @@ use host_system::json_file::{publish, read};
 use host_system::{Error, clock, history, processes};
 use rustix::fs::{XattrFlags, lsetxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, Watch};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, WatcherConfig};
 
 use super::{changelog, local_state, peers};
 use crate::read_config;
@@ -36,7 +36,7 @@ pub(super) fn watch() {
     let mut detector = IsolationDetector::default();
     loop {
         if let Ok(watch) = read_config(BRICK_DIR)
-            && let Some((arbiter, other)) = roles(&watch)
+            && let Some((arbiter, other)) = arbiter_and_peer(&watch)
         {
             let files = Vec::from_iter(changelog::pending_files(&watch.directory.join(DATA)).take(MAX_FILES + 1));
             let is_blamed = files.len() > MAX_FILES || files.iter().any(|file| changelog::blames(file, other));
@@ -82,13 +82,13 @@ impl IsolationDetector {
 }
 
 /// The positions of the arbiter and of the other data brick, if this is a data brick in a set with an arbiter.
-fn roles(watch: &Watch) -> Option<(usize, usize)> {
+fn arbiter_and_peer(watch: &WatcherConfig) -> Option<(usize, usize)> {
     let (arbiters, others): (Vec<_>, Vec<_>) = watch.peers().into_iter().partition(|it| watch.arbiters.contains(it));
     arbiters.first().copied().zip(others.first().copied())
 }
 
 /// Tests the bricks' port, because stopped agents must not stop a brick.
-fn is_isolated(watch: &Watch) -> bool {
+fn is_isolated(watch: &WatcherConfig) -> bool {
     let is_unreachable = |position: usize| {
         let connect = |address| TcpStream::connect_timeout(&SocketAddr::new(address, PORT), CONNECT_TIMEOUT);
         let error = watch.addresses.get(position).copied().map(connect).and_then(Result::err);
@@ -101,7 +101,7 @@ fn is_isolated(watch: &Watch) -> bool {
     })
 }
 
-fn stop(watch: &Watch, arbiter: usize) -> Result<(), Error> {
+fn stop(watch: &WatcherConfig, arbiter: usize) -> Result<(), Error> {
     let view = local_state::load(watch, BTreeMap::new())?.1;
     let Some(link) = view.own.ledger.links.get(&arbiter) else { return Ok(()) };
     publish(MARKER, &link.peer)?;
@@ -116,10 +116,10 @@ pub(super) fn has_stopped_brick() -> bool {
 }
 
 /// Runs before the brick starts. Removes the blame only if the arbiter proves it wrong.
-pub(super) fn rejoin(watch: &Watch, view: &SetView) -> Result<(), Error> {
+pub(super) fn rejoin(watch: &WatcherConfig, view: &SetView) -> Result<(), Error> {
     let Some(arbiter) = read::<Incarnation>(MARKER) else { return Ok(()) };
     fs::remove_file(MARKER).map_err(Error::file("cannot remove", MARKER))?;
-    let Some((other, (witness, _))) = view.wrongly_blamed(arbiter).zip(roles(watch)) else { return Ok(()) };
+    let Some((other, (witness, _))) = view.wrongly_blamed(arbiter).zip(arbiter_and_peer(watch)) else { return Ok(()) };
     let changed = peers::fetch(watch, witness).map(|report| report.changed_directories).unwrap_or_default();
     let data = watch.directory.join(DATA);
     for file in changelog::pending_files(&data).filter(|file| changelog::blames(file, other)) {

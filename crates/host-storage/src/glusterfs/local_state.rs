@@ -7,7 +7,7 @@ use failover::bricks::{Brick, Peer, SetView};
 use host_system::probes::unit;
 use host_system::{Error, processes};
 use wire::Note;
-use wire::storage::{BRICK_UNIT, DATA, Watch};
+use wire::storage::{BRICK_UNIT, DATA, WatcherConfig};
 
 use super::ledger::LedgerFile;
 use super::{brick, pending_heals};
@@ -15,21 +15,21 @@ use super::{brick, pending_heals};
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
 pub(super) const PENDING: &str = "/run/quorate-brick/start-pending";
 
-pub fn is_pending() -> bool {
+pub fn is_start_pending() -> bool {
     Path::new(PENDING).exists()
 }
 
 pub(super) fn has_process() -> bool {
-    !is_pending() && processes::runs(BRICK_UNIT)
+    !is_start_pending() && processes::has_processes(BRICK_UNIT)
 }
 
 /// Reads the ledger. Query `peers` first, so that their reports cannot refer to a later count than the ledger has.
-pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
+pub(super) fn load(watch: &WatcherConfig, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
     brick::require_startable(&watch.directory)?;
     let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
-    let serving = has_process() && unit::active(BRICK_UNIT).ok;
+    let serving = has_process() && unit::probe_active(BRICK_UNIT).ok;
     // Do not create the file for a stopped brick: the operator may be deleting it.
-    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
+    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_start_pending())?;
     let ledger = file.load(brick::generation(&watch.directory))?;
     let own = Brick {
         place,

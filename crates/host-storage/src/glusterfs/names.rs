@@ -15,7 +15,7 @@ use wire::storage::{MOUNT_DIR, NAMES, NAMES_MARKER, PORT};
 
 const MIN_FILE_AGE: Duration = Duration::from_secs(1);
 
-fn configured() -> Result<String, Error> {
+fn configured_entries() -> Result<String, Error> {
     let path = Path::new(MOUNT_DIR).join(NAMES);
     fs::read_to_string(&path).map_err(Error::file("cannot read", &path))
 }
@@ -24,7 +24,7 @@ fn configured() -> Result<String, Error> {
 /// reconnect to any brick. Returns the reason for a failure.
 pub(crate) fn restore_entries() -> Option<Note> {
     let file = Path::new(components::HOSTS_FILE);
-    let names = configured().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
+    let names = configured_entries().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
     // Skip a recently modified file: another process may be rewriting it, and its other entries would be lost.
     let age = fs::metadata(file).and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
     if age.is_some_and(|age| age < MIN_FILE_AGE) {
@@ -40,7 +40,8 @@ pub(crate) fn restore_entries() -> Option<Note> {
 /// record that its successor lacks them.
 pub fn disconnect_replaced_bricks(client: i32) -> Result<(), Error> {
     let Some(client) = Pid::from_raw(client) else { return Ok(()) };
-    let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
+    let bricks: Vec<IpAddr> =
+        configured_entries()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
     if let Err(error) = disconnect_all_but(client, &bricks, PORT) {
         // Closing another process's socket needs Linux 5.6.
         tracing::warn!("cannot close the connection to a replaced brick ({error}); remounting the storage");

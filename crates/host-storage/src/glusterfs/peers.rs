@@ -12,7 +12,7 @@ use host_system::signed::{self, Challenge, SignedReport};
 use host_system::{Error, clock, mounts, store};
 use net::probes::http;
 use serde::{Deserialize, Serialize};
-use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE, Watch, subvolume};
+use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE, WatcherConfig, subvolume};
 use wire::{AGENT_PORT, Note};
 
 use super::connected;
@@ -53,9 +53,9 @@ pub fn local() -> Option<Report> {
     let published = read::<Report>(Path::new(PUBLISHED)).filter(|it| clock::now().saturating_sub(it.at) < MAX_AGE);
     published.map(|report| Report { scrub: Summary::load(), ..report }).or_else(|| {
         // A new brick's watcher starts after the other bricks, which must not wait for it.
-        let has_ledger = |watch: Watch| {
+        let has_ledger = |watch: WatcherConfig| {
             let exists = watch.directory.join(PLACE).try_exists().unwrap_or(true);
-            !watch.addresses.is_empty() && (exists || mounts::unmounted(&watch.directory.join(DATA)).is_some())
+            !watch.addresses.is_empty() && (exists || mounts::find_unmounted(&watch.directory.join(DATA)).is_some())
         };
         (!read_config(BRICK_DIR).is_ok_and(has_ledger)).then(Report::default)
     })
@@ -66,7 +66,7 @@ enum Rejection {
     Downgraded,
 }
 
-fn request(watch: &Watch, position: usize) -> Result<Report, Rejection> {
+fn request(watch: &WatcherConfig, position: usize) -> Result<Report, Rejection> {
     let address = SocketAddr::new(*watch.addresses.get(position).ok_or(Rejection::Unusable)?, AGENT_PORT);
     let challenge = Challenge::random(ROUTE);
     let (status, body) =
@@ -99,11 +99,11 @@ fn accept(
     }
 }
 
-pub(super) fn fetch(watch: &Watch, position: usize) -> Option<Report> {
+pub(super) fn fetch(watch: &WatcherConfig, position: usize) -> Option<Report> {
     request(watch, position).ok()
 }
 
-pub(super) fn query(watch: &Watch, position: usize) -> Peer {
+pub(super) fn query(watch: &WatcherConfig, position: usize) -> Peer {
     match request(watch, position).map(|report| report.brick) {
         // An arbiter must never count as a copy of the data, regardless of its report.
         Ok(Some(brick)) if brick.place == position => {
@@ -115,7 +115,7 @@ pub(super) fn query(watch: &Watch, position: usize) -> Peer {
     }
 }
 
-pub(super) fn query_all(watch: &Watch) -> BTreeMap<usize, Peer> {
+pub(super) fn query_all(watch: &WatcherConfig) -> BTreeMap<usize, Peer> {
     thread::scope(|scope| {
         let spawn = |position| (position, scope.spawn(move || query(watch, position)));
         let queries: Vec<_> = watch.peers().into_iter().map(spawn).collect();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use host_system::clock;
 use host_system::json_file::read;
 use serde::{Deserialize, Serialize};
-use wire::storage::{DATA, Watch};
+use wire::storage::{DATA, WatcherConfig};
 
 use super::changelog;
 
@@ -26,9 +26,9 @@ pub(super) struct HealingFacts {
     pub split: usize,
 }
 
-pub(super) fn observe(watch: &Watch) -> HealingFacts {
+pub(super) fn observe(watch: &WatcherConfig) -> HealingFacts {
     let data = watch.directory.join(DATA);
-    let files = changelog::waiting(&data).take(MAX_COUNTED).count();
+    let files = changelog::pending_gfids(&data).take(MAX_COUNTED).count();
     let mut behind = BTreeSet::new();
     for file in changelog::pending_files(&data).take(SAMPLE_SIZE.min(files)) {
         let blamed = (0..watch.bricks.len()).filter(|position| changelog::blames(&file, *position));
@@ -38,7 +38,7 @@ pub(super) fn observe(watch: &Watch) -> HealingFacts {
 }
 
 /// The positions of the bricks that have missed changes of this brick.
-pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
+pub(super) fn blamed(watch: &WatcherConfig) -> BTreeSet<usize> {
     recent_facts().unwrap_or_else(|| observe(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
 }
 
@@ -61,7 +61,7 @@ mod tests {
         }
         let directory = tempfile::tempdir().unwrap();
         let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
-        let watch = Watch {
+        let watch = WatcherConfig {
             host: "a".to_owned(),
             bricks,
             sets: vec![],

@@ -11,7 +11,7 @@ use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, clock, disk};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use wire::Note;
-use wire::storage::{BRICK_DIR, DATA, Watch, subvolume};
+use wire::storage::{BRICK_DIR, DATA, WatcherConfig, subvolume};
 
 use super::{brick, local_state, peers};
 use crate::read_config;
@@ -29,7 +29,7 @@ pub(super) fn command_note(code: &str) -> Note {
     Note::new(code).with("program", wire::PROGRAM)
 }
 
-pub(super) fn describe(watch: &Watch, recovery: &Recovery) -> Note {
+pub(super) fn describe(watch: &WatcherConfig, recovery: &Recovery) -> Note {
     let data = watch.directory.join(DATA);
     match recovery {
         Recovery::WaitFor(positions) => {
@@ -76,7 +76,7 @@ fn delete_redundant(directory: &Path, in_sync: bool) {
     }
 }
 
-fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<(), Error> {
+fn recover(watch: &WatcherConfig, decided: &mut Option<(Recovery, Duration)>) -> Result<(), Error> {
     let (file, view) = local_state::load(watch, peers::query_all(watch))?;
     let Some(recovery) = view.recovery() else { return Ok(()) };
     let since = decided.take().filter(|(before, _)| *before == recovery).map_or_else(clock::now, |(_, since)| since);
@@ -85,7 +85,7 @@ fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<
         _ if view.own.serving || clock::now() < since + CONFIRMATION_DELAY => Ok(()),
         Recovery::Adopt => {
             tracing::warn!("the whole replica set was rolled back; continuing from this brick");
-            file.store(&view.adopted(now_ms().unsigned_abs()))
+            file.store(&view.authoritative_ledger(now_ms().unsigned_abs()))
         }
         Recovery::Refill { sources, ledger, redundant } => {
             // The watcher must keep reporting while the sources are contacted.
@@ -129,7 +129,7 @@ pub fn accept() -> Result<(), Error> {
     if view.recovery() == Some(Recovery::Replaced) {
         return Err(Error::Noted(describe(&watch, &Recovery::Replaced)));
     }
-    file.store(&view.adopted(now_ms().unsigned_abs()))
+    file.store(&view.authoritative_ledger(now_ms().unsigned_abs()))
 }
 
 /// Requests a refill of this brick, if the other bricks can provide one now.

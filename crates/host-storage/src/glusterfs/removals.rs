@@ -19,7 +19,7 @@ use rustix::io::Errno;
 use wire::storage::{BRICK_DIR, DATA, subvolume};
 
 use super::INTERNAL_PREFIX;
-use super::changelog::{INDEX, waiting};
+use super::changelog::{INDEX, pending_gfids};
 use super::temporary_mount::TemporaryMount;
 use crate::read_config;
 
@@ -33,15 +33,15 @@ const STARTUP_LOOKBACK_S: i64 = 600;
 type Deviation = (usize, PathBuf);
 
 /// The subdirectories of one directory, by brick position.
-type Listed = BTreeMap<usize, BTreeSet<OsString>>;
+type Listings = BTreeMap<usize, BTreeSet<OsString>>;
 
 /// The root directories of a replica set's bricks on this host, by position.
-struct Set {
+struct BrickRoots {
     own: usize,
     roots: BTreeMap<usize, PathBuf>,
 }
 
-impl Set {
+impl BrickRoots {
     /// The counters (data, metadata, entries) with which brick `recorded_by` blames `position` for a directory.
     fn pending_changes(&self, recorded_by: usize, directory: &Path, position: usize) -> io::Result<[u8; 12]> {
         let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(position)));
@@ -104,7 +104,7 @@ impl Set {
 
     /// Whether the brick at `position` can be healed from any other in this directory without data loss. GlusterFS
     /// removes its extra entries without checking them for pending heals.
-    fn may_be_blamed(&self, position: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
+    fn may_be_blamed(&self, position: usize, directory: &Path, listed: &Listings) -> io::Result<bool> {
         let extra = listed[&position].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
         for name in extra {
             // With two bricks, one accepts writes alone, so it could receive the only copy of a file before the heal.
@@ -115,7 +115,7 @@ impl Set {
         Ok(self.blamed(position, directory)?.is_empty())
     }
 
-    fn deviations_in(&self, directory: &Path, listed: &Listed, position: usize) -> io::Result<Vec<Deviation>> {
+    fn deviations_in(&self, directory: &Path, listed: &Listings, position: usize) -> io::Result<Vec<Deviation>> {
         let (own_names, peer_names, mut deviations) = (&listed[&self.own], &listed[&position], Vec::new());
         let pending = self.pending_changes(self.own, directory, position)?;
         // Self-heal already checks all entries of a directory with a pending data change.
@@ -137,7 +137,7 @@ impl Set {
         let mut deviations = BTreeSet::new();
         while let Some(directory) = directories.pop_last() {
             let listed = self.roots.keys().map(|position| Ok((*position, self.subdirectories(*position, &directory)?)));
-            match listed.collect::<io::Result<Listed>>() {
+            match listed.collect::<io::Result<Listings>>() {
                 // An unreadable brick is not blamed.
                 Ok(listed) => {
                     deviations.extend(
@@ -163,7 +163,7 @@ fn now() -> i64 {
 
 /// Whether a heal is pending, or was at any time after `since`.
 fn is_due(data: &Path, since: i64) -> bool {
-    waiting(data).next().is_some() || fs::metadata(data.join(INDEX)).is_ok_and(|index| index.mtime() >= since)
+    pending_gfids(data).next().is_some() || fs::metadata(data.join(INDEX)).is_ok_and(|index| index.mtime() >= since)
 }
 
 pub(super) fn watch(data: &Path) {
@@ -191,7 +191,7 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
         positions.iter().filter(|position| **position != own).map(mount).collect::<Result<Vec<_>, String>>()?;
     others.iter().try_for_each(|(position, brick)| brick.wait_for(&[subvolume(*position)]))?;
     let roots = others.iter().map(|(position, brick)| (*position, brick.point.clone())).chain([(own, data.clone())]);
-    let set = Set { own, roots: roots.collect() };
+    let set = BrickRoots { own, roots: roots.collect() };
 
     let (mut from, mut before) = (*since, BTreeSet::<Deviation>::new());
     while is_due(&data, from) || !before.is_empty() {
@@ -199,7 +199,7 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
         let mut directories = set.candidates(from);
         directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
         let deviations = set.deviations(directories);
-        others.iter().try_for_each(|(position, brick)| brick.reaches(&[subvolume(*position)]))?;
+        others.iter().try_for_each(|(position, brick)| brick.check_connected(&[subvolume(*position)]))?;
         // Use at most a tenth of the time.
         let pause = COMPARE_INTERVAL.max(clock::now().saturating_sub(started) * 9);
         let persistent =
@@ -260,7 +260,7 @@ mod tests {
         ("it is new, and two are behind", &[false, true, false], &[(1, "p", 0), (1, "p", 2)], &[]),
     ];
 
-    fn set(root: &Path, has: &[bool]) -> Set {
+    fn set(root: &Path, has: &[bool]) -> BrickRoots {
         let roots: BTreeMap<_, _> =
             (0..has.len()).map(|position| (position, root.join(position.to_string()))).collect();
         for (brick_root, has) in roots.values().zip(has) {
@@ -270,10 +270,10 @@ mod tests {
             }
         }
         fs::create_dir(roots[&1].join(".glusterfs-anonymous-inode")).unwrap();
-        Set { own: 0, roots }
+        BrickRoots { own: 0, roots }
     }
 
-    fn note(set: &Set, (by, directory, position): (usize, &str, usize), changes: [u8; 12]) {
+    fn record_blame(set: &BrickRoots, (by, directory, position): (usize, &str, usize), changes: [u8; 12]) {
         let name = format!("trusted.afr.{}", subvolume(position));
         setxattr(set.roots[&by].join(directory), name, &changes, XattrFlags::empty()).unwrap();
     }
@@ -288,7 +288,7 @@ mod tests {
         for (name, has, blames, expected) in CASES {
             let root = tempfile::tempdir().unwrap();
             let set = set(root.path(), has);
-            blames.iter().for_each(|blame| note(&set, *blame, ENTRY));
+            blames.iter().for_each(|blame| record_blame(&set, *blame, ENTRY));
             let expected = expected.iter().map(|position| (*position, PathBuf::from("./p/d"))).collect();
             assert_eq!(set.deviations(set.candidates(0)), expected, "{name}");
         }
@@ -301,10 +301,10 @@ mod tests {
         }
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[true, false, true]);
-        note(&set, (0, "p/d", 1), ENTRY);
+        record_blame(&set, (0, "p/d", 1), ENTRY);
         ["p/stale", "p/theirs"].iter().for_each(|name| fs::create_dir(set.roots[&1].join(name)).unwrap());
         assert_eq!(set.deviations(set.candidates(0)).len(), 3);
-        note(&set, (1, "p/theirs", 0), ENTRY);
+        record_blame(&set, (1, "p/theirs", 0), ENTRY);
         assert_eq!(set.deviations(set.candidates(0)), BTreeSet::new());
     }
 
@@ -315,7 +315,7 @@ mod tests {
         }
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[false, true, false]);
-        note(&set, (0, "p", 1), [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
+        record_blame(&set, (0, "p", 1), [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
         assert_eq!(set.deviations(set.candidates(0)), BTreeSet::new());
     }
 
@@ -327,7 +327,7 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[true, false, true]);
         assert_eq!(set.candidates(i64::MAX), BTreeSet::new());
-        note(&set, (0, "p/d", 1), ENTRY);
+        record_blame(&set, (0, "p/d", 1), ENTRY);
         assert_eq!(set.candidates(i64::MAX), [PathBuf::from("./p")].into());
     }
 }

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use host_system::command::Running;
+use host_system::command::ChildProcess;
 use nix::mount::{MntFlags, umount2};
 use retry::Retry;
 use rustix::fs::{XattrFlags, lsetxattr};
-use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, alone};
+use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, single_brick_volfile};
 
 use super::{connected, program};
 
@@ -25,7 +25,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Unmounted when it is dropped.
 pub(super) struct TemporaryMount {
     pub point: PathBuf,
-    client: Option<Running>,
+    client: Option<ChildProcess>,
 }
 
 impl TemporaryMount {
@@ -36,7 +36,7 @@ impl TemporaryMount {
 
     /// Mounts a single brick of the set, read-only.
     pub fn of_brick(position: usize, point: &Path) -> Result<Self, String> {
-        Self::mount(&alone(position), &UNCACHED_READ_ONLY, point)
+        Self::mount(&single_brick_volfile(position), &UNCACHED_READ_ONLY, point)
     }
 
     fn mount(volfile: &str, options: &[&str], point: &Path) -> Result<Self, String> {
@@ -47,17 +47,17 @@ impl TemporaryMount {
         let common = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
         let argv = [&program::command_line(&[CLIENT_PROGRAM])[..], &common, options, &[&mount_point]].concat();
         let client =
-            Running::start(argv[0], &argv[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
+            ChildProcess::start(argv[0], &argv[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
         Ok(Self { point: point.to_owned(), client: Some(client) })
     }
 
-    pub fn reaches(&self, subvolumes: &[String]) -> Result<(), String> {
+    pub fn check_connected(&self, subvolumes: &[String]) -> Result<(), String> {
         let missing = subvolumes.iter().find(|subvolume| connected(&self.point, subvolume) != Some(true));
         missing.map_or(Ok(()), |subvolume| Err(format!("no connection to {subvolume}")))
     }
 
     pub fn wait_for(&self, subvolumes: &[String]) -> Result<(), String> {
-        Retry::new(CONNECT_TIMEOUT, Duration::from_millis(200)).until_ok(|| self.reaches(subvolumes))
+        Retry::new(CONNECT_TIMEOUT, Duration::from_millis(200)).until_ok(|| self.check_connected(subvolumes))
     }
 
     /// Makes the connected bricks record, even without quorum, that `subvolume` needs a full entry heal of a directory.

@@ -10,7 +10,7 @@ use host_system::stalls::{self, StallDetector};
 use host_system::{Error, clock, history, network_quality, processes};
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BRICK_UNIT, Watch};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, WatcherConfig};
 
 use super::{local_state, pending_heals};
 use crate::read_config;
@@ -75,7 +75,7 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
 }
 
 /// Whether all other bricks of the set serve and have every write of this one, and at least two of them store data.
-fn is_dispensable(watch: &Watch, serving: &BTreeSet<String>, blamed: &BTreeSet<usize>) -> bool {
+fn is_dispensable(watch: &WatcherConfig, serving: &BTreeSet<String>, blamed: &BTreeSet<usize>) -> bool {
     let peers = watch.peers();
     peers.iter().filter(|position| !watch.arbiters.contains(position)).count() >= 2
         && peers.iter().all(|position| !blamed.contains(position))
@@ -96,7 +96,7 @@ mod tests {
             ("one copy and the arbiter would remain", "abc", Some(2), "bc", None, false),
             ("two replicas", "ab", None, "b", None, false),
         ] {
-            let watch = Watch {
+            let watch = WatcherConfig {
                 host: "a".to_owned(),
                 bricks: bricks.chars().map(String::from).collect(),
                 sets: vec![],

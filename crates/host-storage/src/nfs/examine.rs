@@ -13,10 +13,10 @@ use host_system::{Error, command, disk, json_file, systemd};
 use net::sanitize_line;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
-use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, ExportCheckResult, ExportFacts, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, ExportCheckResult, ExportFacts, LockTestResult, STATD};
 use wire::{Note, code};
 
-use super::{attach, locks};
+use super::{locks, mount_export};
 use crate::mount_watcher::PROBE_FILE_PREFIX;
 
 /// Shorter than the timeout for all of a host's facts.
@@ -63,7 +63,7 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
     let mount_point = Path::new(MOUNT_POINT);
     let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
     let options = [&CHECK_OPTIONS[..], if locking { &[] } else { &["nolock"] }].concat();
-    let version = attach(export, mount_point, &options).map_err(|refusal| with_other_version(export, refusal))?;
+    let version = mount_export(export, mount_point, &options).map_err(|refusal| with_other_version(export, refusal))?;
 
     let own = mount_point.join(format!("{FILE_PREFIX}{host}"));
     let unwritable = |error: io::Error| {
@@ -86,7 +86,7 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
                 partner.map(|it| mount_point.join(format!("{FILE_PREFIX}{it}"))).as_deref(),
                 PARTNER_TIMEOUT,
             ),
-            false => Locks::Untried,
+            false => LockTestResult::Untried,
         },
     });
     drop(file);
@@ -99,7 +99,7 @@ fn with_other_version(export: &Export, refusal: Note) -> Note {
     let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
     let other = Export { version: version.to_owned(), ..export.clone() };
     let may_help = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
-    if may_help && attach(&other, Path::new(MOUNT_POINT), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
+    if may_help && mount_export(&other, Path::new(MOUNT_POINT), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
         let note = Note::new("export-other-version").with("export", export.source());
         return note.with("version", &export.version).with("other", version);
     }

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use net::sanitize_line;
 use retry::Retry;
-use wire::storage::nfs::Locks;
+use wire::storage::nfs::LockTestResult;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -44,14 +44,14 @@ impl LockState {
     }
 }
 
-pub(super) fn check(own: &File, partner: Option<&Path>, timeout: Duration) -> Locks {
+pub(super) fn check(own: &File, partner: Option<&Path>, timeout: Duration) -> LockTestResult {
     match own.try_lock() {
-        Ok(()) => partner.map_or(Locks::Granted, |partner| check_with_partner(own, partner, timeout)),
-        Err(error) => Locks::Refused(sanitize_line(&std::io::Error::from(error).to_string())),
+        Ok(()) => partner.map_or(LockTestResult::Granted, |partner| check_with_partner(own, partner, timeout)),
+        Err(error) => LockTestResult::Refused(sanitize_line(&std::io::Error::from(error).to_string())),
     }
 }
 
-fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> Locks {
+fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> LockTestResult {
     let (retry, run) = (Retry::new(timeout, POLL_INTERVAL), host_system::clock::now_ms());
     let mut found = None;
     // The partner's state when this host acquired the partner's lock.
@@ -64,10 +64,10 @@ fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> Locks {
                 at_acquisition.filter(|at_acquisition| at_acquisition.run == partner_state.run)
             {
                 // Require two more writes, because the next one may have been the partner's last.
-                found = (partner_state.count > at_acquisition.count + 1).then_some(Locks::Doubled);
+                found = (partner_state.count > at_acquisition.count + 1).then_some(LockTestResult::Doubled);
             } else {
                 match File::options().write(true).open(partner).map(|file| file.try_lock()) {
-                    Ok(Err(TryLockError::WouldBlock)) => found = Some(Locks::Exclusive),
+                    Ok(Err(TryLockError::WouldBlock)) => found = Some(LockTestResult::Exclusive),
                     Ok(Ok(())) => {
                         at_acquisition = LockState::read(partner).filter(|current| current.run == partner_state.run)
                     }
@@ -80,7 +80,7 @@ fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> Locks {
             break;
         }
     }
-    found.unwrap_or(Locks::Granted)
+    found.unwrap_or(LockTestResult::Granted)
 }
 
 #[cfg(test)]
@@ -90,7 +90,7 @@ mod tests {
     const TIMEOUT: Duration = Duration::from_secs(30);
 
     /// The results of two hosts that each run `work` with their own file and the other's path.
-    fn both(work: fn(&File, &Path) -> Locks) -> [Locks; 2] {
+    fn both(work: fn(&File, &Path) -> LockTestResult) -> [LockTestResult; 2] {
         let directory = tempfile::tempdir().unwrap();
         let [a, b] = ["a", "b"].map(|name| directory.path().join(name));
         let host = |own: &Path, other: &Path| {
@@ -105,17 +105,23 @@ mod tests {
 
     #[test]
     fn exclusive_and_doubly_granted_locks_are_distinguished() {
-        assert_eq!(both(|own, other| check(own, Some(other), TIMEOUT)), [Locks::Exclusive, Locks::Exclusive]);
+        assert_eq!(
+            both(|own, other| check(own, Some(other), TIMEOUT)),
+            [LockTestResult::Exclusive, LockTestResult::Exclusive]
+        );
         // To the partner, a lock that the server does not enforce looks like one that was never taken.
-        assert_eq!(both(|own, other| check_with_partner(own, other, TIMEOUT)), [Locks::Doubled, Locks::Doubled]);
+        assert_eq!(
+            both(|own, other| check_with_partner(own, other, TIMEOUT)),
+            [LockTestResult::Doubled, LockTestResult::Doubled]
+        );
     }
 
     #[test]
     fn an_absent_partner_or_its_leftover_file_is_inconclusive() {
         let directory = tempfile::tempdir().unwrap();
         let (own, other) = (tempfile::tempfile().unwrap(), directory.path().join("other"));
-        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), Locks::Granted);
+        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), LockTestResult::Granted);
         LockState { run: 1, count: 7, done: false }.write(&File::create(&other).unwrap());
-        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), Locks::Granted);
+        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), LockTestResult::Granted);
     }
 }

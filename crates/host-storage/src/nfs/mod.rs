@@ -21,7 +21,7 @@ use wire::{Note, code};
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The server's reachable address, and this host's source address for it.
-fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
+fn connect_to_server(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     let port = export
         .options
         .iter()
@@ -44,8 +44,8 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
 }
 
 /// Mounts the export with `extra` appended to its options. Returns the negotiated version.
-fn attach(export: &Export, mount_point: &Path, extra: &[&str]) -> Result<String, Note> {
-    let addresses = reach(export)?;
+fn mount_export(export: &Export, mount_point: &Path, extra: &[&str]) -> Result<String, Note> {
+    let addresses = connect_to_server(export)?;
     let versions = if export.version == "4" { &["4.2", "4.1", "4.0"][..] } else { &[export.version.as_str()] };
     let (source, flags) = (export.source(), MsFlags::MS_NODEV | MsFlags::MS_NOSUID);
     let mut last_error = Errno::EPROTONOSUPPORT;
@@ -111,8 +111,8 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         // Only Quorate's resolver knows this name without an NSS module.
         let export = export("nas.localhost", &[&format!("port={}", listener.local_addr().unwrap().port())]);
-        assert_eq!(reach(&export).unwrap().0.to_string(), "127.0.0.1");
+        assert_eq!(connect_to_server(&export).unwrap().0.to_string(), "127.0.0.1");
         drop(listener);
-        assert_eq!(reach(&export).unwrap_err().code, "export-unreachable");
+        assert_eq!(connect_to_server(&export).unwrap_err().code, "export-unreachable");
     }
 }

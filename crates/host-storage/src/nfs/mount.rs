@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_system::json_file::{publish, read_required};
-use host_system::shared_mount::{ATTEMPT_FILE, Attempt, PROBE_INTERVAL, attempt};
+use host_system::shared_mount::{ATTEMPT_FILE, MountAttempt, PROBE_INTERVAL, last_attempt};
 use host_system::{Error, shared_mount};
 use retry::Retry;
 use wire::storage::nfs::{CONFIGURATION, Export};
@@ -22,13 +22,13 @@ const FIRST_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 pub fn maintain(path: &Path) -> Result<(), Error> {
     let export: Export = read_required(Path::new(CONFIGURATION))?;
     fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot create", Path::new(DIRECTORY)))?;
-    let mut last = Attempt { source: export.source(), point: None, failure: None };
+    let mut last = MountAttempt { source: export.source(), point: None, failure: None };
     loop {
         if shared_mount::mount_point().is_none() {
             let created = mount_point::create(path).map_err(|error| error.note());
             last.point = created.is_ok().then(|| mount_point::resolved(path));
             publish(ATTEMPT_FILE, &last)?;
-            let failure = created.and_then(|()| super::attach(&export, path, &[])).err();
+            let failure = created.and_then(|()| super::mount_export(&export, path, &[])).err();
             if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
                 tracing::warn!("mount failed, retrying every second: {failure}");
             }
@@ -41,6 +41,6 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
 
 /// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
 pub fn await_first_attempt() {
-    let has_ended = || shared_mount::mount_point().is_some() || attempt().is_some_and(|it| it.failure.is_some());
+    let has_ended = || shared_mount::mount_point().is_some() || last_attempt().is_some_and(|it| it.failure.is_some());
     Retry::new(FIRST_ATTEMPT_TIMEOUT, POLL_INTERVAL).until_true(has_ended);
 }

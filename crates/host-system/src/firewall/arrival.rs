@@ -12,17 +12,17 @@ use super::rules::{Condition, Table};
 use super::{Blocked, addresses};
 
 /// An interface on which other hosts of the cluster connect.
-pub(super) struct Arrival<'i> {
+pub(super) struct Ingress<'i> {
     pub(super) interface: &'i str,
     pub(super) subnet: IpNet,
 }
 
 /// The interfaces whose own address is a source of an opening. The interface with the cluster address comes first.
-pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[FirewallRule]) -> Vec<Arrival<'i>> {
+pub(super) fn ingress_interfaces<'i>(interfaces: &'i [Interface], openings: &[FirewallRule]) -> Vec<Ingress<'i>> {
     let locate = |source: &IpAddr| {
         interfaces.iter().find_map(|interface| {
             let (_, prefix) = interface.addresses.iter().find(|(own, _)| own == source)?;
-            Some(Arrival { interface: &interface.name, subnet: IpNet::new(*source, *prefix).ok()?.trunc() })
+            Some(Ingress { interface: &interface.name, subnet: IpNet::new(*source, *prefix).ok()?.trunc() })
         })
     };
     let mut seen = BTreeSet::new();
@@ -30,7 +30,7 @@ pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[FirewallRule
 }
 
 /// Whether an opening applies to the interface of a subnet. Clients may come from anywhere.
-pub(super) fn concerns(opening: &FirewallRule, subnet: IpNet) -> bool {
+pub(super) fn applies_to_subnet(opening: &FirewallRule, subnet: IpNet) -> bool {
     opening.from.is_empty() || opening.from.iter().any(|source| subnet.contains(source))
 }
 
@@ -40,15 +40,16 @@ pub(super) fn evaluate_per_interface(
     interfaces: &[Interface],
     openings: &[FirewallRule],
 ) -> Option<Blocked> {
-    let (own, arrivals) = (addresses(interfaces), arrivals(interfaces, openings));
+    let (own, arrivals) = (addresses(interfaces), ingress_interfaces(interfaces, openings));
     if arrivals.len() < 2 {
         return super::evaluate_tables(tables, &own, openings);
     }
     let (pod_openings, host_openings): (Vec<_>, Vec<_>) =
         openings.iter().cloned().partition(|it| matches!(it.what, Traffic::Pods(_) | Traffic::PodsToHost(_)));
-    let evaluate = |arrival: &Arrival<'_>| {
-        let tables: Vec<_> = tables.iter().map(|table| arriving_on(table, arrival.interface)).collect();
-        let openings: Vec<_> = host_openings.iter().filter(|it| concerns(it, arrival.subnet)).cloned().collect();
+    let evaluate = |arrival: &Ingress<'_>| {
+        let tables: Vec<_> = tables.iter().map(|table| resolve_for_interface(table, arrival.interface)).collect();
+        let openings: Vec<_> =
+            host_openings.iter().filter(|it| applies_to_subnet(it, arrival.subnet)).cloned().collect();
         super::evaluate_tables(&tables, &own, &openings)
     };
     arrivals.iter().filter_map(evaluate).chain(super::evaluate_tables(tables, &own, &pod_openings)).reduce(
@@ -66,15 +67,20 @@ pub(super) fn evaluate_per_interface(
 }
 
 /// The table with its interface conditions resolved, for packets from this interface or from the host itself.
-fn arriving_on(table: &Table, interface: &str) -> Table {
+fn resolve_for_interface(table: &Table, interface: &str) -> Table {
     let mut table = table.clone();
-    table.chains.values_mut().flatten().flat_map(|rule| &mut rule.tests).for_each(|test| decide(test, interface));
+    table
+        .chains
+        .values_mut()
+        .flatten()
+        .flat_map(|rule| &mut rule.conditions)
+        .for_each(|test| resolve_condition(test, interface));
     table
 }
 
-fn decide(condition: &mut Condition, interface: &str) {
+fn resolve_condition(condition: &mut Condition, interface: &str) {
     match condition {
-        Condition::Not(inner) => decide(inner, interface),
+        Condition::Not(inner) => resolve_condition(inner, interface),
         // Without names, the rule has an interface index, which is not resolved.
         Condition::Interface(names) if !names.is_empty() => {
             let matches_name = |wanted: &str| {
@@ -98,7 +104,7 @@ fn decide(condition: &mut Condition, interface: &str) {
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::super::frontends::{Frontend, Place, has_rule};
+    use super::super::frontends::{Frontend, RuleLocation, has_rule};
     use super::super::iptables;
     use super::*;
 
@@ -120,7 +126,7 @@ mod tests {
             let rules = format!(
                 "*filter\n:INPUT DROP [0:0]\n-A INPUT -i lo -j ACCEPT\n-A INPUT -i {trusted} -j ACCEPT\nCOMMIT\n"
             );
-            let tables = [iptables::table(&rules, false).unwrap()];
+            let tables = [iptables::parse_filter_table(&rules, false).unwrap()];
             assert_eq!(
                 wire::firewall::describe_ports(
                     &evaluate_per_interface(&tables, &interfaces, &openings()).unwrap().refused
@@ -134,8 +140,8 @@ mod tests {
     #[test]
     fn the_zone_of_a_service_network_gets_only_its_own_rules() {
         let service_zones = vec![(Some("public".to_owned()), "10.0.1.0/24".parse().unwrap())];
-        let place = Place { zone: Some("internal".to_owned()), service_zones, ..Place::default() };
-        let lines = Frontend::Firewalld.lines(&openings(), &place);
+        let place = RuleLocation { zone: Some("internal".to_owned()), service_zones, ..RuleLocation::default() };
+        let lines = Frontend::Firewalld.allow_commands(&openings(), &place);
         let has = |zone: &str, port: &str| lines.iter().any(|line| line.contains(zone) && line.contains(port));
         assert!(has("=internal", "\"2379\"") && has("=public", "\"9346\"") && has("=public", "\"80\""), "{lines:?}");
         assert!(!has("=public", "\"2379\""), "{lines:?}");

@@ -2,25 +2,27 @@
 
 use wire::FirewallRule;
 
-use super::frontends::{Frontend, Place, insertions, iptables, now_and_permanently, rules_by_zone, ufw};
+use super::frontends::{
+    Frontend, RuleLocation, iptables_commands, nft_insert_commands, rules_by_zone, runtime_and_permanent, ufw_rules,
+};
 use super::{docker, policies};
 
 impl Frontend {
     /// The commands for nftables last only until its rules are reloaded.
-    pub fn lines(self, openings: &[FirewallRule], place: &Place) -> Vec<String> {
+    pub fn allow_commands(self, openings: &[FirewallRule], place: &RuleLocation) -> Vec<String> {
         match self {
-            Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
-            Self::Ufw => ufw(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),
+            Self::Nftables => nft_insert_commands(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
+            Self::Ufw => ufw_rules(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),
             Self::Firewalld => {
                 let rules = rules_by_zone(openings, place).into_iter().flat_map(|(zone, rules)| {
                     let zone = zone.map(|z| format!(" --zone={z}")).unwrap_or_default();
                     rules
                         .into_iter()
-                        .flat_map(move |rule| now_and_permanently(&format!("{zone} --add-rich-rule='{rule}'")))
+                        .flat_map(move |rule| runtime_and_permanent(&format!("{zone} --add-rich-rule='{rule}'")))
                 });
-                policies::lines(openings, place).into_iter().chain(rules).collect()
+                policies::allow_commands(openings, place).into_iter().chain(rules).collect()
             }
-            Self::Iptables => iptables(openings),
+            Self::Iptables => iptables_commands(openings),
             Self::Docker => docker::rules(openings).iter().map(|rule| format!("iptables {rule}")).collect(),
         }
     }

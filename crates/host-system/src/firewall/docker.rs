@@ -5,25 +5,25 @@
 
 use wire::{FirewallRule, Traffic};
 
-use super::frontends::{Frontend, MARK};
-use super::{addresses, evaluate_tables, pod_rules, tables};
+use super::frontends::{Frontend, RULE_COMMENT};
+use super::{active_tables, addresses, evaluate_tables, pod_rules};
 use crate::Error;
 use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// The arguments of iptables for each rule. They are appended, so that network policies are evaluated first.
 pub fn rules(openings: &[FirewallRule]) -> Vec<String> {
-    let rule = |matcher| format!("-A FORWARD {matcher} -m comment --comment {MARK} -j ACCEPT");
+    let rule = |matcher| format!("-A FORWARD {matcher} -m comment --comment {RULE_COMMENT} -j ACCEPT");
     pod_rules::iptables(openings).into_iter().map(rule).collect()
 }
 
 /// Adds the rules if Docker's policy blocks pod traffic, and returns whether it did.
-pub fn open(openings: &[FirewallRule]) -> Result<bool, Error> {
+pub fn add_rules(openings: &[FirewallRule]) -> Result<bool, Error> {
     let forwarded: Vec<_> = openings.iter().filter(|it| matches!(it.what, Traffic::Pods(_))).cloned().collect();
     if forwarded.is_empty() {
         return Ok(false);
     }
-    let mut tables = tables();
-    tables.retain(|table| Frontend::of(table) == Frontend::Iptables);
+    let mut tables = active_tables();
+    tables.retain(|table| Frontend::detect(table) == Frontend::Iptables);
     let own = addresses(&crate::addresses::interfaces());
     if evaluate_tables(&tables, &own, &forwarded).is_none_or(|blocked| blocked.frontend != Frontend::Docker) {
         return Ok(false);
@@ -35,7 +35,7 @@ pub fn open(openings: &[FirewallRule]) -> Result<bool, Error> {
 }
 
 /// Deletes the rules, and returns whether there were any.
-pub fn close() -> Result<bool, Error> {
+pub fn remove_rules() -> Result<bool, Error> {
     let deletions = deletions();
     deletions.iter().try_for_each(|rule| iptables(rule))?;
     Ok(!deletions.is_empty())
@@ -43,13 +43,14 @@ pub fn close() -> Result<bool, Error> {
 
 fn deletions() -> Vec<String> {
     // A host without iptables has no such rules.
-    let listed =
-        command::succeed("iptables", &["-w", "-S", "FORWARD"], DEFAULT_TIMEOUT).map(|it| it.stdout).unwrap_or_default();
-    let (listed, suffix) = (listed.replace('"', ""), format!("--comment {MARK} -j ACCEPT"));
+    let listed = command::run_checked("iptables", &["-w", "-S", "FORWARD"], DEFAULT_TIMEOUT)
+        .map(|it| it.stdout)
+        .unwrap_or_default();
+    let (listed, suffix) = (listed.replace('"', ""), format!("--comment {RULE_COMMENT} -j ACCEPT"));
     listed.lines().filter(|rule| rule.ends_with(&suffix)).map(|rule| rule.replacen("-A", "-D", 1)).collect()
 }
 
 fn iptables(arguments: &str) -> Result<(), Error> {
     let arguments: Vec<_> = std::iter::once("-w").chain(arguments.split(' ')).collect();
-    command::succeed("iptables", &arguments, DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("iptables", &arguments, DEFAULT_TIMEOUT).map(drop)
 }

@@ -9,11 +9,11 @@ use wire::{FirewallRule, Traffic};
 
 use super::arrival;
 use super::packet::{IP_IN_IP, Packet, VRRP};
-use super::pod_rules::{self, listed};
+use super::pod_rules::{self, join_set};
 use super::rules::Table;
 
 /// The comment that marks Quorate's rules, in frontends that support comments.
-pub const MARK: &str = "quorate";
+pub const RULE_COMMENT: &str = "quorate";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -28,7 +28,7 @@ pub enum Frontend {
 }
 
 impl Frontend {
-    pub fn of(table: &Table) -> Self {
+    pub fn detect(table: &Table) -> Self {
         let has = |prefix: &str| table.chains.keys().any(|c| c.starts_with(prefix));
         match table.name.as_str() {
             "inet firewalld" => Self::Firewalld,
@@ -40,10 +40,10 @@ impl Frontend {
     }
 
     /// The frontend that owns the chain that blocks a packet.
-    pub fn refusing(table: &Table, chain: &str, packet: &Packet) -> Self {
+    pub fn of_blocking_chain(table: &Table, chain: &str, packet: &Packet) -> Self {
         let has_docker = chain == "FORWARD" && table.chains.contains_key("DOCKER");
-        match Self::of(table) {
-            Self::Iptables if has_docker && table.leaves_to_policy(chain, packet) => Self::Docker,
+        match Self::detect(table) {
+            Self::Iptables if has_docker && table.falls_through_to_policy(chain, packet) => Self::Docker,
             frontend => frontend,
         }
     }
@@ -61,13 +61,13 @@ impl Frontend {
 
 /// The commands that change firewalld's runtime and permanent configuration. A reload would drop VRRP and health checks
 /// for long enough to move a virtual IP.
-pub fn now_and_permanently(arguments: &str) -> [String; 2] {
+pub fn runtime_and_permanent(arguments: &str) -> [String; 2] {
     ["", " --permanent"].map(|scope| format!("firewall-cmd{scope} {}", arguments.trim_start()))
 }
 
 /// The chains or zones to which accept rules must be added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct RuleLocation {
     /// The chains that block traffic, as (table, chain) in the syntax of `nft`.
     pub chains: BTreeSet<(String, String)>,
     /// The firewalld zone of the interface on which the other hosts connect; `None` is the default zone.
@@ -86,24 +86,24 @@ pub struct Place {
     pub loaded_policies: BTreeSet<String>,
 }
 
-impl Place {
+impl RuleLocation {
     pub fn all_chains(&self) -> impl Iterator<Item = &(String, String)> {
         self.chains.union(&self.forward_chains)
     }
 }
 
 /// nftables commands that insert accept rules at the top of the blocking chains.
-pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
+pub fn nft_insert_commands(openings: &[FirewallRule], place: &RuleLocation) -> Vec<String> {
     let mut rules = Vec::new();
     for (table, chain) in &place.forward_chains {
-        let insertion = |matcher| format!("insert rule {table} {chain} {matcher} accept comment \"{MARK}\"");
+        let insertion = |matcher| format!("insert rule {table} {chain} {matcher} accept comment \"{RULE_COMMENT}\"");
         rules.extend(pod_rules::nftables(openings).into_iter().map(insertion));
     }
     for (table, chain) in &place.chains {
         for opening in openings {
             let matcher = match &opening.what {
-                Traffic::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
-                Traffic::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
+                Traffic::Tcp(ports) => format!("tcp dport {{ {} }}", join_set(ports, ", ")),
+                Traffic::Udp(ports) => format!("udp dport {{ {} }}", join_set(ports, ", ")),
                 Traffic::Vrrp => format!("meta l4proto {VRRP}"),
                 Traffic::IpInIp => format!("meta l4proto {IP_IN_IP}"),
                 Traffic::PodsToHost(network) => format!("ip saddr {network}"),
@@ -114,10 +114,10 @@ pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
                     None => String::new(),
                     Some(first) => {
                         let family = if first.is_ipv4() { "ip" } else { "ip6" };
-                        format!("{family} saddr {{ {} }} ", listed(&from, ", "))
+                        format!("{family} saddr {{ {} }} ", join_set(&from, ", "))
                     }
                 };
-                rules.push(format!("insert rule {table} {chain} {from}{matcher} accept comment \"{MARK}\""));
+                rules.push(format!("insert rule {table} {chain} {from}{matcher} accept comment \"{RULE_COMMENT}\""));
             }
         }
     }
@@ -125,24 +125,25 @@ pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
 }
 
 /// The ufw arguments for each rule. ufw persists a rule, and removes it given `delete` and the same arguments.
-pub fn ufw(openings: &[FirewallRule]) -> Vec<Vec<String>> {
+pub fn ufw_rules(openings: &[FirewallRule]) -> Vec<Vec<String>> {
     let rule = |from: &str, traffic: &Traffic| match traffic {
-        Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
-        Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
+        Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", join_set(ports, ",")),
+        Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", join_set(ports, ",")),
         Traffic::Vrrp => format!("allow proto vrrp from {from}"),
         Traffic::PodsToHost(network) => format!("allow from {network}"),
         Traffic::IpInIp | Traffic::Pods(_) => String::new(),
     };
-    let lines = each_source(openings, |from, traffic| rule(&from.map_or("any".to_owned(), |a| a.to_string()), traffic));
+    let lines =
+        lines_per_source(openings, |from, traffic| rule(&from.map_or("any".to_owned(), |a| a.to_string()), traffic));
     let lines = lines.into_iter().filter(|line| !line.is_empty()).chain(pod_rules::ufw(openings));
     lines.map(|l| l.split(' ').map(str::to_owned).collect()).collect()
 }
 
 /// firewalld's rich rules for each zone; `None` is the default zone.
-pub fn rules_by_zone(openings: &[FirewallRule], place: &Place) -> BTreeMap<Option<String>, Vec<String>> {
+pub fn rules_by_zone(openings: &[FirewallRule], place: &RuleLocation) -> BTreeMap<Option<String>, Vec<String>> {
     let mut zones = BTreeMap::from([(place.zone.clone(), rich_rules(openings))]);
     for (zone, subnet) in &place.service_zones {
-        let arriving: Vec<_> = openings.iter().filter(|it| arrival::concerns(it, *subnet)).cloned().collect();
+        let arriving: Vec<_> = openings.iter().filter(|it| arrival::applies_to_subnet(it, *subnet)).cloned().collect();
         let rules = zones.entry(zone.clone()).or_default();
         let new: Vec<_> = rich_rules(&arriving).into_iter().filter(|rule| !rules.contains(rule)).collect();
         rules.extend(new);
@@ -157,7 +158,7 @@ pub fn has_rule(zones: &BTreeMap<Option<String>, Vec<String>>, zone: Option<&str
 }
 
 pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
-    let rules = each_source(openings, |from, traffic| {
+    let rules = lines_per_source(openings, |from, traffic| {
         let from = from.map_or_else(String::new, |address| {
             let family = if address.is_ipv4() { "ipv4" } else { "ipv6" };
             format!("family=\"{family}\" source address=\"{address}\" ")
@@ -175,12 +176,12 @@ pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
     rules.iter().flat_map(|r| r.lines()).map(str::to_owned).collect()
 }
 
-pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
+pub fn iptables_commands(openings: &[FirewallRule]) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         let matcher = match &opening.what {
-            Traffic::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
-            Traffic::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
+            Traffic::Tcp(ports) => format!("-p tcp -m multiport --dports {}", join_set(ports, ",")),
+            Traffic::Udp(ports) => format!("-p udp -m multiport --dports {}", join_set(ports, ",")),
             Traffic::Vrrp => format!("-p {VRRP}"),
             Traffic::IpInIp => format!("-p {IP_IN_IP}"),
             Traffic::PodsToHost(network) => format!("-s {network}"),
@@ -188,7 +189,7 @@ pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
         };
         for from in by_family(&opening.from) {
             let program = if from.first().is_some_and(IpAddr::is_ipv6) { "ip6tables" } else { "iptables" };
-            let from = if from.is_empty() { String::new() } else { format!("-s {} ", listed(&from, ",")) };
+            let from = if from.is_empty() { String::new() } else { format!("-s {} ", join_set(&from, ",")) };
             lines.push(format!("{program} -I INPUT {from}{matcher} -j ACCEPT"));
         }
     }
@@ -198,7 +199,7 @@ pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
 }
 
 /// One line for each opening and source address; `None` means any source.
-fn each_source(openings: &[FirewallRule], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
+fn lines_per_source(openings: &[FirewallRule], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         if opening.from.is_empty() {

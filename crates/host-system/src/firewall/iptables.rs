@@ -4,7 +4,7 @@ use super::packet::{IP_IN_IP, TCP, UDP, VRRP};
 use super::rules::{Action, Condition, Rule, Table};
 
 /// The `filter` table, if it has an INPUT chain.
-pub fn table(listing: &str, v6: bool) -> Option<Table> {
+pub fn parse_filter_table(listing: &str, v6: bool) -> Option<Table> {
     let mut table =
         Table { name: if v6 { "ip6 filter" } else { "ip filter" }.to_owned(), v6: Some(v6), ..Table::default() };
     let mut filter = false;
@@ -17,20 +17,20 @@ pub fn table(listing: &str, v6: bool) -> Option<Table> {
             table.chains.entry(name.to_owned()).or_default();
             let entry = (name.to_owned(), words.next() != Some("DROP"));
             match name {
-                "INPUT" => table.entries.push(entry),
-                "FORWARD" => table.forward_entries.push(entry),
+                "INPUT" => table.input_chains.push(entry),
+                "FORWARD" => table.forward_chains.push(entry),
                 _ => {}
             }
         } else if let Some((chain, rule)) = line.strip_prefix("-A ").filter(|_| filter).and_then(|l| l.split_once(' '))
         {
-            table.chains.entry(chain.to_owned()).or_default().push(self::rule(rule));
+            table.chains.entry(chain.to_owned()).or_default().push(self::parse_rule(rule));
         }
     }
-    (!table.entries.is_empty()).then_some(table)
+    (!table.input_chains.is_empty()).then_some(table)
 }
 
-fn rule(text: &str) -> Rule {
-    let words = words(text);
+fn parse_rule(text: &str) -> Rule {
+    let words = split_words(text);
     let mut words = words.iter().map(String::as_str).peekable();
     let (mut tests, mut then, mut not) = (Vec::new(), Action::Nothing, false);
     while let Some(word) = words.next() {
@@ -39,62 +39,62 @@ fn rule(text: &str) -> Rule {
             continue;
         }
         let mut value = || words.next().unwrap_or_default();
-        let condition = match word {
-            "-j" | "-g" => {
-                then = match value() {
-                    "ACCEPT" => Action::Accept,
-                    "DROP" | "REJECT" => Action::Refuse,
-                    "RETURN" => Action::Return,
-                    "LOG" | "NFLOG" | "ULOG" | "MARK" | "CONNMARK" => Action::Nothing,
-                    // A verdict left to a userspace program counts as accepted.
-                    "NFQUEUE" => Action::Accept,
-                    chain if word == "-g" => Action::Goto(chain.to_owned()),
-                    chain => Action::Jump(chain.to_owned()),
-                };
-                // The remaining arguments are options of the target.
-                break;
-            }
-            // The options that follow a module are its conditions. Modules that are not listed here count as unknown.
-            "-m" => match value() {
-                "tcp" | "udp" | "multiport" | "conntrack" | "state" | "comment" => continue,
-                "icmp" | "icmp6" => Condition::Protocol(vec![]),
-                _ => Condition::Unknown,
-            },
-            "--comment" => {
-                value();
-                continue;
-            }
-            "-s" => value().parse().map_or(Condition::Unknown, |net| Condition::Source { nets: vec![net], not }),
-            "-i" => Condition::Interface(vec![value().to_owned()]),
-            "-o" => Condition::OutInterface(vec![value().to_owned()]),
-            "-d" => value().parse().map_or(Condition::Unknown, |net| Condition::Destination(vec![net])),
-            "-p" => Condition::Protocol(match value() {
-                "tcp" => vec![TCP],
-                "udp" => vec![UDP],
-                "vrrp" => vec![VRRP],
-                "ipencap" | "ipv4" => vec![IP_IN_IP],
-                "all" => vec![IP_IN_IP, TCP, UDP, VRRP],
-                other => other.parse::<u8>().into_iter().collect(),
-            }),
-            "--state" | "--ctstate" => Condition::State(value().split(',').any(|s| s == "NEW")),
-            "--dport" | "--dports" => {
-                ports(value()).map_or(Condition::Unknown, |ranges| Condition::Port { of: None, ranges, not })
-            }
-            _ => {
-                while words.peek().is_some_and(|w| !w.starts_with('-') && *w != "!") {
-                    words.next();
+        let condition =
+            match word {
+                "-j" | "-g" => {
+                    then = match value() {
+                        "ACCEPT" => Action::Accept,
+                        "DROP" | "REJECT" => Action::Refuse,
+                        "RETURN" => Action::Return,
+                        "LOG" | "NFLOG" | "ULOG" | "MARK" | "CONNMARK" => Action::Nothing,
+                        // A verdict left to a userspace program counts as accepted.
+                        "NFQUEUE" => Action::Accept,
+                        chain if word == "-g" => Action::Goto(chain.to_owned()),
+                        chain => Action::Jump(chain.to_owned()),
+                    };
+                    // The remaining arguments are options of the target.
+                    break;
                 }
-                Condition::Unknown
-            }
-        };
+                // The options that follow a module are its conditions. Modules that are not listed here count as unknown.
+                "-m" => match value() {
+                    "tcp" | "udp" | "multiport" | "conntrack" | "state" | "comment" => continue,
+                    "icmp" | "icmp6" => Condition::Protocol(vec![]),
+                    _ => Condition::Unknown,
+                },
+                "--comment" => {
+                    value();
+                    continue;
+                }
+                "-s" => value().parse().map_or(Condition::Unknown, |net| Condition::Source { nets: vec![net], not }),
+                "-i" => Condition::Interface(vec![value().to_owned()]),
+                "-o" => Condition::OutInterface(vec![value().to_owned()]),
+                "-d" => value().parse().map_or(Condition::Unknown, |net| Condition::Destination(vec![net])),
+                "-p" => Condition::Protocol(match value() {
+                    "tcp" => vec![TCP],
+                    "udp" => vec![UDP],
+                    "vrrp" => vec![VRRP],
+                    "ipencap" | "ipv4" => vec![IP_IN_IP],
+                    "all" => vec![IP_IN_IP, TCP, UDP, VRRP],
+                    other => other.parse::<u8>().into_iter().collect(),
+                }),
+                "--state" | "--ctstate" => Condition::State(value().split(',').any(|s| s == "NEW")),
+                "--dport" | "--dports" => parse_port_ranges(value())
+                    .map_or(Condition::Unknown, |ranges| Condition::Port { protocol: None, ranges, not }),
+                _ => {
+                    while words.peek().is_some_and(|w| !w.starts_with('-') && *w != "!") {
+                        words.next();
+                    }
+                    Condition::Unknown
+                }
+            };
         let has_own_negation = matches!(condition, Condition::Port { .. } | Condition::Source { .. });
         tests.push(if not && !has_own_negation { Condition::Not(Box::new(condition)) } else { condition });
         not = false;
     }
-    Rule { tests, then }
+    Rule { conditions: tests, action: then }
 }
 
-fn ports(text: &str) -> Option<Vec<(u16, u16)>> {
+fn parse_port_ranges(text: &str) -> Option<Vec<(u16, u16)>> {
     let range = |part: &str| {
         let (from, to) = part.split_once(':').unwrap_or((part, part));
         Some((from.parse().ok()?, to.parse().ok()?))
@@ -103,7 +103,7 @@ fn ports(text: &str) -> Option<Vec<(u16, u16)>> {
 }
 
 /// Splits a rule into words. A quoted word may contain spaces.
-fn words(text: &str) -> Vec<String> {
+fn split_words(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted, mut escaped) = (Vec::new(), String::new(), false, false);
     for c in text.chars() {
         match c {

@@ -10,16 +10,16 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 use wire::{Difference, FirewallRule, Note, code};
 
-use super::frontends::{self, Frontend, MARK, Place};
+use super::frontends::{self, Frontend, RULE_COMMENT, RuleLocation};
 use super::{Blocked, docker, find_blocked, nftables_file, policies};
 use crate::Error;
 use crate::command::{self, DEFAULT_TIMEOUT};
 use crate::resources::{holds_block, put_block, remove_block, with_block};
 use crate::store::{OriginalState, Store};
 
-const MARKER: &str = "openings";
-const KEY: &str = "openings:firewall";
-const RECORD: &str = "openings.json";
+const BLOCK_MARKER: &str = "openings";
+const ORIGINAL_STATE_KEY: &str = "openings:firewall";
+const RECORD_FILE: &str = "openings.json";
 
 /// The record of the added rules, from which the commands that remove them are derived.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ struct AddedRules {
     #[serde(rename = "keeper")]
     frontend: Frontend,
     openings: Vec<FirewallRule>,
-    place: Place,
+    place: RuleLocation,
     /// The file with the rules of nftables, unless it is the default one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     file: Option<PathBuf>,
@@ -55,16 +55,17 @@ pub(super) fn is_manageable(blocked: &Blocked) -> bool {
 }
 
 /// Blocked traffic that a run must handle. Optional traffic is ignored if Quorate cannot manage the firewall.
-fn blocking(openings: &[FirewallRule]) -> Option<Blocked> {
+fn find_actionable_blocked(openings: &[FirewallRule]) -> Option<Blocked> {
     find_blocked(openings)
         .filter(|blocked| is_manageable(blocked) || blocked.refused.iter().any(|opening| !opening.optional))
 }
 
 pub fn observe(store: &Store, openings: &[FirewallRule]) -> Result<Difference, Error> {
-    let opened: Option<AddedRules> = store.read(RECORD)?;
-    let blocked = blocking(openings);
-    let is_persisted =
-        |o: &AddedRules| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
+    let opened: Option<AddedRules> = store.read(RECORD_FILE)?;
+    let blocked = find_actionable_blocked(openings);
+    let is_persisted = |o: &AddedRules| {
+        o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), BLOCK_MARKER, &nftables_block(o))
+    };
     Ok(match (opened, blocked) {
         (None, None) => Difference::None,
         (Some(opened), None) if opened.openings == openings && is_persisted(&opened) => Difference::None,
@@ -79,23 +80,23 @@ pub fn observe(store: &Store, openings: &[FirewallRule]) -> Result<Difference, E
 
 /// Fails if required traffic is blocked by a firewall to which no persistent rule can be added.
 pub fn ensure_manageable(openings: &[FirewallRule]) -> Result<(), Error> {
-    let unmanageable = blocking(openings).filter(|blocked| !is_manageable(blocked));
+    let unmanageable = find_actionable_blocked(openings).filter(|blocked| !is_manageable(blocked));
     unmanageable.map_or(Ok(()), |blocked| Err(blocked_error(code::FIREWALL_UNMANAGED, &blocked)))
 }
 
 /// Adds rules for all openings, because it is unknown which ones the operator has allowed and may block again.
 pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<(), Error> {
     ensure_manageable(openings)?;
-    let mut blocked = blocking(openings);
-    store.record_original(cluster, KEY, || Ok(OriginalState::Nothing))?;
+    let mut blocked = find_actionable_blocked(openings);
+    store.record_original(cluster, ORIGINAL_STATE_KEY, || Ok(OriginalState::Nothing))?;
     // Docker often runs alongside another firewall. Only that other firewall is recorded.
-    if docker::open(openings)? {
-        blocked = blocking(openings);
+    if docker::add_rules(openings)? {
+        blocked = find_actionable_blocked(openings);
     }
     if let Some(blocked) = blocked.as_ref().filter(|blocked| blocked.frontend == Frontend::Docker) {
         return Err(blocked_error("firewall-still-refuses", blocked));
     }
-    let before: Option<AddedRules> = store.read(RECORD)?;
+    let before: Option<AddedRules> = store.read(RECORD_FILE)?;
     let (frontend, mut place) = match (&blocked, &before) {
         (Some(blocked), _) => (blocked.frontend, blocked.place.clone()),
         (None, Some(before)) => (before.frontend, before.place.clone()),
@@ -104,25 +105,25 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
     let same_frontend = before.as_ref().filter(|b| b.frontend == frontend);
     place.chains.extend(same_frontend.into_iter().flat_map(|b| b.place.chains.clone()));
     place.forward_chains.extend(same_frontend.into_iter().flat_map(|b| b.place.forward_chains.clone()));
-    place.lacks_policies = frontend == Frontend::Firewalld && policies::are_missing(openings);
+    place.lacks_policies = frontend == Frontend::Firewalld && policies::are_unsupported(openings);
     let file = if frontend == Frontend::Nftables { nftables_file::path() } else { None };
     let file = file
         .or_else(|| same_frontend.map(AddedRules::rules_file))
         .filter(|file| *file != nftables_file::default_path());
     let opened = AddedRules { frontend, openings: openings.to_vec(), place, file };
     // Recorded before the first change. Removing a recorded rule that was never added is harmless.
-    store.write(RECORD, &opened)?;
+    store.write(RECORD_FILE, &opened)?;
     match frontend {
-        Frontend::Nftables => open_nftables(&opened)?,
+        Frontend::Nftables => add_nftables_rules(&opened)?,
         Frontend::Ufw => {
-            for rule in frontends::ufw(openings) {
-                ufw(&rule, &["comment", MARK])?;
+            for rule in frontends::ufw_rules(openings) {
+                ufw(&rule, &["comment", RULE_COMMENT])?;
             }
         }
         Frontend::Firewalld => {
-            policies::open(openings, &opened.place)?;
+            policies::add_rules(openings, &opened.place)?;
             for (zone, rules) in frontends::rules_by_zone(openings, &opened.place) {
-                each_rich_rule(zone.as_deref(), &rules, "add")?;
+                change_rich_rules(zone.as_deref(), &rules, "add")?;
             }
         }
         Frontend::Iptables | Frontend::Docker => {}
@@ -130,22 +131,23 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
     if let Some(before) = &before {
         remove_stale_rules(before, Some(&opened))?;
     }
-    blocking(openings).map_or(Ok(()), |remaining| Err(blocked_error("firewall-still-refuses", &remaining)))
+    find_actionable_blocked(openings)
+        .map_or(Ok(()), |remaining| Err(blocked_error("firewall-still-refuses", &remaining)))
 }
 
 /// Removes the added rules, and returns whether there were any.
 pub fn revert(store: &Store) -> Result<bool, Error> {
-    let closed = docker::close()?;
-    let Some(opened) = store.read::<AddedRules>(RECORD)? else { return Ok(closed) };
+    let closed = docker::remove_rules()?;
+    let Some(opened) = store.read::<AddedRules>(RECORD_FILE)? else { return Ok(closed) };
     remove_stale_rules(&opened, None)?;
     // Delete the record, so that the rules are added again if the cluster file requests them later.
-    let record = store.root().join(RECORD);
+    let record = store.root().join(RECORD_FILE);
     fs::remove_file(&record).map_err(Error::file("cannot remove", record))?;
     Ok(true)
 }
 
 fn blocked_error(code: &str, blocked: &Blocked) -> Error {
-    let lines = blocked.frontend.lines(&blocked.refused, &blocked.place).join("\n");
+    let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.place).join("\n");
     let note = Note::new(code).with("by", blocked.frontend.name()).with("what", super::describe_blocked(blocked));
     Error::Noted(note.with("lines", lines))
 }
@@ -156,16 +158,16 @@ fn remove_stale_rules(before: &AddedRules, now: Option<&AddedRules>) -> Result<(
     match before.frontend {
         // If nftables is still the frontend, its rules were already replaced as a whole.
         Frontend::Nftables if now.is_none() => {
-            remove_block(&before.rules_file(), MARKER)?;
+            remove_block(&before.rules_file(), BLOCK_MARKER)?;
             let deletions = deletion_commands(&before.place);
             if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
         }
         Frontend::Nftables if now.is_some_and(|now| now.file != before.file) => {
-            remove_block(&before.rules_file(), MARKER)
+            remove_block(&before.rules_file(), BLOCK_MARKER)
         }
         Frontend::Ufw => {
-            let wanted = now.map(|n| frontends::ufw(&n.openings)).unwrap_or_default();
-            for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
+            let wanted = now.map(|n| frontends::ufw_rules(&n.openings)).unwrap_or_default();
+            for rule in frontends::ufw_rules(&before.openings).iter().filter(|r| !wanted.contains(r)) {
                 let mut deletion = rule.clone();
                 deletion.insert(usize::from(rule.first().is_some_and(|word| word == "route")), "delete".to_owned());
                 // The operator may already have deleted the rule, which is not an error.
@@ -176,12 +178,15 @@ fn remove_stale_rules(before: &AddedRules, now: Option<&AddedRules>) -> Result<(
             Ok(())
         }
         Frontend::Firewalld => {
-            policies::close((&before.openings, &before.place), now.map(|now| (now.openings.as_slice(), &now.place)))?;
+            policies::remove_stale_rules(
+                (&before.openings, &before.place),
+                now.map(|now| (now.openings.as_slice(), &now.place)),
+            )?;
             let wanted = now.map(|n| frontends::rules_by_zone(&n.openings, &n.place)).unwrap_or_default();
             let default = now.map(|_| default_zone()).transpose()?.unwrap_or_default();
             for (zone, mut rules) in frontends::rules_by_zone(&before.openings, &before.place) {
                 rules.retain(|rule| !frontends::has_rule(&wanted, zone.as_deref(), &default, rule));
-                each_rich_rule(zone.as_deref(), &rules, "remove")?;
+                change_rich_rules(zone.as_deref(), &rules, "remove")?;
             }
             Ok(())
         }
@@ -191,40 +196,40 @@ fn remove_stale_rules(before: &AddedRules, now: Option<&AddedRules>) -> Result<(
 
 /// The block at the end of the nftables file. It first declares its tables and chains: if one were missing, the whole
 /// file would fail to load.
-fn block(opened: &AddedRules) -> String {
+fn nftables_block(opened: &AddedRules) -> String {
     let mut lines = Vec::new();
     for (table, chain) in opened.place.all_chains() {
         lines.push(format!("add table {table}"));
         lines.push(format!("add chain {table} {chain}"));
     }
-    lines.extend(frontends::insertions(&opened.openings, &opened.place));
+    lines.extend(frontends::nft_insert_commands(&opened.openings, &opened.place));
     lines.join("\n") + "\n"
 }
 
-fn open_nftables(opened: &AddedRules) -> Result<(), Error> {
+fn add_nftables_rules(opened: &AddedRules) -> Result<(), Error> {
     let rules = &opened.rules_file();
-    crate::validate::file(rules, with_block(rules, MARKER, &block(opened))?)?;
-    put_block(rules, MARKER, &block(opened))?;
+    crate::validate::check_file(rules, with_block(rules, BLOCK_MARKER, &nftables_block(opened))?)?;
+    put_block(rules, BLOCK_MARKER, &nftables_block(opened))?;
     // A file that does not load would leave the host without a firewall after its next start. So it is checked
     // in place too, for hosts on which the candidate could not be staged.
-    if let Err(error) = command::succeed("nft", &["--check", "--file", &rules.to_string_lossy()], DEFAULT_TIMEOUT) {
-        remove_block(rules, MARKER)?;
+    if let Err(error) = command::run_checked("nft", &["--check", "--file", &rules.to_string_lossy()], DEFAULT_TIMEOUT) {
+        remove_block(rules, BLOCK_MARKER)?;
         return Err(error);
     }
     let mut changes = deletion_commands(&opened.place);
-    changes.extend(frontends::insertions(&opened.openings, &opened.place));
+    changes.extend(frontends::nft_insert_commands(&opened.openings, &opened.place));
     nft(&changes)
 }
 
 /// The commands that delete the active rules with Quorate's comment.
-fn deletion_commands(place: &Place) -> Vec<String> {
-    let mark = format!("comment \"{MARK}\"");
+fn deletion_commands(place: &RuleLocation) -> Vec<String> {
+    let mark = format!("comment \"{RULE_COMMENT}\"");
     let mut deletions = Vec::new();
     for (table, chain) in place.all_chains() {
         let args: Vec<&str> =
             ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
         // If the chain no longer exists, there is nothing to delete.
-        let listed = command::succeed("nft", &args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
+        let listed = command::run_checked("nft", &args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
         for handle in listed.lines().filter(|l| l.contains(&mark)).filter_map(|l| l.rsplit_once("# handle ")) {
             deletions.push(format!("delete rule {table} {chain} handle {}", handle.1.trim()));
         }
@@ -234,21 +239,21 @@ fn deletion_commands(place: &Place) -> Vec<String> {
 
 /// Applies all changes in one transaction.
 fn nft(changes: &[String]) -> Result<(), Error> {
-    command::succeed("nft", &[&changes.join("\n")], DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("nft", &[&changes.join("\n")], DEFAULT_TIMEOUT).map(drop)
 }
 
 fn ufw(rule: &[String], extra_args: &[&str]) -> Result<(), Error> {
     let args: Vec<&str> = rule.iter().map(String::as_str).chain(extra_args.iter().copied()).collect();
-    command::succeed("ufw", &args, DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("ufw", &args, DEFAULT_TIMEOUT).map(drop)
 }
 
 fn default_zone() -> Result<String, Error> {
-    command::succeed("firewall-cmd", &["--get-default-zone"], DEFAULT_TIMEOUT)
+    command::run_checked("firewall-cmd", &["--get-default-zone"], DEFAULT_TIMEOUT)
         .map(|output| output.stdout.trim().to_owned())
 }
 
 /// Changes the permanent and the runtime configuration. A reload would discard the operator's runtime-only rules.
-fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<(), Error> {
+fn change_rich_rules(zone: Option<&str>, rules: &[String], verb: &str) -> Result<(), Error> {
     if rules.is_empty() {
         return Ok(());
     }
@@ -257,7 +262,7 @@ fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<()
     for permanent in [Some("--permanent"), None] {
         let args: Vec<&str> =
             permanent.into_iter().chain(zone.as_deref()).chain(rules.iter().map(String::as_str)).collect();
-        command::succeed("firewall-cmd", &args, DEFAULT_TIMEOUT)?;
+        command::run_checked("firewall-cmd", &args, DEFAULT_TIMEOUT)?;
     }
     Ok(())
 }

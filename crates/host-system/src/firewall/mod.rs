@@ -30,7 +30,7 @@ use wire::{BlockedTraffic, FirewallRule, HOSTS_ONLY, Note, Traffic};
 pub use manage::{apply, ensure_manageable, observe, revert};
 
 use crate::command::{self, DEFAULT_TIMEOUT};
-use frontends::{Frontend, Place};
+use frontends::{Frontend, RuleLocation};
 use packet::{IP_IN_IP, Packet, TCP, UDP, VRRP};
 use rules::Table;
 
@@ -39,18 +39,18 @@ use rules::Table;
 struct Blocked {
     frontend: Frontend,
     refused: Vec<FirewallRule>,
-    place: Place,
+    place: RuleLocation,
 }
 
 /// Evaluates the kernel's active rules; `None` if they block none of the openings.
-pub fn refusal(openings: &[FirewallRule]) -> Option<BlockedTraffic> {
-    find_blocked(openings).map(to_refusal)
+pub fn blocked_traffic(openings: &[FirewallRule]) -> Option<BlockedTraffic> {
+    find_blocked(openings).map(to_blocked_traffic)
 }
 
-fn to_refusal(blocked: Blocked) -> BlockedTraffic {
+fn to_blocked_traffic(blocked: Blocked) -> BlockedTraffic {
     BlockedTraffic {
         by: blocked.frontend.name().to_owned(),
-        lines: blocked.frontend.lines(&blocked.refused, &blocked.place),
+        lines: blocked.frontend.allow_commands(&blocked.refused, &blocked.place),
         manageable: manage::is_manageable(&blocked),
         refused: blocked.refused,
     }
@@ -58,21 +58,21 @@ fn to_refusal(blocked: Blocked) -> BlockedTraffic {
 
 /// [`blocked_traffic`] as a probe. It also reports client ports that are open only to the cluster's hosts.
 pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult {
-    let (tables, interfaces) = (tables(), crate::addresses::interfaces());
+    let (tables, interfaces) = (active_tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
     let in_zone = |blocked| with_zone(blocked, &interfaces, openings);
     let mut seen = arrival::evaluate_per_interface(&tables, &interfaces, openings)
         .map(in_zone)
-        .map(to_refusal)
-        .map_or_else(ProbeResult::good, |refusal| {
+        .map(to_blocked_traffic)
+        .map_or_else(ProbeResult::passed, |refusal| {
             let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.describe_ports());
-            ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
+            ProbeResult::failed(note.with("lines", refusal.lines.join("\n")))
         });
     let cluster_addresses = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
     for (port, blocked) in outsiders::cluster_only_ports(&tables, &cluster_addresses, openings) {
         let blocked = in_zone(blocked);
-        let lines = blocked.frontend.lines(&blocked.refused, &blocked.place);
-        seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
+        let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.place);
+        seen = seen.with_reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
     }
     seen
 }
@@ -83,7 +83,7 @@ fn describe_blocked(blocked: &Blocked) -> String {
 
 fn find_blocked(openings: &[FirewallRule]) -> Option<Blocked> {
     let interfaces = crate::addresses::interfaces();
-    Some(with_zone(arrival::evaluate_per_interface(&tables(), &interfaces, openings)?, &interfaces, openings))
+    Some(with_zone(arrival::evaluate_per_interface(&active_tables(), &interfaces, openings)?, &interfaces, openings))
 }
 
 fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
@@ -93,18 +93,18 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 /// For firewalld, adds the zones of the interfaces on which the other hosts connect.
 fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[FirewallRule]) -> Blocked {
     if blocked.frontend == Frontend::Firewalld {
-        let zone = |arrival: arrival::Arrival<'_>| {
-            let output = command::succeed(
+        let zone = |arrival: arrival::Ingress<'_>| {
+            let output = command::run_checked(
                 "firewall-cmd",
                 &[&format!("--get-zone-of-interface={}", arrival.interface)],
                 DEFAULT_TIMEOUT,
             );
             (output.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
-        let mut zones = arrival::arrivals(interfaces, openings).into_iter().map(zone);
+        let mut zones = arrival::ingress_interfaces(interfaces, openings).into_iter().map(zone);
         blocked.place.zone = zones.next().and_then(|(zone, _)| zone);
         blocked.place.service_zones = zones.collect();
-        blocked.place.lacks_policies = policies::are_missing(openings);
+        blocked.place.lacks_policies = policies::are_unsupported(openings);
         blocked.place.loaded_policies = policies::loaded(openings, &blocked.place);
     }
     blocked
@@ -112,7 +112,7 @@ fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Firewal
 
 /// The active filter tables. Those of iptables are read with `iptables-save`, because nft cannot decode all their
 /// rules.
-fn tables() -> Vec<Table> {
+fn active_tables() -> Vec<Table> {
     let stdout_of = |program: &str, args: &[&str]| {
         command::run(program, args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default()
     };
@@ -128,9 +128,9 @@ fn tables() -> Vec<Table> {
     }
     let legacy: Vec<Table> = [("iptables-save", false), ("ip6tables-save", true)]
         .into_iter()
-        .filter_map(|(program, v6)| iptables::table(&stdout_of(program, &[]), v6))
+        .filter_map(|(program, v6)| iptables::parse_filter_table(&stdout_of(program, &[]), v6))
         .collect();
-    let mut tables = nft::tables(&ruleset);
+    let mut tables = nft::parse_tables(&ruleset);
     tables.retain(|t| legacy.iter().all(|l| l.name != t.name));
     tables.extend(legacy);
     tables
@@ -143,14 +143,14 @@ fn uses_ipv6(openings: &[FirewallRule]) -> bool {
 
 fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[FirewallRule]) -> Option<Blocked> {
     let v6 = uses_ipv6(openings);
-    let mut place = Place::default();
+    let mut place = RuleLocation::default();
     let mut frontend = None;
     // If several firewalls block traffic, only the first is reported until it has been opened.
     let mut refuses = |packet: Packet| {
         let mut refused = false;
         for table in tables {
-            let Some(chain) = table.refuses(&packet) else { continue };
-            let owner = Frontend::refusing(table, chain, &packet);
+            let Some(chain) = table.blocking_chain(&packet) else { continue };
+            let owner = Frontend::of_blocking_chain(table, chain, &packet);
             // ufw has no syntax for this protocol, and Calico inserts an iptables rule for it.
             if packet.protocol == IP_IN_IP && matches!(owner, Frontend::Ufw | Frontend::Iptables) {
                 continue;

@@ -13,7 +13,7 @@ use super::rules::{Action, Condition, Rule, Table};
 const OWN_TABLE_PREFIX: &str = "quorate";
 
 /// Every table that filters incoming or forwarded packets.
-pub fn tables(listing: &str) -> Vec<Table> {
+pub fn parse_tables(listing: &str) -> Vec<Table> {
     let Ok(listing) = serde_json::from_str::<Value>(listing) else { return vec![] };
     let items = listing["nftables"].as_array().map(Vec::as_slice).unwrap_or_default();
     let mut tables: BTreeMap<(String, String), Table> = BTreeMap::new();
@@ -40,26 +40,26 @@ pub fn tables(listing: &str) -> Vec<Table> {
             table.chains.entry(text(object, "name")).or_default();
             let entry = (text(object, "name"), object["policy"] != "drop");
             match object["hook"].as_str().filter(|_| object["type"] == "filter") {
-                Some("input") => table.entries.push(entry),
-                Some("forward") => table.forward_entries.push(entry),
+                Some("input") => table.input_chains.push(entry),
+                Some("forward") => table.forward_chains.push(entry),
                 _ => {}
             }
         } else {
             let set = |set: &str| sets.get(&(family.clone(), name.clone(), set.to_owned())).copied();
-            let rules = rules(object["expr"].as_array().map(Vec::as_slice).unwrap_or_default(), &set);
+            let rules = parse_rule(object["expr"].as_array().map(Vec::as_slice).unwrap_or_default(), &set);
             table.chains.entry(text(object, "chain")).or_default().extend(rules);
         }
     }
-    tables.into_values().filter(|t| !t.entries.is_empty() || !t.forward_entries.is_empty()).collect()
+    tables.into_values().filter(|t| !t.input_chains.is_empty() || !t.forward_chains.is_empty()).collect()
 }
 
 /// Parses one rule. A verdict map yields one rule for each entry.
-fn rules<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> Vec<Rule> {
+fn parse_rule<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> Vec<Rule> {
     let mut tests = Vec::new();
     for statement in statements {
         let Some((kind, value)) = statement.as_object().and_then(|s| s.iter().next()) else { continue };
-        if let Some(then) = verdict(kind, value) {
-            return vec![Rule { tests, then }];
+        if let Some(then) = parse_verdict(kind, value) {
+            return vec![Rule { conditions: tests, action: then }];
         }
         match kind.as_str() {
             "match" => tests.push(parse_condition(&value["left"], &value["right"], value["op"] == "!=", set)),
@@ -86,10 +86,10 @@ fn verdict_map_rule<'v>(
     let (kind, value) = pair.get(1)?.as_object()?.iter().next()?;
     let mut tests = before.to_vec();
     tests.push(parse_condition(key, pair.get(0)?, false, set));
-    Some(Rule { tests, then: verdict(kind, value)? })
+    Some(Rule { conditions: tests, action: parse_verdict(kind, value)? })
 }
 
-fn verdict(kind: &str, value: &Value) -> Option<Action> {
+fn parse_verdict(kind: &str, value: &Value) -> Option<Action> {
     let target = || value["target"].as_str().unwrap_or_default().to_owned();
     Some(match kind {
         // A verdict left to a userspace program counts as accepted.
@@ -121,17 +121,21 @@ fn parse_condition<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str
         |protocol: &str, field: &str| left["payload"]["protocol"] == protocol && left["payload"]["field"] == field;
     let ports = [("tcp", Some(TCP)), ("udp", Some(UDP)), ("th", None)].into_iter().find(|(p, _)| payload(p, "dport"));
     let test = if let Some((_, of)) = ports {
-        values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Condition::Port { of, ranges, not })
+        values.iter().map(|v| parse_port_range(v)).collect::<Option<Vec<_>>>().map(|ranges| Condition::Port {
+            protocol: of,
+            ranges,
+            not,
+        })
     } else if payload("ip", "saddr") || payload("ip6", "saddr") {
         values
             .iter()
-            .map(|v| networks(v))
+            .map(|v| parse_networks(v))
             .collect::<Option<Vec<_>>>()
             .map(|n| Condition::Source { nets: n.concat(), not })
     } else if payload("ip", "daddr") {
-        values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Condition::Destination(n.concat()))
+        values.iter().map(|v| parse_networks(v)).collect::<Option<Vec<_>>>().map(|n| Condition::Destination(n.concat()))
     } else if payload("ip", "protocol") || payload("ip6", "nexthdr") || left["meta"]["key"] == "l4proto" {
-        Some(Condition::Protocol(values.iter().filter_map(|v| protocol(v)).collect()))
+        Some(Condition::Protocol(values.iter().filter_map(|v| parse_protocol(v)).collect()))
     } else if left["meta"]["key"] == "iifname" || left["meta"]["key"] == "iif" {
         Some(Condition::Interface(words().map(str::to_owned).collect()))
     } else if left["meta"]["key"] == "oifname" || left["meta"]["key"] == "oif" {
@@ -145,7 +149,7 @@ fn parse_condition<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str
         Some(Condition::State(false))
     } else if left["payload"]["protocol"] == "udp" {
         // The condition is unknown, but it can only match UDP.
-        return Condition::UnknownOf(UDP);
+        return Condition::UnknownForProtocol(UDP);
     } else if ["icmp", "icmpv6", "sctp", "dccp"].iter().any(|p| left["payload"]["protocol"] == *p) {
         return Condition::Protocol(vec![]);
     } else {
@@ -159,7 +163,7 @@ fn parse_condition<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str
     }
 }
 
-fn range(value: &Value) -> Option<(u16, u16)> {
+fn parse_port_range(value: &Value) -> Option<(u16, u16)> {
     let port = |v: &Value| v.as_u64().and_then(|p| u16::try_from(p).ok());
     match value.get("range") {
         Some(range) => Some((port(&range[0])?, port(&range[1])?)),
@@ -167,7 +171,7 @@ fn range(value: &Value) -> Option<(u16, u16)> {
     }
 }
 
-fn networks(value: &Value) -> Option<Vec<IpNet>> {
+fn parse_networks(value: &Value) -> Option<Vec<IpNet>> {
     if let Some(prefix) = value.get("prefix") {
         let length = prefix["len"].as_u64().and_then(|l| u8::try_from(l).ok())?;
         return Some(vec![IpNet::new(prefix["addr"].as_str()?.parse().ok()?, length).ok()?]);
@@ -184,7 +188,7 @@ fn networks(value: &Value) -> Option<Vec<IpNet>> {
 }
 
 /// The protocol number. Only the names of protocols that openings use are recognised.
-fn protocol(value: &Value) -> Option<u8> {
+fn parse_protocol(value: &Value) -> Option<u8> {
     match value.as_str() {
         Some("tcp") => Some(TCP),
         Some("udp") => Some(UDP),

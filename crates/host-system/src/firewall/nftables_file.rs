@@ -11,17 +11,17 @@ pub(super) fn default_path() -> PathBuf {
 
 /// The file that the unit loads. Without the unit, an administrator would load the default one by hand.
 pub(super) fn path() -> Option<PathBuf> {
-    let output = command::succeed(
+    let output = command::run_checked(
         "systemctl",
         &["show", "--property=ExecStart", "--value", "nftables.service"],
         DEFAULT_TIMEOUT,
     );
     let commands = output.ok()?.stdout;
-    if commands.trim().is_empty() { Some(default_path()) } else { loaded_by(&commands) }
+    if commands.trim().is_empty() { Some(default_path()) } else { parse_exec_start(&commands) }
 }
 
 /// Finds the last `nft -f FILE` in the value of the property `ExecStart`.
-fn loaded_by(commands: &str) -> Option<PathBuf> {
+fn parse_exec_start(commands: &str) -> Option<PathBuf> {
     let file = |command: &str| {
         let mut words = command.split(" ; ").next()?.split(' ');
         words.next().filter(|program| program.rsplit('/').next() == Some("nft"))?;
@@ -46,7 +46,7 @@ mod tests {
         ] {
             let exec_start =
                 format!("{{ path=/sbin/nft ; argv[]={command} ; ignore_errors=no ; pid=0 ; status=0/0 }}\n");
-            assert_eq!(loaded_by(&exec_start), expected.map(PathBuf::from), "{command}");
+            assert_eq!(parse_exec_start(&exec_start), expected.map(PathBuf::from), "{command}");
         }
     }
 }

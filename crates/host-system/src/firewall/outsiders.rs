@@ -7,7 +7,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ipnet::IpNet;
 use wire::{FirewallRule, Traffic};
 
-use super::frontends::{Frontend, Place};
+use super::frontends::{Frontend, RuleLocation};
 use super::packet::{Packet, TCP};
 use super::rules::Table;
 use super::{Blocked, uses_ipv6};
@@ -21,13 +21,13 @@ pub(super) fn cluster_only_ports(
     openings: &[FirewallRule],
 ) -> Vec<(u16, Blocked)> {
     let v6 = uses_ipv6(openings);
-    let sources = outsiders(tables, cluster_addresses, v6);
+    let sources = external_addresses(tables, cluster_addresses, v6);
     let blocked = |port: u16| {
-        let (mut frontend, mut place) = (None, Place::default());
+        let (mut frontend, mut place) = (None, RuleLocation::default());
         for source in &sources {
             let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port), pod: None };
-            let (table, chain) = tables.iter().find_map(|table| Some((table, table.refuses(&packet)?)))?;
-            if *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table) {
+            let (table, chain) = tables.iter().find_map(|table| Some((table, table.blocking_chain(&packet)?)))?;
+            if *frontend.get_or_insert(Frontend::detect(table)) == Frontend::detect(table) {
                 place.chains.insert((table.name.clone(), chain.to_owned()));
             }
         }
@@ -43,19 +43,19 @@ pub(super) fn cluster_only_ports(
 
 /// One address outside the cluster from each range that the rules treat alike. A range begins at the start of a network
 /// in the rules, or just after its end.
-fn outsiders(tables: &[Table], cluster_addresses: &BTreeSet<IpAddr>, v6: bool) -> BTreeSet<IpAddr> {
+fn external_addresses(tables: &[Table], cluster_addresses: &BTreeSet<IpAddr>, v6: bool) -> BTreeSet<IpAddr> {
     let (first, after_loopback): (IpAddr, IpAddr) = match v6 {
         true => (Ipv6Addr::UNSPECIFIED.into(), Ipv6Addr::from_bits(2).into()),
         false => (Ipv4Addr::UNSPECIFIED.into(), Ipv4Addr::new(128, 0, 0, 0).into()),
     };
     let networks = tables.iter().flat_map(Table::networks).filter(|net| net.addr().is_ipv6() == v6);
-    let boundaries = networks.flat_map(|net: IpNet| [Some(net.network()), next(net.broadcast())]).flatten();
+    let boundaries = networks.flat_map(|net: IpNet| [Some(net.network()), next_address(net.broadcast())]).flatten();
     let first_external =
-        |from: IpAddr| std::iter::successors(Some(from), |a| next(*a)).find(|a| !cluster_addresses.contains(a));
+        |from: IpAddr| std::iter::successors(Some(from), |a| next_address(*a)).find(|a| !cluster_addresses.contains(a));
     boundaries.chain([first, after_loopback]).filter_map(first_external).filter(|a| !a.is_loopback()).collect()
 }
 
-fn next(address: IpAddr) -> Option<IpAddr> {
+fn next_address(address: IpAddr) -> Option<IpAddr> {
     match address {
         IpAddr::V4(a) => a.to_bits().checked_add(1).map(|bits| Ipv4Addr::from_bits(bits).into()),
         IpAddr::V6(a) => a.to_bits().checked_add(1).map(|bits| Ipv6Addr::from_bits(bits).into()),

@@ -63,11 +63,11 @@ impl std::ops::Not for Match {
 #[derive(Clone, Copy, Debug)]
 pub struct PodPacket {
     network: IpNet,
-    path: Path,
+    path: PodRoute,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Path {
+enum PodRoute {
     /// From another node to a local pod.
     Inbound,
     /// From a local pod to a pod on another node.
@@ -96,18 +96,19 @@ pub fn pod_packets(opening: &FirewallRule, own: &BTreeSet<IpAddr>) -> Option<Vec
     };
     let (tcp, dns) = ((TCP, ANY_PORT), (UDP, net::dns::PORT));
     if matches!(opening.what, Traffic::PodsToHost(_)) {
-        return Some(vec![packet(Path::ToHost, None, tcp)]);
+        return Some(vec![packet(PodRoute::ToHost, None, tcp)]);
     }
-    let from_pods =
-        [Path::Inbound, Path::Outbound].into_iter().flat_map(|path| [tcp, dns].map(|to| packet(path, None, to)));
+    let from_pods = [PodRoute::Inbound, PodRoute::Outbound]
+        .into_iter()
+        .flat_map(|path| [tcp, dns].map(|to| packet(path, None, to)));
     // API servers call webhooks, and kube-proxy masquerades NodePort traffic, with a node's address.
-    let from_nodes = opening.from.difference(own).map(|node| packet(Path::Inbound, Some(*node), tcp));
+    let from_nodes = opening.from.difference(own).map(|node| packet(PodRoute::Inbound, Some(*node), tcp));
     Some(from_pods.chain(from_nodes).collect())
 }
 
 impl PodPacket {
     pub fn is_forwarded(&self) -> bool {
-        self.path != Path::ToHost
+        self.path != PodRoute::ToHost
     }
 
     /// Whether a pod's address is in one of these networks. That is unknown if they cover only some pods.
@@ -123,14 +124,14 @@ impl PodPacket {
 
     /// Whether the packet passes one of these interfaces. Never `Yes`, because the network plugin is unknown.
     pub fn uses_interface(&self, side: Side, names: &[String]) -> Match {
-        let faces_pod = (side == Side::Out) == (self.path == Path::Inbound);
+        let faces_pod = (side == Side::Out) == (self.path == PodRoute::Inbound);
         let possible =
-            |name: &String| if faces_pod { may_face_pods(name) } else { name != BRIDGE && !is_foreign(name) };
+            |name: &String| if faces_pod { may_be_pod_interface(name) } else { name != BRIDGE && !is_foreign(name) };
         if names.iter().any(possible) { Match::Unknown } else { Match::No }
     }
 }
 
-fn may_face_pods(name: &str) -> bool {
+fn may_be_pod_interface(name: &str) -> bool {
     let wildcard = name.strip_suffix(['+', '*']);
     POD_INTERFACES
         .iter()

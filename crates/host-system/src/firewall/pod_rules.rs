@@ -20,7 +20,7 @@ pub fn networks(openings: &[FirewallRule]) -> impl Iterator<Item = (&String, &BT
 pub fn nftables(openings: &[FirewallRule]) -> Vec<String> {
     let rules = |(pods, nodes)| {
         [
-            format!("ip saddr {{ {} }} ip daddr {pods}", listed(nodes, ", ")),
+            format!("ip saddr {{ {} }} ip daddr {pods}", join_set(nodes, ", ")),
             format!("ip daddr {pods} ct status dnat"),
             format!("ip daddr {pods} ct state established,related"),
             format!("ip saddr {pods}"),
@@ -35,7 +35,7 @@ pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
         [
             format!("-s {pods}"),
             format!("-d {pods} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT"),
-            format!("-s {} -d {pods}", listed(nodes, ",")),
+            format!("-s {} -d {pods}", join_set(nodes, ",")),
         ]
     };
     networks(openings).flat_map(rules).collect()
@@ -51,6 +51,6 @@ pub fn ufw(openings: &[FirewallRule]) -> Vec<String> {
     rules
 }
 
-pub fn listed<T: ToString>(items: &BTreeSet<T>, separator: &str) -> String {
+pub fn join_set<T: ToString>(items: &BTreeSet<T>, separator: &str) -> String {
     items.iter().map(T::to_string).collect::<Vec<_>>().join(separator)
 }

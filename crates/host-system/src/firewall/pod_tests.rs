@@ -28,7 +28,7 @@ const UFW: &str = ":ufw-before-forward - [0:0]
 const FROM_PODS: &str = "-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n";
 const FROM_NODE: &str = "-A FORWARD -s 10.0.0.2/32 -d 10.244.0.0/16 -j ACCEPT\n";
 
-fn needed() -> Vec<FirewallRule> {
+fn required_openings() -> Vec<FirewallRule> {
     let nodes = ["10.0.0.1", "10.0.0.2"].map(|node| node.parse().unwrap()).into();
     vec![
         FirewallRule::required(Traffic::Pods(PODS.to_owned()), nodes),
@@ -37,8 +37,8 @@ fn needed() -> Vec<FirewallRule> {
 }
 
 /// The verdict on the node 10.0.0.1.
-fn evaluated(tables: &[Table]) -> String {
-    let blocked = evaluate_tables(tables, &["10.0.0.1".parse().unwrap()].into(), &needed());
+fn describe_verdict(tables: &[Table]) -> String {
+    let blocked = evaluate_tables(tables, &["10.0.0.1".parse().unwrap()].into(), &required_openings());
     blocked.map_or_else(String::new, |blocked| {
         format!("{}: {}", blocked.frontend.name(), describe_blocked(&blocked).replace(PODS, "pods"))
     })
@@ -64,7 +64,7 @@ fn forwarding_is_evaluated_in_iptables_rules() {
     ] {
         let saved =
             format!("*filter\n:INPUT ACCEPT [0:0]\n:FORWARD {policy} [0:0]\n{KUBE_PROXY}{}COMMIT\n", rules.concat());
-        assert_eq!(evaluated(&[iptables::table(&saved, false).unwrap()]), expected, "{saved}");
+        assert_eq!(describe_verdict(&[iptables::parse_filter_table(&saved, false).unwrap()]), expected, "{saved}");
     }
 }
 
@@ -75,7 +75,7 @@ fn nft_table(name: &str, (hook, policy): (&str, &str), rules: &[Value]) -> Vec<T
     let rules =
         rules.iter().map(|expr| json!({ "rule": { "family": "inet", "table": name, "chain": hook, "expr": expr } }));
     let items: Vec<_> = std::iter::once(json!({ "chain": chain })).chain(rules).collect();
-    nft::tables(&json!({ "nftables": items }).to_string())
+    nft::parse_tables(&json!({ "nftables": items }).to_string())
 }
 
 #[test]
@@ -88,24 +88,29 @@ fn forwarding_is_evaluated_in_nftables_rules() {
         json!([address("saddr", pods()), accept()]),
         json!([address("saddr", json!("10.0.0.2")), address("daddr", pods()), accept()]),
     ];
-    assert_eq!(evaluated(&nft_table("filter", ("forward", "drop"), &[])), "nftables: pods (FORWARD)");
-    assert_eq!(evaluated(&nft_table("filter", ("forward", "drop"), &allowed)), "");
-    assert_eq!(evaluated(&nft_table("filter", ("input", "drop"), &[])), "nftables: pods (INPUT)");
-    assert_eq!(evaluated(&nft_table("filter", ("input", "drop"), &allowed)), "");
+    assert_eq!(describe_verdict(&nft_table("filter", ("forward", "drop"), &[])), "nftables: pods (FORWARD)");
+    assert_eq!(describe_verdict(&nft_table("filter", ("forward", "drop"), &allowed)), "");
+    assert_eq!(describe_verdict(&nft_table("filter", ("input", "drop"), &[])), "nftables: pods (INPUT)");
+    assert_eq!(describe_verdict(&nft_table("filter", ("input", "drop"), &allowed)), "");
     // firewalld accepts connections to Services, and forwarding within a zone.
     let firewalld = [
         json!([equals(json!({ "ct": { "key": "status" } }), json!("dnat")), accept()]),
         json!([equals(json!({ "meta": { "key": "oifname" } }), json!("eth0")), accept()]),
         json!([{ "reject": null }]),
     ];
-    assert_eq!(evaluated(&nft_table("firewalld", ("forward", "accept"), &firewalld)), "firewalld: pods (FORWARD)");
+    assert_eq!(
+        describe_verdict(&nft_table("firewalld", ("forward", "accept"), &firewalld)),
+        "firewalld: pods (FORWARD)"
+    );
 }
 
 #[test]
 fn the_commands_allow_pods_and_nodes_but_no_other_source() {
     let chain = |name: &str| [("inet filter".to_owned(), name.to_owned())].into();
-    let place = Place { chains: chain("input"), forward_chains: chain("forward"), ..Place::default() };
-    let lines = |frontend: Frontend, place: &Place| frontend.lines(&needed(), place).join("\n").replace(PODS, "PODS");
+    let place = RuleLocation { chains: chain("input"), forward_chains: chain("forward"), ..RuleLocation::default() };
+    let lines = |frontend: Frontend, place: &RuleLocation| {
+        frontend.allow_commands(&required_openings(), place).join("\n").replace(PODS, "PODS")
+    };
     for (frontend, expected) in [
         (Frontend::Nftables, "forward ip saddr { 10.0.0.1, 10.0.0.2 } ip daddr PODS accept"),
         (Frontend::Nftables, "forward ip saddr PODS accept"),
@@ -120,9 +125,9 @@ fn the_commands_allow_pods_and_nodes_but_no_other_source() {
     }
     assert!(lines(Frontend::Firewalld, &place).contains("--reload"));
     let loaded_policies = ["quorate-pods", "quorate-pods-in"].map(str::to_owned).into();
-    assert!(!lines(Frontend::Firewalld, &Place { loaded_policies, ..place.clone() }).contains("--reload"));
+    assert!(!lines(Frontend::Firewalld, &RuleLocation { loaded_policies, ..place.clone() }).contains("--reload"));
     assert_eq!(
-        lines(Frontend::Firewalld, &Place { lacks_policies: true, ..place }),
+        lines(Frontend::Firewalld, &RuleLocation { lacks_policies: true, ..place }),
         "firewall-cmd --zone=trusted --add-source='PODS'\nfirewall-cmd --permanent --zone=trusted --add-source='PODS'"
     );
 }

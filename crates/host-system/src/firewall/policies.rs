@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use wire::{FirewallRule, Traffic};
 
-use super::frontends::{Place, now_and_permanently};
+use super::frontends::{RuleLocation, runtime_and_permanent};
 use super::pod_rules;
 use crate::Error;
 use crate::command::{self, DEFAULT_TIMEOUT};
@@ -46,7 +46,7 @@ impl Settings {
     }
 }
 
-fn settings(openings: &[FirewallRule], place: &Place) -> Vec<Settings> {
+fn settings(openings: &[FirewallRule], place: &RuleLocation) -> Vec<Settings> {
     let accept = |source: &str, to: &str| format!("rule family=\"ipv4\" source address=\"{source}\"{to} accept");
     let (mut forward, mut input, mut sources) = (Vec::new(), Vec::new(), Vec::new());
     for (pods, nodes) in pod_rules::networks(openings) {
@@ -70,14 +70,14 @@ fn settings(openings: &[FirewallRule], place: &Place) -> Vec<Settings> {
 }
 
 /// Whether these openings need policies, but this firewalld is too old to support them.
-pub fn are_missing(openings: &[FirewallRule]) -> bool {
+pub fn are_unsupported(openings: &[FirewallRule]) -> bool {
     let is_unknown_option = |output: command::Output| output.stderr.contains("unrecognized arguments");
     pod_rules::networks(openings).next().is_some()
         && command::run("firewall-cmd", &["--get-policies"], DEFAULT_TIMEOUT).is_ok_and(is_unknown_option)
 }
 
 /// The commands for an operator. They reload firewalld only to activate a new policy, which nothing else does.
-pub fn lines(openings: &[FirewallRule], place: &Place) -> Vec<String> {
+pub fn allow_commands(openings: &[FirewallRule], place: &RuleLocation) -> Vec<String> {
     let all = settings(openings, place);
     let mut lines = Vec::new();
     for (name, egress) in all.iter().filter_map(|settings| settings.policy) {
@@ -92,13 +92,13 @@ pub fn lines(openings: &[FirewallRule], place: &Place) -> Vec<String> {
     }
     for settings in &all {
         let addition = |value| format!("{} {}='{value}'", settings.scope(), settings.option("add"));
-        lines.extend(settings.values.iter().flat_map(|value| now_and_permanently(&addition(value))));
+        lines.extend(settings.values.iter().flat_map(|value| runtime_and_permanent(&addition(value))));
     }
     lines
 }
 
 /// The policies for these openings that are both active and permanent.
-pub fn loaded(openings: &[FirewallRule], place: &Place) -> BTreeSet<String> {
+pub fn loaded(openings: &[FirewallRule], place: &RuleLocation) -> BTreeSet<String> {
     let policies = settings(openings, place).into_iter().filter_map(|settings| settings.policy);
     policies.filter(|policy| is_active(*policy) && exists(policy.0)).map(|(name, _)| name.to_owned()).collect()
 }
@@ -107,7 +107,7 @@ fn is_active((name, egress): Policy) -> bool {
     firewall_cmd(&[&format!("--policy={name}"), &format!("--query-egress-zone={egress}")]).is_ok()
 }
 
-pub fn open(openings: &[FirewallRule], place: &Place) -> Result<(), Error> {
+pub fn add_rules(openings: &[FirewallRule], place: &RuleLocation) -> Result<(), Error> {
     let all = settings(openings, place);
     let mut is_loaded = true;
     for (name, egress) in all.iter().filter_map(|settings| settings.policy) {
@@ -127,7 +127,10 @@ pub fn open(openings: &[FirewallRule], place: &Place) -> Result<(), Error> {
 }
 
 /// Removes the rules that are no longer wanted. A deleted policy stays loaded, without rules, until the next reload.
-pub fn close(before: (&[FirewallRule], &Place), now: Option<(&[FirewallRule], &Place)>) -> Result<(), Error> {
+pub fn remove_stale_rules(
+    before: (&[FirewallRule], &RuleLocation),
+    now: Option<(&[FirewallRule], &RuleLocation)>,
+) -> Result<(), Error> {
     let wanted = now.map(|(openings, place)| settings(openings, place)).unwrap_or_default();
     for mut stale in settings(before.0, before.1) {
         if stale.policy.is_some_and(|(name, _)| !exists(name)) {
@@ -148,5 +151,5 @@ fn exists(policy: &str) -> bool {
 }
 
 fn firewall_cmd(arguments: &[&str]) -> Result<(), Error> {
-    command::succeed("firewall-cmd", arguments, DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("firewall-cmd", arguments, DEFAULT_TIMEOUT).map(drop)
 }

@@ -23,7 +23,7 @@ pub enum Condition {
     /// The destination port is in these ranges, or outside them with `not`. Never matches a packet without a port.
     Port {
         /// The protocol; `None` for any.
-        of: Option<u8>,
+        protocol: Option<u8>,
         ranges: Vec<(u16, u16)>,
         not: bool,
     },
@@ -40,7 +40,7 @@ pub enum Condition {
         v6: bool,
     },
     /// An unknown condition that can only match this protocol.
-    UnknownOf(u8),
+    UnknownForProtocol(u8),
     /// Any other condition.
     Unknown,
     Not(Box<Condition>),
@@ -55,7 +55,7 @@ impl Condition {
         }
     }
 
-    fn of(&self, packet: &Packet) -> Match {
+    fn evaluate(&self, packet: &Packet) -> Match {
         if let Some(pod) = &packet.pod {
             match self {
                 Self::Source { nets, not }
@@ -76,7 +76,7 @@ impl Condition {
                 None if nets.iter().any(|net| net.prefix_len() == 0) => (!not).into(),
                 None => Match::Unknown,
             },
-            Self::Port { of: Some(protocol), .. } if *protocol != packet.protocol => Match::No,
+            Self::Port { protocol: Some(protocol), .. } if *protocol != packet.protocol => Match::No,
             Self::Port { ranges, not, .. } => {
                 let in_ranges = |port| ranges.iter().any(|(from, to)| (*from..=*to).contains(&port));
                 packet.port.is_some_and(|port| in_ranges(port) != *not).into()
@@ -90,9 +90,11 @@ impl Condition {
             },
             Self::State(new) => (*new).into(),
             Self::Family { v6 } => (*v6 == packet.v6).into(),
-            Self::UnknownOf(protocol) if *protocol != packet.protocol => Match::No,
-            Self::OutInterface(_) | Self::Destination(_) | Self::UnknownOf(_) | Self::Unknown => Match::Unknown,
-            Self::Not(test) => !test.of(packet),
+            Self::UnknownForProtocol(protocol) if *protocol != packet.protocol => Match::No,
+            Self::OutInterface(_) | Self::Destination(_) | Self::UnknownForProtocol(_) | Self::Unknown => {
+                Match::Unknown
+            }
+            Self::Not(test) => !test.evaluate(packet),
         }
     }
 }
@@ -111,15 +113,15 @@ pub enum Action {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rule {
-    pub tests: Vec<Condition>,
-    pub then: Action,
+    pub conditions: Vec<Condition>,
+    pub action: Action,
 }
 
 impl Rule {
-    fn of(&self, packet: &Packet) -> Match {
+    fn evaluate(&self, packet: &Packet) -> Match {
         let mut answer = Match::Yes;
-        for test in &self.tests {
-            match test.of(packet) {
+        for test in &self.conditions {
+            match test.evaluate(packet) {
                 Match::Yes => {}
                 Match::No => return Match::No,
                 Match::Unknown => answer = Match::Unknown,
@@ -136,9 +138,9 @@ pub struct Table {
     pub name: String,
     pub chains: BTreeMap<String, Vec<Rule>>,
     /// The base chains for incoming packets, each with whether its policy is accept.
-    pub entries: Vec<(String, bool)>,
+    pub input_chains: Vec<(String, bool)>,
     /// The same for forwarded packets.
-    pub forward_entries: Vec<(String, bool)>,
+    pub forward_chains: Vec<(String, bool)>,
     /// The address family that the table applies to; `None` for both.
     pub v6: Option<bool>,
 }
@@ -157,11 +159,11 @@ const MAX_DEPTH: usize = 17;
 impl Table {
     /// The source networks that the rules match on.
     pub fn networks(&self) -> impl Iterator<Item = IpNet> {
-        self.chains.values().flatten().flat_map(|rule| &rule.tests).flat_map(Condition::networks).copied()
+        self.chains.values().flatten().flat_map(|rule| &rule.conditions).flat_map(Condition::networks).copied()
     }
 
     /// The first base chain that definitely blocks the packet.
-    pub fn refuses(&self, packet: &Packet) -> Option<&str> {
+    pub fn blocking_chain(&self, packet: &Packet) -> Option<&str> {
         if self.v6.is_some_and(|v6| v6 != packet.v6) {
             return None;
         }
@@ -171,12 +173,12 @@ impl Table {
             Verdict::Undecided => !accepts_by_default,
         };
         let entries =
-            if packet.pod.is_some_and(|pod| pod.is_forwarded()) { &self.forward_entries } else { &self.entries };
+            if packet.pod.is_some_and(|pod| pod.is_forwarded()) { &self.forward_chains } else { &self.input_chains };
         entries.iter().find(refuses).map(|(chain, _)| chain.as_str())
     }
 
     /// Whether no rule gives the packet a verdict, so that the chain's policy applies.
-    pub fn leaves_to_policy(&self, chain: &str, packet: &Packet) -> bool {
+    pub fn falls_through_to_policy(&self, chain: &str, packet: &Packet) -> bool {
         self.walk(chain, packet, 0) == Verdict::Undecided
     }
 
@@ -187,12 +189,12 @@ impl Table {
             if verdict == Verdict::Refused && may_have_returned { Verdict::Undecided } else { verdict }
         };
         for rule in self.chains.get(chain).into_iter().flatten() {
-            let matched = rule.of(packet);
+            let matched = rule.evaluate(packet);
             if matched == Match::No {
                 continue;
             }
             let is_certain = matched == Match::Yes;
-            match &rule.then {
+            match &rule.action {
                 Action::Accept => return Verdict::Accepted,
                 Action::Refuse if is_certain => return end(Verdict::Refused, may_have_returned),
                 Action::Return if is_certain => return Verdict::Undecided,
@@ -202,7 +204,7 @@ impl Table {
                     match self.walk(next, packet, depth + 1) {
                         Verdict::Accepted => return Verdict::Accepted,
                         Verdict::Refused if is_certain => return end(Verdict::Refused, may_have_returned),
-                        Verdict::Undecided if is_certain && matches!(rule.then, Action::Goto(_)) => {
+                        Verdict::Undecided if is_certain && matches!(rule.action, Action::Goto(_)) => {
                             return Verdict::Undecided;
                         }
                         Verdict::Refused | Verdict::Undecided => {}

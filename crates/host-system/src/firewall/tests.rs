@@ -1,7 +1,7 @@
 use super::*;
 
 /// The output of `nft -j list ruleset` (1.0.6) on a hardened host that accepts SSH and ICMP.
-const DROPS: &str = r#"{"nftables": [
+const DROP_RULESET: &str = r#"{"nftables": [
 {"metainfo": {"version": "1.0.6", "release_name": "Lester Gooch #5", "json_schema_version": 1}},
 {"table": {"family": "inet", "name": "filter", "handle": 1}},
 {"set": {"family": "inet", "name": "trusted", "table": "filter", "type": "ipv4_addr", "handle": 3, "flags": ["interval"],
@@ -24,16 +24,16 @@ fn rule(chain: &str, statements: &str) -> String {
     format!(r#", {{"rule": {{"family": "inet", "table": "filter", "chain": "{chain}", "expr": [{statements}]}}}}"#)
 }
 
-fn ports(ports: &[u16], from: &[&str]) -> FirewallRule {
+fn tcp_opening(ports: &[u16], from: &[&str]) -> FirewallRule {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
     FirewallRule::required(Traffic::Tcp(ports.iter().copied().collect()), from)
 }
 
-fn needed() -> Vec<FirewallRule> {
+fn required_openings() -> Vec<FirewallRule> {
     let from = ["10.0.0.2".parse().unwrap()].into();
     vec![
-        ports(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]),
-        ports(&[80], &[]),
+        tcp_opening(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]),
+        tcp_opening(&[80], &[]),
         FirewallRule::required(Traffic::Vrrp, from),
     ]
 }
@@ -41,13 +41,13 @@ fn needed() -> Vec<FirewallRule> {
 /// The frontend and the traffic that it blocks on the host 10.0.0.1.
 fn describe_verdict(tables: &[Table]) -> String {
     let own = ["10.0.0.1".parse().unwrap(), "127.0.0.1".parse().unwrap()].into();
-    let blocked = evaluate_tables(tables, &own, &needed());
+    let blocked = evaluate_tables(tables, &own, &required_openings());
     blocked.map_or_else(|| "nothing".to_owned(), |s| format!("{}: {}", s.frontend.name(), describe_blocked(&s)))
 }
 
 #[test]
 fn a_drop_policy_blocks_traffic_that_no_rule_accepts() {
-    let with = |rules: &str| describe_verdict(&nft::tables(&DROPS.replace("RULES", rules)));
+    let with = |rules: &str| describe_verdict(&nft::parse_tables(&DROP_RULESET.replace("RULES", rules)));
     assert_eq!(with(""), "nftables: 80, 2379, 2380, VRRP");
     let port = |port: &str| {
         format!(
@@ -87,21 +87,24 @@ fn a_drop_policy_blocks_traffic_that_no_rule_accepts() {
 #[test]
 fn only_blocked_sources_need_a_rule() {
     let own = ["10.0.0.1".parse().unwrap()].into();
-    let blocked = evaluate_tables(&nft::tables(&DROPS.replace("RULES", "")), &own, &needed()).unwrap();
+    let blocked =
+        evaluate_tables(&nft::parse_tables(&DROP_RULESET.replace("RULES", "")), &own, &required_openings()).unwrap();
     // The host reaches itself over the loopback interface.
-    assert_eq!(blocked.refused[0], ports(&[2379, 2380], &["10.0.0.2"]));
+    assert_eq!(blocked.refused[0], tcp_opening(&[2379, 2380], &["10.0.0.2"]));
 }
 
 #[test]
 fn accept_all_rules_block_nothing() {
     assert_eq!(describe_verdict(&[]), "nothing");
     assert_eq!(
-        describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"drop\"", "\"accept\""))),
+        describe_verdict(&nft::parse_tables(&DROP_RULESET.replace("RULES", "").replace("\"drop\"", "\"accept\""))),
         "nothing"
     );
     // Quorate's own tables (database client port, drill faults) do not count as a firewall.
     assert_eq!(
-        describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"filter\"", "\"quorate_database\""))),
+        describe_verdict(&nft::parse_tables(
+            &DROP_RULESET.replace("RULES", "").replace("\"filter\"", "\"quorate_database\"")
+        )),
         "nothing"
     );
 }
@@ -117,24 +120,26 @@ fn ufw_rules_are_evaluated_from_iptables_save() {
         -A ufw-before-input -m addrtype --dst-type LOCAL -j RETURN\n-A ufw-before-input -j DROP\n\
         -A ufw-user-input -p tcp -m tcp --dport 22 -m comment --comment \"a \\\"b\\\" c\" -j ACCEPT\n";
     let with = |rules: &str| {
-        describe_verdict(&iptables::table(&format!("{ufw}{rules}COMMIT\n"), false).into_iter().collect::<Vec<_>>())
+        describe_verdict(
+            &iptables::parse_filter_table(&format!("{ufw}{rules}COMMIT\n"), false).into_iter().collect::<Vec<_>>(),
+        )
     };
     assert_eq!(with(""), "ufw: 80, 2379, 2380, VRRP");
     let etcd = "-A ufw-user-input -s 10.0.0.2/32 -p tcp -m multiport --dports 2379:2380 -j ACCEPT\n";
     assert_eq!(with(etcd), "ufw: 80, VRRP");
     assert_eq!(with("-A ufw-user-input -s 10.0.0.2/32 -p vrrp -j ACCEPT\n"), "ufw: 80, 2379, 2380");
     assert_eq!(with("-A ufw-user-input ! -s 10.0.0.2/32 -j ACCEPT\n"), "ufw: 2379, 2380, VRRP");
-    assert_eq!(iptables::table("*nat\n:INPUT DROP [0:0]\nCOMMIT\n", false), None);
+    assert_eq!(iptables::parse_filter_table("*nat\n:INPUT DROP [0:0]\nCOMMIT\n", false), None);
 }
 
 #[test]
 fn the_commands_allow_the_blocked_traffic() {
-    let place = Place {
+    let place = RuleLocation {
         chains: [("inet filter".to_owned(), "input".to_owned())].into(),
         zone: Some("internal".to_owned()),
-        ..Place::default()
+        ..RuleLocation::default()
     };
-    let lines = |frontend: Frontend| frontend.lines(&needed(), &place);
+    let lines = |frontend: Frontend| frontend.allow_commands(&required_openings(), &place);
     assert_eq!(
         lines(Frontend::Nftables),
         [
@@ -172,10 +177,14 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
     let lines = |source: &str| {
         let from = r#"{"match": {"op": "==", "left": {"payload": {"protocol": "ip", "field": "saddr"}}, "right": "#;
         let rules = rule("input", &format!(r#"{from}{source}}}}}, {{"accept": null}}"#));
-        let blocked = outsiders::cluster_only_ports(&nft::tables(&DROPS.replace("RULES", &rules)), &hosts, &needed());
+        let blocked = outsiders::cluster_only_ports(
+            &nft::parse_tables(&DROP_RULESET.replace("RULES", &rules)),
+            &hosts,
+            &required_openings(),
+        );
         blocked
             .iter()
-            .flat_map(|(_, blocked)| blocked.frontend.lines(&blocked.refused, &blocked.place))
+            .flat_map(|(_, blocked)| blocked.frontend.allow_commands(&blocked.refused, &blocked.place))
             .collect::<Vec<_>>()
             .join("; ")
     };
@@ -200,13 +209,15 @@ fn a_tcp_rule_does_not_open_a_udp_port() {
     let ntp = [FirewallRule::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
     let lines = |tables: &[Table]| {
         evaluate_tables(tables, &BTreeSet::new(), &ntp)
-            .map(|blocked| blocked.frontend.lines(&blocked.refused, &blocked.place))
+            .map(|blocked| blocked.frontend.allow_commands(&blocked.refused, &blocked.place))
     };
     let by_nft = |protocol: &str| {
         let port = format!(
             r#"{{"match": {{"op": "==", "left": {{"payload": {{"protocol": "{protocol}", "field": "dport"}}}}, "right": 123}}}}"#
         );
-        lines(&nft::tables(&DROPS.replace("RULES", &rule("input", &format!(r#"{port}, {{"accept": null}}"#)))))
+        lines(&nft::parse_tables(
+            &DROP_RULESET.replace("RULES", &rule("input", &format!(r#"{port}, {{"accept": null}}"#))),
+        ))
     };
     let opens =
         "nft 'insert rule inet filter input ip saddr { 10.0.0.2 } udp dport { 123 } accept comment \"quorate\"'";
@@ -214,7 +225,7 @@ fn a_tcp_rule_does_not_open_a_udp_port() {
     let by_iptables = |protocol: &str| {
         let saved =
             format!("*filter\n:INPUT DROP [0:0]\n-A INPUT -p {protocol} -m {protocol} --dport 123 -j ACCEPT\nCOMMIT\n");
-        lines(&[iptables::table(&saved, false).unwrap()])
+        lines(&[iptables::parse_filter_table(&saved, false).unwrap()])
     };
     let opens = "iptables -I INPUT -s 10.0.0.2 -p udp -m multiport --dports 123 -j ACCEPT";
     assert_eq!([by_iptables("tcp"), by_iptables("udp")], [Some(vec![opens.to_owned()]), None]);

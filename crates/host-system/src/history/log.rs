@@ -24,7 +24,7 @@ pub struct Log {
 
 /// Size and modification time, for detecting changes to a day's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stamp {
+pub struct FileStamp {
     pub bytes: u64,
     modified: Option<SystemTime>,
 }
@@ -39,7 +39,7 @@ impl Log {
         self.directory.join(format!("{date}{SUFFIX}"))
     }
 
-    pub fn days(&self) -> BTreeMap<i64, Stamp> {
+    pub fn days(&self) -> BTreeMap<i64, FileStamp> {
         let day = |entry: fs::DirEntry| {
             let name = entry.file_name().into_string().ok()?;
             let date = Date::parse(name.strip_suffix(SUFFIX)?, format_description!("[year]-[month]-[day]")).ok()?;
@@ -49,14 +49,14 @@ impl Log {
         fs::read_dir(&self.directory).into_iter().flatten().flatten().filter_map(day).collect()
     }
 
-    pub fn stamp(&self, day: i64) -> Option<Stamp> {
+    pub fn stamp(&self, day: i64) -> Option<FileStamp> {
         let file = fs::symlink_metadata(self.path(day)).ok().filter(fs::Metadata::is_file)?;
-        Some(Stamp { bytes: file.len(), modified: file.modified().ok() })
+        Some(FileStamp { bytes: file.len(), modified: file.modified().ok() })
     }
 
     /// Visits the intact lines of a day with constant memory, and returns the number of damaged ones.
     pub fn scan(&self, day: i64, mut visit: impl FnMut(Line<'_>)) -> u64 {
-        let Ok(file) = open(&self.path(day), OpenOptions::new().read(true)) else { return 0 };
+        let Ok(file) = open_regular_file(&self.path(day), OpenOptions::new().read(true)) else { return 0 };
         let mut reader = BufReader::with_capacity(MAX_LINE, file.take(2 * MAX_DAY_BYTES));
         let (mut bytes, mut damaged) = (Vec::new(), 0);
         loop {
@@ -75,7 +75,7 @@ impl Log {
 
     /// Durably appends complete lines.
     pub fn append(&self, day: i64, lines: &str) -> io::Result<()> {
-        let mut file = open(&self.path(day), OpenOptions::new().read(true).append(true).create(true))?;
+        let mut file = open_regular_file(&self.path(day), OpenOptions::new().read(true).append(true).create(true))?;
         file.lock()?;
         let (length, mut last) = (file.metadata()?.len(), *b"\n");
         match length {
@@ -96,7 +96,7 @@ impl Log {
     /// Rewrites a day without its damaged lines.
     pub fn drop_damaged(&self, day: i64) -> io::Result<()> {
         let temporary = self.directory.join("repair.tmp");
-        let file = open(&temporary, OpenOptions::new().write(true).create(true).truncate(true))?;
+        let file = open_regular_file(&temporary, OpenOptions::new().write(true).create(true).truncate(true))?;
         let (mut writer, mut written) = (io::BufWriter::new(&file), Ok(()));
         self.scan(day, |line| {
             if written.is_ok() {
@@ -126,7 +126,7 @@ impl Log {
 }
 
 /// Opens only regular files and does not follow symlinks, because root opens files in the agent's directory.
-pub(super) fn open(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
+pub(super) fn open_regular_file(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
     let file = options.custom_flags((OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK).bits()).open(path)?;
     if file.metadata()?.is_file() { Ok(file) } else { Err(io::ErrorKind::InvalidInput.into()) }
 }

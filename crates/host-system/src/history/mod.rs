@@ -19,7 +19,7 @@ use wire::history::{
     day_of,
 };
 
-pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
+pub use self::log::{FileStamp, Log, MAX_DAY_BYTES};
 use crate::store::{self, Store};
 use crate::{Error, clock, json_file, lock, procfs};
 
@@ -57,11 +57,12 @@ pub fn queue_repairs() -> Receiver<(Duration, Event)> {
 /// Adds an event at the current cluster time. Needs root.
 pub fn append(mut event: Event) -> io::Result<()> {
     if let Event::ActionStarted(action) | Event::ActionEnded { action, .. } | Event::Exec(action) = &mut event {
-        action.address = ssh_client();
+        action.address = ssh_client_address();
     }
     // Before the first deployment the host has no name yet, and only operators' actions are recorded, which need none.
     let agent: serde_json::Value = json_file::read(components::AGENT_CONFIGURATION).unwrap_or_default();
-    let record = Record { at_ms: now_ms(), host: agent["host"].as_str().unwrap_or_default().to_owned(), event };
+    let record =
+        Record { at_ms: cluster_time_ms(), host: agent["host"].as_str().unwrap_or_default().to_owned(), event };
     let line = record.to_line().ok_or(io::ErrorKind::FileTooLarge)?;
     create_inbox()?;
     let inbox = Log::new(INBOX);
@@ -70,7 +71,7 @@ pub fn append(mut event: Event) -> io::Result<()> {
     Ok(())
 }
 
-fn now_ms() -> i64 {
+fn cluster_time_ms() -> i64 {
     clock::now_ms().saturating_add(position::read(Path::new(DIRECTORY)).map_or(0, |position| position.correction_ms))
 }
 
@@ -86,7 +87,7 @@ pub fn recorder_checksum() -> Option<u64> {
 }
 
 /// The address from which this process's SSH session was opened. sudo clears the variable, so parents are searched too.
-fn ssh_client() -> Option<String> {
+fn ssh_client_address() -> Option<String> {
     let connection = procfs::ancestry().take(8).find_map(|pid| procfs::environment_variable(pid, "SSH_CONNECTION"))?;
     connection.split(' ').next().map(str::to_owned)
 }
@@ -116,11 +117,11 @@ pub fn handle_request(store: &Store, request: HistoryRequest) -> Result<Option<H
 fn index(logs: &[Log], first_day: i64) -> Index {
     // Read first, so that every view up to this time is among the lines.
     let observed_until_ms = position::read(Path::new(DIRECTORY)).and_then(|position| position.observed_until_ms);
-    let mut index = Index { observed_until_ms, now_ms: now_ms(), ..Index::default() };
+    let mut index = Index { observed_until_ms, now_ms: cluster_time_ms(), ..Index::default() };
     let days: BTreeSet<i64> = logs.iter().flat_map(|log| log.days().into_keys()).collect();
     for &day in days.range(first_day..) {
         let mut digest = Digest::default();
-        index.damaged_lines += scan_once(logs, day, |line| digest.add(line.id));
+        index.damaged_lines += scan_deduplicated(logs, day, |line| digest.add(line.id));
         index.days.extend((digest.count > 0).then_some((day, digest)));
     }
     index
@@ -128,12 +129,12 @@ fn index(logs: &[Log], first_day: i64) -> Index {
 
 fn compress_day(logs: &[Log], day: i64) -> io::Result<String> {
     let mut text = String::new();
-    scan_once(logs, day, |line| text.extend([line.text, "\n"]));
+    scan_deduplicated(logs, day, |line| text.extend([line.text, "\n"]));
     Ok(STANDARD.encode(zstd::bulk::compress(text.as_bytes(), 1)?))
 }
 
 /// Visits each line once, although most of the inbox is also in the agent's log.
-fn scan_once(logs: &[Log], day: i64, mut visit: impl FnMut(Line<'_>)) -> u64 {
+fn scan_deduplicated(logs: &[Log], day: i64, mut visit: impl FnMut(Line<'_>)) -> u64 {
     let mut seen = HashSet::new();
     let mut visit_new = |line: Line<'_>| {
         if seen.insert(line.id) {

@@ -7,15 +7,18 @@ use std::path::Path;
 
 use wire::history::Position;
 
-use super::log::open;
+use super::log::open_regular_file;
 
-const NAME: &str = "position.json";
+const FILE_NAME: &str = "position.json";
 /// Less than a sector, so a write is not torn by a power failure.
-const LENGTH: usize = 128;
+const FILE_BYTES: usize = 128;
 
 pub fn read(directory: &Path) -> Option<Position> {
-    let mut bytes = [0; LENGTH];
-    open(&directory.join(NAME), OpenOptions::new().read(true)).ok()?.read_exact_at(&mut bytes, 0).ok()?;
+    let mut bytes = [0; FILE_BYTES];
+    open_regular_file(&directory.join(FILE_NAME), OpenOptions::new().read(true))
+        .ok()?
+        .read_exact_at(&mut bytes, 0)
+        .ok()?;
     serde_json::from_slice(&bytes).ok()
 }
 
@@ -23,8 +26,8 @@ pub fn read(directory: &Path) -> Option<Position> {
 /// if it has a heartbeat, which gives the time of a power failure. Otherwise the file can be half a minute old after a
 /// power failure, and that time counts as unobserved.
 pub fn write(directory: &Path, position: &Position) -> io::Result<()> {
-    let text = format!("{:<LENGTH$}", serde_json::to_string(position)?);
-    let file = open(&directory.join(NAME), OpenOptions::new().write(true).create(true))?;
+    let text = format!("{:<FILE_BYTES$}", serde_json::to_string(position)?);
+    let file = open_regular_file(&directory.join(FILE_NAME), OpenOptions::new().write(true).create(true))?;
     file.write_all_at(text.as_bytes(), 0)?;
     if position.heartbeat.is_some() { file.sync_data() } else { Ok(()) }
 }

@@ -28,7 +28,7 @@ impl Drop for SetupGuard {
 }
 
 /// Called before a step with these resources. Waits if it has a unit, or registers it if it sets up a package.
-pub fn join(resources: &[Resource]) -> Option<SetupGuard> {
+pub fn wait_or_register(resources: &[Resource]) -> Option<SetupGuard> {
     if resources.iter().any(Resource::is_unit) {
         drop(SETUP_ENDED.wait_timeout_while(active_setups(), WAIT_LIMIT, |steps| *steps > 0));
         return None;

@@ -11,7 +11,7 @@ use wire::engines::directory;
 
 use crate::Error;
 
-const CHUNK: u64 = 2 << 20;
+const CHUNK_BYTES: u64 = 2 << 20;
 
 /// The archive is streamed, because a temporary file could fill a disk that a database uses.
 struct Export {
@@ -35,7 +35,7 @@ fn next_chunk(root: &Path, offset: u64) -> io::Result<Vec<u8>> {
     }
     let mut export = current.take().filter(|export| export.offset == offset).ok_or(io::ErrorKind::InvalidInput)?;
     let mut chunk = Vec::new();
-    export.offset += (&mut export.reader).take(CHUNK).read_to_end(&mut chunk)? as u64;
+    export.offset += (&mut export.reader).take(CHUNK_BYTES).read_to_end(&mut chunk)? as u64;
     if chunk.is_empty() {
         // A read error closes the pipe too, and must not be mistaken for the end of the archive.
         export.packer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;

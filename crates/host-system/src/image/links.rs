@@ -7,11 +7,11 @@ use std::{fs, io};
 
 use wire::engines::{BIND_MOUNTS, ENGINES, HostLinks, SERVICES_ROOT};
 
-use super::{INTO_USR, images, verity};
+use super::{USR_SYMLINKS, image_roots, verity};
 use crate::mounts;
 
 /// Directories of `/etc` that engines or their libraries read. Links directly in `/etc` count too.
-const SEARCHED: [&str; 13] = [
+const SEARCHED_DIRECTORIES: [&str; 13] = [
     "bind",
     "ca-certificates",
     "chrony",
@@ -34,9 +34,10 @@ const CA_BUNDLES: [&str; 3] =
 const MAX_DEPTH: usize = 8;
 
 pub fn gather() -> HostLinks {
-    let targets = targets();
-    let verity_images =
-        images(Path::new(ENGINES)).into_iter().filter(|root| root.with_extension(verity::FILES).exists());
+    let targets = hidden_targets();
+    let verity_images = image_roots(Path::new(ENGINES))
+        .into_iter()
+        .filter(|root| root.with_extension(verity::VERITY_EXTENSION).exists());
     let points = verity_images.flat_map(|root| mount_points(&root, &targets));
     HostLinks {
         unmountable: points.map(|(_, point)| point).filter(|point| !point.exists()).collect(),
@@ -46,10 +47,10 @@ pub fn gather() -> HostLinks {
     }
 }
 
-pub(crate) fn targets() -> BTreeSet<PathBuf> {
+pub(crate) fn hidden_targets() -> BTreeSet<PathBuf> {
     // A network filesystem may hang, and no engine may depend on one.
     let is_remote = |kind: &str| ["fuse.", "nfs", "cifs", "ceph", "autofs"].iter().any(|start| kind.starts_with(start));
-    let remote = mounts::all().into_iter().filter(|mount| is_remote(&mount.kind) && mount.point.parent().is_some());
+    let remote = mounts::all().into_iter().filter(|mount| is_remote(&mount.fs_type) && mount.point.parent().is_some());
     Search { root: Path::new("/"), remote: remote.map(|mount| mount.point).collect(), found: BTreeSet::new() }.run()
 }
 
@@ -61,8 +62,8 @@ fn mount_points(image: &Path, targets: &BTreeSet<PathBuf>) -> Vec<(PathBuf, Path
 }
 
 /// Creates the mount points in an unpacked image, before dm-verity makes it read-only.
-pub(super) fn prepare(image: &Path) -> io::Result<()> {
-    let targets = targets().into_iter().chain(HOST_DATA.map(PathBuf::from)).collect();
+pub(super) fn create_mount_points(image: &Path) -> io::Result<()> {
+    let targets = hidden_targets().into_iter().chain(HOST_DATA.map(PathBuf::from)).collect();
     for (target, point) in mount_points(image, &targets) {
         let inside: Vec<_> = point.ancestors().take_while(|path| *path != image).collect();
         // A link could lead out of the image.
@@ -104,7 +105,7 @@ impl Search<'_> {
     fn visit(&mut self, directory: &Path, depth: usize) {
         for entry in fs::read_dir(self.on_disk(directory)).into_iter().flatten().flatten() {
             let (path, Ok(kind)) = (directory.join(entry.file_name()), entry.file_type()) else { continue };
-            let searched = depth > 0 || SEARCHED.iter().any(|name| entry.file_name() == *name);
+            let searched = depth > 0 || SEARCHED_DIRECTORIES.iter().any(|name| entry.file_name() == *name);
             if kind.is_symlink() {
                 self.follow(&path, searched);
             } else if kind.is_dir() && searched && depth < MAX_DEPTH && !self.remote.contains(&path) {
@@ -167,7 +168,7 @@ fn normalize(path: &Path) -> PathBuf {
         let below_root = normal.to_str().and_then(|text| text.strip_prefix('/')).unwrap_or_default();
         if below_root == "var/run" {
             normal = "/run".into();
-        } else if let Some(name) = INTO_USR.into_iter().find(|name| *name == below_root) {
+        } else if let Some(name) = USR_SYMLINKS.into_iter().find(|name| *name == below_root) {
             normal = Path::new("/usr").join(name);
         }
     }

@@ -25,12 +25,12 @@ use std::time::Duration;
 
 use md5::{Digest, Md5};
 use wire::engines::{
-    CURRENT, Condition, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, TMPFILES_PREFIX, directory,
-    settings,
+    BIN_DIR, CURRENT, Condition, DESCRIPTION, DROP_IN_NAME, ENGINES, Image, ImagePackage, Setup, TMPFILES_PREFIX,
+    directory, settings,
 };
 use wire::{Architecture, Difference, Note};
 
-use crate::difference::{change, differs};
+use crate::difference::{change, from_changes};
 use crate::resources::unit;
 use crate::store::{OriginalState, Store, hex};
 use crate::{Error, command};
@@ -43,7 +43,7 @@ pub use receive::{buffer_chunk, receive, upload_progress};
 /// Maps each package to the digest of the image that provides it.
 const PACKAGE_IMAGES_FILE: &str = "engines.json";
 /// Top-level directories that are symlinks into `/usr`.
-pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
+pub(crate) const USR_SYMLINKS: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// Starts a program of an image in a transient unit. Before version 247, systemd-run requires it on the host too.
 pub const ENV_PROGRAM: &str = "/usr/bin/env";
 /// Makes account lookups bypass systemd, which does not respond while it reloads for another step.
@@ -51,7 +51,7 @@ const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
 /// Initial data may be written to a slow disk.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(300);
 
-fn flush(directory: &Path) -> std::io::Result<()> {
+fn sync_filesystem(directory: &Path) -> std::io::Result<()> {
     Ok(rustix::fs::syncfs(fs::File::open(directory)?)?)
 }
 
@@ -69,7 +69,7 @@ fn condition(root: &Path) -> Condition {
 }
 
 /// The condition of the current image, if this host uses one.
-pub fn current() -> Option<Condition> {
+pub fn current_condition() -> Option<Condition> {
     fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
         Condition::Unpacked | Condition::Verified if verity::is_removed_copy_open(&root) => Condition::Replaced,
         other => other,
@@ -80,7 +80,10 @@ pub fn current() -> Option<Condition> {
 pub fn versions(names: &[String]) -> BTreeMap<String, String> {
     let digests: BTreeMap<String, String> =
         Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok().flatten().unwrap_or_default();
-    names.iter().filter_map(|name| Some((name.clone(), packaged(name, digests.get(name)?).version))).collect()
+    names
+        .iter()
+        .filter_map(|name| Some((name.clone(), package_description(name, digests.get(name)?).version)))
+        .collect()
 }
 
 /// Forgets a package that is no longer needed, so that it does not keep its image from being pruned.
@@ -98,19 +101,21 @@ pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference,
     let missing = missing_directories(package, digest);
     Ok(match digests.get(package) {
         Some(installed) if installed == digest && !missing.is_empty() => {
-            differs(vec![change("directories", "", missing.join(" "))])
+            from_changes(vec![change("directories", "", missing.join(" "))])
         }
         Some(installed) if installed == digest && condition(&directory(digest)) != Condition::Unusable => {
             Difference::None
         }
-        Some(installed) if installed == digest => differs(vec![change("image", "missing or damaged", short(digest))]),
-        Some(installed) => differs(vec![change("image", short(installed), short(digest))]),
+        Some(installed) if installed == digest => {
+            from_changes(vec![change("image", "missing or damaged", short(digest))])
+        }
+        Some(installed) => from_changes(vec![change("image", short(installed), short(digest))]),
         None => Difference::Missing,
     })
 }
 
 /// The image's description of a package; empty if the image is not on this host.
-fn packaged(package: &str, digest: &str) -> Packaged {
+fn package_description(package: &str, digest: &str) -> ImagePackage {
     let description = fs::read(directory(digest).join(DESCRIPTION)).unwrap_or_default();
     let image: Option<Image> = serde_json::from_slice(&description).ok();
     image.and_then(|mut image| image.packages.remove(package)).unwrap_or_default()
@@ -118,7 +123,7 @@ fn packaged(package: &str, digest: &str) -> Packaged {
 
 /// The package's directories that are missing on the host.
 fn missing_directories(package: &str, digest: &str) -> Vec<String> {
-    let declared = packaged(package, digest).setup.directories;
+    let declared = package_description(package, digest).setup.directories;
     let paths = declared.lines().filter_map(|line| line.strip_prefix("d ")?.split(' ').next());
     paths.filter(|path| !Path::new(path).exists()).map(str::to_owned).collect()
 }
@@ -193,9 +198,9 @@ pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<
     let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let Some(digest) = digests.remove(package) else { return Ok(()) };
     unit::mark_reload_pending()?;
-    for (name, text) in packaged(package, &digest).units {
+    for (name, text) in package_description(package, &digest).units {
         let unit_file = text.map(|_| format!("{}/{name}", unit::DIRECTORY));
-        let settings = format!("{}/{name}.d/{SETTINGS}", unit::DIRECTORY);
+        let settings = format!("{}/{name}.d/{DROP_IN_NAME}", unit::DIRECTORY);
         for path in unit_file.into_iter().chain([settings]) {
             let _ = fs::remove_file(&path);
             store.disown(&format!("file:{path}"))?;
@@ -205,7 +210,7 @@ pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<
     let _ = fs::remove_file(&tmpfiles_conf);
     store.disown(&format!("file:{tmpfiles_conf}"))?;
     if digests.is_empty() {
-        remove_wrappers(Path::new(PROGRAMS));
+        remove_wrappers(Path::new(BIN_DIR));
         let _ = fs::remove_file(CURRENT);
     }
     let _guard = store.lock();
@@ -222,7 +227,7 @@ fn set_up(root: &Path, setup: &Setup, previous_root: Option<&Path>) -> Result<()
         fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
         let name = file.display().to_string();
         let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
-        let result = command::succeed("env", &arguments, command::DEFAULT_TIMEOUT);
+        let result = command::run_checked("env", &arguments, command::DEFAULT_TIMEOUT);
         let _ = fs::remove_file(&file);
         result.map(|_| ())
     };
@@ -232,7 +237,7 @@ fn set_up(root: &Path, setup: &Setup, previous_root: Option<&Path>) -> Result<()
         if !original(root).exists() {
             continue;
         }
-        copy(&original(root), &Path::new("/etc").join(name), previous_root.map(original).as_deref())?;
+        copy_configuration(&original(root), &Path::new("/etc").join(name), previous_root.map(original).as_deref())?;
     }
     run_with_config("systemd-tmpfiles", &["--create"], &setup.directories)
 }
@@ -242,32 +247,32 @@ fn initialize_data(setup: &Setup, digest: &str) -> Result<(), Error> {
     static INITIALIZE_LOCK: Mutex<()> = Mutex::new(());
     let _guard = setup.first.as_ref().map(|_| INITIALIZE_LOCK.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some(first) = setup.first.as_ref().filter(|f| !f.unless.exists()) {
-        run_in(digest, &first.run)?;
-        flush(&first.unless).map_err(Error::file("cannot sync", &first.unless))?;
+        run_in_image(digest, &first.run)?;
+        sync_filesystem(&first.unless).map_err(Error::file("cannot sync", &first.unless))?;
     }
     Ok(())
 }
 
 /// Runs a program in an image, with the same settings as its units.
-fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
-    let settings = properties_of(digest);
+fn run_in_image(digest: &str, program: &[String]) -> Result<(), Error> {
+    let settings = unit_properties_of(digest);
     // `systemd-run` waits for a oneshot without D-Bus, which `--wait` would need.
     let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
     run.extend(settings.iter().map(String::as_str));
     run.extend(["--", ENV_PROGRAM].into_iter().chain(program.iter().map(String::as_str)));
-    command::succeed("systemd-run", &run, SETUP_TIMEOUT).map(drop)
+    command::run_checked("systemd-run", &run, SETUP_TIMEOUT).map(drop)
 }
 
 /// Copies missing files, and replaces those that are unchanged from the image `before` or are a package's unmodified
 /// scripts. All other files belong to the operator.
-fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
+fn copy_configuration(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     let unreadable = || Error::file("cannot read", from);
     let kind = fs::symlink_metadata(from).map_err(unreadable())?.file_type();
     if kind.is_dir() {
         fs::create_dir_all(to).map_err(Error::file("cannot create the directory", to))?;
         for entry in fs::read_dir(from).map_err(unreadable())?.flatten() {
             let name = entry.file_name();
-            copy(&entry.path(), &to.join(&name), before.map(|b| b.join(&name)).as_deref())?;
+            copy_configuration(&entry.path(), &to.join(&name), before.map(|b| b.join(&name)).as_deref())?;
         }
         return Ok(());
     }
@@ -297,17 +302,17 @@ fn is_unmodified(path: &Path) -> bool {
 
 /// Removes all images. No process may be running in them.
 pub fn remove() -> Result<(), Error> {
-    remove_wrappers(Path::new(PROGRAMS));
+    remove_wrappers(Path::new(BIN_DIR));
     clear(Path::new(ENGINES))?;
     let _ = Path::new(ENGINES).parent().map(fs::remove_dir);
     Ok(())
 }
 
 /// The roots of the complete and partial images in a directory. Other entries do not belong to Quorate.
-fn images(engines: &Path) -> Vec<PathBuf> {
+fn image_roots(engines: &Path) -> Vec<PathBuf> {
     let is_image = |path: &PathBuf| {
         let is_auxiliary =
-            path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
+            path.extension().is_some_and(|end| ["part", "new", verity::VERITY_EXTENSION].iter().any(|own| end == *own));
         !path.is_symlink() && (is_auxiliary || path.join(DESCRIPTION).exists())
     };
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
@@ -326,7 +331,7 @@ fn discard(root: &Path) -> Result<(), Error> {
 }
 
 fn clear(engines: &Path) -> Result<(), Error> {
-    images(engines).iter().try_for_each(|root| discard(root))?;
+    image_roots(engines).iter().try_for_each(|root| discard(root))?;
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
     for link in paths.filter(|path| path.is_symlink()) {
         fs::remove_file(&link).map_err(Error::file("cannot remove", link))?;
@@ -336,12 +341,12 @@ fn clear(engines: &Path) -> Result<(), Error> {
 }
 
 /// The properties that a transient unit needs to run an engine's program; empty on a host with packages.
-pub fn properties() -> Vec<String> {
+pub fn unit_properties() -> Vec<String> {
     let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
-    digest.as_deref().map(properties_of).unwrap_or_default()
+    digest.as_deref().map(unit_properties_of).unwrap_or_default()
 }
 
-fn properties_of(digest: &str) -> Vec<String> {
+fn unit_properties_of(digest: &str) -> Vec<String> {
     let all = settings(digest, Architecture::NATIVE).into_iter().chain(crate::selinux::image_settings());
     all.map(|setting| format!("--property={setting}")).collect()
 }

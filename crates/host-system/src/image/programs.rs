@@ -4,7 +4,7 @@ use std::env::consts::ARCH;
 use std::fs;
 use std::path::Path;
 
-use wire::engines::{CURRENT, PROGRAMS};
+use wire::engines::{BIN_DIR, CURRENT};
 
 use super::create_public_dir;
 use crate::command::TOOLS;
@@ -29,9 +29,9 @@ pub(super) fn loader_command(root: &Path, name: &str) -> Option<Vec<String>> {
 
 /// Writes wrapper scripts, so that the current image's programs can be called by name.
 pub(super) fn install_wrappers() -> Result<(), Error> {
-    create_public_dir(Path::new(PROGRAMS))?;
+    create_public_dir(Path::new(BIN_DIR))?;
     for &name in TOOLS.iter() {
-        let wrapper = Path::new(PROGRAMS).join(name);
+        let wrapper = Path::new(BIN_DIR).join(name);
         let Some(argv) = loader_command(Path::new(CURRENT), name) else {
             // A wrapper left from the previous image would shadow the host's own program.
             if fs::read_to_string(&wrapper).is_ok_and(|text| text.contains(CURRENT)) {

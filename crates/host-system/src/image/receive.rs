@@ -11,7 +11,10 @@ use net::hash;
 use wire::Note;
 use wire::engines::{BIND_MOUNTS, Condition, ENGINES, directory, space_error};
 
-use super::{INTO_USR, PACKAGE_IMAGES_FILE, condition, create_public_dir, discard, flush, images, run_in, verity};
+use super::{
+    PACKAGE_IMAGES_FILE, USR_SYMLINKS, condition, create_public_dir, discard, image_roots, run_in_image,
+    sync_filesystem, verity,
+};
 use crate::store::Store;
 use crate::{Error, command, selinux};
 
@@ -108,13 +111,13 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
     let (root, staging) = (directory(digest), directory(digest).with_extension("new"));
     let _ = fs::remove_dir_all(&staging);
     // An image that is in use is being repaired. Engines may run in its root, so a failure must not remove it.
-    let is_repair = in_use(store)?.contains(&root);
+    let is_repair = roots_in_use(store)?.contains(&root);
     let install = || -> Result<(), Error> {
         let throttle = store.manifest()?.is_some();
         create_public_dir(&staging)?;
         unpack(file, &staging, throttle).map_err(Error::file("cannot unpack to", &staging))?;
         let _ = fs::remove_file(partial_file(digest));
-        super::links::prepare(&staging).map_err(Error::file("cannot create mount points in", &staging))?;
+        super::links::create_mount_points(&staging).map_err(Error::file("cannot create mount points in", &staging))?;
         selinux::relabel(&staging)?;
         install_unpacked(digest, &staging, throttle)
     };
@@ -131,7 +134,7 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
 fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(), Error> {
     let root = directory(digest);
     let (from, to) = (unpacked.join("usr"), root.join("usr"));
-    let test_start = || run_in(digest, &["true".to_owned()]);
+    let test_start = || run_in_image(digest, &["true".to_owned()]);
     create_skeleton(&root)?;
     let mounted = verity::mount(unpacked, &root, free_bytes()?, throttle);
     match mounted.and_then(|mounted| mounted.then(test_start).transpose()) {
@@ -143,7 +146,7 @@ fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(),
                 command::run("systemd-cat", &["--identifier=quorate-engines", "echo", &why], command::DEFAULT_TIMEOUT);
         }
     }
-    flush(unpacked).map_err(Error::file("cannot sync", unpacked))?;
+    sync_filesystem(unpacked).map_err(Error::file("cannot sync", unpacked))?;
     verity::remove(&root)?;
     let _ = fs::remove_dir_all(&to);
     fs::rename(&from, &to).map_err(Error::file("cannot move the image to", &root))?;
@@ -169,7 +172,7 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
         for entry in archive.entries()? {
             let mut entry = entry?;
             if throttle && entry.raw_file_position() > flushed + FLUSH_BYTES {
-                flush(to)?;
+                sync_filesystem(to)?;
                 flushed = entry.raw_file_position();
             }
             if !entry.header().entry_type().is_file() || entry.size() < WRITE_BYTES as u64 {
@@ -213,15 +216,15 @@ fn entry_destination(root: &Path, name: &Path) -> io::Result<PathBuf> {
     Err(io::Error::other(format!("{} lies outside the image", name.display())))
 }
 
-fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
+fn roots_in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
     let taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     Ok(taken.values().map(|digest| directory(digest)).collect())
 }
 
 /// Removes all images except the new one and those that the host's engines use, which are the rollback target.
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
-    let kept = [in_use(store)?, vec![directory(new)]].concat();
-    images(Path::new(ENGINES)).iter().filter(|root| !kept.contains(root)).try_for_each(|root| discard(root))
+    let kept = [roots_in_use(store)?, vec![directory(new)]].concat();
+    image_roots(Path::new(ENGINES)).iter().filter(|root| !kept.contains(root)).try_for_each(|root| discard(root))
 }
 
 /// Creates the mount points for the host's directories, and the symlinks into `/usr`.
@@ -231,7 +234,7 @@ fn create_skeleton(root: &Path) -> Result<(), Error> {
         let mount_point = root.join(path.trim_start_matches('/'));
         fs::create_dir_all(&mount_point).map_err(Error::file("cannot create the directory", &mount_point))?;
     }
-    for name in INTO_USR {
+    for name in USR_SYMLINKS {
         let link = root.join(name);
         if !link.is_symlink() {
             symlink(Path::new("usr").join(name), &link).map_err(Error::file("cannot link", &link))?;

@@ -9,9 +9,9 @@ use super::LockState;
 use crate::Error;
 use crate::store::Store;
 
-const NAME: &str = "lock.json";
+const FILE_NAME: &str = "lock.json";
 /// Earlier releases show this text untranslated, in an error that reports the file as damaged.
-const NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this file is intact, do not delete it. \
+const UPGRADE_NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this file is intact, do not delete it. \
                       此集群需要更新版本的 quorate。请升级 quorate；此文件完好，请勿删除。";
 
 #[derive(Serialize, Deserialize)]
@@ -26,7 +26,7 @@ enum LockFile {
 }
 
 pub(super) fn load(store: &Store) -> Result<LockState, Error> {
-    Ok(match store.read(NAME)? {
+    Ok(match store.read(FILE_NAME)? {
         None => LockState::default(),
         Some(LockFile::Compatible(lock)) => lock,
         Some(LockFile::Restricted { lock, .. }) => LockState { restricted: true, ..lock },
@@ -35,9 +35,9 @@ pub(super) fn load(store: &Store) -> Result<LockState, Error> {
 
 pub(super) fn save(store: &Store, lock: LockState) -> Result<(), Error> {
     if lock.restricted {
-        store.write(NAME, &LockFile::Restricted { token: NOTICE.to_owned(), lock })
+        store.write(FILE_NAME, &LockFile::Restricted { token: UPGRADE_NOTICE.to_owned(), lock })
     } else {
-        store.write(NAME, &LockFile::Compatible(lock))
+        store.write(FILE_NAME, &LockFile::Compatible(lock))
     }
 }
 
@@ -69,7 +69,7 @@ mod tests {
             let wanted = LockRequest::Acquire { token, holder: "operator".into(), run: run.into(), control: true };
             request(&store, &wanted).unwrap()
         };
-        let earlier = || store.read::<EarlierFormat>(NAME);
+        let earlier = || store.read::<EarlierFormat>(FILE_NAME);
         let is_excluded = || earlier().unwrap_err().to_string().contains("needs a newer quorate");
 
         assert_eq!(acquire(7, "one"), LockGrant::Granted);

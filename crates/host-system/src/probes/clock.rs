@@ -15,10 +15,10 @@ const SOURCE_TIMEOUT: Duration = Duration::from_millis(300);
 /// In seconds. etcd warns from an offset of one second.
 const MAX_OFFSET: f64 = 0.5;
 /// Seconds from 1900 to 1970.
-const EPOCH: u64 = 2_208_988_800;
+const NTP_TO_UNIX_SECONDS: u64 = 2_208_988_800;
 /// The first byte of a request: version 4, client mode.
 const CLIENT_REQUEST: u8 = 0x23;
-const SECOND: f64 = 4_294_967_296.0;
+const NTP_TICKS_PER_SECOND: f64 = 4_294_967_296.0;
 
 /// The reply of a synchronised server.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -39,7 +39,7 @@ pub fn probe_offset(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
 fn assess_samples(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> ProbeResult {
     let own = match own {
         Ok(own) => own,
-        Err(error) => return ProbeResult::bad(Note::new("time-silent").with("error", error)),
+        Err(error) => return ProbeResult::failed(Note::new("time-silent").with("error", error)),
     };
     all.extend(own);
     all.sort_by(|a, b| a.ahead.abs().total_cmp(&b.ahead.abs()));
@@ -47,12 +47,14 @@ fn assess_samples(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> Prob
     let offset_note = Note::new(if ahead > 0.0 { "time-ahead" } else { "time-behind" });
     let seen = match (ahead.abs(), own) {
         // Also if the local server is unsynchronised, as chrony is after the clock has been set.
-        (seconds, _) if seconds > MAX_OFFSET => ProbeResult::bad(offset_note.with("seconds", format!("{seconds:.1}"))),
-        (_, Some(_)) => ProbeResult::good(),
-        (_, None) => return ProbeResult::bad(Note::new("time-no-source")),
+        (seconds, _) if seconds > MAX_OFFSET => {
+            ProbeResult::failed(offset_note.with("seconds", format!("{seconds:.1}")))
+        }
+        (_, Some(_)) => ProbeResult::passed(),
+        (_, None) => return ProbeResult::failed(Note::new("time-no-source")),
     };
-    let seen = seen.reading(CLOCK_AHEAD, format!("{ahead:.6}"));
-    own.into_iter().fold(seen, |seen, own| seen.reading(STRATUM, own.stratum))
+    let seen = seen.with_reading(CLOCK_AHEAD, format!("{ahead:.6}"));
+    own.into_iter().fold(seen, |seen, own| seen.with_reading(STRATUM, own.stratum))
 }
 
 /// `None` if the server replies but is not synchronised.
@@ -76,7 +78,7 @@ fn parse_reply(packet: &[u8; 48], sent: u64, received: u64) -> Option<Sample> {
     let stamp = |at: usize| Some(u64::from_be_bytes(packet.get(at..at + 8)?.try_into().ok()?));
     let (leap, stratum) = (packet[0] >> 6, packet[1]);
     // Differences stay correct after 2036, when NTP seconds wrap around.
-    let difference = |local: u64, remote: u64| local.wrapping_sub(remote).cast_signed() as f64 / SECOND;
+    let difference = |local: u64, remote: u64| local.wrapping_sub(remote).cast_signed() as f64 / NTP_TICKS_PER_SECOND;
     // The true offset is between these two. The one nearest zero is used, because a busy host may read the reply late.
     let ahead = difference(sent, stamp(32)?).max(0.0).min(difference(received, stamp(40)?));
     (leap != 3 && stratum != 0 && stamp(24)? == sent).then_some(Sample { stratum, ahead })
@@ -84,7 +86,7 @@ fn parse_reply(packet: &[u8; 48], sent: u64, received: u64) -> Option<Sample> {
 
 fn now() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    ((since.as_secs() + EPOCH) << 32) | ((u64::from(since.subsec_nanos()) << 32) / 1_000_000_000)
+    ((since.as_secs() + NTP_TO_UNIX_SECONDS) << 32) | ((u64::from(since.subsec_nanos()) << 32) / 1_000_000_000)
 }
 
 #[cfg(test)]

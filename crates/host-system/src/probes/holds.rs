@@ -9,12 +9,12 @@ use wire::{Note, reading};
 use crate::addresses::interface_of;
 
 /// False if the kernel cannot be queried.
-pub fn holds(held: IpAddr) -> bool {
-    address(held).readings.get(reading::HOLDS).is_some_and(|holds| holds == reading::yes_or_no(true))
+pub fn has_address(held: IpAddr) -> bool {
+    probe_address(held).readings.get(reading::HOLDS).is_some_and(|holds| holds == reading::yes_or_no(true))
 }
 
 /// Always passes. The caller that probes all hosts counts how many hold the address.
-pub fn address(address: IpAddr) -> ProbeResult {
+pub fn probe_address(address: IpAddr) -> ProbeResult {
     match nix::ifaddrs::getifaddrs() {
         Ok(mut interfaces) => {
             let holder = interfaces.find(|i| {
@@ -23,10 +23,10 @@ pub fn address(address: IpAddr) -> ProbeResult {
                 let v6 = found.as_sockaddr_in6().map(|a| IpAddr::V6(a.ip()));
                 v4.or(v6) == Some(address)
             });
-            let seen = ProbeResult::good().reading(reading::HOLDS, reading::yes_or_no(holder.is_some()));
-            let seen = seen.reading(reading::ADDRESS, address);
+            let seen = ProbeResult::passed().with_reading(reading::HOLDS, reading::yes_or_no(holder.is_some()));
+            let seen = seen.with_reading(reading::ADDRESS, address);
             match holder {
-                Some(interface) => seen.reading("interface", interface.interface_name),
+                Some(interface) => seen.with_reading("interface", interface.interface_name),
                 None => seen,
             }
         }
@@ -40,11 +40,11 @@ pub fn address(address: IpAddr) -> ProbeResult {
 
 /// Warns if the host's address has moved to an interface that `config_file` does not mention. Virtual IPs use the
 /// interface that had that address when they were configured, and installers may move it to a bridge.
-pub fn interface(own: IpAddr, config_file: &Path) -> ProbeResult {
+pub fn probe_interface(own: IpAddr, config_file: &Path) -> ProbeResult {
     let Some((interface, text)) = interface_of(own).zip(std::fs::read_to_string(config_file).ok()) else {
-        return ProbeResult::good();
+        return ProbeResult::passed();
     };
     let is_configured = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);
     let moved = || Note::new("interface-moved").with("address", own).with("interface", &interface);
-    ProbeResult { note: (!is_configured).then(moved), ..ProbeResult::good() }
+    ProbeResult { note: (!is_configured).then(moved), ..ProbeResult::passed() }
 }

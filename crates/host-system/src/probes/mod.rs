@@ -7,4 +7,4 @@ pub mod names;
 pub mod prints;
 pub mod unit;
 
-pub use holds::holds;
+pub use holds::has_address;

@@ -13,23 +13,23 @@ const MAX_REPORTED_NAMES: usize = 3;
 pub fn probe_hosts_file(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
     // A file that cannot be read resolves nothing.
     let bytes = fs::read(components::HOSTS_FILE).unwrap_or_default();
-    find_mismatch(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
+    find_mismatch(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::passed, ProbeResult::failed)
 }
 
 /// Whether `/etc/hosts` has an entry for this name.
 pub fn is_listed(name: &str) -> bool {
-    lists(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default()), name)
+    has_entry(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default()), name)
 }
 
 /// Parses only lines that contain the name: every agent calls this repeatedly, and the file has a line per host.
-fn lists(text: &str, name: &str) -> bool {
+fn has_entry(text: &str, name: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    text.lines().any(|line| line.contains(name) && entries(line).contains_key(name))
+    text.lines().any(|line| line.contains(name) && parse_hosts(line).contains_key(name))
 }
 
 /// Every line counts, not only the first with a name, because resolvers return all of its addresses.
 fn find_mismatch(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
-    let (known, mut missing) = (entries(text), Vec::new());
+    let (known, mut missing) = (parse_hosts(text), Vec::new());
     for (name, wanted) in addresses {
         let lines = known.get(&name.to_ascii_lowercase()).into_iter().flatten();
         let lines: Vec<_> = lines.filter(|(found, _)| found.is_ipv4() == wanted.is_ipv4()).collect();
@@ -52,7 +52,7 @@ fn find_mismatch(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Not
 }
 
 /// The addresses that hosts(5) gives to each name, with the numbers of their lines.
-fn entries(text: &str) -> BTreeMap<String, Vec<(IpAddr, usize)>> {
+fn parse_hosts(text: &str) -> BTreeMap<String, Vec<(IpAddr, usize)>> {
     let mut known = BTreeMap::<_, Vec<_>>::new();
     for (line, number) in text.lines().zip(1..) {
         let mut words = line.split('#').next().unwrap_or_default().split_whitespace();
@@ -76,7 +76,7 @@ mod tests {
             ("10.0.0.1 a # n1.demo\n", false),
             ("n1.demo\n", false),
         ] {
-            assert_eq!(lists(text, "n1.demo"), expected, "{text}");
+            assert_eq!(has_entry(text, "n1.demo"), expected, "{text}");
         }
     }
 

@@ -7,18 +7,18 @@ use wire::Note;
 
 use crate::command;
 
-pub fn expected(argv: &[String], input: Option<&Path>, expected_text: &str) -> ProbeResult {
+pub fn probe_output(argv: &[String], input: Option<&Path>, expected_text: &str) -> ProbeResult {
     let name = argv.join(" ");
     match command::run_argv_with_input_file(argv, input, PROBE_TIMEOUT) {
         Ok(output) if output.success && output.stdout.contains(expected_text) => {
             let pairs = output.stdout.lines().filter_map(|line| line.split_once('='));
-            pairs.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))
+            pairs.fold(ProbeResult::passed(), |seen, (name, value)| seen.with_reading(name.trim(), value.trim()))
         }
         Ok(output) => {
             let text = if output.success { &output.stdout } else { &output.stderr };
-            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::sanitize_line(text)))
+            ProbeResult::failed(Note::new("command-says").with("command", name).with("said", net::sanitize_line(text)))
         }
-        Err(error) => ProbeResult::bad(Note::new("command-unanswered").with("command", name).with("error", error)),
+        Err(error) => ProbeResult::failed(Note::new("command-unanswered").with("command", name).with("error", error)),
     }
 }
 
@@ -26,17 +26,17 @@ pub fn expected(argv: &[String], input: Option<&Path>, expected_text: &str) -> P
 mod tests {
     use super::*;
 
-    fn list(words: &[&str]) -> Vec<String> {
+    fn argv(words: &[&str]) -> Vec<String> {
         words.iter().map(|w| (*w).to_owned()).collect()
     }
 
     #[test]
     fn command_output_determines_the_probe_result_and_readings() {
-        let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), None, "ready");
+        let seen = probe_output(&argv(&["printf", "state = ready\nentries=7\n"]), None, "ready");
         assert!(seen.ok && seen.readings["entries"] == "7" && seen.readings["state"] == "ready", "{seen:?}");
-        let seen = expected(&list(&["echo", "starting"]), None, "ready");
+        let seen = probe_output(&argv(&["echo", "starting"]), None, "ready");
         assert_eq!(seen.note.map(|n| n.code), Some("command-says".to_owned()));
-        let seen = expected(&list(&["sleep", "7"]), None, "");
+        let seen = probe_output(&argv(&["sleep", "7"]), None, "");
         assert_eq!(seen.note.map(|n| n.code), Some("command-unanswered".to_owned()));
     }
 
@@ -44,7 +44,7 @@ mod tests {
     fn a_secret_is_passed_on_standard_input() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, "seven").unwrap();
-        assert!(expected(&list(&["wc", "--bytes"]), Some(file.path()), "5").ok);
-        assert!(!expected(&list(&["true"]), Some(Path::new("/nowhere")), "").ok);
+        assert!(probe_output(&argv(&["wc", "--bytes"]), Some(file.path()), "5").ok);
+        assert!(!probe_output(&argv(&["true"]), Some(Path::new("/nowhere")), "").ok);
     }
 }

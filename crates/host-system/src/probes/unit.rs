@@ -17,13 +17,14 @@ const CACHE_TTL: Duration = Duration::from_secs(30);
 /// Units that passed the probe, with the invocation ID and the time.
 static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap::new());
 
-pub fn active(unit: &str) -> ProbeResult {
+pub fn probe_active(unit: &str) -> ProbeResult {
     // Read before systemd is queried, so that its reply is about this invocation or a later one.
-    let invocation_id = invocation(unit);
+    let invocation_id = running_invocation(unit);
     if is_cached(unit, invocation_id.as_deref()) {
-        return ProbeResult::good().reading("state", "active");
+        return ProbeResult::passed().with_reading("state", "active");
     }
-    let result = assess_state(unit, state(unit), || invocation_id.is_some() && invocation(unit) == invocation_id);
+    let result =
+        assess_state(unit, active_state(unit), || invocation_id.is_some() && running_invocation(unit) == invocation_id);
     // Also after a timeout: starting `systemctl` in every round would keep a busy host busy.
     if let Some(invocation_id) = invocation_id.filter(|_| result.ok) {
         lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
@@ -34,9 +35,9 @@ pub fn active(unit: &str) -> ProbeResult {
 /// `kept_running`: whether the unit had processes of the same invocation before and after the query.
 fn assess_state(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnOnce() -> bool) -> ProbeResult {
     match state {
-        Ok(state) if state == "active" => ProbeResult::good().reading("state", state),
-        Ok(state) => ProbeResult::bad(Note::new("unit-not-active").with("unit", unit).with("state", &state))
-            .reading("state", state),
+        Ok(state) if state == "active" => ProbeResult::passed().with_reading("state", state),
+        Ok(state) => ProbeResult::failed(Note::new("unit-not-active").with("unit", unit).with("state", &state))
+            .with_reading("state", state),
         Err(error) => {
             assess_without_state(kept_running(), Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error))
         }
@@ -45,25 +46,25 @@ fn assess_state(unit: &str, state: Result<String, crate::Error>, kept_running: i
 
 /// The result of a unit probe that has not returned at all.
 pub fn timed_out(unit: &str) -> ProbeResult {
-    assess_without_state(invocation(unit).is_some(), Note::new(code::PROBE_HANGS))
+    assess_without_state(running_invocation(unit).is_some(), Note::new(code::PROBE_HANGS))
 }
 
 /// On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
 fn assess_without_state(has_processes: bool, why: Note) -> ProbeResult {
-    if has_processes { ProbeResult::good() } else { ProbeResult::bad(why) }
+    if has_processes { ProbeResult::passed() } else { ProbeResult::failed(why) }
 }
 
-pub fn active_if_installed(unit: &str, configuration: &Path) -> ProbeResult {
+pub fn probe_active_if_installed(unit: &str, configuration: &Path) -> ProbeResult {
     match configuration.try_exists() {
-        Ok(false) => ProbeResult::good().reading(wire::NOT_INSTALLED, "yes"),
-        _ => active(unit),
+        Ok(false) => ProbeResult::passed().with_reading(wire::NOT_INSTALLED, "yes"),
+        _ => probe_active(unit),
     }
 }
 
 /// The unit's invocation ID; `None` if the unit has no processes or the ID is unknown.
-fn invocation(unit: &str) -> Option<String> {
+fn running_invocation(unit: &str) -> Option<String> {
     let invocation = systemd::invocation(unit)?;
-    processes::runs(unit).then(|| invocation.to_string_lossy().into_owned())
+    processes::has_processes(unit).then(|| invocation.to_string_lossy().into_owned())
 }
 
 fn is_cached(unit: &str, invocation_id: Option<&str>) -> bool {
@@ -76,7 +77,7 @@ fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>>
     ACTIVE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-pub fn state(unit: &str) -> Result<String, crate::Error> {
+pub fn active_state(unit: &str) -> Result<String, crate::Error> {
     // `is-active` exits with an error for every state except "active", so only its output is used.
     command::run("systemctl", &["is-active", "--", unit], PROBE_TIMEOUT).map(|o| o.stdout.trim().to_owned())
 }
@@ -87,7 +88,7 @@ mod tests {
 
     #[test]
     fn a_unit_that_is_not_installed_passes_the_probe() {
-        let probe = |path: &str| active_if_installed("quorate-no-such.service", Path::new(path));
+        let probe = |path: &str| probe_active_if_installed("quorate-no-such.service", Path::new(path));
         let missing = probe("/no/such/configuration");
         assert!(missing.ok && missing.note.is_none() && missing.readings.contains_key(wire::NOT_INSTALLED));
         assert!(!probe("/").ok);

@@ -38,10 +38,10 @@ fn add(name: &str, options: &[&str]) -> Result<(), Error> {
 }
 
 fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
-    command::succeed(program, arguments, command::DEFAULT_TIMEOUT).map(drop)
+    command::run_checked(program, arguments, command::DEFAULT_TIMEOUT).map(drop)
 }
 
-pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
+pub fn observe_with_id(name: &str, id: AccountId) -> Difference {
     let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     match names::users().get(name) {
         None => Difference::Missing,
@@ -52,7 +52,7 @@ pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
 
 /// Creates an account or changes its UID and GID. The account itself changes last, so an interrupted run is repeated in
 /// full.
-pub fn apply_numbered(
+pub fn apply_with_id(
     store: &Store,
     cluster: &str,
     name: &str,
@@ -69,10 +69,10 @@ pub fn apply_numbered(
     store.record_original(cluster, &format!("user:{name}"), || {
         Ok(if exists { OriginalState::Present } else { OriginalState::Nothing })
     })?;
-    match names::number(names::GROUPS, name) {
+    match names::id_of(names::GROUP_FILE, name) {
         None => run("groupadd", &["--gid", &gid, name])?,
         Some(old_gid) if old_gid != id.gid => {
-            regroup(store, old_gid, id.gid)?;
+            change_file_groups(store, old_gid, id.gid)?;
             run("groupmod", &["--gid", &gid, name])?;
         }
         Some(_) => {}
@@ -86,7 +86,7 @@ pub fn apply_numbered(
 }
 
 /// Moves managed files to the new GID, so that the service can still read its secret files.
-fn regroup(store: &Store, from: u32, to: u32) -> Result<(), Error> {
+fn change_file_groups(store: &Store, from: u32, to: u32) -> Result<(), Error> {
     let entries = store.manifest()?.map(|manifest| manifest.entries).unwrap_or_default();
     for path in entries.iter().filter_map(|entry| entry.key.strip_prefix("file:")) {
         if std::fs::symlink_metadata(path).is_ok_and(|file| file.gid() == from) {

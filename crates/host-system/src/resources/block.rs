@@ -8,17 +8,17 @@ use std::time::Duration;
 use retry::Retry;
 use wire::{Change, Difference, Note};
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::Error;
 use crate::store::{self, OriginalState, Store};
 
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
-fn begin(marker: &str) -> String {
+fn begin_marker(marker: &str) -> String {
     format!("# quorate {marker}: begin. Changes between these two lines are put back.")
 }
 
-fn end(marker: &str) -> String {
+fn end_marker(marker: &str) -> String {
     format!("# quorate {marker}: end.")
 }
 
@@ -28,12 +28,12 @@ fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
     let (mut rest, mut block, mut inside) = (String::new(), None::<String>, false);
     for line in text.split_inclusive('\n') {
         match line.trim_end() {
-            l if inside && l == begin(marker) => return None,
-            l if l == begin(marker) => {
+            l if inside && l == begin_marker(marker) => return None,
+            l if l == begin_marker(marker) => {
                 inside = true;
                 block.get_or_insert_default();
             }
-            l if inside && l == end(marker) => inside = false,
+            l if inside && l == end_marker(marker) => inside = false,
             _ if inside => block.get_or_insert_default().push_str(line),
             _ => rest.push_str(line),
         }
@@ -43,7 +43,7 @@ fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
 
 fn append_block(rest: &str, marker: &str, content: &str) -> String {
     let gap = if rest.is_empty() || rest.ends_with('\n') { "" } else { "\n" };
-    format!("{rest}{gap}{}\n{content}{}\n", begin(marker), end(marker))
+    format!("{rest}{gap}{}\n{content}{}\n", begin_marker(marker), end_marker(marker))
 }
 
 fn text_of(path: &Path) -> Result<String, Error> {
@@ -54,22 +54,22 @@ fn text_of(path: &Path) -> Result<String, Error> {
 }
 
 fn read(path: &Path, marker: &str) -> Result<(String, Option<String>), Error> {
-    split(&text_of(path)?, marker).ok_or_else(|| Error::Noted(Note::block_without_end(path, &end(marker))))
+    split(&text_of(path)?, marker).ok_or_else(|| Error::Noted(Note::block_without_end(path, &end_marker(marker))))
 }
 
 pub fn observe(path: &Path, marker: &str, content: &str) -> Result<Difference, Error> {
     let Some((_, block)) = split(&text_of(path)?, marker) else {
-        return Ok(differs(vec![change(Change::BLOCK_END, "", end(marker))]));
+        return Ok(from_changes(vec![change(Change::BLOCK_END, "", end_marker(marker))]));
     };
     Ok(match block {
         None => Difference::Missing,
         Some(block) if block == content => Difference::None,
-        Some(block) => differs(vec![change("content", block, content)]),
+        Some(block) => from_changes(vec![change("content", block, content)]),
     })
 }
 
 /// Whether the file has the block with exactly this content.
-pub fn holds(path: &Path, marker: &str, content: &str) -> bool {
+pub fn has_block(path: &Path, marker: &str, content: &str) -> bool {
     observe(path, marker, content).is_ok_and(|difference| difference == Difference::None)
 }
 
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn a_block_without_an_end_marker_is_rejected() {
-        let unterminated = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
+        let unterminated = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin_marker("demo"));
         assert_eq!(split(&unterminated, "demo"), None);
         assert_eq!(split(&append_block(&unterminated, "demo", "10.0.0.1 a\n"), "demo"), None);
     }
@@ -145,7 +145,7 @@ mod tests {
                 scope.spawn(move || put(path, marker, "first\n").unwrap());
             }
         });
-        assert!(markers.iter().all(|marker| holds(&path, marker, "first\n")));
+        assert!(markers.iter().all(|marker| has_block(&path, marker, "first\n")));
     }
 
     #[test]

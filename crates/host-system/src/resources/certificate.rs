@@ -7,7 +7,7 @@ use time::OffsetDateTime;
 use wire::Difference;
 use wire::resource::{Certificate, FORMER_ROOT};
 
-use super::{change, differs, file};
+use super::{change, file, from_changes};
 use crate::Error;
 use crate::store::Store;
 
@@ -50,7 +50,7 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
             changes.extend(attributes);
         }
     }
-    Ok(differs(changes))
+    Ok(from_changes(changes))
 }
 
 /// Whether a text is exactly this many PEM blocks. Text that PEM parsers skip still counts as a manual edit.

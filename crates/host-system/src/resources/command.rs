@@ -4,7 +4,7 @@ use net::sanitize_line;
 use secret::Secret;
 use wire::Difference;
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::Error;
 use crate::command::{self, DEFAULT_TIMEOUT};
 use crate::store::{OriginalState, Store};
@@ -12,10 +12,10 @@ use crate::store::{OriginalState, Store};
 /// The fields of [`wire::Resource::Command`].
 pub struct CommandSetting<'r> {
     pub name: &'r str,
-    pub shows: &'r [String],
+    pub get_command: &'r [String],
     pub wanted: &'r str,
-    pub sets: &'r [String],
-    pub unsets: &'r [String],
+    pub set_command: &'r [String],
+    pub unset_command: &'r [String],
     pub input: Option<&'r Secret>,
 }
 
@@ -28,16 +28,16 @@ pub fn observe(get_command: &[String], wanted: &str) -> Result<Difference, Error
     Ok(if current == wanted {
         Difference::None
     } else {
-        differs(vec![change("prints", sanitize_line(current), sanitize_line(wanted))])
+        from_changes(vec![change("prints", sanitize_line(current), sanitize_line(wanted))])
     })
 }
 
 pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Result<(), Error> {
-    let undo = || Ok(OriginalState::Unset { run: resource.unsets.to_vec() });
+    let undo = || Ok(OriginalState::Unset { run: resource.unset_command.to_vec() });
     store.record_original(cluster, &format!("command:{}", resource.name), undo)?;
-    let output = command::run_argv(resource.sets, resource.input, DEFAULT_TIMEOUT)?;
+    let output = command::run_argv(resource.set_command, resource.input, DEFAULT_TIMEOUT)?;
     let failed = |outcome: &str, message: &str| Error::Command {
-        program: resource.sets.join(" "),
+        program: resource.set_command.join(" "),
         outcome: outcome.to_owned(),
         message: sanitize_line(message),
     };
@@ -45,10 +45,13 @@ pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Res
         let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
         return Err(failed("failed", message));
     }
-    match observe(resource.shows, resource.wanted)? {
+    match observe(resource.get_command, resource.wanted)? {
         Difference::None => Ok(()),
         // Without an error, every run would set it again.
-        _ => Err(failed("changed nothing", &format!("{} does not print the expected value", resource.shows.join(" ")))),
+        _ => Err(failed(
+            "changed nothing",
+            &format!("{} does not print the expected value", resource.get_command.join(" ")),
+        )),
     }
 }
 
@@ -65,7 +68,7 @@ pub fn revert(unset_command: &[String]) -> Result<bool, Error> {
 mod tests {
     use super::*;
 
-    fn list(words: &[&str]) -> Vec<String> {
+    fn argv(words: &[&str]) -> Vec<String> {
         words.iter().map(|w| (*w).to_owned()).collect()
     }
 
@@ -76,14 +79,14 @@ mod tests {
         let file = directory.join("it's a $(setting)");
         let path = file.to_str().unwrap();
         let store = Store::new(directory.join("state"));
-        let (shows, sets, unsets) = (list(&["cat", path]), list(&["tee", path]), list(&["rm", "--", path]));
+        let (shows, sets, unsets) = (argv(&["cat", path]), argv(&["tee", path]), argv(&["rm", "--", path]));
         let secret = Secret::new("seven; $HOME\n".to_owned());
         let wanted = |wanted| CommandSetting {
             name: "x",
-            shows: &shows,
+            get_command: &shows,
             wanted,
-            sets: &sets,
-            unsets: &unsets,
+            set_command: &sets,
+            unset_command: &unsets,
             input: Some(&secret),
         };
         assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::Missing);
@@ -101,7 +104,7 @@ mod tests {
 
     #[test]
     fn a_missing_program_is_reported_by_name() {
-        let error = observe(&list(&["no-such-program", "x"]), "").unwrap_err().to_string();
+        let error = observe(&argv(&["no-such-program", "x"]), "").unwrap_err().to_string();
         assert!(error.contains("no-such-program"), "{error}");
         assert!(observe(&[], "").is_err());
     }

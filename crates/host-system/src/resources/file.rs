@@ -10,7 +10,7 @@ use secret::Secret;
 use wire::Difference;
 use wire::service::SecretPiece;
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::store::{self, OriginalState, Store};
 use crate::{Error, names};
 
@@ -19,8 +19,8 @@ const MAX_SHOWN_BYTES: usize = 256 << 10;
 
 /// `owner:group` of a path, by name where there is one.
 pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
-    let owner = names::name(names::ACCOUNTS, metadata.uid());
-    let group = names::name(names::GROUPS, metadata.gid());
+    let owner = names::name_of(names::PASSWD_FILE, metadata.uid());
+    let group = names::name_of(names::GROUP_FILE, metadata.gid());
     (owner.unwrap_or_else(|| metadata.uid().to_string()), group.unwrap_or_else(|| metadata.gid().to_string()))
 }
 
@@ -32,10 +32,10 @@ pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error>
 }
 
 fn ids(owner: &str, group: &str) -> Result<(Uid, Gid), Error> {
-    let id = |file: &str, name: &str| name.parse().ok().or_else(|| names::number(file, name));
-    let uid = id(names::ACCOUNTS, owner)
+    let id = |file: &str, name: &str| name.parse().ok().or_else(|| names::id_of(file, name));
+    let uid = id(names::PASSWD_FILE, owner)
         .ok_or_else(|| Error::Damaged(format!("the account {owner} does not exist on this host")))?;
-    let gid = id(names::GROUPS, group)
+    let gid = id(names::GROUP_FILE, group)
         .ok_or_else(|| Error::Damaged(format!("the group {group} does not exist on this host")))?;
     Ok((Uid::from_raw(uid), Gid::from_raw(gid)))
 }
@@ -52,8 +52,8 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
         };
         changes.push(change("content", shown, content));
     }
-    changes.extend(attributes(&metadata, owner, group, mode));
-    Ok(differs(changes))
+    changes.extend(attribute_changes(&metadata, owner, group, mode));
+    Ok(from_changes(changes))
 }
 
 /// Compares a file that contains a secret. The diff reveals no more of either version than the cluster file does.
@@ -69,16 +69,16 @@ pub fn observe_secret(
     let present = String::from_utf8(present).ok().map(Secret::new);
     let mut changes = Vec::new();
     if present.as_ref() != secret {
-        let shown = present.as_ref().zip(secret).and_then(|(present, wanted)| masked(present, wanted, pieces));
+        let shown = present.as_ref().zip(secret).and_then(|(present, wanted)| mask_for_diff(present, wanted, pieces));
         let (before, after) = shown.unwrap_or_else(|| ("another".to_owned(), "the cluster's".to_owned()));
         changes.push(change("content", before, after));
     }
-    changes.extend(attributes(&metadata, owner, group, mode));
-    Ok(differs(changes))
+    changes.extend(attribute_changes(&metadata, owner, group, mode));
+    Ok(from_changes(changes))
 }
 
 /// Both texts, masked for a diff. Lines that are no longer wanted are hidden, because they may contain an old secret.
-fn masked(present: &Secret, wanted: &Secret, pieces: &[SecretPiece]) -> Option<(String, String)> {
+fn mask_for_diff(present: &Secret, wanted: &Secret, pieces: &[SecretPiece]) -> Option<(String, String)> {
     let after: String =
         pieces.iter().map(|piece| if let SecretPiece::Text(text) = piece { text } else { "***" }).collect();
     let (lines, shown) = (wanted.expose().lines(), after.lines());
@@ -96,14 +96,14 @@ pub fn observe_directory(path: &Path, owner: &str, group: &str, mode: u32) -> Re
     if !metadata.is_dir() {
         return Err(Error::Damaged(format!("{} exists but is not a directory", path.display())));
     }
-    Ok(differs(attributes(&metadata, owner, group, mode)))
+    Ok(from_changes(attribute_changes(&metadata, owner, group, mode)))
 }
 
 /// Compares only the owner and mode, not the content.
 pub(crate) fn observe_attributes(path: &Path, owner: &str, mode: u32) -> Result<Difference, Error> {
     let Some(metadata) = metadata(path)? else { return Ok(Difference::Missing) };
     let (_, group) = owner_of(&metadata);
-    Ok(differs(attributes(&metadata, owner, &group, mode)))
+    Ok(from_changes(attribute_changes(&metadata, owner, &group, mode)))
 }
 
 pub(super) fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
@@ -114,7 +114,7 @@ pub(super) fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
     }
 }
 
-pub(super) fn attributes(metadata: &fs::Metadata, owner: &str, group: &str, mode: u32) -> Vec<wire::Change> {
+pub(super) fn attribute_changes(metadata: &fs::Metadata, owner: &str, group: &str, mode: u32) -> Vec<wire::Change> {
     let mut changes = Vec::new();
     let (current_owner, current_group) = owner_of(metadata);
     if (current_owner.as_str(), current_group.as_str()) != (owner, group) {
@@ -199,9 +199,9 @@ mod tests {
             SecretPiece::Secret("key".into(), wire::service::Escape::None),
             SecretPiece::Text("\nb\n".into()),
         ];
-        let before = |present| masked(&secret(present), &secret("a\nkey=new\nb\n"), &pieces).unwrap();
+        let before = |present| mask_for_diff(&secret(present), &secret("a\nkey=new\nb\n"), &pieces).unwrap();
         assert_eq!(before("a\nkey=old\n"), ("a\n(not shown)\n".to_owned(), "a\nkey=***\nb\n".to_owned()));
         assert_eq!(before("key=new\n").0, "key=***\n");
-        assert_eq!(masked(&secret("old"), &secret("new"), &[]), None);
+        assert_eq!(mask_for_diff(&secret("old"), &secret("new"), &[]), None);
     }
 }

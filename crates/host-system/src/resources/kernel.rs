@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use wire::Difference;
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::Error;
 use crate::store::{OriginalState, Store};
 
@@ -21,7 +21,7 @@ fn read(key: &str) -> Result<String, Error> {
 
 pub fn observe(key: &str, value: &str) -> Result<Difference, Error> {
     let current = read(key)?;
-    Ok(if current == value { Difference::None } else { differs(vec![change("value", current, value)]) })
+    Ok(if current == value { Difference::None } else { from_changes(vec![change("value", current, value)]) })
 }
 
 pub fn apply(store: &Store, cluster: &str, key: &str, value: &str) -> Result<(), Error> {

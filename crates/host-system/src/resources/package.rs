@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use wire::{Difference, Note};
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::store::{OriginalState, Store};
 use crate::{Error, command, image, store};
 
@@ -18,23 +18,24 @@ const INSTALL_TIMEOUT: Duration = Duration::from_secs(900);
 /// With `newest`, an available upgrade counts as a difference.
 pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Error> {
     if image::provides(store, name)? {
-        return Ok(differs(vec![change("from", "image", "package")]));
+        return Ok(from_changes(vec![change("from", "image", "package")]));
     }
     // Reads dpkg's database directly instead of running `dpkg-query` for each of a host's dozen packages.
     let status =
         fs::read_to_string("/var/lib/dpkg/status").map_err(Error::file("cannot read", "/var/lib/dpkg/status"))?;
-    if !installed(&status, name) {
+    if !is_installed(&status, name) {
         return Ok(Difference::Missing);
     }
     let newer = if newest { version(&status, name).zip(upgrade_version(name)) } else { None };
-    Ok(newer.map_or(Difference::None, |(current, newer)| differs(vec![change("version", current, newer)])))
+    Ok(newer.map_or(Difference::None, |(current, newer)| from_changes(vec![change("version", current, newer)])))
 }
 
-pub fn update() -> Result<String, String> {
+pub fn update_lists() -> Result<String, String> {
     // Without `Error-Mode=any`, an unreachable source is not an error.
     let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
-    let output = command::succeed("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
-    let lists = command::succeed("apt-get", &["indextargets"], command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
+    let output = command::run_checked("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
+    let lists =
+        command::run_checked("apt-get", &["indextargets"], command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
     if lists.stdout.trim().is_empty() {
         return Err("no package source is configured in /etc/apt".to_owned());
     }
@@ -60,7 +61,7 @@ fn parse_upgrade_version(stdout: &str, name: &str) -> Option<String> {
 /// The versions of the named packages that are installed.
 pub fn versions(names: &[String]) -> BTreeMap<String, String> {
     let status = fs::read_to_string("/var/lib/dpkg/status").unwrap_or_default();
-    let installed = names.iter().filter(|n| installed(&status, n));
+    let installed = names.iter().filter(|n| is_installed(&status, n));
     installed.filter_map(|name| Some((name.clone(), version(&status, name)?))).collect()
 }
 
@@ -69,11 +70,11 @@ pub fn installed_or_candidate_versions(names: &[String]) -> BTreeMap<String, Str
     // Builds apt's caches in memory, so that the host's cache files are not changed.
     let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
     let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
-    command::run("apt-cache", &args, command::DEFAULT_TIMEOUT).map(|o| policy(&o.stdout)).unwrap_or_default()
+    command::run("apt-cache", &args, command::DEFAULT_TIMEOUT).map(|o| parse_apt_policy(&o.stdout)).unwrap_or_default()
 }
 
 /// Parses `apt-cache policy`: each package's name is followed by its installed and candidate versions.
-fn policy(text: &str) -> BTreeMap<String, String> {
+fn parse_apt_policy(text: &str) -> BTreeMap<String, String> {
     let mut versions = BTreeMap::new();
     let mut package = "";
     for line in text.lines() {
@@ -94,7 +95,7 @@ fn version(status: &str, name: &str) -> Option<String> {
     paragraph.lines().find_map(|l| l.strip_prefix("Version: ")).map(str::to_owned)
 }
 
-fn installed(status: &str, name: &str) -> bool {
+fn is_installed(status: &str, name: &str) -> bool {
     status.split("\n\n").any(|paragraph| {
         paragraph.lines().next() == Some(&format!("Package: {name}"))
             && paragraph.lines().any(|l| l == "Status: install ok installed" || l == "Status: hold ok installed")
@@ -114,12 +115,12 @@ pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     let failed = |error: Error| Error::Noted(Note::new("package-failed").with("package", name).with("error", error));
     // Packages that a power failure left half configured block apt.
     if fs::read_dir("/var/lib/dpkg/updates").is_ok_and(|mut entries| entries.next().is_some()) {
-        command::succeed("dpkg", &["--configure", "-a", "--force-confdef", "--force-confold"], INSTALL_TIMEOUT)
+        command::run_checked("dpkg", &["--configure", "-a", "--force-confdef", "--force-confold"], INSTALL_TIMEOUT)
             .map_err(failed)?;
     }
     if install(name).is_err() {
         // The package lists may be empty, or list versions that the archive no longer has.
-        let update = command::succeed("apt-get", &["-q", "update"], INSTALL_TIMEOUT);
+        let update = command::run_checked("apt-get", &["-q", "update"], INSTALL_TIMEOUT);
         install(name).map_err(|error| failed(update.err().unwrap_or(error)))?;
     }
     image::hand_over_to_distribution(store, name)
@@ -145,9 +146,12 @@ fn install(name: &str) -> Result<(), Error> {
     let allow_held = held.then_some("--allow-change-held-packages");
     let args: Vec<&str> =
         OPTIONS.into_iter().chain(no_remove).chain(allow_held).chain(["install", "--", name]).collect();
-    let installed = command::succeed("apt-get", &args, INSTALL_TIMEOUT).map(drop);
-    let held_again =
-        if held { command::succeed("apt-mark", &["hold", name], command::DEFAULT_TIMEOUT).map(drop) } else { Ok(()) };
+    let installed = command::run_checked("apt-get", &args, INSTALL_TIMEOUT).map(drop);
+    let held_again = if held {
+        command::run_checked("apt-mark", &["hold", name], command::DEFAULT_TIMEOUT).map(drop)
+    } else {
+        Ok(())
+    };
     installed.and(held_again)
 }
 
@@ -163,25 +167,25 @@ pub fn displaced_by(name: &str) -> Vec<String> {
 /// MariaDB that ran with the distribution's defaults would leave data that is not the cluster's.
 struct NoStartGuard<'a> {
     /// `None` if the host has its own policy file, which is left in place.
-    ours: Option<&'a Path>,
+    created_file: Option<&'a Path>,
 }
 
-const POLICY: &str = "#!/bin/sh\n# quorate: nothing starts while its packages are being installed\nexit 101\n";
+const NO_START_POLICY: &str = "#!/bin/sh\n# quorate: nothing starts while its packages are being installed\nexit 101\n";
 
 impl<'a> NoStartGuard<'a> {
     fn new(path: &'a Path) -> Result<Self, Error> {
         // A file left by a killed helper also counts as ours.
-        if path.exists() && !fs::read(path).is_ok_and(|bytes| bytes == POLICY.as_bytes()) {
-            return Ok(Self { ours: None });
+        if path.exists() && !fs::read(path).is_ok_and(|bytes| bytes == NO_START_POLICY.as_bytes()) {
+            return Ok(Self { created_file: None });
         }
-        store::replace(path, POLICY.as_bytes(), 0o755)?;
-        Ok(Self { ours: Some(path) })
+        store::replace(path, NO_START_POLICY.as_bytes(), 0o755)?;
+        Ok(Self { created_file: Some(path) })
     }
 }
 
 impl Drop for NoStartGuard<'_> {
     fn drop(&mut self) {
-        if let Some(path) = self.ours {
+        if let Some(path) = self.created_file {
             let _ = fs::remove_file(path);
         }
     }
@@ -206,9 +210,9 @@ mod tests {
     #[test]
     fn dpkg_status_parsing_ignores_removed_packages() {
         let status = "Package: etcd-server\nStatus: deinstall ok config-files\n\nPackage: haproxy\nStatus: install ok installed\n";
-        assert!(!installed(status, "etcd-server"));
-        assert!(installed(status, "haproxy"));
-        assert!(!installed(status, "hap"));
+        assert!(!is_installed(status, "etcd-server"));
+        assert!(is_installed(status, "haproxy"));
+        assert!(!is_installed(status, "hap"));
         let status = "Package: a\nStatus: install ok installed\nVersion: 1:2.2.7-1+b2\n\nPackage: ab\nVersion: 3\n";
         assert_eq!(version(status, "a").as_deref(), Some("1:2.2.7-1+b2"));
     }
@@ -231,7 +235,7 @@ keepalived:
   Version table:
 ";
         let expected = [("etcd-server", "3.3.25+dfsg-7"), ("haproxy", "2.6.12-1")];
-        assert_eq!(policy(text), expected.map(|(n, v)| (n.to_owned(), v.to_owned())).into());
+        assert_eq!(parse_apt_policy(text), expected.map(|(n, v)| (n.to_owned(), v.to_owned())).into());
     }
 
     #[test]

@@ -6,24 +6,24 @@ use std::path::{Path, PathBuf};
 
 use wire::{Difference, PROGRAM};
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::Error;
 use crate::store::{OriginalState, Store};
 
 /// The path of this helper. If another run has uploaded it again, the kernel reports the running file as deleted. Its
 /// name is its hash, so the new file is the same binary.
-pub fn running() -> Result<PathBuf, Error> {
+pub fn running_binary() -> Result<PathBuf, Error> {
     let link = fs::read_link("/proc/self/exe").map_err(Error::file("cannot read", "/proc/self/exe"))?;
     let replaced = link.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);
     Ok(replaced.unwrap_or(link))
 }
 
 pub fn observe() -> Result<Difference, Error> {
-    let running = running()?;
+    let running = running_binary()?;
     Ok(match fs::read_link(PROGRAM) {
         Ok(target) if target == running => Difference::None,
-        Ok(target) => differs(vec![change("program", target.display(), running.display())]),
-        Err(_) if Path::new(PROGRAM).exists() => differs(vec![change("program", "a file", running.display())]),
+        Ok(target) => from_changes(vec![change("program", target.display(), running.display())]),
+        Err(_) if Path::new(PROGRAM).exists() => from_changes(vec![change("program", "a file", running.display())]),
         Err(_) => Difference::Missing,
     })
 }
@@ -36,7 +36,7 @@ pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {
     }
     let temporary = path.with_extension("new");
     let _ = fs::remove_file(&temporary);
-    let running = running()?;
+    let running = running_binary()?;
     fs::metadata(&running).map_err(Error::file("cannot find", &running))?;
     symlink(running, &temporary).map_err(Error::file("cannot link", &temporary))?;
     fs::rename(&temporary, path).map_err(Error::file("cannot replace", path))

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use wire::{Difference, Note, Resource};
 
 use crate::Error;
-use crate::difference::{change, differs};
+use crate::difference::{change, from_changes};
 use crate::image::verity;
 use crate::selinux::{equivalence_file, is_enabled, label, relabel};
 use crate::store::{self, OriginalState, Store};
@@ -83,7 +83,7 @@ pub fn observe() -> Result<Difference, Error> {
     let mut changes: Vec<_> = missing.iter().map(|line| change("equivalence", "", line)).collect();
     changes.extend(mislabelled().map(|(path, label)| change(&path.to_string_lossy(), label, "restorecon")));
     changes.extend(verity::unadapted_units().iter().map(|(path, _)| change("unit", "", path.display())));
-    Ok(differs(changes))
+    Ok(from_changes(changes))
 }
 
 pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use wire::{Difference, UnitEffect, UnitFacts, code};
 
-use super::{change, differs};
+use super::{change, from_changes};
 use crate::store::{OriginalState, Store};
 use crate::{Error, command, systemd};
 
@@ -27,12 +27,12 @@ pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, activ
     if unit.enabled != enabled {
         changes.push(change("enabled", unit.enabled, enabled));
     }
-    if !is_as_wanted(&unit.active, active) {
+    if !matches_desired_state(&unit.active, active) {
         changes.push(change("active", &unit.active, if active { "active" } else { "inactive" }));
     } else if active && let Some(effect) = store.pending_effects()?.get(name) {
         changes.push(change("owes", effect_name(*effect), ""));
     }
-    Ok(differs(changes))
+    Ok(from_changes(changes))
 }
 
 /// The name of a pending reload or restart in a comparison.
@@ -44,13 +44,17 @@ pub fn effect_name(effect: UnitEffect) -> &'static str {
 }
 
 /// A unit that is still starting counts as not running: its step waits for it.
-pub fn runs(state: &str) -> bool {
+pub fn is_running_state(state: &str) -> bool {
     matches!(state, "active" | "reloading" | "refreshing")
 }
 
 /// An activating or deactivating unit is neither running nor stopped: it does not serve, but has its data open.
-fn is_as_wanted(state: &str, active: bool) -> bool {
-    if active { runs(state) } else { !runs(state) && !matches!(state, "activating" | "deactivating") }
+fn matches_desired_state(state: &str, active: bool) -> bool {
+    if active {
+        is_running_state(state)
+    } else {
+        !is_running_state(state) && !matches!(state, "activating" | "deactivating")
+    }
 }
 
 /// Whether systemd reports the unit as fully stopped: not running, starting or stopping.
@@ -76,16 +80,16 @@ pub fn prepare(
     // One caller at a time reloads systemd. Later callers find the reload already done.
     static RELOADING: Mutex<()> = Mutex::new(());
     let _guard = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
-    let properties = read_changed_units(name, properties)?;
+    let properties = reload_if_needed(name, properties)?;
     let unit = systemd::facts_from_properties(name, &properties);
     store.record_original(cluster, &format!("unit:{name}"), || {
-        Ok(OriginalState::Unit { enabled: unit.enabled, active: runs(&unit.active) })
+        Ok(OriginalState::Unit { enabled: unit.enabled, active: is_running_state(&unit.active) })
     })?;
     Ok((properties, unit))
 }
 
 /// Makes systemd read a drop-in that restarts nothing, so that it applies when the unit next starts for any reason.
-pub fn read_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
+pub fn reload_for_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
     let unit_in = |directory: &str| path.parent()?.strip_prefix(directory).ok()?.to_str()?.strip_suffix(".d");
     // Drop-ins in this directory are for units of other components or the system, whose steps would not notice them.
     if unit_in(wire::LOCAL_UNITS).is_some_and(|unit| systemd::unit(unit).exists) {
@@ -115,7 +119,7 @@ pub fn mark_reload_pending() -> Result<(), Error> {
 }
 
 /// Reloads systemd if unit files were written, or if it does not know this unit.
-fn read_changed_units(name: &str, properties: Option<UnitProperties>) -> Result<UnitProperties, Error> {
+fn reload_if_needed(name: &str, properties: Option<UnitProperties>) -> Result<UnitProperties, Error> {
     let outdated = |properties: &UnitProperties| {
         properties.get("NeedDaemonReload").is_some_and(|v| v == "yes")
             || properties.get("LoadState").is_none_or(|v| v == "not-found")
@@ -139,12 +143,12 @@ fn read_changed_units(name: &str, properties: Option<UnitProperties>) -> Result<
 /// Kills every process of a unit, and waits until it is inactive.
 pub fn kill(name: &str) -> Result<(), Error> {
     let _ = command::run("systemctl", &["kill", "-s", "KILL", name], command::DEFAULT_TIMEOUT);
-    command::succeed("systemctl", &["stop", name], command::DEFAULT_TIMEOUT).map(|_| ())
+    command::run_checked("systemctl", &["stop", name], command::DEFAULT_TIMEOUT).map(|_| ())
 }
 
 pub fn enable(name: &str, enabled: bool) -> Result<(), Error> {
     let verb = if enabled { "enable" } else { "disable" };
-    command::succeed("systemctl", &["--no-reload", verb, name], command::DEFAULT_TIMEOUT).map(|_| ())
+    command::run_checked("systemctl", &["--no-reload", verb, name], command::DEFAULT_TIMEOUT).map(|_| ())
 }
 
 /// Runs `systemctl` with a verb. The error includes the last lines of the unit's journal.
@@ -154,13 +158,13 @@ pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
 
 /// Runs `systemctl` with these arguments. A failure is reported under `verb`, with the text that `log` returns.
 pub fn systemctl_with(arguments: &[&str], verb: &str, name: &str, log: fn(&str) -> String) -> Result<(), Error> {
-    let Err(error) = command::succeed("systemctl", &[arguments, &[name]].concat(), START_TIMEOUT) else {
+    let Err(error) = command::run_checked("systemctl", &[arguments, &[name]].concat(), START_TIMEOUT) else {
         return Ok(());
     };
-    Err(Error::Noted(failure(verb, name, &log(name)).with("error", error)))
+    Err(Error::Noted(failure_note(verb, name, &log(name)).with("error", error)))
 }
 
-pub fn failure(verb: &str, name: &str, log: &str) -> wire::Note {
+pub fn failure_note(verb: &str, name: &str, log: &str) -> wire::Note {
     wire::Note::new(code::UNIT_FAILED).with("unit", name).with("verb", verb).with("log", log)
 }
 
@@ -179,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_unit_in_transition_is_neither_running_nor_stopped() {
-        let results = |state| [true, false].map(|active| is_as_wanted(state, active));
+        let results = |state| [true, false].map(|active| matches_desired_state(state, active));
         assert_eq!(["active", "reloading"].map(results), [[true, false]; 2]);
         assert_eq!(["activating", "deactivating"].map(results), [[false, false]; 2]);
         assert_eq!(["inactive", "failed"].map(results), [[false, true]; 2]);

@@ -12,18 +12,18 @@ use wire::registry::Digest;
 use wire::upload::{CHUNK, Entry, Upload, UploadReply, UploadRequest};
 use wire::{Difference, Note};
 
-use super::{change, differs, file};
+use super::{change, file, from_changes};
 use crate::store::{self, OriginalState, Store};
 use crate::{Error, lock};
 
 const INDEX_MODE: u32 = 0o600;
 
-fn staging(store: &Store) -> PathBuf {
+fn staging_directory(store: &Store) -> PathBuf {
     store.root().join("staged-files")
 }
 
 pub fn discard_staged(store: &Store) {
-    let _ = fs::remove_dir_all(staging(store));
+    let _ = fs::remove_dir_all(staging_directory(store));
 }
 
 /// The digest and size of a regular file. Anything else is an error, because opening a FIFO would block.
@@ -64,7 +64,7 @@ pub fn handle_request(store: &Store, request: UploadRequest) -> Result<UploadRep
 
 fn begin(store: &Store, files: Vec<(PathBuf, Digest)>) -> Result<Vec<Digest>, Error> {
     discard_staged(store);
-    let directory = staging(store);
+    let directory = staging_directory(store);
     let created = fs::DirBuilder::new().mode(0o700).create(&directory);
     created.map_err(Error::file("cannot create the directory", &directory))?;
     let missing = files.into_iter().filter(|(path, digest)| !has_digest(path, digest));
@@ -72,7 +72,7 @@ fn begin(store: &Store, files: Vec<(PathBuf, Digest)>) -> Result<Vec<Digest>, Er
 }
 
 fn put(store: &Store, digest: &Digest, size: u64, offset: u64, data: &[u8]) -> Result<(), Error> {
-    let complete = staging(store).join(digest.hex());
+    let complete = staging_directory(store).join(digest.hex());
     let partial = complete.with_extension("part");
     let file = OpenOptions::new().write(true).create(true).truncate(offset == 0).mode(0o600).open(&partial);
     file.and_then(|file| file.write_all_at(data, offset)).map_err(Error::file("cannot write", &partial))?;
@@ -95,7 +95,7 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
         let describe = |(digest, size): &(Digest, u64)| format!("{:.12} ({size} B)", digest.hex());
         let present = hash(path)?;
         let content = (present != wanted).then(|| change("sha256", describe(&present), describe(&wanted)));
-        Ok(differs(content.into_iter().chain(file::attributes(&metadata, owner, group, mode)).collect()))
+        Ok(from_changes(content.into_iter().chain(file::attribute_changes(&metadata, owner, group, mode)).collect()))
     };
     match entry {
         Entry::Directory if metadata.is_dir() => Ok(Difference::None),
@@ -105,9 +105,9 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
             compare((net::hash::digest_bytes(text.as_bytes()), text.len() as u64), "root", "root", INDEX_MODE)
         }
         Entry::Removed => Ok(match original(store, path)? {
-            OriginalState::Nothing if !metadata.is_dir() => differs(vec![change("exists", true, false)]),
+            OriginalState::Nothing if !metadata.is_dir() => from_changes(vec![change("exists", true, false)]),
             OriginalState::File { sha256, .. } if hash(path)?.0.hex() != sha256 => {
-                differs(vec![change("original", false, true)])
+                from_changes(vec![change("original", false, true)])
             }
             _ => Difference::None,
         }),
@@ -126,7 +126,8 @@ pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) 
         Entry::Directory => file::apply_directory(store, cluster, path, "root", "root", 0o755),
         Entry::File { digest, owner, group, mode, .. } => {
             // Nothing was staged if only the owner or the mode changes.
-            let from = if has_digest(path, digest) { path.clone() } else { staging(store).join(digest.hex()) };
+            let from =
+                if has_digest(path, digest) { path.clone() } else { staging_directory(store).join(digest.hex()) };
             let content = fs::read(&from).map_err(Error::file("cannot read", &from))?;
             file::apply(store, cluster, path, &content, owner, group, *mode)
         }

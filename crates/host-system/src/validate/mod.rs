@@ -24,13 +24,13 @@ pub struct Candidate {
 }
 
 /// Checks a file that is not written as a resource. The caller checks it again in place.
-pub(crate) fn file(path: &Path, content: String) -> Result<(), Error> {
+pub(crate) fn check_file(path: &Path, content: String) -> Result<(), Error> {
     let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
     validators::for_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
 }
 
 /// Checks the files on disk before a running proxy loads them. The engine or an included file may have changed.
-pub fn installed(validator: &Validator) -> Result<(), Error> {
+pub fn check_installed(validator: &Validator) -> Result<(), Error> {
     validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]).map(drop))
 }
 

@@ -19,11 +19,11 @@ use retry::Retry;
 use wire::Note;
 use wire::fault::{Cut, Direction, FLAP};
 
-use super::{PREFIX, name, not_undone};
+use super::{PREFIX, not_undone_error, object_name};
 
 /// How long to wait for the peers' MAC addresses.
 const ARP_TIMEOUT: Duration = Duration::from_millis(300);
-const SSH: u16 = 22;
+const SSH_PORT: u16 = 22;
 /// Before connection tracking, and before all other rules.
 const PRIORITY: i32 = -300;
 
@@ -32,44 +32,44 @@ const PRIORITY: i32 = -300;
 struct SshPath {
     operator: IpAddr,
     /// This host's address and port as the operator reaches them.
-    own: IpAddr,
+    local_address: IpAddr,
     port: u16,
     /// The next hop on this host's segment: the operator's machine itself, or a router.
-    next: IpAddr,
+    next_hop: IpAddr,
 }
 
-pub fn check() -> Result<(), Error> {
+pub fn require_nft() -> Result<(), Error> {
     match command::run("nft", &["--version"], DEFAULT_TIMEOUT) {
         Ok(output) if output.success => Ok(()),
         _ => Err(Error::Noted(Note::new("fault-no-nft"))),
     }
 }
 
-pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
+pub fn drop_packets(id: &str, cut: &Cut) -> Result<(), Error> {
     let ssh_paths = cut.except_ssh_of.map(ssh_paths).unwrap_or_default();
-    load(id, &ruleset(&name(id), cut, &ssh_paths, &mac_addresses(&cut.from), None))?;
+    load(id, &ruleset(&object_name(id), cut, &ssh_paths, &mac_addresses(&cut.from), None))?;
     drop_outgoing_arp(id, cut, &ssh_paths);
     Ok(())
 }
 
 /// Drops the selected packets from the peers, except SSH: one of them may be the operator's bastion.
 pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
-    let ssh = format!("tcp dport {} accept", ssh_connection().map_or(SSH, |(_, _, port)| port));
+    let ssh = format!("tcp dport {} accept", ssh_connection().map_or(SSH_PORT, |(_, _, port)| port));
     let rule = |peer: &IpAddr| format!("{} saddr {peer} {selector} drop", if peer.is_ipv4() { "ip" } else { "ip6" });
     let rules: Vec<_> = std::iter::once(ssh).chain(peers.iter().map(rule)).collect();
-    let table = format!("table inet {} {{\n{}}}\n", name(id), chain("incoming", "prerouting", &rules));
-    command::succeed("nft", &[&table], DEFAULT_TIMEOUT).map(drop)
+    let table = format!("table inet {} {{\n{}}}\n", object_name(id), chain("incoming", "prerouting", &rules));
+    command::run_checked("nft", &[&table], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Isolates the host once, briefly.
 pub fn flap(id: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
-    cut(id, &Cut { from: vec![], direction: Direction::Both, except_ssh_of })?;
+    drop_packets(id, &Cut { from: vec![], direction: Direction::Both, except_ssh_of })?;
     thread::sleep(FLAP.0);
-    heal(id)
+    remove_tables(id)
 }
 
 /// The interface that has a service address, provided that cluster traffic uses another one.
-pub fn own_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String, Error> {
+pub fn dedicated_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String, Error> {
     let own = interface_of(address).filter(|name| Some(name) != interface_of(cluster_address).as_ref());
     own.ok_or_else(|| Error::Noted(Note::new("fault-no-own-link").with("address", address)))
 }
@@ -78,26 +78,27 @@ pub fn own_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String,
 pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of };
     let ssh_paths = except_ssh_of.map(ssh_paths).unwrap_or_default();
-    load(id, &ruleset(&name(id), &all, &ssh_paths, &[], Some(interface)))?;
+    load(id, &ruleset(&object_name(id), &all, &ssh_paths, &[], Some(interface)))?;
     // Best effort, as in `drop_outgoing_arp`: an older kernel has no egress hook.
-    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &ssh_paths)], DEFAULT_TIMEOUT);
+    let _ =
+        command::run("nft", &[&egress_ruleset(&object_name(id), &[interface.to_owned()], &ssh_paths)], DEFAULT_TIMEOUT);
     Ok(())
 }
 
 /// Isolates this host completely, including SSH.
 pub fn isolate(id: &str) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
-    load(id, &ruleset(&name(id), &all, &[], &[], None))?;
+    load(id, &ruleset(&object_name(id), &all, &[], &[], None))?;
     drop_outgoing_arp(id, &all, &[]);
     Ok(())
 }
 
 fn load(id: &str, rules: &str) -> Result<(), Error> {
-    command::succeed("nft", &[rules], DEFAULT_TIMEOUT)?;
-    if tables()?.iter().filter(|t| t.ends_with(&format!(" {}", name(id)))).count() >= 2 {
+    command::run_checked("nft", &[rules], DEFAULT_TIMEOUT)?;
+    if tables()?.iter().filter(|t| t.ends_with(&format!(" {}", object_name(id)))).count() >= 2 {
         return Ok(());
     }
-    Err(Error::Damaged(format!("nftables accepted the tables {} but does not list them", name(id))))
+    Err(Error::Damaged(format!("nftables accepted the tables {} but does not list them", object_name(id))))
 }
 
 /// Drops the outgoing ARP packets of a fully isolated host at egress. An older kernel has no such hook; the cut then
@@ -111,20 +112,20 @@ fn drop_outgoing_arp(id: &str, cut: &Cut, ssh_paths: &[SshPath]) {
         .filter(|interface| interface != "lo")
         .collect();
     if cut.from.is_empty() && cut.direction != Direction::In && !interfaces.is_empty() {
-        let _ = command::run("nft", &[&egress(&name(id), &interfaces, ssh_paths)], DEFAULT_TIMEOUT);
+        let _ = command::run("nft", &[&egress_ruleset(&object_name(id), &interfaces, ssh_paths)], DEFAULT_TIMEOUT);
     }
 }
 
-fn egress(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
+fn egress_ruleset(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
     let devices: Vec<String> = interfaces.iter().map(|i| format!("\"{i}\"")).collect();
     let mut rules: Vec<String> = ssh_paths
         .iter()
-        .filter(|k| k.own.is_ipv4() && k.next.is_ipv4())
-        .map(|k| format!("arp saddr ip {} arp daddr ip {} accept", k.own, k.next))
+        .filter(|k| k.local_address.is_ipv4() && k.next_hop.is_ipv4())
+        .map(|k| format!("arp saddr ip {} arp daddr ip {} accept", k.local_address, k.next_hop))
         .collect();
     rules.push("ether type arp drop".to_owned());
     let rules: String = rules.iter().map(|r| format!("    {r}\n")).collect();
-    let devices = set(&devices);
+    let devices = nft_set(&devices);
     format!(
         "table netdev {table} {{\n  chain outgoing {{\n    type filter hook egress devices = {devices} priority \
          {PRIORITY}; policy accept;\n{rules}  }}\n}}\n"
@@ -132,20 +133,20 @@ fn egress(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
 }
 
 /// Deletes the fault's tables, if any, and verifies that they are gone.
-pub fn heal(id: &str) -> Result<(), Error> {
-    let is_fault_table = |table: &String| table.ends_with(&format!(" {}", name(id)));
+pub fn remove_tables(id: &str) -> Result<(), Error> {
+    let is_fault_table = |table: &String| table.ends_with(&format!(" {}", object_name(id)));
     for table in tables()?.iter().filter(|t| is_fault_table(t)) {
-        command::succeed("nft", &[&format!("delete table {table}")], DEFAULT_TIMEOUT)?;
+        command::run_checked("nft", &[&format!("delete table {table}")], DEFAULT_TIMEOUT)?;
     }
-    tables()?.into_iter().find(is_fault_table).map_or(Ok(()), |table| Err(not_undone(format!("table {table}"))))
+    tables()?.into_iter().find(is_fault_table).map_or(Ok(()), |table| Err(not_undone_error(format!("table {table}"))))
 }
 
 /// The tables of all faults, each with its family. Without nftables there are none.
 pub fn tables() -> Result<Vec<String>, Error> {
-    if check().is_err() {
+    if require_nft().is_err() {
         return Ok(vec![]);
     }
-    let output = command::succeed("nft", &["list", "tables"], DEFAULT_TIMEOUT)?;
+    let output = command::run_checked("nft", &["list", "tables"], DEFAULT_TIMEOUT)?;
     let tables = output.stdout.lines().filter_map(|l| l.trim().strip_prefix("table "));
     Ok(tables.filter(|t| t.split(' ').nth(1).is_some_and(|n| n.starts_with(PREFIX))).map(str::to_owned).collect())
 }
@@ -159,12 +160,15 @@ fn ssh_paths(operator: IpAddr) -> Vec<SshPath> {
             paths.insert((client, own, port));
             port
         }
-        None => SSH,
+        None => SSH_PORT,
     };
     if let Some(own) = own_address_towards(operator) {
         paths.insert((operator, own, port));
     }
-    paths.into_iter().map(|(operator, own, port)| SshPath { operator, own, port, next: next_hop(operator) }).collect()
+    paths
+        .into_iter()
+        .map(|(operator, own, port)| SshPath { operator, local_address: own, port, next_hop: next_hop(operator) })
+        .collect()
 }
 
 /// `SSH_CONNECTION` of this process or of an ancestor, because sudo removes it from the helper's environment.
@@ -191,7 +195,7 @@ fn own_address_towards(peer: IpAddr) -> Option<IpAddr> {
 
 fn next_hop(peer: IpAddr) -> IpAddr {
     let gateway = || {
-        let route = command::succeed("ip", &["route", "get", &peer.to_string()], DEFAULT_TIMEOUT).ok()?.stdout;
+        let route = command::run_checked("ip", &["route", "get", &peer.to_string()], DEFAULT_TIMEOUT).ok()?.stdout;
         let mut words = route.split_whitespace();
         words.find(|w| *w == "via")?;
         words.next()?.parse().ok()
@@ -228,7 +232,7 @@ fn ruleset(table: &str, cut: &Cut, ssh_paths: &[SshPath], macs: &[String], inter
     let mut input = vec!["iifname \"lo\" accept".to_owned()];
     let mut output = vec!["oifname \"lo\" accept".to_owned()];
     let (mut arp_input, mut arp_output) = (vec![], vec![]);
-    for SshPath { operator, own, port, next } in ssh_paths {
+    for SshPath { operator, local_address: own, port, next_hop: next } in ssh_paths {
         let family = if operator.is_ipv4() { "ip" } else { "ip6" };
         input.push(format!("{family} saddr {operator} {family} daddr {own} tcp dport {port} accept"));
         output.push(format!("{family} saddr {own} {family} daddr {operator} tcp sport {port} accept"));
@@ -251,16 +255,16 @@ fn ruleset(table: &str, cut: &Cut, ssh_paths: &[SshPath], macs: &[String], inter
         }
     }
     for (family, addresses) in [("ip", &v4), ("ip6", &v6)].into_iter().filter(|(_, a)| !a.is_empty()) {
-        let set = set(addresses);
+        let set = nft_set(addresses);
         input.push(format!("{family} saddr {set} drop"));
         output.push(format!("{family} daddr {set} drop"));
     }
     if !v4.is_empty() {
-        arp_input.push(format!("arp saddr ip {} drop", set(&v4)));
-        arp_output.push(format!("arp daddr ip {} drop", set(&v4)));
+        arp_input.push(format!("arp saddr ip {} drop", nft_set(&v4)));
+        arp_output.push(format!("arp daddr ip {} drop", nft_set(&v4)));
     }
     if !macs.is_empty() {
-        let set = set(macs);
+        let set = nft_set(macs);
         input.push(format!("ether saddr {set} drop"));
         arp_input.push(format!("arp saddr ether {set} drop"));
     }
@@ -283,7 +287,7 @@ fn chain(name: &str, hook: &str, rules: &[String]) -> String {
     format!("  chain {name} {{\n    type filter hook {hook} priority {PRIORITY}; policy accept;\n{rules}  }}\n")
 }
 
-fn set(elements: &[impl ToString]) -> String {
+fn nft_set(elements: &[impl ToString]) -> String {
     format!("{{ {} }}", elements.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))
 }
 
@@ -298,7 +302,8 @@ mod tests {
     #[test]
     fn all_traffic_is_dropped_except_the_operators_ssh() {
         let cut = Cut { from: vec![], direction: Direction::Both, except_ssh_of: Some(ip("10.0.0.1")) };
-        let ssh_paths = [SshPath { operator: ip("10.0.0.1"), own: ip("10.0.0.11"), port: 22, next: ip("10.0.0.1") }];
+        let ssh_paths =
+            [SshPath { operator: ip("10.0.0.1"), local_address: ip("10.0.0.11"), port: 22, next_hop: ip("10.0.0.1") }];
         let expected = "\
 table inet t {
   chain incoming {

@@ -15,7 +15,7 @@ use rustix::fs::{FallocateFlags, fallocate, statvfs, syncfs};
 use rustix::io::Errno;
 use wire::Note;
 
-use super::{PREFIX, name, not_undone};
+use super::{PREFIX, not_undone_error, object_name};
 
 /// The most free space that is filled. A drill is meant for a filesystem that holds little besides an engine's data;
 /// filling more is slow and probably unintended.
@@ -44,7 +44,7 @@ pub fn check(store: &Store, directory: &Path, id: &str, exhausts_inodes: bool) -
     if !exhausts_inodes && free > MAX_FILL_BYTES {
         return Err(note(Note::new("fault-fill-large").with("free", free >> 20).with("most", MAX_FILL_BYTES >> 20)));
     }
-    Ok((mount.join(format!(".{}", name(id))), target_device))
+    Ok((mount.join(format!(".{}", object_name(id))), target_device))
 }
 
 /// The mount point of the filesystem that contains a directory.
@@ -87,14 +87,14 @@ pub fn fill(path: &Path) -> Result<(), Error> {
             Err(Errno::NOSPC | Errno::DQUOT) if step == last => return Ok(()),
             Err(Errno::NOSPC | Errno::DQUOT) => step /= 2,
             Err(Errno::INTR) => {}
-            Err(Errno::OPNOTSUPP) => return write_all(&mut file).map_err(Error::file("cannot fill", path)),
+            Err(Errno::OPNOTSUPP) => return fill_with_zeros(&mut file).map_err(Error::file("cannot fill", path)),
             Err(error) => return Err(Error::file("cannot fill", path)(error.into())),
         }
     }
 }
 
 /// For filesystems without `fallocate`.
-fn write_all(file: &mut File) -> std::io::Result<()> {
+fn fill_with_zeros(file: &mut File) -> std::io::Result<()> {
     let zeros = vec![0; 1 << 20];
     loop {
         match file.write_all(&zeros).and_then(|()| file.sync_data()) {
@@ -116,12 +116,12 @@ pub fn remove_filler(path: &Path) -> Result<(), Error> {
     if let Some(directory) = path.parent().and_then(|p| File::open(p).ok()) {
         let _ = syncfs(&directory);
     }
-    if path.exists() { Err(not_undone(path.display())) } else { Ok(()) }
+    if path.exists() { Err(not_undone_error(path.display())) } else { Ok(()) }
 }
 
 /// Removes this fault's filler from every local filesystem.
 pub fn remove_fillers(id: &str) -> Result<(), Error> {
-    let name = format!(".{}", name(id));
+    let name = format!(".{}", object_name(id));
     find_fillers().iter().filter(|p| p.file_name().is_some_and(|n| *n == *name)).try_for_each(|p| remove_filler(p))
 }
 
@@ -138,7 +138,7 @@ pub fn find_fillers() -> Vec<PathBuf> {
 
 /// `None` for filesystems that cannot be filled, and for network filesystems, which may hang.
 fn fillable_mount_point(mount: Mount) -> Option<PathBuf> {
-    let is_local = mount.source.starts_with("/dev/") || ["tmpfs", "zfs", "btrfs", "overlay"].contains(&&*mount.kind);
+    let is_local = mount.source.starts_with("/dev/") || ["tmpfs", "zfs", "btrfs", "overlay"].contains(&&*mount.fs_type);
     is_local.then_some(mount.point)
 }
 

@@ -7,7 +7,7 @@ use host_database::galera::known_position;
 use host_database::mariadb::{UNIT, systemctl};
 use host_system::Error;
 
-use super::not_undone;
+use super::not_undone_error;
 
 /// Whether these units include the database, and it is in a Galera primary component.
 pub fn is_galera_member(units: &[String]) -> bool {
@@ -25,5 +25,5 @@ pub fn rejoin() -> Result<(), Error> {
         return Ok(());
     }
     systemctl("restart", UNIT)?;
-    if has_left() { Err(not_undone(UNIT)) } else { Ok(()) }
+    if has_left() { Err(not_undone_error(UNIT)) } else { Ok(()) }
 }

@@ -80,10 +80,10 @@ pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
     let locked = record::lock_record(store, id)?;
     match &locked {
-        Some(LockedRecord { record, .. }) => repair(record)?,
+        Some(LockedRecord { record, .. }) => undo_recorded(record)?,
         // The record is lost, or the fault is already undone. Remove anything with its name regardless.
         None => {
-            cut::heal(id)?;
+            cut::remove_tables(id)?;
             fill::remove_fillers(id)?;
         }
     }
@@ -152,10 +152,10 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
             record.units = units::services_using(device)?;
             record.grouped = group::is_galera_member(&record.units);
         }
-        Fault::Cut(_) | Fault::Impair { .. } => cut::check()?,
+        Fault::Cut(_) | Fault::Impair { .. } => cut::require_nft()?,
         Fault::CutLink { address, cluster_address, .. } => {
-            cut::check()?;
-            cut::own_interface(*address, *cluster_address)?;
+            cut::require_nft()?;
+            cut::dedicated_interface(*address, *cluster_address)?;
         }
         Fault::Setting { variable, .. } => record.setting = Some(database::read(variable)?),
         Fault::Reset | Fault::ReadLock => {}
@@ -183,9 +183,9 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
             Ok(())
         }
         Fault::ReadLock => {
-            let mut session = database::lock()?;
+            let mut session = database::global_read_lock()?;
             // The query keeps the session within `wait_timeout`. The lock ends with the session.
-            repeat_until_undone(store, id, Duration::from_millis(200), move || drop(session.change("DO 0")));
+            repeat_until_undone(store, id, Duration::from_millis(200), move || drop(session.execute("DO 0")));
             Ok(())
         }
         Fault::Setting { variable, value } => database::set(variable, *value),
@@ -198,9 +198,9 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
                 Ok(())
             }
         },
-        Fault::Cut(cut) => cut::cut(id, cut),
+        Fault::Cut(cut) => cut::drop_packets(id, cut),
         Fault::CutLink { address, cluster_address, except_ssh_of } => {
-            cut::cut_link(id, &cut::own_interface(*address, *cluster_address)?, *except_ssh_of)
+            cut::cut_link(id, &cut::dedicated_interface(*address, *cluster_address)?, *except_ssh_of)
         }
         Fault::Reset => {
             reset::reset_soon(id);
@@ -222,7 +222,7 @@ fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: im
 }
 
 /// Undoes the recorded fault, and verifies the result.
-fn repair(record: &Record) -> Result<(), Error> {
+fn undo_recorded(record: &Record) -> Result<(), Error> {
     if let Some(file) = &record.file {
         fill::remove_filler(file)?;
     }
@@ -243,16 +243,18 @@ fn repair(record: &Record) -> Result<(), Error> {
         Fault::Setting { variable, value } => {
             record.setting.map_or(Ok(()), |original| database::restore(variable, *value, original))
         }
-        Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. } | Fault::Reset => cut::heal(&record.injection.id),
+        Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. } | Fault::Reset => {
+            cut::remove_tables(&record.injection.id)
+        }
     }
 }
 
 /// The name of a fault's unit, timer, nftables tables and filler file.
-fn name(id: &str) -> String {
+fn object_name(id: &str) -> String {
     format!("{PREFIX}{id}")
 }
 
-fn not_undone(what: impl ToString) -> Error {
+fn not_undone_error(what: impl ToString) -> Error {
     Error::Noted(Note::new("fault-not-undone").with("what", what))
 }
 

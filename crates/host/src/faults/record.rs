@@ -63,17 +63,17 @@ pub struct LockedRecord {
 /// Writes a new record durably, and locks it.
 pub fn create(store: &Store, record: &Record) -> Result<LockedRecord, Error> {
     let id = &record.injection.id;
-    if store.read::<Record>(&file(id))?.is_some() {
+    if store.read::<Record>(&file_name(id))?.is_some() {
         return Err(Error::Noted(Note::new("fault-exists").with("id", id)));
     }
-    store.write(&file(id), record)?;
+    store.write(&file_name(id), record)?;
     lock_record(store, id)?
         .ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
 }
 
 /// Waits for the record's lock. `None` if the record no longer exists.
 pub fn lock_record(store: &Store, id: &str) -> Result<Option<LockedRecord>, Error> {
-    let path = store.root().join(file(id));
+    let path = store.root().join(file_name(id));
     loop {
         let lock = match File::open(&path) {
             Err(e) if e.kind() == ErrorKind::NotFound => return Ok(None),
@@ -83,14 +83,14 @@ pub fn lock_record(store: &Store, id: &str) -> Result<Option<LockedRecord>, Erro
         let locked = lock.metadata().map_err(Error::file("cannot inspect", &path))?;
         // The file may have been removed or recreated while this call waited for the lock.
         if fs::metadata(&path).is_ok_and(|current| (current.dev(), current.ino()) == (locked.dev(), locked.ino())) {
-            return Ok(store.read(&file(id))?.map(|record| LockedRecord { record, _lock: lock }));
+            return Ok(store.read(&file_name(id))?.map(|record| LockedRecord { record, _lock: lock }));
         }
     }
 }
 
 /// Removes a record durably.
 pub fn remove(store: &Store, id: &str) -> Result<(), Error> {
-    let path = store.root().join(file(id));
+    let path = store.root().join(file_name(id));
     fs::remove_file(&path).map_err(Error::file("cannot remove", &path))?;
     let directory = store.root().join(DIRECTORY);
     if fs::remove_dir(&directory).is_err()
@@ -105,12 +105,12 @@ pub fn remove(store: &Store, id: &str) -> Result<(), Error> {
 pub fn all(store: &Store) -> Vec<(String, Option<Record>)> {
     let entries = fs::read_dir(store.root().join(DIRECTORY)).into_iter().flatten().flatten();
     let names = entries.filter_map(|e| e.file_name().to_str()?.strip_suffix(".json").map(str::to_owned));
-    let mut all: Vec<_> = names.map(|id| (id.clone(), store.read(&file(&id)).ok().flatten())).collect();
+    let mut all: Vec<_> = names.map(|id| (id.clone(), store.read(&file_name(&id)).ok().flatten())).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
     all
 }
 
-fn file(id: &str) -> String {
+fn file_name(id: &str) -> String {
     format!("{DIRECTORY}/{id}.json")
 }
 

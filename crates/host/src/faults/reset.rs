@@ -12,7 +12,7 @@ use super::cut;
 /// Lets the reply reach the CLI, so that it knows that the fault was injected.
 const REPLY_DELAY: Duration = Duration::from_millis(200);
 /// Exists if systemd runs in a container.
-const CONTAINER: &str = "/run/systemd/container";
+const CONTAINER_MARKER: &str = "/run/systemd/container";
 const SYSRQ: &str = "/proc/sysrq-trigger";
 
 /// Resets the host after a short delay, without syncing disks or stopping services.
@@ -21,7 +21,7 @@ pub fn reset_soon(id: &str) {
     thread::spawn(move || {
         thread::sleep(REPLY_DELAY);
         // In a container, writing this file would reset the machine that runs the container.
-        if !Path::new(CONTAINER).exists() && fs::write(SYSRQ, "b").is_ok() {
+        if !Path::new(CONTAINER_MARKER).exists() && fs::write(SYSRQ, "b").is_ok() {
             return;
         }
         // In a container or without sysrq, the kernel ends all processes and closes their connections gracefully. Peers

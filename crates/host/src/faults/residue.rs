@@ -24,7 +24,7 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
     notes.extend(timer::leftovers()?.into_iter().map(|unit| Note::new("residue-unit").with("unit", unit)));
     notes.extend(fill::find_fillers().into_iter().map(|path| Note::new("residue-file").with("path", path.display())));
     for unit in known_units(store, &records)? {
-        let stopped = procfs::processes(&unit)?.into_iter().filter(procfs::Process::stopped);
+        let stopped = procfs::unit_processes(&unit)?.into_iter().filter(procfs::Process::is_stopped);
         let pids: Vec<String> = stopped.map(|p| p.pid.to_string()).collect();
         if !pids.is_empty() {
             notes.push(Note::new("residue-frozen").with("unit", unit).with("pids", pids.join(", ")));

@@ -16,37 +16,37 @@ use retry::Retry;
 use wire::{Note, PROGRAM};
 
 use super::record::Record;
-use super::{PREFIX, name};
+use super::{PREFIX, object_name};
 
-const UNITS: &str = "/etc/systemd/system";
+const UNIT_DIR: &str = "/etc/systemd/system";
 /// Units wanted here start before all ordinary ones.
-const AT_BOOT: &str = "/etc/systemd/system/sysinit.target.wants";
+const SYSINIT_WANTS_DIR: &str = "/etc/systemd/system/sysinit.target.wants";
 /// How long systemd may take to report an accepted timer as waiting.
 const ARM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Installs the undo service and its timer, and verifies that the timer is active.
 pub fn arm(record: &Record) -> Result<(), Error> {
     let id = &record.injection.id;
-    let service = format!("{}.service", name(id));
-    let path = Path::new(UNITS).join(&service);
+    let service = format!("{}.service", object_name(id));
+    let path = Path::new(UNIT_DIR).join(&service);
     store::replace(&path, service_text(record, &program()?).as_bytes(), 0o644)?;
-    fs::create_dir_all(AT_BOOT).map_err(Error::file("cannot create the directory", AT_BOOT))?;
-    let link = Path::new(AT_BOOT).join(&service);
+    fs::create_dir_all(SYSINIT_WANTS_DIR).map_err(Error::file("cannot create the directory", SYSINIT_WANTS_DIR))?;
+    let link = Path::new(SYSINIT_WANTS_DIR).join(&service);
     match symlink(&path, &link) {
         Err(e) if e.kind() != ErrorKind::AlreadyExists => return Err(Error::file("cannot create the link", &link)(e)),
         _ => {}
     }
-    if let Ok(directory) = fs::File::open(AT_BOOT) {
+    if let Ok(directory) = fs::File::open(SYSINIT_WANTS_DIR) {
         let _ = directory.sync_all();
     }
     let on_active = format!("--on-active={}ms", record.injection.undo_after_ms);
     let unit = format!("--unit={service}");
-    command::succeed(
+    command::run_checked(
         "systemd-run",
         &["--quiet", &on_active, "--timer-property=AccuracySec=100ms", &unit],
         DEFAULT_TIMEOUT,
     )?;
-    let timer = format!("{}.timer", name(id));
+    let timer = format!("{}.timer", object_name(id));
     Retry::new(ARM_TIMEOUT, Duration::from_millis(10)).until_ok(|| {
         let properties = host_system::systemd::show(&timer);
         let state = |key: &str| properties.get(key).cloned().unwrap_or_default();
@@ -63,7 +63,7 @@ pub fn arm(record: &Record) -> Result<(), Error> {
 
 /// Removes the undo service and its timer, if any. The service itself may call this.
 pub fn disarm(id: &str) -> Result<(), Error> {
-    let (service, timer) = (format!("{}.service", name(id)), format!("{}.timer", name(id)));
+    let (service, timer) = (format!("{}.service", object_name(id)), format!("{}.timer", object_name(id)));
     let is_undo_service = fs::read_to_string("/proc/self/cgroup").unwrap_or_default().contains(&service);
     // systemctl fails for units that no longer exist, so the result is verified below instead.
     let mut stop = vec!["stop", "--", &timer];
@@ -71,21 +71,21 @@ pub fn disarm(id: &str) -> Result<(), Error> {
         stop.push(&service);
     }
     command::run("systemctl", &stop, DEFAULT_TIMEOUT)?;
-    for path in [Path::new(AT_BOOT).join(&service), Path::new(UNITS).join(&service)] {
+    for path in [Path::new(SYSINIT_WANTS_DIR).join(&service), Path::new(UNIT_DIR).join(&service)] {
         store::remove_if_present(&path)?;
     }
     command::run("systemctl", &["reset-failed", "--", &timer, &service], DEFAULT_TIMEOUT)?;
     let is_leftover = |unit: &String| !(is_undo_service && *unit == service);
-    match loaded()?.into_iter().find(|u| (*u == timer || *u == service) && is_leftover(u)) {
-        Some(unit) => Err(super::not_undone(unit)),
+    match active_or_failed_units()?.into_iter().find(|u| (*u == timer || *u == service) && is_leftover(u)) {
+        Some(unit) => Err(super::not_undone_error(unit)),
         None => Ok(()),
     }
 }
 
 /// The files, links and loaded units of all undo services.
 pub fn leftovers() -> Result<Vec<String>, Error> {
-    let mut found: Vec<String> = files().into_iter().map(|p| p.display().to_string()).collect();
-    found.extend(loaded()?);
+    let mut found: Vec<String> = unit_files().into_iter().map(|p| p.display().to_string()).collect();
+    found.extend(active_or_failed_units()?);
     found.sort();
     Ok(found)
 }
@@ -93,21 +93,23 @@ pub fn leftovers() -> Result<Vec<String>, Error> {
 /// The IDs of the faults that have an undo service.
 pub fn armed_ids() -> Vec<String> {
     let id = |p: PathBuf| Some(p.file_name()?.to_str()?.strip_prefix(PREFIX)?.strip_suffix(".service")?.to_owned());
-    files().into_iter().filter_map(id).collect()
+    unit_files().into_iter().filter_map(id).collect()
 }
 
-fn files() -> Vec<PathBuf> {
-    let entries = [UNITS, AT_BOOT].iter().flat_map(|directory| fs::read_dir(directory).into_iter().flatten().flatten());
+fn unit_files() -> Vec<PathBuf> {
+    let entries = [UNIT_DIR, SYSINIT_WANTS_DIR]
+        .iter()
+        .flat_map(|directory| fs::read_dir(directory).into_iter().flatten().flatten());
     let is_undo_unit = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(PREFIX));
     entries.map(|e| e.path()).filter(is_undo_unit).collect()
 }
 
 /// The undo services and timers that are active or failed. systemd lists an inactive unit until its next reload even if
 /// the file is removed, but that unit has no effect.
-fn loaded() -> Result<Vec<String>, Error> {
+fn active_or_failed_units() -> Result<Vec<String>, Error> {
     let pattern = format!("{PREFIX}*");
     let list = ["list-units", "--all", "--plain", "--no-legend", "--full", &pattern];
-    let output = command::succeed("systemctl", &list, DEFAULT_TIMEOUT)?;
+    let output = command::run_checked("systemctl", &list, DEFAULT_TIMEOUT)?;
     Ok(output.stdout.lines().filter_map(unit_unless_inactive).collect())
 }
 
@@ -120,7 +122,7 @@ fn unit_unless_inactive(line: &str) -> Option<String> {
 
 /// Prefers the running binary, which can read the record that it wrote. The installed one may be of another release.
 fn program() -> Result<PathBuf, Error> {
-    let own = host_system::resources::program::running()?;
+    let own = host_system::resources::program::running_binary()?;
     let usable = [own, PathBuf::from(PROGRAM)].into_iter().find(|p| p.is_file());
     usable.ok_or_else(|| Error::Noted(Note::new("fault-no-program").with("path", PROGRAM)))
 }

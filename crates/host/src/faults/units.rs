@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 
 use host_database::mariadb::systemctl;
 use host_system::command::{self, DEFAULT_TIMEOUT};
-use host_system::procfs::{Process, cgroups, pids, processes, property, systemd_path};
-use host_system::resources::unit::runs;
+use host_system::procfs::{Process, cgroups, pids, systemd_path, unit_processes, unit_property};
+use host_system::resources::unit::is_running_state;
 use host_system::{Error, systemd};
 use retry::Retry;
 use wire::Note;
 
-use super::not_undone;
+use super::not_undone_error;
 
 /// How long processes may take to exit or stop. A process finishes its current disk write first.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -33,12 +33,13 @@ pub fn check(unit: &str) -> Result<Vec<String>, Error> {
         return Err(Error::Noted(Note::new("fault-unit-refused").with("unit", unit)));
     }
     let state = active_state(unit);
-    if !runs(&state) {
+    if !is_running_state(&state) {
         return Err(Error::Noted(Note::new("fault-unit-not-running").with("unit", unit).with("state", state)));
     }
     let mut units = vec![unit.to_owned()];
-    let related = property(unit, "RequiredBy,BoundBy,ConsistsOf")?;
-    let dependents = related.split_whitespace().filter(|u| u.ends_with(".service") && runs(&active_state(u)));
+    let related = unit_property(unit, "RequiredBy,BoundBy,ConsistsOf")?;
+    let dependents =
+        related.split_whitespace().filter(|u| u.ends_with(".service") && is_running_state(&active_state(u)));
     units.extend(dependents.map(str::to_owned));
     Ok(units)
 }
@@ -68,8 +69,8 @@ fn service_of(groups: &str) -> Option<String> {
 
 /// SIGKILL to every process of the unit; returns when they are gone. systemd may have started others by then.
 pub fn kill(unit: &str) -> Result<(), Error> {
-    let before = processes(unit)?;
-    command::succeed("systemctl", &["kill", "--signal=KILL", "--", unit], DEFAULT_TIMEOUT)?;
+    let before = unit_processes(unit)?;
+    command::run_checked("systemctl", &["kill", "--signal=KILL", "--", unit], DEFAULT_TIMEOUT)?;
     wait(unit, || Ok(before.iter().all(Process::has_exited)))
 }
 
@@ -79,8 +80,8 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
     wait(unit, || {
         // Repeated for processes that were forked while the others were being stopped.
         signal_stop(unit)?;
-        let processes = processes(unit)?;
-        if !processes.is_empty() && processes.iter().all(|p| p.stopped() || p.ended()) {
+        let processes = unit_processes(unit)?;
+        if !processes.is_empty() && processes.iter().all(|p| p.is_stopped() || p.is_zombie_or_dead()) {
             return Ok(true);
         }
         // After vfork(2), the parent handles no signal until its child calls exec, which a stopped child never does.
@@ -94,20 +95,20 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
 }
 
 pub fn signal_stop(unit: &str) -> Result<(), Error> {
-    command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("systemctl", &["kill", "--signal=STOP", "--", unit], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// SIGCONT to every process of the unit; returns when none of them is stopped.
 pub fn thaw(unit: &str) -> Result<(), Error> {
     wait(unit, || {
-        if !processes(unit)?.iter().any(Process::stopped) {
+        if !unit_processes(unit)?.iter().any(Process::is_stopped) {
             return Ok(true);
         }
         // Ignores the exit status: `systemctl kill` fails if the last process has just exited.
         command::run("systemctl", &["kill", "--signal=CONT", "--", unit], DEFAULT_TIMEOUT)?;
         Ok(false)
     })
-    .map_err(|_| not_undone(unit))
+    .map_err(|_| not_undone_error(unit))
 }
 
 pub fn stop(unit: &str) -> Result<(), Error> {
@@ -118,7 +119,7 @@ pub fn stop(unit: &str) -> Result<(), Error> {
 pub fn start_all(units: &[String]) -> Result<(), Error> {
     for unit in units {
         let state = systemd::unit(unit);
-        if !runs(&state.active) && state.exists {
+        if !is_running_state(&state.active) && state.exists {
             match start(unit) {
                 // systemd only waits for a start in progress, and one that began during the fault may still fail.
                 Err(_) if state.active == "activating" => start(unit)?,
@@ -138,9 +139,9 @@ fn start(unit: &str) -> Result<(), Error> {
     let settled = || {
         let state = systemd::show(unit);
         let field = |name: &str| state.get(name).map(String::as_str).unwrap_or_default();
-        Ok(runs(field("ActiveState")) || field("ConditionResult") == "no")
+        Ok(is_running_state(field("ActiveState")) || field("ConditionResult") == "no")
     };
-    wait(unit, settled).map_err(|_| not_undone(unit))
+    wait(unit, settled).map_err(|_| not_undone_error(unit))
 }
 
 fn active_state(unit: &str) -> String {

@@ -5,13 +5,15 @@ use std::net::{IpAddr, SocketAddr};
 use net::probes::ProbeResult;
 use wire::Note;
 
-pub(super) fn forwards(services: &[SocketAddr]) -> ProbeResult {
+pub(super) fn probe_real_servers(services: &[SocketAddr]) -> ProbeResult {
     let table = std::fs::read_to_string("/proc/net/ip_vs").unwrap_or_default();
-    let empty = services.iter().find(|service| servers(&table, **service) == 0);
-    empty.map_or_else(ProbeResult::good, |address| ProbeResult::bad(Note::new("lvs-empty").with("address", address)))
+    let empty = services.iter().find(|service| count_real_servers(&table, **service) == 0);
+    empty.map_or_else(ProbeResult::passed, |address| {
+        ProbeResult::failed(Note::new("lvs-empty").with("address", address))
+    })
 }
 
-fn servers(table: &str, service: SocketAddr) -> usize {
+fn count_real_servers(table: &str, service: SocketAddr) -> usize {
     let address = match service.ip() {
         IpAddr::V4(v4) => format!("{:08X}", u32::from(v4)),
         IpAddr::V6(v6) => format!("[{}]", v6.segments().map(|segment| format!("{segment:04x}")).join(":")),
@@ -29,7 +31,7 @@ mod tests {
     fn ipvs_real_servers_are_counted_per_service() {
         let table = "  -> RemoteAddress:Port Forward\nTCP  0A580064:01BB rr \nTCP  0A580064:0050 rr persistent 3600\n  \
                      -> 0A580015:0050      Route   1\n  -> 0A580016:0050      Route   1\n";
-        let count = |port| servers(table, SocketAddr::from(([10, 88, 0, 100], port)));
+        let count = |port| count_real_servers(table, SocketAddr::from(([10, 88, 0, 100], port)));
         assert_eq!([count(80), count(443), count(81)], [2, 0, 0]);
     }
 }

@@ -12,12 +12,12 @@ use wire::{AWAITED, Note, ProbeKind};
 /// Whether Quorate's HAProxy still holds the port of `page`: it is being removed, or it identifies itself.
 pub(super) fn is_gateway(page: &ProbeKind) -> bool {
     let ProbeKind::Http { address, contains, .. } = page else { return false };
-    host_system::processes::runs(components::GATEWAY_UNIT)
+    host_system::processes::has_processes(components::GATEWAY_UNIT)
         && (!Path::new(&components::gateway_configuration()).exists()
             || http::probe_page(*address, components::GATEWAY_HEALTH_PATH, contains).ok)
 }
 
-pub(super) fn listens(
+pub(super) fn probe_port(
     address: SocketAddr,
     marker: &Path,
     writes_marker: bool,
@@ -33,11 +33,11 @@ pub(super) fn listens(
             if let Err(error) = std::fs::File::create(marker) {
                 tracing::warn!(%error, path = %marker.display(), "cannot record that the platform is listening");
             }
-            ProbeResult::good()
+            ProbeResult::passed()
         }
-        (true, _) => ProbeResult::good(),
-        (false, false) => ProbeResult::good().reading(AWAITED, "yes"),
-        (false, true) => ProbeResult::bad(Note::new("listeners-silent").with("port", address.port())),
+        (true, _) => ProbeResult::passed(),
+        (false, false) => ProbeResult::passed().with_reading(AWAITED, "yes"),
+        (false, true) => ProbeResult::failed(Note::new("listeners-silent").with("port", address.port())),
     }
 }
 
@@ -54,11 +54,11 @@ mod tests {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let (open, closed) =
             (server.local_addr().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
-        assert_eq!(listens(closed, &marker, true, || false), ProbeResult::good().reading(AWAITED, "yes"));
-        assert_eq!(listens(open, &marker, true, || true), ProbeResult::good().reading(AWAITED, "yes"));
-        assert_eq!(listens(open, &marker, false, || false), ProbeResult::good());
+        assert_eq!(probe_port(closed, &marker, true, || false), ProbeResult::passed().with_reading(AWAITED, "yes"));
+        assert_eq!(probe_port(open, &marker, true, || true), ProbeResult::passed().with_reading(AWAITED, "yes"));
+        assert_eq!(probe_port(open, &marker, false, || false), ProbeResult::passed());
         assert!(!marker.exists(), "`status` writes nothing");
-        assert_eq!(listens(open, &marker, true, || false), ProbeResult::good());
-        assert!(!listens(closed, &marker, false, || false).ok);
+        assert_eq!(probe_port(open, &marker, true, || false), ProbeResult::passed());
+        assert!(!probe_port(closed, &marker, false, || false).ok);
     }
 }

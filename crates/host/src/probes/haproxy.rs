@@ -14,15 +14,15 @@ const MAX_REPLY_BYTES: usize = 4 << 20;
 /// The state of a server that takes connections while its health check is disabled.
 pub(crate) const UNCHECKED: &str = "no check";
 
-pub(super) fn alive(socket: &Path) -> ProbeResult {
+pub(super) fn probe_alive(socket: &Path) -> ProbeResult {
     match send_command(socket, "show info") {
         Err(error) => unresponsive(socket, &error),
         Ok(answer) => {
-            let mut seen = ProbeResult::good();
+            let mut seen = ProbeResult::passed();
             for (name, reading) in [("Version", "version"), ("CurrConns", "connections")] {
                 let value = answer.lines().filter_map(|l| l.split_once(": ")).find(|(key, _)| *key == name);
                 if let Some((_, value)) = value {
-                    seen = seen.reading(reading, value.trim());
+                    seen = seen.with_reading(reading, value.trim());
                 }
             }
             if seen.readings.is_empty() { unresponsive(socket, &io::ErrorKind::InvalidData.into()) } else { seen }
@@ -31,7 +31,7 @@ pub(super) fn alive(socket: &Path) -> ProbeResult {
 }
 
 /// Passes if exactly one server of the backend accepts connections.
-pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
+pub(super) fn probe_writer(socket: &Path, backend: &str) -> ProbeResult {
     match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
         Ok(table) => assess_writer(backend, &table),
@@ -39,18 +39,18 @@ pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
 }
 
 /// Passes if any server of the backend accepts connections, with a note if only a backup server does.
-pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
+pub(super) fn probe_reader(socket: &Path, backend: &str) -> ProbeResult {
     match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
         Ok(table) => assess_reader(backend, &table),
     }
 }
 
-pub(super) fn empty(socket: &Path) -> ProbeResult {
+pub(super) fn probe_empty_backends(socket: &Path) -> ProbeResult {
     let table = send_command(socket, "show stat").unwrap_or_default();
     let backends = table.lines().filter_map(|line| Some(line.split_once(",BACKEND,")?.0));
     let empty: Vec<_> = backends.filter(|backend| !has_server(&servers(backend, &table))).collect();
-    ProbeResult::good().reading(wire::EMPTY, empty.join(" "))
+    ProbeResult::passed().with_reading(wire::EMPTY, empty.join(" "))
 }
 
 /// A drained server still serves through its backup entry. That entry has no port check, so it proves nothing alone.
@@ -58,36 +58,36 @@ fn has_server(servers: &[Server<'_>]) -> bool {
     let is_last_resort = |server: &Server<'_>| {
         let is_its_backup =
             |it: &Server<'_>| it.backup && it.name.rsplit_once('.').is_some_and(|(stem, _)| stem == server.name);
-        server.state.starts_with("DRAIN") && servers.iter().any(|it| it.up() && is_its_backup(it))
+        server.state.starts_with("DRAIN") && servers.iter().any(|it| it.is_up() && is_its_backup(it))
     };
-    servers.iter().any(|server| !server.backup && (server.up() || is_last_resort(server)))
+    servers.iter().any(|server| !server.backup && (server.is_up() || is_last_resort(server)))
 }
 
 fn assess_reader(backend: &str, table: &str) -> ProbeResult {
     let servers = servers(backend, table);
-    let up = |backup: bool| servers.iter().filter(move |s| s.backup == backup && s.up()).map(|s| s.name);
+    let up = |backup: bool| servers.iter().filter(move |s| s.backup == backup && s.is_up()).map(|s| s.name);
     let seen = if servers.is_empty() {
-        ProbeResult::bad(Note::new("haproxy-no-backend").with("backend", backend))
+        ProbeResult::failed(Note::new("haproxy-no-backend").with("backend", backend))
     } else if up(false).next().is_some() {
-        ProbeResult::good()
+        ProbeResult::passed()
     } else if up(true).next().is_some() {
-        ProbeResult { note: Some(Note::new("haproxy-no-replica")), ..ProbeResult::good() }
+        ProbeResult { note: Some(Note::new("haproxy-no-replica")), ..ProbeResult::passed() }
     } else {
-        ProbeResult::bad(Note::new("haproxy-no-reader").with("backend", backend))
+        ProbeResult::failed(Note::new("haproxy-no-reader").with("backend", backend))
     };
-    seen.reading("servers", states(&servers)).reading("replicas", up(false).collect::<Vec<_>>().join(" "))
+    seen.with_reading("servers", states(&servers)).with_reading("replicas", up(false).collect::<Vec<_>>().join(" "))
 }
 
 fn assess_writer(backend: &str, table: &str) -> ProbeResult {
     let servers = servers(backend, table);
-    let up: Vec<_> = servers.iter().filter(|s| s.up()).map(|s| s.name).collect();
+    let up: Vec<_> = servers.iter().filter(|s| s.is_up()).map(|s| s.name).collect();
     let seen = match up.as_slice() {
-        [_] => ProbeResult::good(),
-        [] if servers.is_empty() => ProbeResult::bad(Note::new("haproxy-no-backend").with("backend", backend)),
-        [] => ProbeResult::bad(Note::new("haproxy-no-writer").with("backend", backend)),
-        several => ProbeResult::bad(Note::new("haproxy-several-writers").with("servers", several.join(", "))),
+        [_] => ProbeResult::passed(),
+        [] if servers.is_empty() => ProbeResult::failed(Note::new("haproxy-no-backend").with("backend", backend)),
+        [] => ProbeResult::failed(Note::new("haproxy-no-writer").with("backend", backend)),
+        several => ProbeResult::failed(Note::new("haproxy-several-writers").with("servers", several.join(", "))),
     };
-    seen.reading("servers", states(&servers)).reading("writer", up.join(" "))
+    seen.with_reading("servers", states(&servers)).with_reading("writer", up.join(" "))
 }
 
 /// A server of a backend, as HAProxy sees it.
@@ -103,7 +103,7 @@ pub(crate) struct Server<'t> {
 }
 
 impl Server<'_> {
-    fn up(&self) -> bool {
+    fn is_up(&self) -> bool {
         self.state.starts_with("UP") || self.state == UNCHECKED
     }
 }
@@ -133,7 +133,7 @@ pub(crate) fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
 }
 
 fn unresponsive(socket: &Path, error: &io::Error) -> ProbeResult {
-    ProbeResult::bad(Note::new("haproxy-silent").with("socket", socket.display()).with("error", error))
+    ProbeResult::failed(Note::new("haproxy-silent").with("socket", socket.display()).with("error", error))
 }
 
 pub(crate) fn send_command(socket: &Path, command: &str) -> io::Result<String> {
@@ -235,10 +235,10 @@ mod tests {
     fn a_suspended_haproxy_fails_the_probe_without_blocking() {
         let path = std::env::temp_dir().join(format!("quorate-haproxy-{}.sock", std::process::id()));
         let _ = std::fs::remove_file(&path);
-        assert_eq!(alive(&path).note.unwrap().code, "haproxy-silent");
+        assert_eq!(probe_alive(&path).note.unwrap().code, "haproxy-silent");
         let listener = std::os::unix::net::UnixListener::bind(&path).unwrap();
         let since = Instant::now();
-        assert_eq!(alive(&path).note.unwrap().code, "haproxy-silent");
+        assert_eq!(probe_alive(&path).note.unwrap().code, "haproxy-silent");
         assert!(since.elapsed() < Duration::from_millis(1400));
         // Fill the queue: from here a blocking connect would hang.
         let mut queued = Vec::new();
@@ -246,7 +246,7 @@ mod tests {
             queued.push(stream);
         }
         let since = Instant::now();
-        assert_eq!(alive(&path).note.unwrap().code, "haproxy-silent");
+        assert_eq!(probe_alive(&path).note.unwrap().code, "haproxy-silent");
         assert!(since.elapsed() < Duration::from_millis(100));
         drop(listener);
         std::fs::remove_file(&path).unwrap();

@@ -7,8 +7,8 @@ use wire::database::import::{ImportReply, ImportRequest, UNFINISHED};
 pub(super) fn unfinished() -> ProbeResult {
     match host_import::handle_request(ImportRequest::Status, &|| false) {
         Ok(ImportReply::Status { status: Some(status), is_writer: true }) if !status.phase.is_finished() => {
-            ProbeResult::good().reading(UNFINISHED, &status.source)
+            ProbeResult::passed().with_reading(UNFINISHED, &status.source)
         }
-        _ => ProbeResult::good(),
+        _ => ProbeResult::passed(),
     }
 }

@@ -15,7 +15,7 @@ use host_database::mariadb::{connections, external_probe, schemas};
 use host_database::{galera, mariadb, maxscale, replication};
 use host_storage::glusterfs;
 use host_system::probes::{clock, expiry, holds, names, prints, unit};
-use net::probes::{NETWORK, ProbeResult, Prober, Rounds};
+use net::probes::{NETWORK, ProbeResult, ProbeScheduler, Prober};
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
 /// Runs every kind of probe on this host.
@@ -23,7 +23,7 @@ pub const PROBER: Prober = Prober { perform, timed_out };
 
 /// Runs the probes once, in parallel. Returns their reports in the same order, within 1.5 s.
 pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
-    Rounds::new(PROBER, probes).run()
+    ProbeScheduler::new(PROBER, probes).run()
 }
 
 fn perform(kind: &ProbeKind) -> ProbeResult {
@@ -31,15 +31,15 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         return host_platform::latest_login(check);
     }
     match kind {
-        ProbeKind::Unit { unit } => unit::active(unit),
-        ProbeKind::UnitIfInstalled { unit, configuration } => unit::active_if_installed(unit, configuration),
+        ProbeKind::Unit { unit } => unit::probe_active(unit),
+        ProbeKind::UnitIfInstalled { unit, configuration } => unit::probe_active_if_installed(unit, configuration),
         ProbeKind::Etcd { address, ca, certificate, key, members } => {
-            host_etcd::member(*address, &host_etcd::Access::one(*address, ca, certificate, key), members)
+            host_etcd::member(*address, &host_etcd::EtcdAccess::for_member(*address, ca, certificate, key), members)
         }
-        ProbeKind::Galera { members } => galera::member(*members),
+        ProbeKind::Galera { members } => galera::probe_member(*members),
         ProbeKind::GaleraWritable => galera::probe_writer_eligibility(),
         ProbeKind::Arbitrator { unit, agents } => galera::probe_arbitrator(unit, agents),
-        ProbeKind::Replication => replication::member(),
+        ProbeKind::Replication => replication::probe_member(),
         ProbeKind::FailoverPause => pause::probe(),
         ProbeKind::Mariadb => mariadb::writable(),
         ProbeKind::Http { .. }
@@ -50,22 +50,22 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         | ProbeKind::Agent { .. }
         | ProbeKind::SqlGreeting { .. } => (NETWORK.perform)(kind),
         ProbeKind::Expected { address, seen, notes, ours } => {
-            expected::listens(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
+            expected::probe_port(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
         }
-        ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
+        ProbeKind::Interface { address, named_in } => holds::probe_interface(*address, named_in),
         ProbeKind::Link { address } => host_system::link::probe(*address),
         ProbeKind::NetworkQuality => host_system::network_quality::probe(),
         ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => {
-            host_system::json_file::read(path).map_or_else(ProbeResult::good, ProbeResult::bad)
+            host_system::json_file::read(path).map_or_else(ProbeResult::passed, ProbeResult::failed)
         }
-        ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
-        ProbeKind::HaproxyBackends { socket } => haproxy::empty(socket),
-        ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),
-        ProbeKind::HaproxyReader { socket, backend } => haproxy::reader(socket, backend),
+        ProbeKind::HaproxyAlive { socket } => haproxy::probe_alive(socket),
+        ProbeKind::HaproxyBackends { socket } => haproxy::probe_empty_backends(socket),
+        ProbeKind::HaproxyWriter { socket, backend } => haproxy::probe_writer(socket, backend),
+        ProbeKind::HaproxyReader { socket, backend } => haproxy::probe_reader(socket, backend),
         ProbeKind::Maxscale { settings } => maxscale::probe(settings),
-        ProbeKind::External { server, password_file } => external_probe::writable(server, password_file),
+        ProbeKind::External { server, password_file } => external_probe::probe_writable(server, password_file),
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
-            probe::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
+            probe::database_backups(status, *interval_s, directory.as_deref(), *binlogs_every_s)
         }
         ProbeKind::FilesBackup { interval_s, directory } => probe::files(*interval_s, directory.as_deref()),
         ProbeKind::Snapshots { directory } => probe::snapshots(directory.as_deref()),
@@ -77,14 +77,14 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::CutOffLoads => host_backup::loads_cut_off(),
         ProbeKind::Import => import::unfinished(),
         ProbeKind::Names { addresses } => names::probe_hosts_file(addresses),
-        ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::good(),
-        ProbeKind::NameListed { name } => ProbeResult::bad(Note::new("names-missing").with("names", name)),
-        ProbeKind::Holds { address } => holds::address(*address),
-        ProbeKind::Has { address } if holds::holds(*address) => ProbeResult::good(),
-        ProbeKind::Has { address } => ProbeResult::bad(Note::new("address-missing").with("address", address)),
-        ProbeKind::Director { services } => director::forwards(services),
+        ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::passed(),
+        ProbeKind::NameListed { name } => ProbeResult::failed(Note::new("names-missing").with("names", name)),
+        ProbeKind::Holds { address } => holds::probe_address(*address),
+        ProbeKind::Has { address } if holds::has_address(*address) => ProbeResult::passed(),
+        ProbeKind::Has { address } => ProbeResult::failed(Note::new("address-missing").with("address", address)),
+        ProbeKind::Director { services } => director::probe_real_servers(services),
         ProbeKind::Expiry { certificate } => expiry::probe_certificate(certificate),
-        ProbeKind::Certificates { directories } => expiry::earliest(directories),
+        ProbeKind::Certificates { directories } => expiry::probe_earliest(directories),
         ProbeKind::Service { name, notes } => host_service::probe(name, *notes),
         ProbeKind::Fence => host_service::singleton::fence::probe(),
         ProbeKind::Brick => glusterfs::healing::probe(),
@@ -93,7 +93,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Kubernetes(check) => host_kubernetes::probe(check),
         ProbeKind::Platform(check) => host_platform::probe(check),
         ProbeKind::Clock { own, sources } => clock::probe_offset(*own, sources),
-        ProbeKind::Prints { run, text, input } => prints::expected(run, input.as_deref(), text),
+        ProbeKind::Prints { run, text, input } => prints::probe_output(run, input.as_deref(), text),
         ProbeKind::Reached { agent, choices, theirs } => reached::probe(*agent, choices, theirs),
     }
 }
@@ -103,9 +103,9 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
         // Listing a large rule set takes seconds. If it blocks traffic, other probes fail and preflight reports the
         // rule.
-        ProbeKind::Firewall { .. } => ProbeResult::good().reading(wire::firewall::INSPECTED, "no"),
+        ProbeKind::Firewall { .. } => ProbeResult::passed().with_reading(wire::firewall::INSPECTED, "no"),
         // A hung database server or agent is reported by its own probe.
-        ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
+        ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::passed(),
         ProbeKind::FailoverPause => pause::timed_out(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         ProbeKind::Service { name, .. } => host_service::timed_out(name),
@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn reports_keep_the_order_and_names_of_their_probes() {
-        let mut rounds = Rounds::new(PROBER, &[probe("a", "127.0.0.1"), probe("b", "192.0.2.1")]);
+        let mut rounds = ProbeScheduler::new(PROBER, &[probe("a", "127.0.0.1"), probe("b", "192.0.2.1")]);
         for _ in 0..2 {
             let reports = rounds.run();
             assert_eq!(reports.iter().map(|r| r.name.as_str()).collect::<Vec<_>>(), ["a", "b"]);

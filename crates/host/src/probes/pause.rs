@@ -9,7 +9,7 @@ pub(super) fn probe() -> ProbeResult {
     let record = agent::status().ok().filter(|status| status.coordinated).and_then(|status| status.record);
     let writer = record.map_or_else(marked_writer, |record| record.paused.then_some(record.primary));
     if writer.is_some() && writer == agent::host_name() && can_commit() != Ok(true) {
-        return report(writer).reading(UNAVAILABLE, "yes");
+        return report(writer).with_reading(UNAVAILABLE, "yes");
     }
     report(writer)
 }
@@ -24,8 +24,8 @@ fn marked_writer() -> Option<String> {
 
 fn report(writer: Option<String>) -> ProbeResult {
     match writer {
-        Some(writer) => ProbeResult::good().reading(PAUSED, "1").reading(WRITER, writer),
-        None => ProbeResult::good().reading(PAUSED, "0"),
+        Some(writer) => ProbeResult::passed().with_reading(PAUSED, "1").with_reading(WRITER, writer),
+        None => ProbeResult::passed().with_reading(PAUSED, "0"),
     }
 }
 
@@ -36,5 +36,5 @@ fn can_commit() -> Result<bool, SessionError> {
     // Only the agent replaces a lost synchronous replica.
     let lacks_replica = is("Rpl_semi_sync_master_status", "ON") && is("Rpl_semi_sync_master_clients", "0");
     let rejecting = "SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_reject_queries' AND Value <> 'NONE'";
-    Ok(session.writable()? && !lacks_replica && session.named(rejecting)?.is_empty())
+    Ok(session.is_writable()? && !lacks_replica && session.named_rows(rejecting)?.is_empty())
 }

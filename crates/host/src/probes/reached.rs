@@ -19,7 +19,8 @@ pub(super) fn probe(
     let blocked: Vec<_> = report.shut.iter().cloned().collect();
     let leads: Vec<_> = report.leads.iter().cloned().collect();
     let failure = |election: &String| {
-        let outdated = report.outdated.get(election).map(|generation| wire::reach::outdated(election, *generation));
+        let outdated =
+            report.outdated.get(election).map(|generation| wire::reach::outdated_note(election, *generation));
         outdated.or_else(|| {
             let (other, maintenance) = (report.yields.get(election)?, report.maintenance.has(&report.host));
             let has_closed_port = |ports: &Vec<_>| {
@@ -37,8 +38,8 @@ pub(super) fn probe(
     let seen = elections
         .iter()
         .find_map(failure)
-        .map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
+        .map_or(ProbeResult { note: stalls, ..ProbeResult::passed() }, ProbeResult::failed);
     let readings =
         [(reading::BLOCKED_PROBES, blocked), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
-    readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
+    readings.fold(seen, |seen, (reading, names)| seen.with_reading(reading, names.join(" ")))
 }

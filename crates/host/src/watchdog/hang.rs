@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     /// The round in which a master with one worker is found hung. The worker runs once in `period` rounds.
-    fn detected(master: char, worker: char, period: u32, wakes: bool) -> Option<u32> {
+    fn detection_round(master: char, worker: char, period: u32, wakes: bool) -> Option<u32> {
         let mut detector = HangDetector::default();
         (0..200).find(|round| {
             let threads = vec![
@@ -87,18 +87,18 @@ mod tests {
 
     #[test]
     fn stopped_and_blocked_processes_are_hung() {
-        assert_eq!(detected('T', 'S', 1, true), Some(STOPPED_ROUNDS));
-        assert_eq!(detected('S', 'T', u32::MAX, false), Some(STOPPED_ROUNDS));
-        assert_eq!(detected('S', 'S', u32::MAX, true), Some(BLOCKED_ROUNDS));
-        assert_eq!(detected('S', 'D', u32::MAX, true), Some(DISK_ROUNDS));
+        assert_eq!(detection_round('T', 'S', 1, true), Some(STOPPED_ROUNDS));
+        assert_eq!(detection_round('S', 'T', u32::MAX, false), Some(STOPPED_ROUNDS));
+        assert_eq!(detection_round('S', 'S', u32::MAX, true), Some(BLOCKED_ROUNDS));
+        assert_eq!(detection_round('S', 'D', u32::MAX, true), Some(DISK_ROUNDS));
     }
 
     #[test]
     fn starved_slow_traced_and_idle_processes_are_not_hung() {
-        assert_eq!(detected('S', 'R', u32::MAX, true), None);
-        assert_eq!(detected('S', 'D', 40, true), None);
-        assert_eq!(detected('S', 't', 1, true), None);
-        assert_eq!(detected('S', 'S', u32::MAX, false), None);
+        assert_eq!(detection_round('S', 'R', u32::MAX, true), None);
+        assert_eq!(detection_round('S', 'D', 40, true), None);
+        assert_eq!(detection_round('S', 't', 1, true), None);
+        assert_eq!(detection_round('S', 'S', u32::MAX, false), None);
     }
 
     #[test]

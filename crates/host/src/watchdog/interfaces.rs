@@ -15,19 +15,23 @@ const INSTANCE: &str = "\nvrrp_instance ";
 
 /// The contents of keepalived's files that contain interface names.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Files {
+pub(super) struct KeepalivedFiles {
     settings: String,
     drop_in: String,
 }
 
-impl Files {
+impl KeepalivedFiles {
     pub(super) fn read() -> Option<Self> {
         Some(Self { settings: fs::read_to_string(VIP_SETTINGS).ok()?, drop_in: fs::read_to_string(VIP_DROP_IN).ok()? })
     }
 
     /// The files rewritten for `interfaces`, which maps the host's addresses to their interfaces; `None` if nothing
     /// changes.
-    pub(super) fn following(&self, cluster_address: IpAddr, interfaces: &BTreeMap<IpAddr, String>) -> Option<Self> {
+    pub(super) fn with_interfaces(
+        &self,
+        cluster_address: IpAddr,
+        interfaces: &BTreeMap<IpAddr, String>,
+    ) -> Option<Self> {
         let mut sections: Vec<String> = self.settings.split(INSTANCE).map(str::to_owned).collect();
         let mut drop_in = self.drop_in.clone();
         for section in &mut sections {
@@ -54,7 +58,7 @@ impl Files {
         systemd::reload()?;
         // Written last, so that an earlier failure is retried in the next round.
         store::replace(VIP_SETTINGS.as_ref(), self.settings.as_bytes(), 0o644)?;
-        command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], DEFAULT_TIMEOUT).map(drop)
+        command::run_checked("systemctl", &["--no-block", "try-restart", VIP_UNIT], DEFAULT_TIMEOUT).map(drop)
     }
 }
 
@@ -67,14 +71,14 @@ fn word_after<'t>(text: &'t str, keyword: &str) -> Option<&'t str> {
 mod tests {
     use super::*;
 
-    fn files(cluster: &str, service: &str) -> Files {
+    fn files(cluster: &str, service: &str) -> KeepalivedFiles {
         let instance = |network: u8, name: &str, key: &str| {
             format!(
                 "{INSTANCE}a {{\n interface {name}\n {key} 10.0.{network}.1\n 10.0.{network}.100/32 dev {name}\n}}\n"
             )
         };
         let instances = instance(0, cluster, "unicast_src_ip") + &instance(1, service, "mcast_src_ip");
-        Files {
+        KeepalivedFiles {
             settings: format!(" router_id e0\n lvs_sync_daemon {cluster} id 1\n{instances}"),
             drop_in: format!("del 10.0.0.100/32 dev {cluster}\ndel 10.0.1.100/32 dev {service}\n"),
         }
@@ -87,10 +91,14 @@ mod tests {
             [(["e0", "e1"], ["br0", "e1"]), (["e0", "e0"], ["e0", "e0.7"]), (["e0", "e1"], ["e1", "e0"])]
         {
             let interfaces = [(cluster, now[0].to_owned()), (service, now[1].to_owned())].into();
-            let moved = files(before[0], before[1]).following(cluster, &interfaces);
+            let moved = files(before[0], before[1]).with_interfaces(cluster, &interfaces);
             assert_eq!(moved, Some(files(now[0], now[1])));
-            assert_eq!(files(now[0], now[1]).following(cluster, &interfaces), None);
+            assert_eq!(files(now[0], now[1]).with_interfaces(cluster, &interfaces), None);
         }
-        assert_eq!(files("e0", "e1").following(cluster, &BTreeMap::new()), None, "missing addresses move nothing");
+        assert_eq!(
+            files("e0", "e1").with_interfaces(cluster, &BTreeMap::new()),
+            None,
+            "missing addresses move nothing"
+        );
     }
 }

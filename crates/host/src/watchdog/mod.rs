@@ -88,7 +88,7 @@ impl Watchdog {
         outcome
             .and(self.stalling.update(config.units.keys()))
             .and(crate::pause::end_if_missed())
-            .and(crate::pause::maintain())
+            .and(crate::pause::ensure_pinned())
     }
 
     /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.
@@ -97,7 +97,7 @@ impl Watchdog {
     }
 
     fn is_hung(&mut self, name: &str, wakeup: &Wakeup) -> bool {
-        let processes = processes::ids(name);
+        let processes = processes::pids(name);
         // keepalived's checker process survives the reload that removes its last check, and then sleeps indefinitely. Only
         // the VRRP process always has a timer, for its scripts.
         let essential = processes.iter().copied().find(|id| name == VIP_UNIT && keepalived::is_vrrp_process(*id));
@@ -118,7 +118,8 @@ impl Watchdog {
         let removed = self.remove_strays(config, copies.filter(|copy| !copy.is_local_only()), keepalived_hangs);
         if settled
             && config.units.contains_key(VIP_UNIT)
-            && let Some(files) = interfaces::Files::read().and_then(|it| it.following(config.address, &self.interfaces))
+            && let Some(files) =
+                interfaces::KeepalivedFiles::read().and_then(|it| it.with_interfaces(config.address, &self.interfaces))
             && self.manages(VIP_UNIT)
         {
             tracing::warn!(interfaces = ?self.interfaces, "an address has moved to another interface; moving keepalived");
@@ -179,7 +180,7 @@ fn is_unanswered(mut stream: TcpStream) -> bool {
 
 fn restart(name: &str) -> Result<(), Error> {
     // systemd's own timeouts cover a unit that is starting or stopping.
-    if !unit::runs(&systemd::unit(name).active) {
+    if !unit::is_running_state(&systemd::unit(name).active) {
         return Ok(());
     }
     tracing::warn!(unit = name, "restarting a hung unit");
@@ -187,7 +188,7 @@ fn restart(name: &str) -> Result<(), Error> {
     // A hung process ignores SIGTERM, and systemd refuses to restart a frozen cgroup.
     command::run("systemctl", &["thaw", name], DEFAULT_TIMEOUT)?;
     command::run("systemctl", &["kill", "--signal=KILL", name], DEFAULT_TIMEOUT)?;
-    command::succeed("systemctl", &["--no-block", "restart", name], DEFAULT_TIMEOUT).map(drop)
+    command::run_checked("systemctl", &["--no-block", "restart", name], DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use wire::database::import::{Options, SourceServer};
 use wire::sql::quoted_string;
 
-use super::context::release;
+use super::context::major_minor;
 use super::grants::{Grants, schema_pattern};
 
 const READ_PRIVILEGES: [&str; 4] = ["SELECT", "SHOW VIEW", "TRIGGER", "EVENT"];
@@ -18,27 +18,27 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
         grants.revoked_schemas().filter(|name| options.schemas.is_empty() && super::is_application_schema(name));
     for schema in schemas.iter().map(String::as_str).chain(hidden) {
         let absent: Vec<&str> = READ_PRIVILEGES.into_iter().filter(|privilege| !has(schema, privilege)).collect();
-        let statement = grant(server, &absent, &schema_pattern(schema));
+        let statement = grant_statement(server, &absent, &schema_pattern(schema));
         if !absent.is_empty() && !missing.contains(&statement) {
             missing.push(statement);
         }
     }
     let reads_all = grants.has_global("SELECT");
     if options.schemas.is_empty() && !reads_all && !grants.has_global("SHOW DATABASES") {
-        missing.push(grant(server, &["SHOW DATABASES"], "*.*"));
+        missing.push(grant_statement(server, &["SHOW DATABASES"], "*.*"));
     }
     // Before MySQL 8, routine bodies are in the schema `mysql`, like the accounts.
-    let has_dictionary = matches!(release(&server.version), (8 | 9, _));
+    let has_dictionary = matches!(major_minor(&server.version), (8 | 9, _));
     if has_dictionary && !reads_all && !grants.has_global("SHOW_ROUTINE") {
-        missing.push(grant(server, &["SHOW_ROUTINE"], "*.*"));
+        missing.push(grant_statement(server, &["SHOW_ROUTINE"], "*.*"));
     }
     if !(has("mysql", "SELECT") || has_dictionary && options.skip_accounts) {
-        missing.push(grant(server, &["SELECT"], "mysql.*"));
+        missing.push(grant_statement(server, &["SELECT"], "mysql.*"));
     }
     missing
 }
 
-pub(super) fn grant(server: &SourceServer, privileges: &[&str], scope: &str) -> String {
+pub(super) fn grant_statement(server: &SourceServer, privileges: &[&str], scope: &str) -> String {
     let (user, host) = server.account.rsplit_once('@').unwrap_or((&server.account, "%"));
     format!("GRANT {} ON {scope} TO {}@{};", privileges.join(", "), quoted_string(user), quoted_string(host))
 }

@@ -7,11 +7,11 @@ use std::ops::Range;
 use wire::Note;
 use wire::database::import::Schema;
 
-use super::context::{Context, release};
+use super::context::{Context, major_minor};
 use super::statement::Statement;
 
 /// The character sets whose default collation depends on the server's version.
-const UNICODE: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
+const UNICODE_CHARSETS: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
 /// MySQL's language codes, with MariaDB's names for the same rules.
 const LANGUAGES: &str = "cs:czech da:danish de_pb:german2 eo:esperanto es:spanish es_trad:spanish2 et:estonian \
     hr:croatian hu:hungarian is:icelandic la:roman lt:lithuanian lv:latvian nb:danish nn:danish pl:polish ro:romanian \
@@ -26,8 +26,8 @@ pub(super) fn canonical(name: &str) -> String {
     }
 }
 
-pub(super) fn default_of(charset: &str, version: &str) -> String {
-    match release(version) {
+pub(super) fn default_collation(charset: &str, version: &str) -> String {
+    match major_minor(version) {
         (8 | 9, _) if charset == "utf8mb4" => "utf8mb4_0900_ai_ci".to_owned(),
         release if release >= (11, 5) => format!("{charset}_uca1400_ai_ci"),
         _ => format!("{charset}_general_ci"),
@@ -77,19 +77,19 @@ fn check_charset(context: &mut Context<'_>, charset: &str, subject: &str) {
 
 /// The collation that the source implies for a character set, if the target might imply another one.
 pub(super) fn implied_collation(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
-    if !UNICODE.contains(&charset) {
+    if !UNICODE_CHARSETS.contains(&charset) {
         return None;
     }
-    let default = default_of(charset, &context.source.version);
+    let default = default_collation(charset, &context.source.version);
     let collation = convert(context, &default, subject);
-    if collation == default && default != default_of(charset, context.target_variable("version")) {
+    if collation == default && default != default_collation(charset, context.target_variable("version")) {
         context.report_conversion(Note::new("import-check-default-collation").with("collation", default), subject);
     }
     Some(collation)
 }
 
 /// Returns the schema's character set and collation on the target.
-pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<String>, Option<String>) {
+pub(super) fn convert_schema_defaults(context: &mut Context<'_>, schema: &Schema) -> (Option<String>, Option<String>) {
     let charset = schema.charset.as_deref().map(canonical);
     if let Some(charset) = &charset {
         check_charset(context, charset, &schema.name);
@@ -100,7 +100,7 @@ pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<S
     };
     if schema.collation.is_none()
         && !is_determined
-        && let Some(inferred) = infer(schema, &context.source.version)
+        && let Some(inferred) = infer_schema_collation(schema, &context.source.version)
     {
         let collation = convert(context, &inferred, &schema.name);
         context
@@ -119,25 +119,26 @@ pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<S
 ///
 /// The parameters of routines inherit it, and must be comparable with the columns. Only different collations of one character
 /// set conflict, unless one is binary. So `utf8mb4`, which loses no characters, also suits tables in other character sets.
-fn infer(schema: &Schema, version: &str) -> Option<String> {
+fn infer_schema_collation(schema: &Schema, version: &str) -> Option<String> {
     let mut counts = BTreeMap::<String, usize>::new();
-    for collation in schema.tables.iter().filter_map(|table| of_table(&table.create, version)) {
+    for collation in schema.tables.iter().filter_map(|table| table_collation(&table.create, version)) {
         if collation.starts_with("utf8mb4_") && !collation.ends_with("_bin") {
             *counts.entry(collation).or_default() += 1;
         }
     }
     let most_common = counts.into_iter().max_by_key(|(_, count)| *count).map(|(collation, _)| collation);
-    most_common.or_else(|| (!version.is_empty()).then(|| default_of("utf8mb4", version)))
+    most_common.or_else(|| (!version.is_empty()).then(|| default_collation("utf8mb4", version)))
 }
 
 /// A table's default collation as the source names it; `None` if the table states no collation or character set.
-fn of_table(create: &str, version: &str) -> Option<String> {
+fn table_collation(create: &str, version: &str) -> Option<String> {
     let statement = Statement::new(create, "");
     let option = |phrase: &str| {
         let end = statement.find(statement.all(), phrase)? + phrase.split(' ').count();
-        Some(canonical(&statement.name(statement.value(end))))
+        Some(canonical(&statement.name(statement.value_index(end))))
     };
-    option("COLLATE").or_else(|| Some(default_of(&option("CHARSET").or_else(|| option("CHARACTER SET"))?, version)))
+    option("COLLATE")
+        .or_else(|| Some(default_collation(&option("CHARSET").or_else(|| option("CHARACTER SET"))?, version)))
 }
 
 /// Converts every `COLLATE` clause, and adds one to each character set that lacks it.
@@ -147,19 +148,19 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
             continue;
         }
         if statement.is(index, "COLLATE") {
-            let at = statement.value(index + 1);
+            let at = statement.value_index(index + 1);
             let collation = convert(context, &statement.name(at), subject);
             if collation != "binary" && context.target.collations.contains(&collation) {
                 statement.replace(at, &collation);
             }
         } else if statement.is_any(index, &["CHARSET", "CHARACTER SET"]) {
-            let at = statement.value(index + 1 + usize::from(statement.is(index, "CHARACTER")));
+            let at = statement.value_index(index + 1 + usize::from(statement.is(index, "CHARACTER")));
             let charset = canonical(&statement.name(at));
             // In a stored program, `charset` can be a column, and `SET CHARACTER SET` takes no collation.
             let before = statement.text(index - 1).to_ascii_lowercase();
             let follows_type = [")", "char", "text"].iter().any(|end| before.ends_with(end));
             let table = if is_table { Some(statement.all()) } else { table_statement(statement, index) };
-            let is_option = table.clone().is_some_and(|table| statement.outer(table).any(|other| other == index));
+            let is_option = table.clone().is_some_and(|table| statement.top_level(table).any(|other| other == index));
             let is_clause = if is_table { before != "," && before != "(" } else { follows_type || is_option };
             if !is_clause || charset.is_empty() {
                 continue;
@@ -172,7 +173,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
             let earlier = table.filter(|_| is_option).and_then(|table| statement.find(table.start..index, "COLLATE"));
             let has_collation = earlier.is_some_and(|start| statement.find(start..index, ",").is_none())
                 || statement
-                    .outer(rest)
+                    .top_level(rest)
                     .take_while(|&next| !statement.is_any(next, &[",", ")"]))
                     .any(|next| statement.is_any(next, &["COLLATE", "BINARY"]));
             if !has_collation && let Some(collation) = implied_collation(context, &charset, subject) {

@@ -17,7 +17,7 @@ const JSON_DEPTH_LIMIT: u32 = 32;
 pub(super) struct Column {
     /// In lower case.
     pub name: String,
-    pub is_required: bool,
+    pub is_not_null: bool,
     pub is_generated: bool,
     pub is_auto_increment: bool,
     pub is_primary_key: bool,
@@ -41,7 +41,7 @@ pub(super) fn convert(
     let storage: Vec<usize> = STORAGE_ATTRIBUTES.into_iter().filter_map(find).collect();
     let column = Column {
         name: name.to_lowercase(),
-        is_required: not_null.is_some(),
+        is_not_null: not_null.is_some(),
         is_generated: find("AS (").is_some(),
         is_auto_increment: find("AUTO_INCREMENT").is_some(),
         is_primary_key: find("PRIMARY KEY").is_some(),
@@ -69,7 +69,7 @@ pub(super) fn convert(
         } else if let Some(index) = null {
             statement.remove(index..index + 1);
         }
-    } else if let Some(index) = invisible.filter(|_| column.is_required && !has_default && !column.is_auto_increment) {
+    } else if let Some(index) = invisible.filter(|_| column.is_not_null && !has_default && !column.is_auto_increment) {
         statement.remove(index..index + 1);
         context.warn(Note::new("import-check-invisible-column"), &subject);
     }
@@ -77,7 +77,7 @@ pub(super) fn convert(
         statement.remove(index..index + 2);
         context.warn(Note::new("import-check-srid"), &subject);
     }
-    let storage = storage.into_iter().map(|index| index..statement.value(index + 1) + 1);
+    let storage = storage.into_iter().map(|index| index..statement.value_index(index + 1) + 1);
     for range in storage.chain(not_secondary.map(|index| index..index + 2)).collect::<Vec<_>>() {
         statement.remove(range);
         context.report_conversion(Note::new("import-check-storage-options"), table);

@@ -6,7 +6,7 @@
 use wire::Note;
 use wire::database::import::{Object, ObjectKind};
 
-use super::collations::{self, canonical, default_of};
+use super::collations::{self, canonical, default_collation};
 use super::context::Context;
 use super::statement::Statement;
 use crate::lexer::Kind;
@@ -26,19 +26,19 @@ pub(super) fn rewrite(
         return original.map(|original| view_collation(context, statement, &original, subject));
     }
     let connection = original.map(|original| collations::convert(context, &original, subject));
-    rewrite_program(context, statement, connection.as_deref(), subject);
+    rewrite_stored_program(context, statement, connection.as_deref(), subject);
     connection
 }
 
 fn target_default(context: &Context<'_>, charset: &str) -> String {
-    default_of(charset, context.target_variable("version"))
+    default_collation(charset, context.target_variable("version"))
 }
 
 /// The converted default collation of the source, if the target's default differs.
 fn differing_default(context: &mut Context<'_>, subject: &str) -> Option<String> {
     let default = target_default(context, CHARSET);
     let is_known = !context.source.version.is_empty();
-    let differs = is_known && default_of(CHARSET, &context.source.version) != default;
+    let differs = is_known && default_collation(CHARSET, &context.source.version) != default;
     differs.then(|| collations::implied_collation(context, CHARSET, subject)).flatten()
 }
 
@@ -47,7 +47,8 @@ fn differing_default(context: &mut Context<'_>, subject: &str) -> Option<String>
 /// others get the default of the character set. A `utf8mb3` string is coerced to any of them, and to any column's.
 fn view_collation(context: &mut Context<'_>, statement: &mut Statement<'_>, original: &str, subject: &str) -> String {
     let default = target_default(context, CHARSET);
-    let was_default = original == "utf8mb4_0900_ai_ci" || original == default_of(CHARSET, &context.source.version);
+    let was_default =
+        original == "utf8mb4_0900_ai_ci" || original == default_collation(CHARSET, &context.source.version);
     let is_affected = was_default && original != default;
     if is_affected && !needs_utf8mb4(statement) {
         for index in statement.all() {
@@ -106,12 +107,17 @@ fn check_conversions(context: &mut Context<'_>, statement: &Statement<'_>, subje
         && let Some(collation) = differing_default(context, subject)
     {
         let note = Note::new("import-check-view-conversion").with("collation", collation);
-        context.warn(note.with("original", default_of(CHARSET, &context.source.version)), subject);
+        context.warn(note.with("original", default_collation(CHARSET, &context.source.version)), subject);
     }
 }
 
 /// Converts the expressions that specify `utf8mb4` and take no `COLLATE` clause, without changing their coercibility.
-fn rewrite_program(context: &mut Context<'_>, statement: &mut Statement<'_>, connection: Option<&str>, subject: &str) {
+fn rewrite_stored_program(
+    context: &mut Context<'_>,
+    statement: &mut Statement<'_>,
+    connection: Option<&str>,
+    subject: &str,
+) {
     let prepares = statement.all().any(|index| statement.is(index, "PREPARE"));
     for index in statement.all().skip(1) {
         let is_using = statement.is(index, "USING utf8mb4 )") && !statement.is(index + 3, "COLLATE");

@@ -111,7 +111,7 @@ pub(super) fn abbreviate(names: &BTreeSet<String>) -> String {
 }
 
 /// Missing or unparsable parts are zero.
-pub(super) fn release(version: &str) -> (u32, u32) {
+pub(super) fn major_minor(version: &str) -> (u32, u32) {
     let mut numbers = version.trim_start_matches("5.5.5-").split(['.', '-']).map(|part| part.parse().unwrap_or(0));
     (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0))
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use wire::Note;
 
-use super::context::{Context, release};
+use super::context::{Context, major_minor};
 use super::settings;
 use super::statement::Statement;
 
@@ -37,7 +37,7 @@ pub(super) fn check_column(
         context.warn(note, subject);
     }
     // Like MariaDB, MySQL 5 uses planar coordinates. Finding the SRIDs that are in use would read the whole table.
-    let has_axis_order = release(&context.source.version).0 != 5;
+    let has_axis_order = major_minor(&context.source.version).0 != 5;
     if has_axis_order && statement.is_any(kind, &SPATIAL_TYPES) && statement.find(attributes.clone(), "SRID").is_none()
     {
         context.warn(Note::new("import-check-axis-order"), subject);

@@ -4,7 +4,7 @@ mod regexp;
 
 use wire::Note;
 
-use super::context::{Context, release};
+use super::context::{Context, major_minor};
 use super::statement::Statement;
 use crate::lexer::Kind;
 
@@ -15,7 +15,7 @@ const EQUIVALENTS: [(&str, &[&str]); 3] = [
     ("uuid_to_bin", &["unhex(replace(", ",'-',''))"]),
     ("bin_to_uuid", &["lower(insert(insert(insert(insert(hex(", "),9,0,'-'),14,0,'-'),19,0,'-'),24,0,'-'))"]),
 ];
-const NEW_IN_8: [&str; 7] =
+const NEW_IN_MYSQL_8: [&str; 7] =
     ["bin_to_uuid", "is_uuid", "regexp_instr", "regexp_like", "regexp_replace", "regexp_substr", "uuid_to_bin"];
 const NEVER: (u32, u32) = (u32::MAX, 0);
 /// Functions and operators, with the first release of MariaDB that has them.
@@ -44,14 +44,14 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
     if !context.is_from_mysql() {
         return;
     }
-    let target = release(context.target_variable("version"));
-    let is_before_8 = release(&context.source.version).0 == 5;
+    let target = major_minor(context.target_variable("version"));
+    let is_before_8 = major_minor(&context.source.version).0 == 5;
     for index in statement.all().skip(1) {
         if !["(", ".", "-", "of", "OF"].contains(&statement.text(index + 1)) || statement.is_removed(index) {
             continue;
         }
         // A schema can define a stored function with the same name.
-        if statement.is_any(index - 1, &[".", "FUNCTION"]) || is_before_8 && statement.is_any(index, &NEW_IN_8) {
+        if statement.is_any(index - 1, &[".", "FUNCTION"]) || is_before_8 && statement.is_any(index, &NEW_IN_MYSQL_8) {
             continue;
         }
         regexp::rewrite(context, statement, index, subject);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use wire::Note;
 use wire::database::import::{Options, Severity, TableId};
 
-use super::context::{Context, release};
+use super::context::{Context, major_minor};
 use super::grants::Grants;
 use crate::Plan;
 
@@ -137,7 +137,7 @@ fn check_retention(context: &mut Context<'_>) {
 
 fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     let source = context.source;
-    let needed: &[&[&str]] = match release(&source.version) {
+    let needed: &[&[&str]] = match major_minor(&source.version) {
         (8 | 9, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"], &["PROCESS"]],
         release if release < (10, 11) => &[&["SUPER"], &["PROCESS"]],
         (10, _) => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
@@ -163,5 +163,5 @@ fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
 fn grant_for(context: &Context<'_>, grants: &Grants, groups: &[&[&str]]) -> Option<String> {
     let missing = groups.iter().filter(|group| !group.iter().any(|privilege| grants.has_global(privilege)));
     let missing: Vec<&str> = missing.map(|group| group[0]).collect();
-    (!missing.is_empty()).then(|| super::access::grant(context.source, &missing, "*.*"))
+    (!missing.is_empty()).then(|| super::access::grant_statement(context.source, &missing, "*.*"))
 }

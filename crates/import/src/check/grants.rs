@@ -48,10 +48,10 @@ impl Grants {
         let grantee = line.find(line.all(), if is_revoke { "FROM" } else { "TO" });
         let Some(grantee) = grantee.filter(|_| is_revoke || line.is(0, "GRANT")) else { return };
         let Some(on) = line.find(1..grantee, "ON") else {
-            self.roles.extend(line.split(1..grantee).into_iter().map(|role| account(line, role)));
+            self.roles.extend(line.split(1..grantee).into_iter().map(|role| parse_account(line, role)));
             return;
         };
-        let mut privileges: Vec<_> = line.split(1..on).into_iter().map(|range| privilege(line, range)).collect();
+        let mut privileges: Vec<_> = line.split(1..on).into_iter().map(|range| parse_privilege(line, range)).collect();
         if line.find(grantee..line.all().end, GRANT_OPTION).is_some() {
             privileges.push((GRANT_OPTION.to_owned(), Vec::new()));
         }
@@ -84,15 +84,16 @@ impl Grants {
 
     pub fn has_on_schema(&self, server: &SourceServer, schema: &str, privilege: &str) -> bool {
         let is_revoked = self.revokes.iter().any(|(name, revoked)| name == schema && includes(revoked, privilege));
-        self.has_global(privilege) && !is_revoked || includes(&self.of_schema(server, schema), privilege)
+        self.has_global(privilege) && !is_revoked || includes(&self.schema_privileges(server, schema), privilege)
     }
 
     /// The privileges of the most specific matching pattern, because servers apply only that one.
-    pub fn of_schema(&self, server: &SourceServer, schema: &str) -> Vec<String> {
+    pub fn schema_privileges(&self, server: &SourceServer, schema: &str) -> Vec<String> {
         let has_wildcards = server.variables.get("partial_revokes").is_none_or(|value| value != "ON");
         let is_exact = |pattern: &str| pattern == schema || pattern.replace('\\', "") == schema;
         let rank = |pattern: &str| {
-            let specificity = || (has_wildcards && matches(pattern, schema)).then(|| pattern.replace('%', "").len());
+            let specificity =
+                || (has_wildcards && like_matches(pattern, schema)).then(|| pattern.replace('%', "").len());
             is_exact(pattern).then_some(usize::MAX).or_else(specificity)
         };
         let best = self.schemas.iter().filter_map(|(pattern, _)| rank(pattern)).max();
@@ -110,12 +111,12 @@ fn join(line: &Statement<'_>, range: Range<usize>, separator: &str) -> String {
     range.map(part).collect::<Vec<_>>().join(separator)
 }
 
-fn account(line: &Statement<'_>, range: Range<usize>) -> AccountId {
+fn parse_account(line: &Statement<'_>, range: Range<usize>) -> AccountId {
     let at = line.find(range.clone(), "@").unwrap_or(range.end);
     (join(line, range.start..at, ""), join(line, at + 1..range.end, ""))
 }
 
-fn privilege(line: &Statement<'_>, range: Range<usize>) -> (String, Vec<String>) {
+fn parse_privilege(line: &Statement<'_>, range: Range<usize>) -> (String, Vec<String>) {
     let open = line.find(range.clone(), "(");
     let columns = open.map(|open| line.split(line.inside(open))).unwrap_or_default();
     let name = join(line, range.start..open.unwrap_or(range.end), " ").to_uppercase();
@@ -125,16 +126,18 @@ fn privilege(line: &Statement<'_>, range: Range<usize>) -> (String, Vec<String>)
 }
 
 /// Matches `name` against an SQL `LIKE` pattern.
-pub(super) fn matches(pattern: &str, name: &str) -> bool {
+pub(super) fn like_matches(pattern: &str, name: &str) -> bool {
     let (mut pattern, mut rest) = (pattern.chars(), name.chars());
     let is_equal = match pattern.next() {
         None => return name.is_empty(),
-        Some('%') => return (0..=name.len()).filter_map(|at| name.get(at..)).any(|end| matches(pattern.as_str(), end)),
+        Some('%') => {
+            return (0..=name.len()).filter_map(|at| name.get(at..)).any(|end| like_matches(pattern.as_str(), end));
+        }
         Some('_') => rest.next().is_some(),
         Some('\\') => pattern.next() == rest.next(),
         literal => literal == rest.next(),
     };
-    is_equal && matches(pattern.as_str(), rest.as_str())
+    is_equal && like_matches(pattern.as_str(), rest.as_str())
 }
 
 /// The object of a grant on exactly this schema.

@@ -12,7 +12,7 @@ use crate::lexer::Kind;
 pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, subject: &str) {
     // A plain string is converted to the table's character set.
     let is_unicode_table = statement
-        .outer(statement.all())
+        .top_level(statement.all())
         .any(|index| statement.is(index, "CHARSET =") && statement.text(index + 2).starts_with("utf8"));
     for index in statement.all() {
         let charset = statement.text(index).strip_prefix('_').filter(|charset| *charset != "binary");

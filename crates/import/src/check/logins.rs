@@ -6,7 +6,7 @@ use wire::Note;
 use wire::database::import::Check;
 
 use super::context::{Context, is_login_warning};
-use super::grants::matches;
+use super::grants::like_matches;
 
 pub(super) const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 
@@ -36,6 +36,6 @@ fn covers(host: &str, address: IpAddr) -> bool {
     let network = host.split_once('/').map(|(base, mask)| (base.parse::<Ipv4Addr>(), mask.parse::<Ipv4Addr>()));
     match (network, address) {
         (Some((Ok(base), Ok(mask))), IpAddr::V4(address)) => address & mask == base,
-        _ => matches(&host.to_ascii_lowercase(), &address.to_string()),
+        _ => like_matches(&host.to_ascii_lowercase(), &address.to_string()),
     }
 }

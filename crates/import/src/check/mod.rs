@@ -79,7 +79,7 @@ fn convert_schema(
     usable_definers: &BTreeSet<grants::AccountId>,
     unfollowable: &mut Vec<TableId>,
 ) -> PlannedSchema {
-    let (charset, collation) = collations::of_schema(context, schema);
+    let (charset, collation) = collations::convert_schema_defaults(context, schema);
     let mut planned = PlannedSchema { name: schema.name.clone(), charset, collation, ..PlannedSchema::default() };
     for table in &schema.tables {
         let id = TableId { schema: schema.name.clone(), table: table.name.clone() };

@@ -48,7 +48,7 @@ impl Privileges {
             }
         }
         for schema in &catalog.schemas {
-            let granted = grants.of_schema(&catalog.server, &schema.name);
+            let granted = grants.schema_privileges(&catalog.server, &schema.name);
             if granted.is_empty() && grants.global.is_empty() {
                 continue;
             }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use wire::Note;
 use wire::database::import::{Flavor, Severity, SourceServer};
 
-use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, release};
+use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, major_minor};
 
 /// Two sessions with equal values of all these are on the same server.
 const IDENTITY_VARIABLES: &str = "bind_address datadir hostname port server_id server_uid version";
@@ -33,8 +33,8 @@ pub fn variable_names() -> impl Iterator<Item = &'static str> {
 pub fn is_supported(server: &SourceServer) -> bool {
     let is_other_product = ["TiDB", "OceanBase", "Vitess"].iter().any(|name| server.version.contains(name));
     match server.flavor {
-        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8 | 9, _)) && !is_other_product,
-        Flavor::MariaDb => release(&server.version) >= (10, 1),
+        Flavor::MySql => matches!(major_minor(&server.version), (5, 7) | (8 | 9, _)) && !is_other_product,
+        Flavor::MariaDb => major_minor(&server.version) >= (10, 1),
     }
 }
 
@@ -100,7 +100,9 @@ pub(super) fn compare(context: &mut Context<'_>) {
     }
     if differs(&UTC_OFFSETS) {
         let (source, target) = values(UTC_OFFSETS);
-        let note = Note::new("import-check-time-zone").with("source", offsets(source)).with("target", offsets(target));
+        let note = Note::new("import-check-time-zone")
+            .with("source", format_offsets(source))
+            .with("target", format_offsets(target));
         notes.push(note.with("zone", zone_name(values("time_zone").0, source)));
     }
     if is_lower(&NAMED_TIME_ZONES) {
@@ -143,24 +145,24 @@ fn client_visible_modes<'m>(modes: &[&'m str]) -> BTreeSet<&'m str> {
     modes.iter().copied().filter(|mode| !["", "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION"].contains(mode)).collect()
 }
 
-fn minutes(offsets: &str) -> Vec<i32> {
+fn parse_offsets(offsets: &str) -> Vec<i32> {
     let mut minutes: Vec<i32> = offsets.split(' ').filter_map(|offset| offset.parse().ok()).collect();
     minutes.dedup();
     minutes
 }
 
 /// Such as `UTC+08:00`, or `UTC+01:00/UTC+02:00` with daylight saving time.
-fn offsets(offsets: &str) -> String {
+fn format_offsets(offsets: &str) -> String {
     let show = |offset: i32| {
         format!("UTC{}{:02}:{:02}", if offset < 0 { '-' } else { '+' }, offset.abs() / 60, offset.abs() % 60)
     };
-    minutes(offsets).into_iter().map(show).collect::<Vec<_>>().join("/")
+    parse_offsets(offsets).into_iter().map(show).collect::<Vec<_>>().join("/")
 }
 
 /// A value for `database.timeZone`, or a placeholder, because a server reports only an ambiguous abbreviation of its
 /// host's time zone.
 fn zone_name(time_zone: &str, offsets: &str) -> String {
-    match minutes(offsets)[..] {
+    match parse_offsets(offsets)[..] {
         _ if time_zone.contains('/') => time_zone.to_owned(),
         [0] => "UTC".to_owned(),
         // `Etc/GMT` names have the opposite sign.

@@ -64,7 +64,7 @@ impl<'s> Statement<'s> {
     }
 
     /// The index of an option's value: `index`, or the next one if `index` is `=`.
-    pub fn value(&self, index: usize) -> usize {
+    pub fn value_index(&self, index: usize) -> usize {
         index + usize::from(self.is(index, "="))
     }
 
@@ -79,20 +79,20 @@ impl<'s> Statement<'s> {
     }
 
     /// The tokens outside parentheses. A group is represented by its opening parenthesis.
-    pub fn outer(&self, range: Range<usize>) -> impl Iterator<Item = usize> {
+    pub fn top_level(&self, range: Range<usize>) -> impl Iterator<Item = usize> {
         let next = move |&index: &usize| Some(if self.is(index, "(") { self.inside(index).end + 1 } else { index + 1 });
         std::iter::successors(Some(range.start), next).take_while(move |index| *index < range.end)
     }
 
     /// The first occurrence of a phrase outside parentheses.
     pub fn find(&self, range: Range<usize>, phrase: &str) -> Option<usize> {
-        self.outer(range).find(|&index| self.is(index, phrase))
+        self.top_level(range).find(|&index| self.is(index, phrase))
     }
 
     /// The elements of a comma-separated list.
     pub fn split(&self, range: Range<usize>) -> Vec<Range<usize>> {
         let mut start = range.start;
-        let ends = self.outer(range.clone()).filter(|&index| self.is(index, ",")).chain([range.end]);
+        let ends = self.top_level(range.clone()).filter(|&index| self.is(index, ",")).chain([range.end]);
         ends.map(|end| std::mem::replace(&mut start, end + 1)..end).filter(|element| !element.is_empty()).collect()
     }
 

@@ -30,7 +30,7 @@ const STORAGE_OPTIONS: [&str; 10] = [
 /// Options that InnoDB rejects, or interprets differently from the converted engines.
 const ENGINE_OPTIONS: [&str; 7] =
     ["CHECKSUM", "DELAY_KEY_WRITE", "KEY_BLOCK_SIZE", "PACK_KEYS", "PAGE_CHECKSUM", "ROW_FORMAT", "TRANSACTIONAL"];
-const NOT_COLUMNS: [&str; 11] = [
+const NON_COLUMN_KEYWORDS: [&str; 11] = [
     "CHECK",
     "CONSTRAINT",
     "FOREIGN",
@@ -101,7 +101,7 @@ impl Converter<'_, '_, '_> {
     /// Only InnoDB is crash-safe and replicated by Galera, and a single server can become a cluster later.
     fn convert_engine(&mut self, options: Range<usize>) {
         for index in options {
-            let at = self.statement.value(index + 1);
+            let at = self.statement.value_index(index + 1);
             if !self.statement.is(index, "ENGINE") || self.statement.is(at, "InnoDB") {
                 continue;
             }
@@ -125,7 +125,7 @@ impl Converter<'_, '_, '_> {
             let is_named = |name: &&str| {
                 statement.is(index, name) || (is_quoted && statement.name(index).eq_ignore_ascii_case(name))
             };
-            let value = statement.value(index + 1 + usize::from(statement.is(index + 1, "DIRECTORY")));
+            let value = statement.value_index(index + 1 + usize::from(statement.is(index + 1, "DIRECTORY")));
             if statement.is_removed(index) || statement.name(value).is_empty() || statement.is(index - 1, "PARTITION") {
                 continue;
             }
@@ -149,7 +149,7 @@ impl Converter<'_, '_, '_> {
     fn convert_body(&mut self, body: Range<usize>) {
         let elements = self.statement.split(body.clone());
         let (keys, columns): (Vec<_>, Vec<_>) =
-            elements.into_iter().partition(|element| self.statement.is_any(element.start, &NOT_COLUMNS));
+            elements.into_iter().partition(|element| self.statement.is_any(element.start, &NON_COLUMN_KEYWORDS));
         for element in columns {
             let column = columns::convert(self.context, &mut self.statement, element, &self.subject);
             self.is_followable &= !column.is_binary_json;
@@ -214,7 +214,7 @@ impl Converter<'_, '_, '_> {
         let names: Vec<String> = parts.iter().map(|part| statement.name(part.start).to_lowercase()).collect();
         let columns = || self.columns.iter().filter(|column| names.contains(&column.name));
         let has_generated = columns().any(|column| column.is_generated);
-        let is_required = columns().all(|column| column.is_required);
+        let is_required = columns().all(|column| column.is_not_null);
         self.has_row_identity |= !has_generated && (primary.is_some() || is_unique && is_required);
         self.indexed.extend(names.first().cloned());
         if let Some(index) = primary.filter(|_| has_generated) {
@@ -222,7 +222,7 @@ impl Converter<'_, '_, '_> {
             self.statement.replace(index + 1, "KEY `generated_primary_key`");
             self.context.warn(Note::new("import-check-generated-primary-key"), &self.subject);
         }
-        for index in self.statement.outer(element).collect::<Vec<_>>() {
+        for index in self.statement.top_level(element).collect::<Vec<_>>() {
             self.convert_index_option(index);
         }
     }
@@ -239,7 +239,7 @@ impl Converter<'_, '_, '_> {
             // MariaDB would add a hidden hash column.
             statement.remove(index..index + 2);
         } else if statement.is_any(index, &["ENGINE_ATTRIBUTE", "SECONDARY_ENGINE_ATTRIBUTE"]) {
-            statement.remove(index..statement.value(index + 1) + 1);
+            statement.remove(index..statement.value_index(index + 1) + 1);
         }
     }
 

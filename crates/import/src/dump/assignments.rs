@@ -3,14 +3,14 @@
 use memchr::memchr_iter;
 
 use super::functions;
-use super::input::{Stop, byte_at, has_prefix};
+use super::input::{ParseError, byte_at, has_prefix};
 use super::syntax::{Syntax, is_word, quoted_length};
-use super::table::Content;
-use super::values::{literal, not_literal, skip_gap};
+use super::table::ValueKind;
+use super::values::{not_literal, parse_literal, skip_gap};
 
 /// `bytes` starts with the statement, and `set` is the offset of its `SET`. Returns the statement's length and the new
 /// text, which has the same number of lines.
-pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usize, Vec<u8>), Stop> {
+pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usize, Vec<u8>), ParseError> {
     let (mut names, mut values, mut index) = (Vec::new(), Vec::new(), set + "SET".len());
     loop {
         let name = skip_gap(bytes, index, syntax)?;
@@ -20,8 +20,8 @@ pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usiz
             return Err(not_literal());
         }
         let value = skip_gap(bytes, equals + 1, syntax)?;
-        let parse = if functions::is_call(&bytes[value..])? { functions::call } else { literal };
-        let value_end = value + parse(&bytes[value..], syntax, Content::Other, &mut Vec::new())?;
+        let parse = if functions::is_call(&bytes[value..])? { functions::parse_call } else { parse_literal };
+        let value_end = value + parse(&bytes[value..], syntax, ValueKind::Other, &mut Vec::new())?;
         names.push(&bytes[name..name_end]);
         values.push(&bytes[value..value_end]);
         index = skip_gap(bytes, value_end, syntax)?;
@@ -40,14 +40,14 @@ pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usiz
     Ok((index + syntax.delimiter.len(), text))
 }
 
-fn name_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, Stop> {
+fn name_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, ParseError> {
     if matches!(bytes[0], b'`' | b'"') {
         return quoted_length(bytes, syntax);
     }
     let mut length = 0;
     loop {
         length += match byte_at(bytes, length)? {
-            byte @ 0x80.. => 1 + usize::from(syntax.charset.is_pair(byte, byte_at(bytes, length + 1)?)),
+            byte @ 0x80.. => 1 + usize::from(syntax.charset.is_double_byte_char(byte, byte_at(bytes, length + 1)?)),
             byte if is_word(byte) || byte == b'$' => 1,
             _ => return Ok(length),
         };

@@ -15,7 +15,7 @@ pub(super) enum Charset {
 }
 
 impl Charset {
-    pub fn named(name: &[u8]) -> Self {
+    pub fn from_name(name: &[u8]) -> Self {
         const NAMES: [(&str, Charset); 8] = [
             ("binary", Charset::Binary),
             ("utf8mb4", Charset::Utf8),
@@ -43,12 +43,12 @@ impl Charset {
     }
 
     /// In these character sets, the second byte of a character can look like a backslash or a backtick.
-    pub fn has_pairs(self) -> bool {
+    pub fn is_double_byte(self) -> bool {
         matches!(self, Self::Gbk | Self::Gb2312 | Self::Big5)
     }
 
     /// Whether the server reads the two bytes as one character.
-    pub fn is_pair(self, first: u8, second: u8) -> bool {
+    pub fn is_double_byte_char(self, first: u8, second: u8) -> bool {
         matches!(
             (self, first, second),
             (Self::Gbk, 0x81..=0xfe, 0x40..=0x7e | 0x80..=0xfe)
@@ -71,7 +71,7 @@ impl Charset {
                 bytes = match bytes {
                     [] => return true,
                     [0..=0x7f, rest @ ..] => rest,
-                    [first, second, rest @ ..] if self.is_pair(*first, *second) => rest,
+                    [first, second, rest @ ..] if self.is_double_byte_char(*first, *second) => rest,
                     _ => return false,
                 };
             },

@@ -73,13 +73,19 @@ pub(super) struct Contents<'s> {
     pub schemas: BTreeMap<String, DumpedSchema>,
     pub skipped: BTreeSet<String>,
     /// The schema of the last `USE`.
-    pub current: Option<String>,
+    pub current_schema: Option<String>,
     pub has_accounts: bool,
 }
 
 impl<'s> Contents<'s> {
     pub fn new(selection: &'s Selection) -> Self {
-        Self { selection, schemas: BTreeMap::new(), skipped: BTreeSet::new(), current: None, has_accounts: false }
+        Self {
+            selection,
+            schemas: BTreeMap::new(),
+            skipped: BTreeSet::new(),
+            current_schema: None,
+            has_accounts: false,
+        }
     }
 
     /// Returns the schema, and adds it if it is new. `None` if it is not imported.
@@ -104,7 +110,8 @@ impl<'s> Contents<'s> {
 
     /// Qualifies a name with the current schema. `None` if its schema is not imported.
     pub fn resolve(&mut self, name: Name) -> Result<Option<(TableId, &mut DumpedSchema)>, Note> {
-        let schema = name.schema.or_else(|| self.current.clone()).or_else(|| self.selection.default_schema.clone());
+        let schema =
+            name.schema.or_else(|| self.current_schema.clone()).or_else(|| self.selection.default_schema.clone());
         let id = TableId { schema: schema.ok_or_else(|| Note::new("import-dump-no-schema"))?, table: name.name };
         Ok(self.schema(&id.schema)?.map(|schema| (id, schema)))
     }
@@ -118,7 +125,7 @@ impl<'s> Contents<'s> {
         }
     }
 
-    pub fn count(&mut self, id: &TableId, rows: u64, bytes: usize, next_id: u64) {
+    pub fn record_rows(&mut self, id: &TableId, rows: u64, bytes: usize, next_id: u64) {
         if let Some(table) = self.schemas.get_mut(&id.schema).and_then(|schema| schema.tables.get_mut(&id.table)) {
             table.next_id = next_id;
             table.rows += rows;
@@ -141,8 +148,8 @@ impl<'s> Contents<'s> {
             let table = |(name, table): (&String, &DumpedTable)| Table {
                 name: name.clone(),
                 create: match &table.structure {
-                    Structure::Table(definition) => lexer::rename_schemas(&definition.create(name), rename),
-                    Structure::Sequence(sequence) => sequence.create(name),
+                    Structure::Table(definition) => lexer::rename_schemas(&definition.create_statement(name), rename),
+                    Structure::Sequence(sequence) => sequence.create_statement(name),
                 },
                 time_zone: table.time_zone.clone(),
                 data_bytes: table.bytes + table.rows * ROW_OVERHEAD,

@@ -74,7 +74,7 @@ impl<'t, 's> Cursor<'t, 's> {
     }
 
     /// Whether the word occurs outside parentheses.
-    pub fn has_outer(self, word: &str) -> bool {
+    pub fn has_top_level(self, word: &str) -> bool {
         self.with_depths().any(|(_, (token, depth))| depth == 0 && token.is(word))
     }
 

@@ -8,16 +8,16 @@ use wire::database::import::{Finding, Severity, TableId};
 use super::contents::Structure;
 use super::settings::Settings;
 use super::statement::State;
-use super::table::{Content, Definition};
+use super::table::{Definition, ValueKind};
 
 /// The maximum number of tables that a finding lists.
-const MAX_NAMED_TABLES: usize = 5;
+const MAX_LISTED_TABLES: usize = 5;
 
 /// The tables whose rows were written with possibly lossy settings, or after a trigger.
 #[derive(Default)]
 pub(super) struct SuspectTables {
     /// Their `TIMESTAMP` values are in an unstated time zone.
-    zoneless: BTreeSet<TableId>,
+    without_time_zone: BTreeSet<TableId>,
     /// Their text was converted to `lossy_charset`.
     converted: BTreeSet<TableId>,
     lossy_charset: String,
@@ -26,13 +26,13 @@ pub(super) struct SuspectTables {
 }
 
 impl SuspectTables {
-    pub fn note_rows(&mut self, id: &TableId, definition: &Definition, settings: &Settings) {
+    pub fn record_rows(&mut self, id: &TableId, definition: &Definition, settings: &Settings) {
         if settings.time_zone.is_none() && definition.columns().any(|column| column.data_type == "timestamp") {
-            self.zoneless.insert(id.clone());
+            self.without_time_zone.insert(id.clone());
         }
         if let Some((name, wider)) = settings.lossy_charset()
             && !self.converted.contains(id)
-            && definition.columns().any(|column| column.content == Content::Text)
+            && definition.columns().any(|column| column.content == ValueKind::Text)
             && definition.mentions_charset(wider)
         {
             self.converted.insert(id.clone());
@@ -66,7 +66,7 @@ pub(super) fn list(state: &State<'_>, is_complete: bool, suspect_tables: &Suspec
         with_tables(Note::new("import-dump-float"), &rounded),
         with_tables(Note::new("import-dump-history"), &versioned),
         with_tables(Note::new("import-dump-trigger-before-rows"), &suspect_tables.triggered),
-        with_tables(assumed_zone, &suspect_tables.zoneless),
+        with_tables(assumed_zone, &suspect_tables.without_time_zone),
         with_tables(
             Note::new("import-dump-lossy-charset").with("charset", &suspect_tables.lossy_charset),
             &suspect_tables.converted,
@@ -76,9 +76,9 @@ pub(super) fn list(state: &State<'_>, is_complete: bool, suspect_tables: &Suspec
 }
 
 fn with_tables(note: Note, tables: &BTreeSet<TableId>) -> Option<Note> {
-    let mut names: Vec<_> = tables.iter().take(MAX_NAMED_TABLES).map(ToString::to_string).collect();
-    if tables.len() > MAX_NAMED_TABLES {
-        names.push(format!("… (+{})", tables.len() - MAX_NAMED_TABLES));
+    let mut names: Vec<_> = tables.iter().take(MAX_LISTED_TABLES).map(ToString::to_string).collect();
+    if tables.len() > MAX_LISTED_TABLES {
+        names.push(format!("… (+{})", tables.len() - MAX_LISTED_TABLES));
     }
     (!names.is_empty()).then(|| note.with("tables", names.join(", ")))
 }

@@ -22,7 +22,7 @@ pub(super) struct Framing {
 }
 
 impl Framing {
-    pub fn comment(&mut self, text: &str) -> Result<(), Note> {
+    pub fn read_comment(&mut self, text: &str) -> Result<(), Note> {
         let value = |label: &str| Some(printable(text.split_once(label)?.1.trim().chars().take(100)));
         if HEADERS.iter().any(|header| text.starts_with(header)) {
             // Several dumps may be concatenated.

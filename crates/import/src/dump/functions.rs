@@ -3,10 +3,10 @@
 //! The rows are inserted as root. A call is therefore rebuilt from the names in this file and from checked literals,
 //! and each function depends only on its arguments and the clock.
 
-use super::input::{Stop, skip};
+use super::input::{ParseError, skip};
 use super::syntax::{Syntax, is_word};
-use super::table::Content;
-use super::values::{literal, not_literal, skip_gap};
+use super::table::ValueKind;
+use super::values::{not_literal, parse_literal, skip_gap};
 
 /// These are also valid without parentheses.
 const CLOCK_KEYWORDS: &str = "CURRENT_TIMESTAMP CURRENT_DATE CURRENT_TIME LOCALTIMESTAMP LOCALTIME";
@@ -28,7 +28,7 @@ const MAX_DEPTH: usize = 8;
 
 /// Whether the value at the start of `bytes` is a function call, allowed or not.
 #[inline]
-pub(super) fn is_call(bytes: &[u8]) -> Result<bool, Stop> {
+pub(super) fn is_call(bytes: &[u8]) -> Result<bool, ParseError> {
     if !bytes[0].is_ascii_alphabetic() {
         return Ok(false);
     }
@@ -39,7 +39,12 @@ pub(super) fn is_call(bytes: &[u8]) -> Result<bool, Stop> {
 }
 
 /// Appends the call at the start of `bytes` to `out`, and returns its length.
-pub(super) fn call(bytes: &[u8], syntax: &Syntax, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
+pub(super) fn parse_call(
+    bytes: &[u8],
+    syntax: &Syntax,
+    content: ValueKind,
+    out: &mut Vec<u8>,
+) -> Result<usize, ParseError> {
     let mut parser = Parser { bytes, index: 0, syntax, content, out };
     parser.value(0)?;
     Ok(parser.index)
@@ -53,16 +58,16 @@ struct Parser<'p> {
     bytes: &'p [u8],
     index: usize,
     syntax: &'p Syntax,
-    content: Content,
+    content: ValueKind,
     out: &'p mut Vec<u8>,
 }
 
 impl<'p> Parser<'p> {
-    fn value(&mut self, depth: usize) -> Result<(), Stop> {
+    fn value(&mut self, depth: usize) -> Result<(), ParseError> {
         self.index = skip_gap(self.bytes, self.index, self.syntax)?;
         let rest = &self.bytes[self.index..];
         if !is_call(rest)? {
-            self.index += literal(rest, self.syntax, self.content, self.out)?;
+            self.index += parse_literal(rest, self.syntax, self.content, self.out)?;
             return Ok(());
         }
         if depth == MAX_DEPTH {
@@ -81,7 +86,7 @@ impl<'p> Parser<'p> {
         self.interval(depth + 1)
     }
 
-    fn function(&mut self, name: &[u8], depth: usize) -> Result<(), Stop> {
+    fn function(&mut self, name: &[u8], depth: usize) -> Result<(), ParseError> {
         if self.accept("(")?.is_none() {
             self.write(&[find(CLOCK_KEYWORDS, name).ok_or_else(not_literal)?]);
             return Ok(());
@@ -115,7 +120,7 @@ impl<'p> Parser<'p> {
         if allowed.contains(&count) { Ok(()) } else { Err(not_literal()) }
     }
 
-    fn geometry(&mut self, name: &str, depth: usize) -> Result<(), Stop> {
+    fn geometry(&mut self, name: &str, depth: usize) -> Result<(), ParseError> {
         let start = self.out.len();
         self.value(depth)?;
         let argument = self.out.split_off(start);
@@ -140,7 +145,7 @@ impl<'p> Parser<'p> {
         Ok(())
     }
 
-    fn cast(&mut self, depth: usize) -> Result<(), Stop> {
+    fn cast(&mut self, depth: usize) -> Result<(), ParseError> {
         let start = self.out.len();
         self.value(depth)?;
         if self.expect("AS , USING")? == "USING" {
@@ -156,7 +161,7 @@ impl<'p> Parser<'p> {
         self.expect(")").map(drop)
     }
 
-    fn interval(&mut self, depth: usize) -> Result<(), Stop> {
+    fn interval(&mut self, depth: usize) -> Result<(), ParseError> {
         self.copy("INTERVAL")?;
         self.write(&[" "]);
         self.value(depth)?;
@@ -165,14 +170,14 @@ impl<'p> Parser<'p> {
     }
 
     /// The next word or symbol.
-    fn token(&mut self) -> Result<&'p [u8], Stop> {
+    fn token(&mut self) -> Result<&'p [u8], ParseError> {
         let start = skip_gap(self.bytes, self.index, self.syntax)?;
         self.index = skip(self.bytes, start, is_word)?.max(start + 1);
         Ok(&self.bytes[start..self.index])
     }
 
     /// Consumes the next token if it is one of these.
-    fn accept(&mut self, tokens: &'static str) -> Result<Option<&'static str>, Stop> {
+    fn accept(&mut self, tokens: &'static str) -> Result<Option<&'static str>, ParseError> {
         let before = self.index;
         let found = find(tokens, self.token()?);
         if found.is_none() {
@@ -181,11 +186,11 @@ impl<'p> Parser<'p> {
         Ok(found)
     }
 
-    fn expect(&mut self, tokens: &'static str) -> Result<&'static str, Stop> {
+    fn expect(&mut self, tokens: &'static str) -> Result<&'static str, ParseError> {
         self.accept(tokens)?.ok_or_else(not_literal)
     }
 
-    fn copy(&mut self, tokens: &'static str) -> Result<(), Stop> {
+    fn copy(&mut self, tokens: &'static str) -> Result<(), ParseError> {
         self.expect(tokens).map(|token| self.write(&[token]))
     }
 

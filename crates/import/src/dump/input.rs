@@ -8,36 +8,36 @@ use xxhash_rust::xxh64::Xxh64;
 use super::container::read_error;
 
 /// Why a parser has no result.
-pub(super) enum Stop {
+pub(super) enum ParseError {
     /// The parser must be run again with more bytes.
     Incomplete,
     Invalid(Note),
 }
 
-impl From<Note> for Stop {
+impl From<Note> for ParseError {
     fn from(problem: Note) -> Self {
         Self::Invalid(problem)
     }
 }
 
 #[inline]
-pub(super) fn byte_at(bytes: &[u8], index: usize) -> Result<u8, Stop> {
-    bytes.get(index).copied().ok_or(Stop::Incomplete)
+pub(super) fn byte_at(bytes: &[u8], index: usize) -> Result<u8, ParseError> {
+    bytes.get(index).copied().ok_or(ParseError::Incomplete)
 }
 
 #[inline]
-pub(super) fn has_prefix(bytes: &[u8], prefix: &[u8]) -> Result<bool, Stop> {
+pub(super) fn has_prefix(bytes: &[u8], prefix: &[u8]) -> Result<bool, ParseError> {
     if bytes.len() < prefix.len() && prefix.starts_with(bytes) {
-        return Err(Stop::Incomplete);
+        return Err(ParseError::Incomplete);
     }
     Ok(bytes.starts_with(prefix))
 }
 
 /// The index of the first byte from `start` on that fails the test.
 #[inline]
-pub(super) fn skip(bytes: &[u8], start: usize, test: impl Fn(u8) -> bool) -> Result<usize, Stop> {
-    let rest = bytes.get(start..).ok_or(Stop::Incomplete)?;
-    Ok(start + rest.iter().position(|byte| !test(*byte)).ok_or(Stop::Incomplete)?)
+pub(super) fn skip(bytes: &[u8], start: usize, test: impl Fn(u8) -> bool) -> Result<usize, ParseError> {
+    let rest = bytes.get(start..).ok_or(ParseError::Incomplete)?;
+    Ok(start + rest.iter().position(|byte| !test(*byte)).ok_or(ParseError::Incomplete)?)
 }
 
 /// A line feed is appended to the text, so that parsers can look ahead without a special case for its end.
@@ -86,7 +86,7 @@ impl<'r> Input<'r> {
     pub fn parse<T>(
         &mut self,
         limit: usize,
-        mut parser: impl FnMut(&[u8]) -> Result<(usize, T), Stop>,
+        mut parser: impl FnMut(&[u8]) -> Result<(usize, T), ParseError>,
     ) -> Result<T, Note> {
         loop {
             let bytes = &self.buffer[self.start..self.end];
@@ -96,9 +96,9 @@ impl<'r> Input<'r> {
                     self.start += length;
                     return Ok(parsed);
                 }
-                Err(Stop::Invalid(problem)) => return Err(problem),
-                Err(Stop::Incomplete) if bytes.len() >= limit => return Err(too_large(limit)),
-                Err(Stop::Incomplete) => {}
+                Err(ParseError::Invalid(problem)) => return Err(problem),
+                Err(ParseError::Incomplete) if bytes.len() >= limit => return Err(too_large(limit)),
+                Err(ParseError::Incomplete) => {}
             }
             if !self.fill()? {
                 return Err(Note::new("import-dump-cut-statement"));

@@ -10,7 +10,7 @@ use super::settings::Settings;
 use crate::lexer::{self, Kind, Token};
 
 /// The keywords that can precede a newly declared name.
-const NAMING_WORDS: &str = "AS CONSTRAINT DATABASE DECLARE EVENT EXISTS FUNCTION INDEX KEY PARTITION PROCEDURE REFERENCES \
+const DECLARATION_KEYWORDS: &str = "AS CONSTRAINT DATABASE DECLARE EVENT EXISTS FUNCTION INDEX KEY PARTITION PROCEDURE REFERENCES \
      SCHEMA TABLE TRIGGER USE VIEW";
 
 #[derive(Default)]
@@ -58,7 +58,7 @@ fn is_declaration(code: &[Token<'_>], index: usize) -> bool {
     !word.starts_with(|first| ascii_form(first).is_some())
         && !word.ends_with('，')
         && !word.contains('；')
-        && (is_column || NAMING_WORDS.split(' ').any(|naming| previous.is(naming)))
+        && (is_column || DECLARATION_KEYWORDS.split(' ').any(|naming| previous.is(naming)))
 }
 
 fn ascii_form(character: char) -> Option<char> {

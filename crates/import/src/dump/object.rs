@@ -6,7 +6,7 @@ use super::cursor::{Cursor, Name, push_gap, push_token};
 use super::settings::Settings;
 use crate::lexer::{self, Kind, Token};
 
-pub(super) fn kind(rest: &mut Cursor<'_, '_>) -> Option<ObjectKind> {
+pub(super) fn parse_kind(rest: &mut Cursor<'_, '_>) -> Option<ObjectKind> {
     const KINDS: [(&str, ObjectKind); 6] = [
         ("VIEW", ObjectKind::View),
         ("TRIGGER", ObjectKind::Trigger),
@@ -29,7 +29,7 @@ pub(super) fn parse(sql: &str, settings: &Settings) -> Option<(Option<String>, O
     }
     let attributes = rest.0.first()?.start;
     skip_attributes(&mut rest)?;
-    let kind = kind(&mut rest)?;
+    let kind = parse_kind(&mut rest)?;
     let head = sql[attributes..rest.0.first()?.start].trim_end();
     rest.eat("IF NOT EXISTS");
     let Name { schema, name } = rest.qualified_name()?;

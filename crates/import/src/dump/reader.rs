@@ -69,7 +69,7 @@ fn read_input<'r>(
         State { settings, framing: Framing::default(), contents: Contents::new(selection), lacks_delimiter: false };
     let (suspect_tables, lookalikes) = (SuspectTables::default(), Lookalikes::default());
     let mut reader = Reader { input, state, sink, line: 1, suspect_tables, lookalikes, open_block_line: None };
-    let is_complete = reader.read_all().map_err(|problem| reader.explain(problem))?;
+    let is_complete = reader.read_all().map_err(|problem| reader.diagnose_missing_delimiter(problem))?;
     Ok(reader.finish(is_complete)?)
 }
 
@@ -82,7 +82,7 @@ struct Insertion {
     layout: Layout,
     batch: Batch,
     /// The table's `AUTO_INCREMENT` column.
-    counter: Option<String>,
+    id_column: Option<String>,
     /// Whether each row of the batch would consume one ID on MySQL even if it were skipped, as it does in this reader.
     /// This is true for single-row statements without an ID.
     always_uses_ids: bool,
@@ -109,7 +109,7 @@ impl Reader<'_> {
             let previous = std::mem::replace(&mut self.line, line);
             let (syntax, head) = (&self.state.settings.syntax, insertion.as_ref().map(|last| last.text.as_slice()));
             let item = self.input.parse(STATEMENT_LIMIT, |bytes| split::next_item(bytes, syntax, head));
-            let item = item.map_err(|problem| self.blame_lookalike(problem))?;
+            let item = item.map_err(|problem| self.diagnose_lookalike(problem))?;
             if let Item::InsertHead(text) | Item::Statement(text) = &item
                 && let Some((lines, problem)) = self.lookalikes.find(text, &self.state.settings)
             {
@@ -119,12 +119,12 @@ impl Reader<'_> {
             match item {
                 Item::Rewritten(text) => self.input.unread(&text),
                 Item::Blank => self.line = previous,
-                Item::Comment(text) => self.state.framing.comment(&text)?,
+                Item::Comment(text) => self.state.framing.read_comment(&text)?,
                 Item::Delimiter(delimiter) => self.state.settings.syntax.delimiter = delimiter,
                 Item::RepeatedHead => insertion.iter_mut().try_for_each(|insertion| self.read_rows(insertion))?,
                 Item::InsertHead(text) => {
                     self.close(insertion.take());
-                    self.read_rows_of(text, &mut insertion)?;
+                    self.start_insertion(text, &mut insertion)?;
                 }
                 Item::Statement(text) => {
                     self.close(insertion.take());
@@ -138,7 +138,7 @@ impl Reader<'_> {
     }
 
     /// Replaces a parser's problem with the mistyped character that has caused it, if there is one.
-    fn blame_lookalike(&mut self, problem: Note) -> Note {
+    fn diagnose_lookalike(&mut self, problem: Note) -> Note {
         let found = self.lookalikes.find(self.input.pending(SEARCH_LIMIT), &self.state.settings);
         let (lines, cause) = found.filter(|_| SYMPTOM_CODES.contains(&problem.code.as_str())).unwrap_or((0, problem));
         self.line += lines;
@@ -146,7 +146,7 @@ impl Reader<'_> {
     }
 
     /// Without `DELIMITER`, the rest of a stored program is parsed as top-level statements, which fail.
-    fn explain(&self, problem: Note) -> DumpError {
+    fn diagnose_missing_delimiter(&self, problem: Note) -> DumpError {
         let is_symptom = SYMPTOM_CODES.contains(&problem.code.as_str()) || problem.code == "import-dump-no-table";
         match self.open_block_line.filter(|_| is_symptom) {
             Some(line) => DumpError { line: Some(line), problem: Note::new("import-dump-no-delimiter") },
@@ -154,7 +154,7 @@ impl Reader<'_> {
         }
     }
 
-    fn read_rows_of(&mut self, text: Vec<u8>, insertion: &mut Option<Insertion>) -> Result<(), Note> {
+    fn start_insertion(&mut self, text: Vec<u8>, insertion: &mut Option<Insertion>) -> Result<(), Note> {
         let opened = Insertion { always_uses_ids: true, ..self.resolve_head(&text)?.unwrap_or_default() };
         self.read_rows(insertion.insert(Insertion { text, ..opened }))
     }
@@ -178,7 +178,7 @@ impl Reader<'_> {
             Some(names) => names.iter().map(find).collect::<Result<_, _>>()?,
             None => definition.columns().filter(|column| !column.is_invisible).collect(),
         };
-        self.suspect_tables.note_rows(&id, definition, settings);
+        self.suspect_tables.record_rows(&id, definition, settings);
         if !table.insert_triggers.is_empty() {
             self.suspect_tables.triggered.insert(id.clone());
         }
@@ -189,14 +189,14 @@ impl Reader<'_> {
             table: id,
             columns: columns.iter().copied().chain(omitted).map(|column| column.name.clone()).collect(),
             enum_columns: enums.map(|column| column.name.clone()).collect(),
-            time_zone: settings.zone(),
+            time_zone: settings.effective_time_zone(),
             // A key that the file adds later does not apply to these rows.
             on_duplicate: on_duplicate.map(|rule| OnDuplicate { keys: definition.unique_keys(), ..rule }),
         };
         let (columns, next_id) = (columns.into_iter().cloned().collect(), table.next_id.max(definition.first_id()));
         let layout = Layout { columns, omits_id: omitted.is_some(), next_id };
         let counter = counter.map(|column| column.name.clone());
-        Ok(Some(Insertion { head: Some(head), layout, counter, ..Insertion::default() }))
+        Ok(Some(Insertion { head: Some(head), layout, id_column: counter, ..Insertion::default() }))
     }
 
     /// Reads the rows of one statement.
@@ -216,15 +216,15 @@ impl Reader<'_> {
             let start = batch.values.len();
             let row = self.input.parse(ROW_LIMIT, |bytes| {
                 batch.values.truncate(start);
-                values::row(bytes, syntax, layout, &mut batch.values)
+                values::parse_row(bytes, syntax, layout, &mut batch.values)
             });
-            let row = row.map_err(|problem| self.blame_lookalike(problem))?;
+            let row = row.map_err(|problem| self.diagnose_lookalike(problem))?;
             if batch.values.len() - start > ROW_LIMIT {
                 return Err(too_large(ROW_LIMIT));
             }
-            if let Some(head) = head.as_ref().filter(|_| row.values != layout.columns.len()) {
+            if let Some(head) = head.as_ref().filter(|_| row.value_count != layout.columns.len()) {
                 let note = Note::new("import-dump-value-count").with("table", &head.table);
-                return Err(note.with("values", row.values).with("columns", layout.columns.len()));
+                return Err(note.with("values", row.value_count).with("columns", layout.columns.len()));
             }
             layout.next_id = row.next_id;
             batch.rows += 1;
@@ -251,11 +251,11 @@ impl Reader<'_> {
         if let Some(mut head) = insertion.head.clone().filter(|_| batch.rows > 0) {
             // Skipping a duplicate of a key without the ID column could give later rows different IDs than on MySQL.
             if let Some(OnDuplicate { replaces: false, keys }) = &mut head.on_duplicate
-                && let Some(counter) = insertion.counter.as_ref().filter(|_| !always_uses_ids)
+                && let Some(counter) = insertion.id_column.as_ref().filter(|_| !always_uses_ids)
             {
                 keys.retain(|key| key.contains(counter));
             }
-            self.state.contents.count(&head.table, batch.rows, batch.values.len(), insertion.layout.next_id);
+            self.state.contents.record_rows(&head.table, batch.rows, batch.values.len(), insertion.layout.next_id);
             (self.sink)(Batch { head, ..batch });
         }
     }
@@ -295,7 +295,8 @@ fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>, Option<OnDuplicat
     let mut rest = Cursor(&code);
     while rest.eat_any(&["INSERT", "REPLACE", "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO"]) {}
     let (replaces, modifiers) = (Cursor(&code).is_at("REPLACE"), Cursor(&code[..code.len() - rest.0.len()]));
-    let on_duplicate = (replaces || modifiers.has_outer("IGNORE")).then(|| OnDuplicate { replaces, keys: Vec::new() });
+    let on_duplicate =
+        (replaces || modifiers.has_top_level("IGNORE")).then(|| OnDuplicate { replaces, keys: Vec::new() });
     let name = rest.qualified_name()?;
     let column = |mut part: Cursor<'_, '_>| part.name().filter(|_| part.0.is_empty());
     let columns = match rest.group() {

@@ -33,7 +33,7 @@ impl Settings {
         self.syntax.has_ansi_quotes = modes.iter().any(|mode| ANSI_MODES.contains(mode));
         if self.syntax.charset_origin != CharsetOrigin::Utf16 {
             (self.syntax.charset, self.syntax.charset_origin) = match &self.charset {
-                Some(name) => (Charset::named(name.as_bytes()), CharsetOrigin::Declared),
+                Some(name) => (Charset::from_name(name.as_bytes()), CharsetOrigin::Declared),
                 None => (Charset::Utf8, CharsetOrigin::Assumed),
             };
         }
@@ -46,14 +46,14 @@ impl Settings {
     }
 
     /// The time zone in which TIMESTAMP literals are written; `None` for the server's.
-    pub fn zone(&self) -> Option<String> {
+    pub fn effective_time_zone(&self) -> Option<String> {
         self.time_zone.clone().or_else(|| self.is_compact_mysqldump().then(|| "+00:00".to_owned()))
     }
 
     /// The current character set if it is lossy, and the name prefix of the wider Unicode character sets.
     pub fn lossy_charset(&self) -> Option<(&str, &'static str)> {
         let name = self.charset.as_deref()?;
-        match Charset::named(name.as_bytes()) {
+        match Charset::from_name(name.as_bytes()) {
             Charset::Binary => None,
             Charset::Utf8 => (!name.eq_ignore_ascii_case("utf8mb4")).then_some((name, "utf8mb4")),
             _ => Some((name, "utf8")),

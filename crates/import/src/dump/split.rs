@@ -3,7 +3,7 @@
 use memchr::memmem;
 use wire::Note;
 
-use super::input::{Stop, byte_at, has_prefix, skip};
+use super::input::{ParseError, byte_at, has_prefix, skip};
 use super::syntax::{Syntax, block_comment_length, is_word, line_length, quoted_length};
 use super::{assignments, printable, unsupported};
 
@@ -28,7 +28,7 @@ pub(super) enum Item {
 }
 
 /// The item at the start of `bytes`, and its length.
-pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>) -> Result<(usize, Item), Stop> {
+pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>) -> Result<(usize, Item), ParseError> {
     let first = byte_at(bytes, 0)?;
     if first.is_ascii_whitespace() {
         return Ok((bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count(), Item::Blank));
@@ -76,10 +76,10 @@ pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>)
         return Err(unsupported(&String::from_utf8_lossy(&bytes[..line_length(bytes)?])).into());
     }
     let is_insert = word.eq_ignore_ascii_case(b"INSERT") || word.eq_ignore_ascii_case(b"REPLACE");
-    statement(bytes, syntax, is_insert)
+    split_statement(bytes, syntax, is_insert)
 }
 
-fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, Item), Stop> {
+fn split_statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, Item), ParseError> {
     let mut index = 0;
     loop {
         let (byte, rest) = (byte_at(bytes, index)?, &bytes[index..]);
@@ -93,7 +93,7 @@ fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, I
             b'/' => block_comment_length(rest)?.unwrap_or(1),
             // Keeps the end of a version comment and a following asterisk from looking like the start of a comment.
             b'*' if byte_at(rest, 1)? == b'/' && !syntax.delimiter.starts_with(b"/") => 2,
-            0x80.. => 1 + usize::from(syntax.charset.is_pair(byte, byte_at(rest, 1)?)),
+            0x80.. => 1 + usize::from(syntax.charset.is_double_byte_char(byte, byte_at(rest, 1)?)),
             _ if is_insert && is_word(byte) => {
                 let length = skip(rest, 0, is_word)?;
                 let starts_word = matches!(bytes[..index].last(), Some(..=b' ' | b'`'));
@@ -121,7 +121,7 @@ fn ends_head(before: &[u8], word: &[u8]) -> bool {
 }
 
 /// The dump tool's messages are in the file if its standard error was redirected too. Only harmless ones are skipped.
-fn tool_message_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+fn tool_message_length(bytes: &[u8]) -> Result<Option<usize>, ParseError> {
     const TOOL_PREFIXES: [&str; 4] = ["mysqldump:", "mysqldump.exe:", "mariadb-dump:", "Warning:"];
     const HARMLESS: [&str; 3] = ["Warning", "Deprecated program name", "when trying to dump tablespaces"];
     let first = &bytes[..skip(bytes, 0, |byte| byte.is_ascii_graphic() && byte != b';')?];

@@ -14,7 +14,7 @@ use super::{object, unsupported};
 use crate::lexer::{self, Token};
 
 /// Locks, statistics and the source's replication settings. `EXECUTE` can only follow an ignored `PREPARE`.
-const IGNORED: [&str; 16] = [
+const IGNORED_STATEMENTS: [&str; 16] = [
     "LOCK TABLES",
     "LOCK TABLE",
     "UNLOCK TABLES",
@@ -32,7 +32,7 @@ const IGNORED: [&str; 16] = [
     "EXECUTE s",
     "DEALLOCATE PREPARE",
 ];
-const ACCOUNTS: [&str; 11] = [
+const ACCOUNT_STATEMENTS: [&str; 11] = [
     "CREATE USER",
     "CREATE OR REPLACE USER",
     "CREATE ROLE",
@@ -45,7 +45,8 @@ const ACCOUNTS: [&str; 11] = [
     "SET DEFAULT ROLE",
     "SET ROLE",
 ];
-const INDEXES: [&str; 4] = ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLTEXT INDEX", "CREATE SPATIAL INDEX"];
+const INDEX_STATEMENTS: [&str; 4] =
+    ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLTEXT INDEX", "CREATE SPATIAL INDEX"];
 /// Percona's mysqldump tests for MyRocks, and `mariadb-dump --system` saves the current role.
 const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
 
@@ -70,10 +71,10 @@ impl State<'_> {
         if !rest.is_at("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
             return Err(refusal());
         }
-        if code.is_empty() || rest.is_at_any(&IGNORED) || is_probe(rest) {
+        if code.is_empty() || rest.is_at_any(&IGNORED_STATEMENTS) || is_probe(rest) {
             return Ok(());
         }
-        if rest.is_at_any(&ACCOUNTS) {
+        if rest.is_at_any(&ACCOUNT_STATEMENTS) {
             self.contents.has_accounts = true;
             return Ok(());
         }
@@ -95,14 +96,14 @@ impl State<'_> {
             Ok(schema.map_or(Some(()), |schema| set_schema_options(schema, rest)))
         } else if rest.is_at_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {
             self.define_table(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
-        } else if rest.is_at_any(&INDEXES) {
+        } else if rest.is_at_any(&INDEX_STATEMENTS) {
             self.create_index(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
         } else if rest.eat("CREATE SEQUENCE") {
             self.create_sequence(rest)
         } else if rest.eat_any(&["DO SETVAL", "SELECT SETVAL"]) {
             self.set_sequence(rest)
         } else if rest.eat("DROP") {
-            self.drop_named(rest)
+            self.apply_drop(rest)
         } else if rest.eat_any(&["TRUNCATE TABLE", "TRUNCATE"]) {
             self.truncate(rest)
         } else {
@@ -122,7 +123,7 @@ impl State<'_> {
             return Ok(None);
         }
         self.contents.schema(&name)?;
-        self.contents.current = Some(name);
+        self.contents.current_schema = Some(name);
         Ok(Some(()))
     }
 
@@ -155,7 +156,7 @@ impl State<'_> {
         let code = lexer::code(sql);
         let kind = code.get(1).filter(|token| !token.is("INDEX")).map_or("", |token| token.text);
         let mut rest = Cursor(&code);
-        rest.eat_any(&INDEXES);
+        rest.eat_any(&INDEX_STATEMENTS);
         rest.eat("IF NOT EXISTS");
         let Some(index) = rest.name() else { return Ok(None) };
         // InnoDB has only one type of index.
@@ -176,7 +177,7 @@ impl State<'_> {
     fn add_table(&mut self, name: Name, structure: Option<Structure>) -> Outcome {
         let Some((id, schema)) = self.contents.resolve(name)? else { return Ok(Some(())) };
         let Some(structure) = structure else { return Ok(None) };
-        let time_zone = self.settings.zone();
+        let time_zone = self.settings.effective_time_zone();
         let table =
             DumpedTable { structure, time_zone, insert_triggers: BTreeSet::new(), next_id: 1, rows: 0, bytes: 0 };
         match schema.tables.insert(id.table.clone(), table) {
@@ -205,14 +206,14 @@ impl State<'_> {
     }
 
     /// Dumps drop everything before they create it, and drop the placeholders of views.
-    fn drop_named(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+    fn apply_drop(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
         if rest.eat_any(&["DATABASE", "SCHEMA"]) {
             rest.eat("IF EXISTS");
             let Some(name) = rest.name() else { return Ok(None) };
             let is_defined = self.contents.schemas.get(&name).is_some_and(|schema| !schema.is_empty());
             return if is_defined { Err(redefinition_error(name)) } else { Ok(Some(())) };
         }
-        let kind = object::kind(&mut rest);
+        let kind = object::parse_kind(&mut rest);
         if kind.is_none() && !rest.eat_any(&["TABLE", "SEQUENCE"]) {
             return Ok(None);
         }

@@ -4,7 +4,7 @@ use memchr::{memchr, memchr2, memmem};
 use wire::Note;
 
 use super::charset::Charset;
-use super::input::{Stop, byte_at, has_prefix, skip};
+use super::input::{ParseError, byte_at, has_prefix, skip};
 
 /// No server executes these comments; mariadb-dump uses one for a client command.
 const NEVER_EXECUTED: [&[u8]; 2] = [b"/*M!999999", b"/*!999999"];
@@ -52,23 +52,24 @@ impl Syntax {
 }
 
 /// The length of the string or quoted name that `bytes` starts with, including its quotes.
-pub(super) fn quoted_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, Stop> {
+pub(super) fn quoted_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, ParseError> {
     let quote = byte_at(bytes, 0)?;
     let has_escapes = syntax.has_escapes && (quote == b'\'' || (quote == b'"' && !syntax.has_ansi_quotes));
     let mut index = 1;
     loop {
-        let rest = bytes.get(index..).ok_or(Stop::Incomplete)?;
-        let special = if syntax.charset.has_pairs() {
+        let rest = bytes.get(index..).ok_or(ParseError::Incomplete)?;
+        let special = if syntax.charset.is_double_byte() {
             rest.iter().position(|byte| *byte == quote || *byte == b'\\' || !byte.is_ascii())
         } else {
             memchr2(quote, b'\\', rest)
         };
-        index += special.ok_or(Stop::Incomplete)?;
+        index += special.ok_or(ParseError::Incomplete)?;
         let (byte, next) = (bytes[index], byte_at(bytes, index + 1)?);
         if byte == quote && next != quote {
             return Ok(index + 1);
         }
-        let takes_next = byte == quote || (byte == b'\\' && has_escapes) || syntax.charset.is_pair(byte, next);
+        let takes_next =
+            byte == quote || (byte == b'\\' && has_escapes) || syntax.charset.is_double_byte_char(byte, next);
         index += 1 + usize::from(takes_next);
     }
 }
@@ -78,12 +79,12 @@ pub(super) fn is_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'_'
 }
 
-pub(super) fn line_length(bytes: &[u8]) -> Result<usize, Stop> {
-    memchr(b'\n', bytes).ok_or(Stop::Incomplete)
+pub(super) fn line_length(bytes: &[u8]) -> Result<usize, ParseError> {
+    memchr(b'\n', bytes).ok_or(ParseError::Incomplete)
 }
 
 /// The length of the comment, or of the start or end of a version comment, that `bytes` starts with.
-pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, ParseError> {
     Ok(match (byte_at(bytes, 0)?, byte_at(bytes, 1)?) {
         (b'#', _) => Some(line_length(bytes)?),
         (b'-', b'-') if byte_at(bytes, 2)? <= b' ' => Some(line_length(bytes)?),
@@ -97,7 +98,7 @@ pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
 }
 
 /// `None` for a version comment, whose contents are code.
-pub(super) fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+pub(super) fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, ParseError> {
     if !has_prefix(bytes, b"/*")? {
         return Ok(None);
     }
@@ -105,5 +106,5 @@ pub(super) fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> 
     if !is_skipped && (has_prefix(bytes, b"/*!")? || has_prefix(bytes, b"/*M!")?) {
         return Ok(None);
     }
-    Ok(Some(memmem::find(&bytes[2..], b"*/").ok_or(Stop::Incomplete)? + 4))
+    Ok(Some(memmem::find(&bytes[2..], b"*/").ok_or(ParseError::Incomplete)? + 4))
 }

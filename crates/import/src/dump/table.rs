@@ -6,7 +6,7 @@ use super::cursor::{Cursor, push_gap, push_token};
 use crate::lexer::{self, Kind, Token};
 
 /// The keywords that start a key or constraint, as opposed to a column.
-const CONSTRAINTS: [&str; 11] = [
+const CONSTRAINT_KEYWORDS: [&str; 11] = [
     "PRIMARY",
     "UNIQUE",
     "KEY",
@@ -35,7 +35,7 @@ pub(super) enum Role {
 
 /// The kind of values in a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Content {
+pub(super) enum ValueKind {
     Text,
     Bytes,
     Date,
@@ -48,7 +48,7 @@ pub(super) struct Column {
     /// In lower case, without arguments.
     pub data_type: String,
     pub role: Role,
-    pub content: Content,
+    pub content: ValueKind,
     pub is_auto_increment: bool,
     pub is_invisible: bool,
 }
@@ -89,11 +89,14 @@ impl Definition {
         let tokens = rest.0;
         let body = rest.group().filter(|body| !body.is_at("LIKE"))?;
         let close = &tokens[body.0.len() + 1];
-        let items = item_texts(sql, body, open.end(), close.start).into_iter().map(item).collect::<Option<Vec<_>>>()?;
+        let items =
+            item_texts(sql, body, open.end(), close.start).into_iter().map(parse_item).collect::<Option<Vec<_>>>()?;
         let mut definition = Self { items, options: sql[close.end()..].trim().to_owned() };
         if has_binary_charset(rest) {
             let columns = definition.items.iter_mut().filter_map(|(_, column)| column.as_mut());
-            columns.filter(|column| column.content == Content::Text).for_each(|column| column.content = Content::Bytes);
+            columns
+                .filter(|column| column.content == ValueKind::Text)
+                .for_each(|column| column.content = ValueKind::Bytes);
         }
         (!definition.items.is_empty()).then_some(definition)
     }
@@ -115,10 +118,10 @@ impl Definition {
             let code = lexer::code(text);
             let mut clause = Cursor(&code);
             if clause.eat("ADD") {
-                let added = item(&text[clause.0.first()?.start..]).filter(|(_, column)| column.is_none())?;
+                let added = parse_item(&text[clause.0.first()?.start..]).filter(|(_, column)| column.is_none())?;
                 self.items.push(added);
             } else if clause.eat_any(&["MODIFY COLUMN", "MODIFY"]) {
-                let changed = item(&text[clause.0.first()?.start..])?;
+                let changed = parse_item(&text[clause.0.first()?.start..])?;
                 let new = changed.1.clone()?;
                 let is_same = |old: &Column| old.name == new.name && old.role == new.role;
                 *self.items.iter_mut().find(|(_, old)| old.as_ref().is_some_and(is_same))? = changed;
@@ -144,9 +147,9 @@ impl Definition {
         };
         let key = |(text, column): &(String, Option<Column>)| {
             let code = lexer::code(text);
-            let is_unique = Cursor(&code).has_outer("PRIMARY") || Cursor(&code).has_outer("UNIQUE");
+            let is_unique = Cursor(&code).has_top_level("PRIMARY") || Cursor(&code).has_top_level("UNIQUE");
             if let Some(column) = column {
-                let is_key = is_unique || Cursor(&code).has_outer("KEY") || column.data_type == "serial";
+                let is_key = is_unique || Cursor(&code).has_top_level("KEY") || column.data_type == "serial";
                 return stored(column.name.clone()).filter(|_| is_key).map(|name| vec![name]);
             }
             let open = code.iter().position(|token| token.is("(")).filter(|_| is_unique)?;
@@ -171,7 +174,7 @@ impl Definition {
     }
 
     /// The statement in the format of `SHOW CREATE TABLE`.
-    pub fn create(&self, name: &str) -> String {
+    pub fn create_statement(&self, name: &str) -> String {
         let items: Vec<&str> = self.items.iter().map(|(text, _)| text.as_str()).collect();
         let create = format!("CREATE TABLE {} (\n  {}\n) {}", lexer::quote(name), items.join(",\n  "), self.options);
         create.trim_end().to_owned()
@@ -191,15 +194,15 @@ fn item_texts<'s>(sql: &'s str, tokens: Cursor<'_, '_>, mut start: usize, end: u
     tokens.list().into_iter().map(text).collect()
 }
 
-fn item(text: &str) -> Option<(String, Option<Column>)> {
+fn parse_item(text: &str) -> Option<(String, Option<Column>)> {
     let code = lexer::code(text);
     let mut rest = Cursor(&code);
-    if rest.is_at_any(&CONSTRAINTS) {
+    if rest.is_at_any(&CONSTRAINT_KEYWORDS) {
         return Some((text.to_owned(), None));
     }
     let (name, data_type) = (rest.name()?, rest.name()?.to_ascii_lowercase());
     let has_empty_member = rest.group().is_some_and(|members| members.0.iter().any(|member| member.text == "''"));
-    let role = if rest.has_outer("AS") {
+    let role = if rest.has_top_level("AS") {
         Role::Generated
     } else if data_type == "enum" && !has_empty_member {
         Role::Enum
@@ -208,17 +211,17 @@ fn item(text: &str) -> Option<(String, Option<Column>)> {
     };
     let is_type = |suffixes: &[&str]| suffixes.iter().any(|suffix| data_type.ends_with(suffix));
     let content = if is_type(&["blob", "binary", "bit"]) || is_type(&SPATIAL_TYPES) || has_binary_charset(rest) {
-        Content::Bytes
+        ValueKind::Bytes
     } else if is_type(&["char", "character", "text", "json", "enum", "set"]) {
-        Content::Text
+        ValueKind::Text
     } else if data_type == "date" {
-        Content::Date
+        ValueKind::Date
     } else {
-        Content::Other
+        ValueKind::Other
     };
-    let is_auto_increment = rest.has_outer("AUTO_INCREMENT") || data_type == "serial";
+    let is_auto_increment = rest.has_top_level("AUTO_INCREMENT") || data_type == "serial";
     let column =
-        Column { name, data_type, role, content, is_auto_increment, is_invisible: rest.has_outer("INVISIBLE") };
+        Column { name, data_type, role, content, is_auto_increment, is_invisible: rest.has_top_level("INVISIBLE") };
     Some((text.to_owned(), Some(column)))
 }
 

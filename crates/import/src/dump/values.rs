@@ -8,9 +8,9 @@ use wire::Note;
 
 use super::charset::Charset;
 use super::functions;
-use super::input::{Stop, byte_at, has_prefix, skip};
+use super::input::{ParseError, byte_at, has_prefix, skip};
 use super::syntax::{CharsetOrigin, Syntax, comment_length, is_word, quoted_length};
-use super::table::{Column, Content, Role};
+use super::table::{Column, Role, ValueKind};
 
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 
@@ -26,7 +26,7 @@ pub(super) struct Layout {
 }
 
 pub(super) struct Row {
-    pub values: usize,
+    pub value_count: usize,
     pub empty_enums: u64,
     /// [`Layout::next_id`] after this row.
     pub next_id: u64,
@@ -36,30 +36,35 @@ pub(super) struct Row {
 
 /// Appends one row to `out`, and consumes the comma or delimiter after it. After a failure, `out` may end with a
 /// partial row.
-pub(super) fn row(bytes: &[u8], syntax: &Syntax, layout: &Layout, out: &mut Vec<u8>) -> Result<(usize, Row), Stop> {
-    let mut row = Row { values: 0, empty_enums: 0, next_id: layout.next_id, is_last: false };
+pub(super) fn parse_row(
+    bytes: &[u8],
+    syntax: &Syntax,
+    layout: &Layout,
+    out: &mut Vec<u8>,
+) -> Result<(usize, Row), ParseError> {
+    let mut row = Row { value_count: 0, empty_enums: 0, next_id: layout.next_id, is_last: false };
     if byte_at(bytes, 0)? != b'(' {
         return Err(not_literal());
     }
     out.push(b'(');
     let mut index = skip_gap(bytes, 1, syntax)?;
     while bytes[index] != b')' {
-        if row.values > 0 {
+        if row.value_count > 0 {
             if bytes[index] != b',' {
                 return Err(not_literal());
             }
             out.push(b',');
             index = skip_gap(bytes, index + 1, syntax)?;
         }
-        let (start, rest, column) = (out.len(), &bytes[index..], layout.columns.get(row.values));
-        let content = column.map_or(Content::Other, |column| column.content);
+        let (start, rest, column) = (out.len(), &bytes[index..], layout.columns.get(row.value_count));
+        let content = column.map_or(ValueKind::Other, |column| column.content);
         index += if functions::is_call(rest)? {
-            functions::call(rest, syntax, content, out)?
+            functions::parse_call(rest, syntax, content, out)?
         } else {
-            literal(rest, syntax, content, out)?
+            parse_literal(rest, syntax, content, out)?
         };
         // MySQL rounds a fraction of a second before it drops the time, which can give the next day.
-        if content == Content::Date && out[start..].windows(3).any(|part| part == b"59.") {
+        if content == ValueKind::Date && out[start..].windows(3).any(|part| part == b"59.") {
             out.splice(start..start, *b"CAST(");
             out.extend_from_slice(b" AS DATETIME)");
         }
@@ -74,11 +79,11 @@ pub(super) fn row(bytes: &[u8], syntax: &Syntax, layout: &Layout, out: &mut Vec<
             Some(Role::Enum) if matches!(&out[start..], b"''" | b"_binary ''") => row.empty_enums += 1,
             _ => {}
         }
-        row.values += 1;
+        row.value_count += 1;
         index = skip_gap(bytes, index, syntax)?;
     }
     if layout.omits_id {
-        out.extend((row.values > 0).then_some(b','));
+        out.extend((row.value_count > 0).then_some(b','));
         row.next_id = assign_id(out, out.len(), row.next_id);
     }
     out.push(b')');
@@ -108,7 +113,7 @@ fn assign_id(out: &mut Vec<u8>, start: usize, next_id: u64) -> u64 {
 
 /// Skips white space and comments, but not the contents of version comments. The returned index is within `bytes`.
 #[inline]
-pub(super) fn skip_gap(bytes: &[u8], mut index: usize, syntax: &Syntax) -> Result<usize, Stop> {
+pub(super) fn skip_gap(bytes: &[u8], mut index: usize, syntax: &Syntax) -> Result<usize, ParseError> {
     loop {
         index = skip_space(bytes, index)?;
         let rest = &bytes[index..];
@@ -122,32 +127,37 @@ pub(super) fn skip_gap(bytes: &[u8], mut index: usize, syntax: &Syntax) -> Resul
 
 /// The returned index is within `bytes`.
 #[inline]
-fn skip_space(bytes: &[u8], start: usize) -> Result<usize, Stop> {
+fn skip_space(bytes: &[u8], start: usize) -> Result<usize, ParseError> {
     skip(bytes, start, |byte| byte.is_ascii_whitespace())
 }
 
-pub(super) fn not_literal() -> Stop {
+pub(super) fn not_literal() -> ParseError {
     Note::new("import-dump-not-literal").into()
 }
 
-pub(super) fn literal(bytes: &[u8], syntax: &Syntax, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
+pub(super) fn parse_literal(
+    bytes: &[u8],
+    syntax: &Syntax,
+    content: ValueKind,
+    out: &mut Vec<u8>,
+) -> Result<usize, ParseError> {
     if is_string(bytes[0], syntax) {
-        return string(bytes, syntax, syntax.charset, content, out);
+        return parse_string(bytes, syntax, syntax.charset, content, out);
     }
     if bytes[0] != b'_' {
-        return unquoted(bytes, out);
+        return parse_unquoted(bytes, out);
     }
     let name_end = skip(bytes, 1, is_word)?;
     let start = skip_space(bytes, name_end)?;
-    let charset = Charset::named(&bytes[1..name_end]);
+    let charset = Charset::from_name(&bytes[1..name_end]);
     if charset == Charset::Other {
         return Err(not_literal());
     }
     if is_string(bytes[start], syntax) {
-        return Ok(start + string(&bytes[start..], syntax, charset, content, out)?);
+        return Ok(start + parse_string(&bytes[start..], syntax, charset, content, out)?);
     }
     out.extend_from_slice(charset.introducer());
-    Ok(start + unquoted(&bytes[start..], out)?)
+    Ok(start + parse_unquoted(&bytes[start..], out)?)
 }
 
 #[inline]
@@ -156,7 +166,7 @@ fn is_string(first: u8, syntax: &Syntax) -> bool {
 }
 
 /// A number, a keyword, or a hexadecimal or bit literal.
-fn unquoted(bytes: &[u8], out: &mut Vec<u8>) -> Result<usize, Stop> {
+fn parse_unquoted(bytes: &[u8], out: &mut Vec<u8>) -> Result<usize, ParseError> {
     const KEYWORDS: [&[u8]; 4] = [b"NULL", b"DEFAULT", b"TRUE", b"FALSE"];
     let mut length = skip(bytes, 0, |byte| is_word(byte) || matches!(byte, b'.' | b'-' | b'+'))?;
     let is_valid = match &bytes[..length] {
@@ -198,14 +208,20 @@ fn is_number(word: &[u8]) -> bool {
         }
 }
 
-fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
+fn parse_string(
+    bytes: &[u8],
+    syntax: &Syntax,
+    charset: Charset,
+    content: ValueKind,
+    out: &mut Vec<u8>,
+) -> Result<usize, ParseError> {
     let length = quoted_length(bytes, syntax)?;
     let quoted = &bytes[..length];
     // The bytes were decoded as text before they were written in UTF-16, in an unknown code page.
-    if syntax.charset_origin == CharsetOrigin::Utf16 && content == Content::Bytes && !quoted.is_ascii() {
+    if syntax.charset_origin == CharsetOrigin::Utf16 && content == ValueKind::Bytes && !quoted.is_ascii() {
         return Err(Note::new("import-dump-utf16-binary").into());
     }
-    let is_utf8 = matches!(charset, Charset::Utf8 | Charset::Binary) && !syntax.charset.has_pairs();
+    let is_utf8 = matches!(charset, Charset::Utf8 | Charset::Binary) && !syntax.charset.is_double_byte();
     let reads_the_same = (quoted.is_ascii() || (is_utf8 && str::from_utf8(quoted).is_ok()))
         && (syntax.has_escapes || !quoted.contains(&b'\\'));
     if reads_the_same {
@@ -221,7 +237,7 @@ fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, content: Content, out
     let value = unescape(quoted, syntax)?;
     let charset = match content {
         _ if charset.is_well_formed(&value) => charset,
-        Content::Text => return Err(syntax.encoding_error().into()),
+        ValueKind::Text => return Err(syntax.encoding_error().into()),
         // Older tools write binary values as ordinary strings.
         _ => Charset::Binary,
     };
@@ -236,7 +252,7 @@ fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, content: Content, out
     Ok(length)
 }
 
-fn unescape(quoted: &[u8], syntax: &Syntax) -> Result<Vec<u8>, Stop> {
+fn unescape(quoted: &[u8], syntax: &Syntax) -> Result<Vec<u8>, ParseError> {
     let mut value = Vec::with_capacity(quoted.len());
     let mut index = 1;
     while index < quoted.len() - 1 {
@@ -254,7 +270,7 @@ fn unescape(quoted: &[u8], syntax: &Syntax) -> Result<Vec<u8>, Stop> {
                 _ => value.push(next),
             },
             _ if byte == quoted[0] => value.push(byte),
-            _ if syntax.charset.is_pair(byte, next) => value.extend([byte, next]),
+            _ if syntax.charset.is_double_byte_char(byte, next) => value.extend([byte, next]),
             _ => {
                 value.push(byte);
                 index -= 1;

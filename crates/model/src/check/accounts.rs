@@ -14,7 +14,7 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 /// Privileges that apply to a table, and therefore also to a schema.
-const TABLE: [&str; 12] = [
+const TABLE_PRIVILEGES: [&str; 12] = [
     "SELECT",
     "INSERT",
     "UPDATE",
@@ -29,10 +29,10 @@ const TABLE: [&str; 12] = [
     "TRIGGER",
 ];
 /// Privileges that apply to a schema but not to a table.
-const SCHEMA: [&str; 6] =
+const SCHEMA_PRIVILEGES: [&str; 6] =
     ["CREATE TEMPORARY TABLES", "LOCK TABLES", "EXECUTE", "CREATE ROUTINE", "ALTER ROUTINE", "EVENT"];
 /// Global privileges that modify no data, for monitoring, exporters and replicas.
-const SERVER: [&str; 7] = [
+const SERVER_PRIVILEGES: [&str; 7] = [
     "PROCESS",
     "RELOAD",
     "SHOW DATABASES",
@@ -42,13 +42,13 @@ const SERVER: [&str; 7] = [
     "REPLICATION SLAVE",
 ];
 /// The schema privileges that may also be granted globally.
-const READING: [&str; 5] = ["SELECT", "SHOW VIEW", "LOCK TABLES", "EVENT", "TRIGGER"];
+const GLOBAL_READ_PRIVILEGES: [&str; 5] = ["SELECT", "SHOW VIEW", "LOCK TABLES", "EVENT", "TRIGGER"];
 const ALL: [&str; 2] = ["ALL", "ALL PRIVILEGES"];
 /// Administrative privileges, which are reserved for Quorate.
 ///
 /// Source: MariaDB's and MySQL's lists of privileges. SUPER and READ ONLY ADMIN write to a server in spite of
 /// `read_only`; FILE reads the server's keys; the others change accounts or replication.
-const ADMINISTRATION: [&str; 17] = [
+const ADMIN_PRIVILEGES: [&str; 17] = [
     "SUPER",
     "READ ONLY ADMIN",
     "READ_ONLY ADMIN",
@@ -68,7 +68,7 @@ const ADMINISTRATION: [&str; 17] = [
     "SYSTEM_VARIABLES_ADMIN",
 ];
 /// Maximum length of the host part of an account.
-const MAX_HOST: usize = 255;
+const MAX_HOST_LEN: usize = 255;
 
 /// The scope of a grant.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -83,7 +83,7 @@ pub(super) fn check(raw: &[At<raw::Account>], schemas: &[Schema], found: &mut Fi
 }
 
 fn account(raw: &raw::Account, schemas: &[Schema], found: &mut Findings) -> Account {
-    names::database_name(codes::BAD_DATABASE_USER, &raw.user, MAX_USER_CHARS, found);
+    names::check_database_name(codes::BAD_DATABASE_USER, &raw.user, MAX_USER_CHARS, found);
     if SYSTEM_USERS.contains(&raw.user.value.to_ascii_lowercase().as_str()) {
         found.add(codes::RESERVED_DATABASE_NAME.at(raw.user.span).arg("name", &raw.user.value));
     }
@@ -94,23 +94,23 @@ fn account(raw: &raw::Account, schemas: &[Schema], found: &mut Findings) -> Acco
             if list.value.is_empty() {
                 found.add(codes::BAD_ACCOUNT_HOST.at(list.span).arg("host", ""));
             }
-            list.value.iter().map(|h| host(h, found)).collect()
+            list.value.iter().map(|h| check_host(h, found)).collect()
         },
     );
     Account {
         user: raw.user.value.clone(),
-        password_from: raw.password_from.as_ref().and_then(|p| ssh::secret(p, found)),
+        password_from: raw.password_from.as_ref().and_then(|p| ssh::password_source(p, found)),
         hosts,
         grants: raw.grants.iter().map(|g| grant(g, schemas, found)).collect(),
     }
 }
 
 /// Validates an account's host (a name, address, pattern or network), and returns the form that the server matches.
-fn host(at: &At<String>, found: &mut Findings) -> String {
-    let is_valid = (1..=MAX_HOST).contains(&at.value.len())
+fn check_host(at: &At<String>, found: &mut Findings) -> String {
+    let is_valid = (1..=MAX_HOST_LEN).contains(&at.value.len())
         && at.value.bytes().all(|b| b.is_ascii_alphanumeric() || b".-_:%/".contains(&b));
     let host = match at.value.split_once('/') {
-        Some((base, mask)) => network(base, mask),
+        Some((base, mask)) => to_netmask_form(base, mask),
         None => Some(at.value.clone()),
     };
     host.filter(|_| is_valid).unwrap_or_else(|| {
@@ -121,7 +121,7 @@ fn host(at: &At<String>, found: &mut Findings) -> String {
 
 /// Converts a network to the dotted netmask form. Servers treat a prefix length, an IPv6 network or an address with
 /// host bits as a host name, which matches no client.
-fn network(base: &str, mask: &str) -> Option<String> {
+fn to_netmask_form(base: &str, mask: &str) -> Option<String> {
     let base = u32::from(base.parse::<Ipv4Addr>().ok()?);
     let mask = match mask.parse::<u32>() {
         Ok(length) => u32::MAX.checked_shl(32_u32.checked_sub(length)?)?,
@@ -132,13 +132,17 @@ fn network(base: &str, mask: &str) -> Option<String> {
 }
 
 fn grant(raw: &raw::Grant, schemas: &[Schema], found: &mut Findings) -> AccountGrant {
-    let level = object(&raw.on, schemas, found);
+    let level = grant_level(&raw.on, schemas, found);
     if raw.privileges.value.is_empty() {
         found.add(codes::PRIVILEGES_MISSING.at(raw.privileges.span).arg("on", &raw.on.value));
     }
     let is_system_schema = schema_of(&raw.on.value).is_some_and(|s| RESERVED_SCHEMAS.contains(&s));
-    let privileges =
-        raw.privileges.value.iter().map(|p| privilege(p, level, is_system_schema, &raw.on.value, found)).collect();
+    let privileges = raw
+        .privileges
+        .value
+        .iter()
+        .map(|p| check_privilege(p, level, is_system_schema, &raw.on.value, found))
+        .collect();
     AccountGrant { privileges, on: raw.on.value.clone() }
 }
 
@@ -147,7 +151,7 @@ fn schema_of(on: &str) -> Option<&str> {
 }
 
 /// The scope of a grant; `None` if it is malformed, which is reported.
-fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
+fn grant_level(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
     let is_name = |text: &str| text != "*" && names::is_database_name(text, MAX_SCHEMA_CHARS);
     // A schema name may contain dots, so the last dot separates the table.
     let level = match on.value.rsplit_once('.') {
@@ -169,24 +173,30 @@ fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<L
 }
 
 /// Validates a privilege, and returns it in upper case.
-fn privilege(at: &At<String>, level: Option<Level>, is_system_schema: bool, on: &str, found: &mut Findings) -> String {
+fn check_privilege(
+    at: &At<String>,
+    level: Option<Level>,
+    is_system_schema: bool,
+    on: &str,
+    found: &mut Findings,
+) -> String {
     let name = at.value.trim().to_ascii_uppercase();
     let is_all = ALL.contains(&name.as_str());
     let is_global = level == Some(Level::Server);
     let is_in = |list: &[&str]| list.contains(&name.as_str());
-    if is_in(&ADMINISTRATION) || (is_all && is_global) {
+    if is_in(&ADMIN_PRIVILEGES) || (is_all && is_global) {
         found.add(codes::PRIVILEGE_ADMINISTERS.at(at.span).arg("privilege", &name));
-    } else if !is_all && !is_in(&TABLE) && !is_in(&SCHEMA) && !is_in(&SERVER) {
-        let all = [&ALL[..1], &TABLE, &SCHEMA, &SERVER].concat();
+    } else if !is_all && !is_in(&TABLE_PRIVILEGES) && !is_in(&SCHEMA_PRIVILEGES) && !is_in(&SERVER_PRIVILEGES) {
+        let all = [&ALL[..1], &TABLE_PRIVILEGES, &SCHEMA_PRIVILEGES, &SERVER_PRIVILEGES].concat();
         report_unknown(codes::UNKNOWN_PRIVILEGE, "privilege", at, &all, found);
     } else if is_system_schema && name != "SELECT" {
         let finding = codes::PRIVILEGE_ON_SYSTEM.at(at.span).arg("privilege", &name);
         found.add(finding.arg("on", on));
     } else {
         let is_allowed = match level {
-            Some(Level::Server) => is_in(&SERVER) || is_in(&READING),
-            Some(Level::Schema) => !is_in(&SERVER),
-            Some(Level::Table) => is_all || is_in(&TABLE),
+            Some(Level::Server) => is_in(&SERVER_PRIVILEGES) || is_in(&GLOBAL_READ_PRIVILEGES),
+            Some(Level::Schema) => !is_in(&SERVER_PRIVILEGES),
+            Some(Level::Table) => is_all || is_in(&TABLE_PRIVILEGES),
             None => true,
         };
         if !is_allowed {
@@ -202,7 +212,7 @@ mod tests {
 
     #[test]
     fn account_networks_are_converted_to_netmask_form() {
-        let convert = |host: &str| host.split_once('/').and_then(|(base, mask)| network(base, mask));
+        let convert = |host: &str| host.split_once('/').and_then(|(base, mask)| to_netmask_form(base, mask));
         for (host, expected) in [
             ("10.0.0.0/24", Some("10.0.0.0/255.255.255.0")),
             ("10.0.0.7/24", Some("10.0.0.0/255.255.255.0")),

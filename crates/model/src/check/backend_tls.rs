@@ -18,7 +18,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
     // Neither SNI nor HAProxy's verification accepts an address.
     let configured = raw.server_name.as_ref().map(|at| {
         let name = At { value: at.value.to_ascii_lowercase(), span: at.span };
-        names::dns_name(&name, found);
+        names::check_dns_name(&name, found);
         name.value
     });
     let is_name = |host: &&String| !host.starts_with('*') && host.parse::<std::net::IpAddr>().is_err();

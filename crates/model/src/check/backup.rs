@@ -10,11 +10,11 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw, reserved};
 
-const SCHEDULE: Schedule = Schedule::Daily { hour: 2, minute: 30 };
-const DAILY: u32 = 7;
-const WEEKLY: u32 = 4;
-const BINLOG_EVERY: u32 = 5;
-const REGION: &str = "us-east-1";
+const DEFAULT_SCHEDULE: Schedule = Schedule::Daily { hour: 2, minute: 30 };
+const DEFAULT_DAILY: u32 = 7;
+const DEFAULT_WEEKLY: u32 = 4;
+const DEFAULT_BINLOG_MINUTES: u32 = 5;
+const DEFAULT_REGION: &str = "us-east-1";
 /// Directories that would be lost with the data, that Quorate deletes, or that belong to the system.
 const FORBIDDEN_DIRECTORIES: [&str; 10] =
     [reserved::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
@@ -29,7 +29,7 @@ pub(super) fn check(raw: &raw::Backup, hosts: &[CheckedHost<'_>], found: &mut Fi
     let schedule = schedule(raw.schedule.as_ref(), found);
     let (daily, weekly) = retention(raw.keep.as_ref(), found);
     let binlog_every = raw.binlog_every.as_ref().and_then(|at| found.number("binlogEvery", at, 1, 1440));
-    let binlog_every = binlog_every.unwrap_or(BINLOG_EVERY);
+    let binlog_every = binlog_every.unwrap_or(DEFAULT_BINLOG_MINUTES);
     Some(Backup { files: vec![], to: to?, schedule: schedule?, daily, weekly, binlog_every })
 }
 
@@ -47,11 +47,11 @@ pub(super) fn files(raw: &raw::FilesAlone, hosts: &[CheckedHost<'_>], found: &mu
 
 /// Backups of the shared files to the destination of the Kubernetes snapshots. The caller selects the backup hosts.
 pub(super) fn files_with_snapshots(Snapshots { to, daily, weekly }: &Snapshots) -> FilesBackup {
-    FilesBackup { to: to.clone(), schedule: SCHEDULE, daily: *daily, weekly: *weekly, hosts: vec![] }
+    FilesBackup { to: to.clone(), schedule: DEFAULT_SCHEDULE, daily: *daily, weekly: *weekly, hosts: vec![] }
 }
 
 fn schedule(raw: Option<&At<String>>, found: &mut Findings) -> Option<Schedule> {
-    let Some(at) = raw else { return Some(SCHEDULE) };
+    let Some(at) = raw else { return Some(DEFAULT_SCHEDULE) };
     let schedule = Schedule::parse(&at.value);
     if schedule.is_none() {
         found.add(codes::BACKUP_SCHEDULE.at(at.span).arg("schedule", &at.value));
@@ -63,7 +63,10 @@ fn schedule(raw: Option<&At<String>>, found: &mut Findings) -> Option<Schedule> 
 fn retention(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
     let mut number = |key, at: Option<&At<i64>>, max| found.number(key, at?, 0, max);
     let daily = number("daily", raw.and_then(|keep| keep.daily.as_ref()), 366);
-    (daily.unwrap_or(DAILY), number("weekly", raw.and_then(|keep| keep.weekly.as_ref()), 520).unwrap_or(WEEKLY))
+    (
+        daily.unwrap_or(DEFAULT_DAILY),
+        number("weekly", raw.and_then(|keep| keep.weekly.as_ref()), 520).unwrap_or(DEFAULT_WEEKLY),
+    )
 }
 
 /// All hosts, and the role that a backup host must have.
@@ -107,7 +110,7 @@ fn directory(
     } else if !is_valid {
         found.add(codes::BACKUP_PATH.at(raw.path.span).arg("path", &raw.path.value));
     }
-    if hosts.iter().any(|h| h.roles_unclear) {
+    if hosts.iter().any(|h| h.has_invalid_roles) {
         return None;
     }
     let members: Vec<&str> = hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name()).collect();
@@ -146,10 +149,10 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
         endpoint: endpoint.to_owned(),
         bucket: bucket.clone(),
         prefix,
-        region: raw.region.as_ref().map_or_else(|| REGION.to_owned(), |r| r.value.clone()),
+        region: raw.region.as_ref().map_or_else(|| DEFAULT_REGION.to_owned(), |r| r.value.clone()),
         proxy: super::http_proxy::check("backup.to.s3.proxy", raw.proxy.as_ref(), found),
-        access_key_from: ssh::secret(&raw.access_key_from, found)?,
-        secret_key_from: ssh::secret(&raw.secret_key_from, found)?,
+        access_key_from: ssh::password_source(&raw.access_key_from, found)?,
+        secret_key_from: ssh::password_source(&raw.secret_key_from, found)?,
     })
 }
 

@@ -21,8 +21,8 @@ pub(super) fn check(
     let port = raw.port.as_ref().and_then(|at| found.number("port", at, LOWEST_PORT, u16::MAX.into()));
     let port = port.unwrap_or(Console::DEFAULT_PORT);
     let endpoint = match &raw.endpoint {
-        Some(name) => named(name, spec, hosts, endpoints, found),
-        None => choose(spec, hosts, endpoints),
+        Some(name) => find_endpoint(name, spec, hosts, endpoints, found),
+        None => default_endpoint(spec, hosts, endpoints),
     };
     if let Some(endpoint) = endpoint.filter(|endpoint| endpoint.ports.contains(&port)) {
         let declared = spec.endpoints.iter().find(|other| other.name.value == endpoint.name);
@@ -44,13 +44,17 @@ fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {
 /// The candidates that would hold the virtual IP without serving the console.
 fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
     let lacks_console = |name: &&str| {
-        hosts.iter().any(|host| host.name() == *name && !host.has_any(&[Role::Control]) && !host.roles_unclear)
+        hosts.iter().any(|host| host.name() == *name && !host.has_any_role(&[Role::Control]) && !host.has_invalid_roles)
     };
     candidates.iter().map(HostName::as_str).filter(lacks_console).collect()
 }
 
 /// Prefers the virtual IP that stays up in the most failures.
-fn choose<'e>(spec: &raw::Spec, hosts: &[CheckedHost<'_>], endpoints: &'e [Endpoint]) -> Option<&'e Endpoint> {
+fn default_endpoint<'e>(
+    spec: &raw::Spec,
+    hosts: &[CheckedHost<'_>],
+    endpoints: &'e [Endpoint],
+) -> Option<&'e Endpoint> {
     let suitable = endpoints.iter().filter_map(|endpoint| Some((endpoint, candidates(endpoint)?)));
     let suitable = suitable.filter(|(_, candidates)| without_console(candidates, hosts).is_empty());
     let best = suitable.min_by_key(|(endpoint, candidates)| {
@@ -66,7 +70,7 @@ fn choose<'e>(spec: &raw::Spec, hosts: &[CheckedHost<'_>], endpoints: &'e [Endpo
     best.map(|(endpoint, _)| endpoint)
 }
 
-fn named<'e>(
+fn find_endpoint<'e>(
     name: &At<String>,
     spec: &raw::Spec,
     hosts: &[CheckedHost<'_>],

@@ -15,14 +15,14 @@ use crate::{codes, raw};
 const API_SERVER: &str = "apiServer";
 const CONTROLLER_MANAGER: &str = "controllerManager";
 /// A pod sees its `files` in the subdirectory named after its component.
-const FILES: &str = "/etc/kubernetes/files/";
+const FILES_DIR: &str = "/etc/kubernetes/files/";
 const SSH_PORT: u16 = 22;
-const DEFAULT_PREFIX: &str = "oidc:";
+const DEFAULT_OIDC_PREFIX: &str = "oidc:";
 /// Mounts in or above these paths would hide files that the pods need.
 const MANAGED_PATHS: [&str; 3] = ["/etc/kubernetes", "/etc/quorate", "/var/log/kubernetes"];
 
 /// The flags that Quorate owns, by reason. A trailing `*` matches any suffix.
-const RESERVED: [(&str, &[&str]); 8] = [
+const RESERVED_FLAGS: [(&str, &[&str]); 8] = [
     ("audit", &["audit-policy-file"]),
     ("address", &["advertise-address", "secure-port"]),
     ("etcd", &["etcd-servers*", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-prefix", "storage-backend"]),
@@ -100,7 +100,7 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
         "service-node-port-range" if covers_host_ports(value) => Some("ports"),
         "node-eviction-rate" | "secondary-node-eviction-rate" if !is_safe_eviction_rate(value) => Some("eviction"),
         "tls-cert-file" | "tls-private-key-file" if key == API_SERVER => Some("certificates"),
-        _ => RESERVED.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
+        _ => RESERVED_FLAGS.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
     }
 }
 
@@ -116,13 +116,13 @@ fn covers_host_ports(range: &str) -> bool {
 }
 
 /// Whether a flag's value refers to a path in `FILES_DIR` that the component's pod does not have.
-fn names_missing_file(key: &str, raw: &raw::KubeComponent, value: &str) -> bool {
+fn refers_to_missing_file(key: &str, raw: &raw::KubeComponent, value: &str) -> bool {
     let directory = match key {
         API_SERVER => "kube-apiserver/",
         CONTROLLER_MANAGER => "kube-controller-manager/",
         _ => "kube-scheduler/",
     };
-    let mut paths = value.split([',', ':']).filter_map(|part| part.strip_prefix(FILES));
+    let mut paths = value.split([',', ':']).filter_map(|part| part.strip_prefix(FILES_DIR));
     paths.any(|path| path.strip_prefix(directory).is_none_or(|name| !raw.files.contains_key(name)))
 }
 
@@ -140,16 +140,16 @@ fn is_mountable(path: &str) -> bool {
         && !MANAGED_PATHS.iter().any(|managed| contains(managed, path) || contains(path, managed))
 }
 
-fn invalid(key: &str, at: &At<String>, shown: &str, found: &mut Findings) {
+fn report_invalid(key: &str, at: &At<String>, shown: &str, found: &mut Findings) {
     found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", shown));
 }
 
 fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> ComponentSettings {
     let mut settings = ComponentSettings::default();
     for (flag, at) in &raw.args {
-        let missing_file = names_missing_file(key, raw, &at.value).then_some("file");
-        if let Some(lookalike) = at.value.chars().find(|c| character::kind(*c).is_some()) {
-            invalid("args", at, &lookalike.to_string(), found);
+        let missing_file = refers_to_missing_file(key, raw, &at.value).then_some("file");
+        if let Some(lookalike) = at.value.chars().find(|c| character::message_keyword(*c).is_some()) {
+            report_invalid("args", at, &lookalike.to_string(), found);
         } else if let Some(why) = refusal(key, flag, &at.value).or(missing_file) {
             found.add(codes::KUBERNETES_FLAG.at(at.span).arg("key", key).arg("flag", flag).arg("why", why));
         }
@@ -157,14 +157,14 @@ fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> Compon
     }
     for (name, at) in &raw.files {
         if !is_file_name(name) {
-            invalid("files", at, name, found);
+            report_invalid("files", at, name, found);
         }
         settings.files.insert(name.clone(), at.value.clone());
     }
     for at in &raw.mounts {
         let path = at.value.trim_end_matches('/').to_owned();
         if !is_mountable(&path) {
-            invalid("mounts", at, &at.value, found);
+            report_invalid("mounts", at, &at.value, found);
         } else if !settings.mounts.contains(&path) {
             settings.mounts.push(path);
         }
@@ -193,7 +193,7 @@ fn audit(raw: &raw::Audit, found: &mut Findings) -> Audit {
     };
     let is_policy = |text: &str| yaml::read::<Policy>(text).is_ok_and(is_valid);
     if let Some(at) = raw.policy.as_ref().filter(|at| !is_policy(&at.value)) {
-        invalid("policy", at, at.value.lines().next().unwrap_or_default(), found);
+        report_invalid("policy", at, at.value.lines().next().unwrap_or_default(), found);
     }
     match &raw.policy {
         _ if raw.enabled.as_ref().is_some_and(|at| !at.value) => Audit::Disabled,
@@ -214,7 +214,7 @@ fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
     let mut read = |key: &str, at: Option<&At<String>>, default: &str, is_valid: &dyn Fn(&str) -> bool| {
         let Some(at) = at else { return default.to_owned() };
         if !is_valid(&at.value) {
-            invalid(key, at, &redact_credentials(&at.value), found);
+            report_invalid(key, at, &redact_credentials(&at.value), found);
         }
         at.value.clone()
     };
@@ -222,14 +222,14 @@ fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
         issuer: read("issuer", Some(&raw.issuer), "", &is_issuer),
         client_id: read("clientId", Some(&raw.client_id), "", &is_token),
         username_claim: read("usernameClaim", raw.username_claim.as_ref(), "sub", &is_token),
-        username_prefix: read("usernamePrefix", raw.username_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
+        username_prefix: read("usernamePrefix", raw.username_prefix.as_ref(), DEFAULT_OIDC_PREFIX, &is_prefix),
         groups_claim: read("groupsClaim", raw.groups_claim.as_ref(), "groups", &is_token),
-        groups_prefix: read("groupsPrefix", raw.groups_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
+        groups_prefix: read("groupsPrefix", raw.groups_prefix.as_ref(), DEFAULT_OIDC_PREFIX, &is_prefix),
         ca: raw.ca.as_ref().map(|at| at.value.clone()),
     };
     if let Some(at) = raw.ca.as_ref().filter(|at| backend_tls::certificates(&at.value).is_none()) {
         // The value may be a private key.
-        invalid("ca", at, "…", found);
+        report_invalid("ca", at, "…", found);
     }
     oidc
 }

@@ -15,18 +15,18 @@ use crate::types::{
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
-const BUFFER_POOL_MIB: u32 = 256;
-const GCACHE_MIB: u32 = 128;
-const MAX_CONNECTIONS: u32 = 500;
+const DEFAULT_BUFFER_POOL_MIB: u32 = 256;
+const DEFAULT_GCACHE_MIB: u32 = 128;
+const DEFAULT_MAX_CONNECTIONS: u32 = 500;
 /// Equals the agent's default.
-const MAX_LAG_S: u32 = 10;
+const DEFAULT_MAX_LAG_S: u32 = 10;
 
 pub(super) fn check(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Database> {
     let raw = &at.value;
     let mode = mode(at, hosts, found);
-    names::unique("schema", raw.schemas.iter().map(|s| &s.name), found);
+    names::check_unique("schema", raw.schemas.iter().map(|s| &s.name), found);
     let owners = raw.schemas.iter().map(|s| s.user.as_ref().unwrap_or(&s.name));
-    names::unique("databaseUser", owners.chain(raw.accounts.iter().map(|a| &a.value.user)), found);
+    names::check_unique("databaseUser", owners.chain(raw.accounts.iter().map(|a| &a.value.user)), found);
     let schemas: Vec<Schema> = raw.schemas.iter().map(|s| schema(s, found)).collect();
     let accounts = accounts::check(&raw.accounts, &schemas, found);
     if let (Some(_), Some(account)) = (&raw.external, raw.accounts.first()) {
@@ -107,7 +107,7 @@ fn mode(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings)
     } else if let Some(external) = &raw.external {
         Some(self::external(&external.value, found))
     } else {
-        let empty = found.without_value(at.span, &["galera", "replication", "single"]);
+        let empty = found.find_empty_key(at.span, &["galera", "replication", "single"]);
         found.add(codes::DATABASE_MODE_NONE.at(at.span).arg("empty", empty));
         None
     }
@@ -120,7 +120,7 @@ fn check_member_count(
     found: &mut Findings,
     validate: impl Fn(usize) -> Option<Problem>,
 ) {
-    if hosts.iter().any(|h| h.roles_unclear) {
+    if hosts.iter().any(|h| h.has_invalid_roles) {
         return;
     }
     let members: Vec<_> = hosts.iter().filter(|h| h.roles.contains(&Role::Database)).collect();
@@ -171,20 +171,20 @@ fn replication(raw: &raw::Replication, found: &mut Findings) -> Replication {
         at.map_or(default, |at| found.number(key, at, min, max).unwrap_or(default))
     };
     let (buffer_pool_mib, max_connections, max_lag_s) = (
-        number("bufferPoolMib", raw.buffer_pool_mib.as_ref(), BUFFER_POOL_MIB, 32, 1 << 20),
-        number("maxConnections", raw.max_connections.as_ref(), MAX_CONNECTIONS, 10, 100_000),
-        number("maxLagSeconds", raw.max_lag_seconds.as_ref(), MAX_LAG_S, 1, 86_400),
+        number("bufferPoolMib", raw.buffer_pool_mib.as_ref(), DEFAULT_BUFFER_POOL_MIB, 32, 1 << 20),
+        number("maxConnections", raw.max_connections.as_ref(), DEFAULT_MAX_CONNECTIONS, 10, 100_000),
+        number("maxLagSeconds", raw.max_lag_seconds.as_ref(), DEFAULT_MAX_LAG_S, 1, 86_400),
     );
-    let timing = fields::parse_keyword("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
+    let timing = fields::parse_keyword("timing", raw.timing.as_ref(), &Timing::ALL, Timing::as_str, found);
     let on_replica_loss = fields::parse_keyword(
         "onReplicaLoss",
         raw.on_replica_loss.as_ref(),
         &OnReplicaLoss::ALL,
-        OnReplicaLoss::word,
+        OnReplicaLoss::as_str,
         found,
     );
     let durability =
-        fields::parse_keyword("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
+        fields::parse_keyword("durability", raw.durability.as_ref(), &Durability::ALL, Durability::as_str, found);
     Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, durability, max_lag_s }
 }
 
@@ -193,15 +193,15 @@ fn galera(raw: &raw::Galera, found: &mut Findings) -> Galera {
         at.map_or(default, |at| found.number(key, at, min, max).unwrap_or(default))
     };
     Galera {
-        buffer_pool_mib: number("bufferPoolMib", raw.buffer_pool_mib.as_ref(), BUFFER_POOL_MIB, 32, 1 << 20),
-        gcache_mib: number("gcacheMib", raw.gcache_mib.as_ref(), GCACHE_MIB, 16, 1 << 20),
-        max_connections: number("maxConnections", raw.max_connections.as_ref(), MAX_CONNECTIONS, 10, 100_000),
+        buffer_pool_mib: number("bufferPoolMib", raw.buffer_pool_mib.as_ref(), DEFAULT_BUFFER_POOL_MIB, 32, 1 << 20),
+        gcache_mib: number("gcacheMib", raw.gcache_mib.as_ref(), DEFAULT_GCACHE_MIB, 16, 1 << 20),
+        max_connections: number("maxConnections", raw.max_connections.as_ref(), DEFAULT_MAX_CONNECTIONS, 10, 100_000),
         arbitrator: None,
     }
 }
 
 fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
-    names::server(&raw.host, found);
+    names::check_server(&raw.host, found);
     // The external server has its own naming rules, so refuse only empty names and control characters.
     if raw.user.value.is_empty() || raw.user.value.chars().any(char::is_control) {
         found.add(codes::BAD_DATABASE_USER.at(raw.user.span).arg("name", &raw.user.value));
@@ -212,7 +212,7 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
         port: raw.port.as_ref().and_then(|p| found.port(p)).unwrap_or(DATABASE_PORT),
         user: raw.user.value.clone(),
         tls: external_tls(raw, found),
-        password_from: raw.password_from.as_ref().and_then(|p| ssh::secret(p, found)),
+        password_from: raw.password_from.as_ref().and_then(|p| ssh::password_source(p, found)),
     }
 }
 
@@ -220,11 +220,11 @@ fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTl
     let mode = raw
         .tls
         .as_ref()
-        .map(|at| fields::parse_keyword("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
+        .map(|at| fields::parse_keyword("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::as_str, found));
     let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::local_path(at, found)));
     // An unknown mode has been reported already.
     if let (None, Some(at), Some(mode)) = (&tls, &raw.tls, mode)
-        && at.value == mode.word()
+        && at.value == mode.as_str()
     {
         let why = if raw.ca_file.is_some() { "unused" } else { "missing" };
         found.add(codes::DATABASE_CA_FILE.at(at.span).arg("mode", &at.value).arg("why", why));
@@ -233,9 +233,9 @@ fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTl
 }
 
 fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
-    names::database_name(codes::BAD_DATABASE_NAME, &raw.name, MAX_SCHEMA_CHARS, found);
+    names::check_database_name(codes::BAD_DATABASE_NAME, &raw.name, MAX_SCHEMA_CHARS, found);
     if let Some(user) = &raw.user {
-        names::database_name(codes::BAD_DATABASE_USER, user, MAX_USER_CHARS, found);
+        names::check_database_name(codes::BAD_DATABASE_USER, user, MAX_USER_CHARS, found);
     }
     let user = raw.user.as_ref().unwrap_or(&raw.name);
     let reserved = |at: &At<String>, names: &[&str]| names.contains(&at.value.to_ascii_lowercase().as_str());
@@ -249,7 +249,7 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
     if let (Some(charset), Some(at)) = (charset, &raw.collation)
         && !charset.has_collation(&at.value)
     {
-        found.add(codes::BAD_COLLATION.at(at.span).arg("collation", &at.value).arg("charset", charset.word()));
+        found.add(codes::BAD_COLLATION.at(at.span).arg("collation", &at.value).arg("charset", charset.as_str()));
     }
     Schema {
         name: raw.name.value.clone(),
@@ -257,16 +257,16 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
         collation: raw.collation.as_ref().map(|c| c.value.clone()),
         held: raw.charset.is_some() || raw.collation.is_some(),
         user: user.value.clone(),
-        password_from: raw.password_from.as_ref().and_then(|p| ssh::secret(p, found)),
+        password_from: raw.password_from.as_ref().and_then(|p| ssh::password_source(p, found)),
     }
 }
 
 fn charset(at: &At<String>, found: &mut Findings) -> Option<Charset> {
     // `utf8mb3` is an alias of `utf8`.
     let name = if at.value == "utf8mb3" { "utf8" } else { &at.value };
-    let charset = Charset::from_word(name);
+    let charset = Charset::from_name(name);
     if charset.is_none() {
-        let expected: Vec<&str> = Charset::ALL.into_iter().map(Charset::word).collect();
+        let expected: Vec<&str> = Charset::ALL.into_iter().map(Charset::as_str).collect();
         fields::report_unknown(codes::UNKNOWN_CHARSET, "charset", at, &expected, found);
     }
     charset

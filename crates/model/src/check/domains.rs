@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::Findings;
 use crate::codes;
 use crate::raw;
-use crate::types::{HostName, Respelled};
+use crate::types::{HostName, LookalikeDomain};
 use crate::typos::character::has_lost_characters;
-use crate::typos::lookalike::{is_typo, spellings};
+use crate::typos::lookalike::{canonical_spellings, is_typo};
 
 /// Typo detection compares all pairs of kinds, so it is skipped above this unrealistic number.
 const MAX_KINDS: usize = 50;
@@ -27,8 +27,8 @@ fn is_domain(name: &str) -> bool {
 }
 
 /// Each host's failure domains with normalised spellings, and the list of spellings that were changed.
-pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Vec<Respelled>) {
-    let kinds = kinds(hosts);
+pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Vec<LookalikeDomain>) {
+    let kinds = canonical_kinds(hosts);
     let kind = |written: &String| kinds.get(written.as_str()).copied().unwrap_or_default();
     // If one host has both spellings, they are distinct kinds.
     let kind_on = |host: &raw::Host, written: &String| {
@@ -41,7 +41,7 @@ pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>,
             names.entry(kind_on(host, written)).or_default().push(&name.value);
         }
     }
-    let names: BTreeMap<_, _> = names.into_iter().map(|(kind, names)| (kind, spellings(names))).collect();
+    let names: BTreeMap<_, _> = names.into_iter().map(|(kind, names)| (kind, canonical_spellings(names))).collect();
     let mut respelled = Vec::new();
     let normalize = |host: &&raw::Host| {
         let domains = host.failure_domain.iter().map(|(written_kind, written)| {
@@ -49,7 +49,7 @@ pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>,
             let name =
                 names.get(&kind).and_then(|n| n.get(written.value.as_str())).copied().unwrap_or_default().to_owned();
             if (&kind, &name) != (written_kind, &written.value) {
-                respelled.push(Respelled {
+                respelled.push(LookalikeDomain {
                     host: HostName(host.name.value.clone()),
                     written: format!("{written_kind}: {}", written.value),
                     taken_for: format!("{kind}: {name}"),
@@ -64,8 +64,8 @@ pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>,
 
 /// Maps each kind as written to its canonical spelling. A kind is a typo if it resembles a more common kind and no host
 /// has both.
-fn kinds<'a>(hosts: &[&'a raw::Host]) -> BTreeMap<&'a str, &'a str> {
-    let mut kinds = spellings(hosts.iter().flat_map(|host| host.failure_domain.keys()).map(String::as_str));
+fn canonical_kinds<'a>(hosts: &[&'a raw::Host]) -> BTreeMap<&'a str, &'a str> {
+    let mut kinds = canonical_spellings(hosts.iter().flat_map(|host| host.failure_domain.keys()).map(String::as_str));
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for written in hosts.iter().flat_map(|host| host.failure_domain.keys()) {
         *counts.entry(kinds[written.as_str()]).or_default() += 1;

@@ -15,7 +15,7 @@ use crate::types::{
 use crate::yaml::At;
 use crate::{codes, raw};
 
-const HTTP: u16 = 80;
+const HTTP_PORT: u16 = 80;
 
 pub(super) fn check(
     spec: &raw::Spec,
@@ -24,14 +24,14 @@ pub(super) fn check(
     found: &mut Findings,
 ) -> Vec<Endpoint> {
     let all = &spec.endpoints;
-    names::unique("endpoint", all.iter().map(|e| &e.name), found);
-    names::unique("dnsName", all.iter().flat_map(|e| &e.names), found);
+    names::check_unique("endpoint", all.iter().map(|e| &e.name), found);
+    names::check_unique("dnsName", all.iter().flat_map(|e| &e.names), found);
     let mut vips = vips::check(spec, networks, hosts, found);
     let mut endpoints = Vec::new();
     for (index, raw) in all.iter().enumerate() {
-        names::label("endpoint", &raw.name, found);
+        names::check_label("endpoint", &raw.name, found);
         require_one_kind(raw, found);
-        let through = through(raw, spec, found);
+        let through = parse_balancer(raw, spec, found);
         let ports = ports(raw, spec, found);
         let tls = raw.tls.value.as_ref().map(|at| front::tls(at, &ports, found));
         let lvs = front::lvs(raw, through, hosts, found);
@@ -46,10 +46,10 @@ pub(super) fn check(
             check_read_endpoint(raw, spec, found);
         }
         let kind = if let Some(external) = &raw.external {
-            names::server(&external.value.address, found);
+            names::check_server(&external.value.address, found);
             Some(EndpointKind::External { address: external.value.address.value.clone() })
         } else if let Some(dns) = &raw.dns {
-            names::dns_name(&dns.value.name, found);
+            names::check_dns_name(&dns.value.name, found);
             Some(EndpointKind::Dns { name: dns.value.name.value.clone() })
         } else if let Some(at) = &raw.host {
             check_fixed_host(raw, at, spec, hosts, found);
@@ -61,7 +61,7 @@ pub(super) fn check(
             }
             vip.map(EndpointKind::Vip)
         };
-        dns_names(raw, hosts, found);
+        check_dns_names(raw, hosts, found);
         if let Some(kind) = kind {
             let names = raw.names.iter().map(|n| n.value.clone()).collect();
             let endpoint = Endpoint {
@@ -73,7 +73,7 @@ pub(super) fn check(
                 address_by,
                 names,
                 proxied,
-                pair: owners::is_pair(raw, spec),
+                pair: owners::is_bootstrap_pair(raw, spec),
                 tls,
                 lvs,
                 former: false,
@@ -117,10 +117,10 @@ fn require_one_kind(raw: &raw::Endpoint, found: &mut Findings) {
 }
 
 /// Parses `through`, and checks that the balancer suits the endpoint's backends.
-fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<BalancerKind> {
+fn parse_balancer(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<BalancerKind> {
     let at = raw.through.as_ref()?;
-    let Some(through) = BalancerKind::from_word(&at.value) else {
-        let expected: Vec<&str> = BalancerKind::ALL.into_iter().map(BalancerKind::word).collect();
+    let Some(through) = BalancerKind::from_name(&at.value) else {
+        let expected: Vec<&str> = BalancerKind::ALL.into_iter().map(BalancerKind::as_str).collect();
         fields::report_unknown(codes::UNKNOWN_THROUGH, "through", at, &expected, found);
         return None;
     };
@@ -134,7 +134,7 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
         BalancerKind::Haproxy => raw.vip.is_some() && [DATABASE, DATABASE_READ].contains(&name),
     };
     if !is_supported {
-        let finding = codes::THROUGH_NOT_HERE.at(at.span).arg("through", through.word());
+        let finding = codes::THROUGH_NOT_HERE.at(at.span).arg("through", through.as_str());
         found.add(finding.arg("endpoint", name));
     }
     Some(through)
@@ -168,11 +168,11 @@ fn check_fixed_host(
         CONTROL => &[Role::Control],
         DATABASE if through => &[Role::Balancer, Role::Database],
         DATABASE | DATABASE_READ => &[Role::Database],
-        _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
+        _ if owners::is_dce_bootstrap(raw, spec) || owners::is_bootstrap_pair(raw, spec) => &[Role::Bootstrap],
         _ => &[],
     };
     let Some(host) = hosts::lookup(at, hosts, found) else { return };
-    if !roles.is_empty() && !host.has_any(roles) && !host.roles_unclear {
+    if !roles.is_empty() && !host.has_any_role(roles) && !host.has_invalid_roles {
         let finding = codes::ENDPOINT_HOST_ROLE.at(at.span).related(host.raw.roles.span, host.name());
         let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);
         found.add(finding.arg("roles", vips::role_list(roles)));
@@ -187,7 +187,7 @@ fn check_primary_candidates(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], foun
     let Some(candidates) = raw.candidates.as_ref().filter(|c| !c.value.is_empty()) else { return };
     let (listed, missing): (Vec<_>, Vec<_>) = hosts
         .iter()
-        .filter(|h| h.has_any(&[Role::Database]))
+        .filter(|h| h.has_any_role(&[Role::Database]))
         .map(CheckedHost::name)
         .partition(|name| candidates.value.iter().any(|c| c.value == *name));
     // Candidates without the role are reported separately.
@@ -220,7 +220,7 @@ fn check_server_port_conflicts(
     found: &mut Findings,
 ) {
     let is_database_candidate =
-        |h: &&CheckedHost<'_>| candidates.iter().any(|c| c.as_str() == h.name()) && h.has_any(&[Role::Database]);
+        |h: &&CheckedHost<'_>| candidates.iter().any(|c| c.as_str() == h.name()) && h.has_any_role(&[Role::Database]);
     let Some(host) = hosts.iter().find(is_database_candidate) else { return };
     let span = raw.ports.as_ref().map_or(raw.name.span, |p| p.span);
     for port in ports.iter().filter(|p| [DATABASE_PORT, REPLICATION_PORT].contains(p)) {
@@ -241,12 +241,12 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
     let missing = |span| codes::PORTS_MISSING.at(span).arg("endpoint", &raw.name.value);
     let Some(list) = &raw.ports else {
         match raw.name.value.as_str() {
-            PLATFORM if raw.tls.value.is_some() => return vec![HTTP, front::HTTPS],
-            PLATFORM => return vec![HTTP],
+            PLATFORM if raw.tls.value.is_some() => return vec![HTTP_PORT, front::HTTPS_PORT],
+            PLATFORM => return vec![HTTP_PORT],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
             CONTROL if owners::has_kubernetes(spec) => return vec![crate::Kubernetes::PORT],
-            _ if owners::is_pair(raw, spec) => return vec![front::HTTPS],
-            _ if owners::is_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
+            _ if owners::is_bootstrap_pair(raw, spec) => return vec![front::HTTPS_PORT],
+            _ if owners::is_dce_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
             _ => found.add(missing(raw.name.span)),
         }
         return Vec::new();
@@ -264,16 +264,16 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
         }
     }
     let all_valid = !ports.is_empty() && ports.len() == list.value.len();
-    if all_valid && owners::is_bootstrap(raw, spec) && bootstrap_ports(&ports).is_none() {
+    if all_valid && owners::is_dce_bootstrap(raw, spec) && bootstrap_ports(&ports).is_none() {
         found.add(codes::BOOTSTRAP_PORTS.at(list.span));
     }
     ports
 }
 
-fn dns_names(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], found: &mut Findings) {
+fn check_dns_names(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let taken: BTreeSet<&str> = hosts.iter().map(CheckedHost::name).collect();
     for name in &raw.names {
-        names::dns_name(name, found);
+        names::check_dns_name(name, found);
         if names::is_local(&name.value) {
             found.add(codes::NAME_IS_LOCAL.at(name.span).arg("name", &name.value));
         } else if taken.contains(name.value.as_str()) {

@@ -8,22 +8,22 @@ use ipnet::IpNet;
 use super::Findings;
 use super::fields::refuse_keys_without;
 use super::hosts::CheckedHost;
-use super::services::named_hosts;
+use super::services::check_host_list;
 use super::singleton::SingletonChecker;
 use crate::capability::Capability;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Span;
 use crate::reserved::NFS_PORT;
 use crate::service::DEFAULT_START_S;
-use crate::service::{Health, Program, Run, Service, ServicePlace};
+use crate::service::{Health, Program, Run, Service, ServicePlacement};
 use crate::storage::Storage;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-const NAME: &str = "nfs-export";
+const SERVICE_NAME: &str = "nfs-export";
 /// Default number of servers if fewer than two storage hosts mount the storage.
-const SERVERS: usize = 3;
+const DEFAULT_SERVER_COUNT: usize = 3;
 
 pub(super) fn check(
     at: &At<raw::OwnExport>,
@@ -36,8 +36,8 @@ pub(super) fn check(
         refuse_keys_without("glusterfs", [("export", Some(span))], found);
         return None;
     };
-    if let Some(other) = singletons.context.spec.services.iter().find(|service| service.name.value == NAME) {
-        found.add(codes::NOT_ONCE.at(other.name.span).arg("service", NAME).arg("why", "name"));
+    if let Some(other) = singletons.context.spec.services.iter().find(|service| service.name.value == SERVICE_NAME) {
+        found.add(codes::NOT_ONCE.at(other.name.span).arg("service", SERVICE_NAME).arg("why", "name"));
     }
     let run = Run {
         program: Program::Export { clients: clients(at, hosts, platform, found) },
@@ -58,8 +58,8 @@ pub(super) fn check(
         once: true,
     };
     let mut service = Service {
-        name: NAME.to_owned(),
-        place: ServicePlace::Hosts { hosts: servers(raw.hosts.as_ref(), storage, hosts, found), needs: 1 },
+        name: SERVICE_NAME.to_owned(),
+        place: ServicePlacement::Hosts { hosts: servers(raw.hosts.as_ref(), storage, hosts, found), needs: 1 },
         capability: Capability::Export,
         run: Some(run),
         health: Some(Health::Nfs { port: NFS_PORT }),
@@ -83,17 +83,18 @@ fn servers(
     let Some(list) = configured else {
         let mounting_hosts = || hosts.iter().filter(|host| mounted.contains(host.name()));
         let storage_hosts: Vec<_> = mounting_hosts().filter(|host| host.roles.contains(&Role::Storage)).collect();
-        let chosen = if storage_hosts.len() > 1 { storage_hosts } else { mounting_hosts().take(SERVERS).collect() };
+        let chosen =
+            if storage_hosts.len() > 1 { storage_hosts } else { mounting_hosts().take(DEFAULT_SERVER_COUNT).collect() };
         return chosen.into_iter().map(|host| host.name().into()).collect();
     };
     if list.value.is_empty() {
-        found.add(codes::SERVICE_PLACE_NONE.at(list.span).arg("service", NAME));
+        found.add(codes::SERVICE_PLACE_NONE.at(list.span).arg("service", SERVICE_NAME));
     }
     let known: BTreeSet<&str> = hosts.iter().map(CheckedHost::name).collect();
     for at in list.value.iter().filter(|at| known.contains(at.value.as_str()) && !mounted.contains(at.value.as_str())) {
-        found.add(codes::SERVICE_UNMOUNTED.at(at.span).arg("service", NAME).arg("host", &at.value));
+        found.add(codes::SERVICE_UNMOUNTED.at(at.span).arg("service", SERVICE_NAME).arg("host", &at.value));
     }
-    named_hosts(NAME, &list.value, hosts, &known, found)
+    check_host_list(SERVICE_NAME, &list.value, hosts, &known, found)
 }
 
 fn clients(
@@ -105,11 +106,11 @@ fn clients(
     let (mut roles, mut clients, mut all_valid) = (Vec::new(), BTreeSet::new(), true);
     for at in at.value.clients.iter().flat_map(|at| &at.value) {
         let network = at.value.parse::<IpNet>().ok().or_else(|| at.value.parse::<IpAddr>().ok().map(IpNet::from));
-        match (Role::from_word(&at.value), network.filter(|net| *net == net.trunc() && net.addr().is_ipv4())) {
+        match (Role::from_name(&at.value), network.filter(|net| *net == net.trunc() && net.addr().is_ipv4())) {
             (Some(role), _) => roles.push(role),
             (None, Some(network)) if network.prefix_len() > 0 => clients.extend([network]),
             (None, _) => {
-                let nearest = found.nearest(&at.value, Role::ALL.map(Role::word));
+                let nearest = found.nearest(&at.value, Role::ALL.map(Role::as_str));
                 let truncated =
                     network.map(|net| net.trunc()).filter(|net| net.addr().is_ipv4() && net.prefix_len() > 0);
                 let nearest = truncated.map_or_else(|| nearest.to_string(), |net| net.to_string());
@@ -123,12 +124,12 @@ fn clients(
         // Rainbond's gateways are also workers.
         roles.extend(platform.filter(|platform| platform.kind == PlatformKind::Rainbond).map(|_| Role::Gateway));
     }
-    for host in hosts.iter().filter(|host| host.has_any(&roles)) {
+    for host in hosts.iter().filter(|host| host.has_any_role(&roles)) {
         // A host connects to a virtual IP on a service network from its address there.
         let service_ips = host.service_addresses.iter().map(|(address, _)| *address).filter(IpAddr::is_ipv4);
         clients.extend(host.address.into_iter().chain(service_ips).map(IpNet::from));
     }
-    if clients.is_empty() && all_valid && !hosts.iter().any(|host| host.roles_unclear) {
+    if clients.is_empty() && all_valid && !hosts.iter().any(|host| host.has_invalid_roles) {
         found.add(
             codes::EXPORT_NO_CLIENTS.at(Span { len: 0, ..at.value.clients.as_ref().map_or(at.span, |at| at.span) }),
         );

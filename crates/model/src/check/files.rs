@@ -11,19 +11,21 @@ use crate::raw::{self, FileEntry, FileValue};
 use crate::yaml::At;
 
 /// Quorate's own directories, and those that do not survive a reboot.
-const RESERVED: [&str; 7] =
+const RESERVED_DIRS: [&str; 7] =
     ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
 
 /// Sorts the entries into `files` and `sources`.
 pub(super) fn split_entries(run: &mut raw::Run, found: &Findings) {
-    for (path, FileEntry { value: At { value, span }, defined }) in std::mem::take(&mut run.file_entries) {
-        let written = found.written(defined);
+    for (path, FileEntry { value: At { value, span }, definition_span: defined }) in
+        std::mem::take(&mut run.file_entries)
+    {
+        let written = found.source_text(defined);
         // The parser also turns `12e4567` and `.Inf` into the text `.inf`.
         let is_normalized_float =
             |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && is_alphanumeric_or(written, "+-._");
         match value {
             FileValue::Text(value) if !is_normalized_float(&value) => drop(run.files.insert(path, At { value, span })),
-            FileValue::Text(_) | FileValue::Typed => {
+            FileValue::Text(_) | FileValue::NonStringScalar => {
                 run.files.insert(path, At { value: written.to_owned(), span });
             }
             FileValue::Source(value) => drop(run.sources.insert(path, At { value, span })),
@@ -33,7 +35,7 @@ pub(super) fn split_entries(run: &mut raw::Run, found: &Findings) {
 
 /// Whether a service may have a file at this path. A container has its own filesystem.
 pub(super) fn is_allowed(run: &raw::Run, path: &str) -> bool {
-    is_safe_path(path) && (run.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved)))
+    is_safe_path(path) && (run.image.is_some() || !RESERVED_DIRS.iter().any(|reserved| path.starts_with(reserved)))
 }
 
 pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, FileSource> {
@@ -41,7 +43,7 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
     for (target, At { value: raw, span }) in &run.sources {
         let contains = |path: &str| Path::new(path).starts_with(target);
         // An uploaded directory could contain files for a reserved path below it.
-        let avoids_reserved = run.image.is_some() || !RESERVED.into_iter().any(contains);
+        let avoids_reserved = run.image.is_some() || !RESERVED_DIRS.into_iter().any(contains);
         check_format("file", target, *span, is_allowed(run, target) && avoids_reserved, found);
         // A runtime cannot create a mount point inside a read-only mount.
         let others = run.files.keys().chain(run.sources.keys()).filter(|path| run.image.is_some() && *path != target);

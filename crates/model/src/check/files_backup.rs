@@ -10,9 +10,9 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-pub(super) struct Others<'a> {
-    pub of_database: Option<&'a mut Backup>,
-    pub of_kubernetes: Option<&'a Snapshots>,
+pub(super) struct OtherBackups<'a> {
+    pub database: Option<&'a mut Backup>,
+    pub kubernetes: Option<&'a Snapshots>,
 }
 
 /// Returns the settings of separate file backups. If the files share the database's backup settings, this stores the
@@ -20,7 +20,7 @@ pub(super) struct Others<'a> {
 pub(super) fn check(
     at: &At<raw::FilesBackup>,
     (storage, hosts): (&Storage, &[CheckedHost<'_>]),
-    others: Others<'_>,
+    others: OtherBackups<'_>,
     found: &mut Findings,
 ) -> Option<FilesBackup> {
     // An earlier problem may be the reason why no host qualifies.
@@ -33,7 +33,7 @@ pub(super) fn check(
         found.add(codes::FILES_BACKUP_PLACE.at(Span { len: 0, ..at.span }).arg("other", why));
         None
     };
-    let separate = match (&at.value, others.of_database, others.of_kubernetes) {
+    let separate = match (&at.value, others.database, others.kubernetes) {
         (raw::FilesBackup::Beside(false), ..) => None,
         (raw::FilesBackup::Beside(true), Some(database), _) => {
             database.files = backup_hosts(&database.to, Role::Database, found);

@@ -12,7 +12,7 @@ use crate::types::{BalancerKind, DATABASE, DATABASE_READ, Endpoint, EndpointKind
 use crate::yaml::At;
 use crate::{codes, raw};
 
-pub(super) const HTTPS: u16 = 443;
+pub(super) const HTTPS_PORT: u16 = 443;
 
 /// Whether Quorate's gateways can serve an endpoint. Adds a finding if they cannot.
 pub(super) fn require_gateways(
@@ -28,7 +28,7 @@ pub(super) fn require_gateways(
         "database"
     } else if endpoint.ports_by == Owner::Platform {
         "platform"
-    } else if !own_hosts && !hosts.iter().any(|h| h.roles.contains(&Role::Gateway) || h.roles_unclear) {
+    } else if !own_hosts && !hosts.iter().any(|h| h.roles.contains(&Role::Gateway) || h.has_invalid_roles) {
         "gateway"
     } else {
         return true;
@@ -40,7 +40,7 @@ pub(super) fn require_gateways(
 pub(super) fn tls(at: &At<raw::Tls>, endpoint_ports: &[u16], found: &mut Findings) -> Tls {
     let raw = &at.value;
     let ports: Vec<u16> = raw.ports.iter().flat_map(|at| &at.value).filter_map(|at| found.port(at)).collect();
-    let ports = if ports.is_empty() { vec![HTTPS] } else { ports };
+    let ports = if ports.is_empty() { vec![HTTPS_PORT] } else { ports };
     if let Some(port) = ports.iter().find(|port| !endpoint_ports.contains(port)) {
         found.add(codes::TLS_PORT.at(Span { len: 0, ..at.span }).arg("port", port));
     }
@@ -96,7 +96,13 @@ pub(super) fn lvs(
     });
     let persistence = raw.persistence_seconds.as_ref();
     Some(Lvs {
-        scheduler: fields::parse_keyword("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
+        scheduler: fields::parse_keyword(
+            "scheduler",
+            raw.scheduler.as_ref(),
+            &Scheduler::ALL,
+            Scheduler::as_str,
+            found,
+        ),
         persistence_s: persistence.and_then(|at| found.number("persistenceSeconds", at, 0, 2_678_400)).unwrap_or(0),
         weights,
         sorry: sorry_server.map(|address| (address, quorum.unwrap_or(1))),

@@ -8,7 +8,7 @@ use super::networks::{self, CheckedNetwork};
 use super::{Findings, availability, domains, names, node_labels, ssh};
 use crate::availability::Availability;
 use crate::problem::Span;
-use crate::types::{Host, HostName, Respelled, Role, Ssh};
+use crate::types::{Host, HostName, LookalikeDomain, Role, Ssh};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -16,11 +16,11 @@ use crate::{codes, raw, suggest};
 pub(super) struct CheckedHost<'a> {
     pub raw: &'a raw::Host,
     pub address: Option<IpAddr>,
-    pub external: Option<IpAddr>,
+    pub external_address: Option<IpAddr>,
     pub service_addresses: Vec<(IpAddr, Span)>,
     pub roles: BTreeSet<Role>,
     /// Whether the roles are missing or invalid, in which case checks that count roles are skipped.
-    pub roles_unclear: bool,
+    pub has_invalid_roles: bool,
     labels: BTreeMap<String, String>,
     taints: Vec<crate::Taint>,
     pub ssh: Ssh,
@@ -32,7 +32,7 @@ impl CheckedHost<'_> {
         &self.raw.name.value
     }
 
-    pub(super) fn has_any(&self, roles: &[Role]) -> bool {
+    pub(super) fn has_any_role(&self, roles: &[Role]) -> bool {
         roles.iter().any(|r| self.roles.contains(r))
     }
 
@@ -53,7 +53,7 @@ impl CheckedHost<'_> {
         Some(Host {
             name: HostName(self.raw.name.value.clone()),
             address: self.address?,
-            external_address: self.external,
+            external_address: self.external_address,
             service_addresses: self.service_addresses.into_iter().map(|(address, _)| address).collect(),
             roles: self.roles,
             failure_domain: domains,
@@ -67,7 +67,7 @@ impl CheckedHost<'_> {
 }
 
 /// The hosts, and the failure domains whose spelling was normalised.
-pub(super) fn finish(hosts: Vec<CheckedHost<'_>>) -> (Vec<Host>, Vec<Respelled>) {
+pub(super) fn finish(hosts: Vec<CheckedHost<'_>>) -> (Vec<Host>, Vec<LookalikeDomain>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
     let (domains, respelled) = domains::normalize(&raw);
     let names = raw.iter().map(|host| host.name.value.as_str()).collect();
@@ -81,9 +81,9 @@ pub(super) fn count_after_replacements(members: &[&CheckedHost<'_>]) -> usize {
 }
 
 pub(super) fn role(at: &At<String>, found: &mut Findings) -> Option<Role> {
-    let role = Role::from_word(&at.value);
+    let role = Role::from_name(&at.value);
     if role.is_none() {
-        let words = || Role::ALL.into_iter().map(Role::word);
+        let words = || Role::ALL.into_iter().map(Role::as_str);
         let finding = codes::UNKNOWN_ROLE.at(at.span).arg("role", &at.value);
         let finding = finding.arg("nearest", suggest::nearest(&at.value, words()).unwrap_or("none"));
         found.add(finding.arg("expected", words().collect::<Vec<_>>().join(", ")));
@@ -101,7 +101,7 @@ pub(super) fn check<'a>(
         found.add(codes::NO_HOSTS.at(raw.span));
     }
     let common = ssh.map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
-    names::unique("host", raw.value.iter().map(|h| &h.name), found);
+    names::check_unique("host", raw.value.iter().map(|h| &h.name), found);
     let hosts: Vec<_> = raw.value.iter().map(|h| host(h, &common, networks, found)).collect();
     refuse_duplicate_addresses(&hosts, found);
     hosts
@@ -113,7 +113,7 @@ fn host<'a>(
     networks: &[CheckedNetwork<'_>],
     found: &mut Findings,
 ) -> CheckedHost<'a> {
-    names::label("host", &raw.name, found);
+    names::check_label("host", &raw.name, found);
     if names::is_local(&raw.name.value) {
         found.add(codes::NAME_IS_LOCAL.at(raw.name.span).arg("name", &raw.name.value));
     }
@@ -124,19 +124,19 @@ fn host<'a>(
     let (roles, roles_unclear) = roles(raw, found);
     domains::check(raw, found);
     if let Some(former) = &raw.replaces {
-        names::label("host", former, found);
+        names::check_label("host", former, found);
     }
     let overrides = raw.ssh.as_ref().map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
     CheckedHost {
         raw,
         address,
-        external: raw.external_address.as_ref().and_then(|a| networks::parse_address(a, found)),
+        external_address: raw.external_address.as_ref().and_then(|a| networks::parse_address(a, found)),
         service_addresses: service_addresses(raw, networks, found),
         roles,
-        roles_unclear,
+        has_invalid_roles: roles_unclear,
         labels: node_labels::labels(raw, found),
         taints: node_labels::taints(raw, found),
-        ssh: overrides.over(common).finish(),
+        ssh: overrides.merge_over(common).finish(),
         availability: raw.availability.as_ref().and_then(|a| availability::check(a, found)),
     }
 }
@@ -153,7 +153,7 @@ fn roles(raw: &raw::Host, found: &mut Findings) -> (BTreeSet<Role>, bool) {
             continue;
         };
         if !roles.insert(role) {
-            found.add(codes::DUPLICATE_ROLE.at(at.span).arg("role", role.word()).arg("host", &raw.name.value));
+            found.add(codes::DUPLICATE_ROLE.at(at.span).arg("role", role.as_str()).arg("host", &raw.name.value));
         }
     }
     (roles, is_invalid)
@@ -174,7 +174,7 @@ fn refuse_duplicate_addresses(hosts: &[CheckedHost<'_>], found: &mut Findings) {
                 None => drop(internal.insert(address, host)),
             }
         }
-        if let (Some(address), Some(at)) = (host.external, &host.raw.external_address) {
+        if let (Some(address), Some(at)) = (host.external_address, &host.raw.external_address) {
             match external.get(&(address, host.ssh.port)) {
                 Some(other) => {
                     let first = other.raw.external_address.as_ref().map_or(other.raw.name.span, |a| a.span);

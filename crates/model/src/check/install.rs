@@ -10,7 +10,7 @@ use crate::install::{ChartLocation, Install, ObjectPatch};
 use crate::platform::{Platform, PlatformKind};
 use crate::upstream::Version;
 use crate::yaml::{self, At};
-use crate::{Capability, Endpoint, Kubernetes, PLATFORM, Service, ServicePlace, codes, raw, values};
+use crate::{Capability, Endpoint, Kubernetes, PLATFORM, Service, ServicePlacement, codes, raw, values};
 
 pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findings) -> Install {
     let raw = &at.value;
@@ -19,7 +19,10 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
     } else if platform.patch.is_none() {
         found.add(codes::INSTALL_PLATFORM.at(at.span).arg("why", "version"));
     }
-    let helm = |text: &str| Version::parse(text).filter(|it| it.0 == Install::HELM.0 && *it >= Install::HELM);
+    let helm = |text: &str| {
+        Version::parse(text)
+            .filter(|it| it.0 == Install::DEFAULT_HELM_VERSION.0 && *it >= Install::DEFAULT_HELM_VERSION)
+    };
     let location = |text: &str| is_https_url_or_path(text).then(|| text.trim_end_matches('/').to_owned());
     let digest = |text: &str| {
         let hex = text.strip_prefix("sha256:").unwrap_or(text);
@@ -27,7 +30,7 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
     };
     let timeout_s = raw.timeout_seconds.as_ref().and_then(|at| found.number("timeoutSeconds", at, 30, 7200));
     let source = found.text;
-    for (kind, line) in values::INLINE.iter().flat_map(|root| values::values_mistakes(source, root)) {
+    for (kind, line) in values::INLINE_VALUE_PATHS.iter().flat_map(|root| values::lint_values(source, root)) {
         found.warn(kind, &[("line", &line.to_string())]);
     }
     // Helm and Kubernetes read YAML 1.1, in which `0644` is an octal number.
@@ -42,12 +45,12 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         merge: yaml_1_1_map(&format!("patches/{index}/merge"), &patch.merge),
     });
     Install {
-        helm: parse("helm", raw.helm.as_ref(), helm, found).unwrap_or(Install::HELM),
+        helm: parse("helm", raw.helm.as_ref(), helm, found).unwrap_or(Install::DEFAULT_HELM_VERSION),
         helm_from: parse("helmFrom", raw.helm_from.as_ref(), location, found),
         chart: raw.chart.as_ref().and_then(|at| chart(at, found)),
         sha256: parse("sha256", raw.sha256.as_ref(), digest, found),
         values: raw.values.as_ref().map(|written| yaml_1_1_map("values", written)).unwrap_or_default(),
-        values_files: raw.values_files.iter().flatten().filter_map(|at| local("valuesFiles", at, found)).collect(),
+        values_files: raw.values_files.iter().flatten().filter_map(|at| local_path("valuesFiles", at, found)).collect(),
         patches: patches.collect(),
         timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
         inputs: None,
@@ -62,7 +65,7 @@ pub(super) fn add_rainbond_registry(
     kubernetes: &mut Kubernetes,
 ) {
     let is_registry =
-        |it: &Service| it.capability == Capability::Artifacts && matches!(it.place, ServicePlace::External { .. });
+        |it: &Service| it.capability == Capability::Artifacts && matches!(it.place, ServicePlacement::External { .. });
     if platform.kind != PlatformKind::Rainbond || kubernetes.install.is_none() || services.iter().any(is_registry) {
         return;
     }
@@ -82,7 +85,7 @@ fn parse<T>(key: &str, at: Option<&At<String>>, read: impl Fn(&str) -> Option<T>
     value
 }
 
-fn local(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::PathBuf> {
+fn local_path(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::PathBuf> {
     parse(key, Some(at), |text| (!text.is_empty() && !text.contains("://")).then_some(()), found)?;
     // In double quotes, the `\a` of `.\a.yaml` has become a control character.
     if at.value.trim().contains(|c: char| c == '\\' || c.is_ascii_control()) {
@@ -95,7 +98,7 @@ fn local(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::
 fn chart(at: &At<String>, found: &mut Findings) -> Option<ChartLocation> {
     let url = at.value.trim().trim_end_matches('/');
     if !(url.starts_with("https://") && is_https_url_or_path(url)) {
-        return local("chart", at, found).map(ChartLocation::Local);
+        return local_path("chart", at, found).map(ChartLocation::Local);
     }
     let is_archive = [".tgz", ".tar.gz"].iter().any(|suffix| url.ends_with(suffix));
     Some(if is_archive { ChartLocation::Archive(url.to_owned()) } else { ChartLocation::Repository(url.to_owned()) })

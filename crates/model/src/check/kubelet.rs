@@ -9,7 +9,7 @@ use crate::codes;
 use crate::yaml::At;
 
 /// Fields on which Quorate's certificates, probes, static pods and node registration depend.
-const RESERVED: [&str; 27] = [
+const RESERVED_FIELDS: [&str; 27] = [
     "address",
     "apiVersion",
     "authentication",
@@ -100,7 +100,7 @@ pub(super) fn check(raw: &BTreeMap<String, At<Value>>, minor: u32, found: &mut F
         let unknown =
             |name: &str, nearest: &str| codes::KUBELET_UNKNOWN.at(*span).arg("name", name).arg("nearest", nearest);
         let Some(field) = fields.iter().find(|field| field.name == name) else {
-            found.add(match RESERVED.contains(&name.as_str()) {
+            found.add(match RESERVED_FIELDS.contains(&name.as_str()) {
                 true => codes::KUBELET_RESERVED.at(*span).arg("name", name),
                 false => unknown(name, found.nearest(name, fields.iter().map(|field| field.name))),
             });

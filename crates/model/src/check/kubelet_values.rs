@@ -7,7 +7,7 @@ use crate::typos::character;
 /// Every duration field has one of these words in its name.
 const DURATION_WORDS: [&str; 5] = ["Age", "Frequency", "Interval", "Period", "Timeout"];
 /// Fields in which a negative number has a meaning.
-const SIGNED: [&str; 4] = ["evictionMaxPodGracePeriod", "nodeStatusMaxImages", "oomScoreAdj", "podPidsLimit"];
+const SIGNED_FIELDS: [&str; 4] = ["evictionMaxPodGracePeriod", "nodeStatusMaxImages", "oomScoreAdj", "podPidsLimit"];
 
 /// In the notation of Go's `time.ParseDuration`.
 fn is_duration(text: &str) -> bool {
@@ -33,7 +33,7 @@ fn violated_format(name: &str, text: &str) -> Option<&'static str> {
             ("threshold", is_quantity(text) || text.strip_suffix('%').is_some_and(is_number))
         }
         _ if DURATION_WORDS.into_iter().any(|word| name.contains(word)) => ("duration", is_duration(text)),
-        _ => ("ascii", text.chars().all(|c| character::kind(c).is_none())),
+        _ => ("ascii", text.chars().all(|c| character::message_keyword(c).is_none())),
     };
     (!is_valid).then_some(format)
 }
@@ -42,7 +42,7 @@ fn violated_format(name: &str, text: &str) -> Option<&'static str> {
 pub(super) fn first_malformed(name: &str, value: &Value) -> Option<(String, &'static str)> {
     match value {
         Value::String(text) => violated_format(name, text).map(|format| (text.clone(), format)),
-        Value::Number(number) if number.as_f64().is_some_and(|it| it < 0.0) && !SIGNED.contains(&name) => {
+        Value::Number(number) if number.as_f64().is_some_and(|it| it < 0.0) && !SIGNED_FIELDS.contains(&name) => {
             Some((number.to_string(), "unsigned"))
         }
         Value::Array(list) => list.iter().find_map(|entry| first_malformed(name, entry)),

@@ -20,9 +20,9 @@ use crate::types::{CONTROL, Endpoint, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-const PODS: &str = "10.244.0.0/16";
-const SERVICES: &str = "10.96.0.0/16";
-const DRAIN_S: u64 = 300;
+const DEFAULT_POD_NETWORK: &str = "10.244.0.0/16";
+const DEFAULT_SERVICE_NETWORK: &str = "10.96.0.0/16";
+const DEFAULT_DRAIN_S: u64 = 300;
 
 /// The other sections of the file that these checks need.
 #[derive(Clone, Copy)]
@@ -89,24 +89,24 @@ pub(super) fn check(
             return None;
         }
         (kind, Some(at)) => {
-            found.add(codes::KUBERNETES_BENEATH.at(at.span).arg("kind", kind.word()));
+            found.add(codes::KUBERNETES_BENEATH.at(at.span).arg("kind", kind.as_str()));
             return None;
         }
         (kind, None) => {
             for (key, span) in present_keys {
-                let finding = codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", kind.word());
+                let finding = codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", kind.as_str());
                 found.add(finding.arg("takes", if accepts_kubernetes { "yes" } else { "no" }));
             }
             return None;
         }
     };
-    let release = version.as_ref().and_then(|at| release(&at.value));
+    let release = version.as_ref().and_then(|at| parse_release(&at.value));
     if let Some(at) = raw.backup.as_ref().filter(|_| context.database.is_some_and(|it| it.backup.is_some())) {
         found.add(codes::SNAPSHOTS_TWICE.at(at.span));
     }
     let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, context.hosts, found));
     let install = raw.install.as_ref().map(|at| super::install::check(at, platform, found));
-    let kubernetes = Kubernetes { backup, install, ..keys(raw, release.unwrap_or_default(), found)? };
+    let kubernetes = Kubernetes { backup, install, ..parse_settings(raw, release.unwrap_or_default(), found)? };
     let unmet = unmet_requirement(&kubernetes, platform, context);
     if let Some(why) = unmet.filter(|_| !present_keys.is_empty() && found.problems.is_empty()) {
         let cause_span = match why {
@@ -124,12 +124,12 @@ pub(super) fn check(
 }
 
 /// The minor and patch number of a 1.x version.
-fn release(version: &str) -> Option<(u32, u32)> {
+fn parse_release(version: &str) -> Option<(u32, u32)> {
     let (minor, patch) = version.trim_start_matches('v').strip_prefix("1.")?.split_once('.')?;
     minor.parse().ok().zip(patch.parse().ok())
 }
 
-fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -> Option<Kubernetes> {
+fn parse_settings(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -> Option<Kubernetes> {
     let drain_s = raw.drain_seconds.as_ref().and_then(|at| found.number("drainSeconds", at, 1, 900));
     let failover_s = raw.failover_seconds.as_ref().and_then(|at| found.number("failoverSeconds", at, 60, 900));
     let mut read = |key: &str, at: Option<&At<String>>, is_valid: &dyn Fn(&str) -> bool| {
@@ -167,7 +167,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         Some((registry, address))
     };
     let mirrors = raw.registry_mirrors.iter().flat_map(|at| &at.value).filter_map(mirror).collect();
-    let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
+    let exempt =
+        raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_no_proxy_entry));
     let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
     Some(Kubernetes {
         minor,
@@ -193,9 +194,9 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
             Some("none") => NetworkPlugin::None,
             Some(location) => NetworkPlugin::Manifest(location.to_owned()),
         },
-        pods: pods.as_deref().unwrap_or(PODS).parse().ok()?,
-        services: services.as_deref().unwrap_or(SERVICES).parse().ok()?,
-        drain_s: drain_s.unwrap_or(DRAIN_S),
+        pods: pods.as_deref().unwrap_or(DEFAULT_POD_NETWORK).parse().ok()?,
+        services: services.as_deref().unwrap_or(DEFAULT_SERVICE_NETWORK).parse().ok()?,
+        drain_s: drain_s.unwrap_or(DEFAULT_DRAIN_S),
         failover_s,
     })
 }
@@ -216,7 +217,7 @@ fn is_mirror(text: &str) -> bool {
     text.strip_prefix("https://").or(text.strip_prefix("http://")).is_some_and(is_repository)
 }
 
-fn is_exemption(text: &str) -> bool {
+fn is_no_proxy_entry(text: &str) -> bool {
     text.parse::<Ipv4Net>().is_ok() || is_host(text.trim_start_matches(['*', '.']))
 }
 
@@ -228,7 +229,7 @@ fn is_reserved_port(port: u16) -> bool {
 
 /// A volume needs the same path on all nodes. The node daemon, which creates volumes, cannot see home directories.
 fn has_uniform_mount(context: Context<'_, '_>, roles: &[Role]) -> bool {
-    let nodes = context.hosts.iter().filter(|host| host.has_any(roles));
+    let nodes = context.hosts.iter().filter(|host| host.has_any_role(roles));
     let paths: BTreeSet<_> = nodes.map(|host| context.storage?.mount_on(&host.name().into())).collect();
     let is_visible = |path: &str| !["/home", "/root"].iter().any(|home| std::path::Path::new(path).starts_with(home));
     paths.len() == 1 && paths.into_iter().all(|path| path.is_some_and(is_visible))
@@ -238,7 +239,7 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
     let roles = Kubernetes::node_roles(Some(platform));
     let is_direct_api =
         |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_reserved_port(port));
-    let nodes = context.hosts.iter().filter(|host| host.has_any(&roles));
+    let nodes = context.hosts.iter().filter(|host| host.has_any_role(&roles));
     let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
     let networks = || context.networks.iter().filter_map(|network| network.cidr);
     let (pods, services) = (IpNet::V4(kubernetes.pods), IpNet::V4(kubernetes.services));
@@ -246,11 +247,11 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pod_subnet(*node)).collect();
     let has_role_without =
-        |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
+        |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any_role(&[role]) && !host.has_any_role(other));
     let reasons = [
         ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),
         ("endpoint", !context.endpoints.iter().any(is_direct_api)),
-        ("even", context.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
+        ("even", context.hosts.iter().filter(|host| host.has_any_role(&[Role::Control])).count().is_multiple_of(2)),
         (
             "members",
             kubernetes.shares_etcd
@@ -270,8 +271,8 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
 
 /// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.
 pub(super) fn require_nodes(hosts: &[CheckedHost<'_>], platform: Option<Platform>, found: &mut Findings) {
-    let is_node = |host: &&CheckedHost<'_>| platform.is_some() && host.has_any(&Kubernetes::node_roles(platform));
-    for host in hosts.iter().filter(|host| !host.roles_unclear && !is_node(host)) {
+    let is_node = |host: &&CheckedHost<'_>| platform.is_some() && host.has_any_role(&Kubernetes::node_roles(platform));
+    for host in hosts.iter().filter(|host| !host.has_invalid_roles && !is_node(host)) {
         if let Some(at) = host.raw.labels.values().chain(&host.raw.taints).next() {
             found.add(codes::NOT_A_NODE.at(at.span).arg("host", host.name()));
         }

@@ -66,14 +66,14 @@ const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 /// The problems and warnings collected so far.
 struct Findings<'t> {
     problems: Vec<Problem>,
-    doubts: Vec<FileWarning>,
+    warnings: Vec<FileWarning>,
     /// The cluster file's text, for the checks that depend on how a value is written.
     text: &'t str,
 }
 
 impl<'t> Findings<'t> {
     fn new(text: &'t str) -> Self {
-        Self { problems: Vec::new(), doubts: Vec::new(), text }
+        Self { problems: Vec::new(), warnings: Vec::new(), text }
     }
 
     fn add(&mut self, problem: Problem) {
@@ -82,7 +82,7 @@ impl<'t> Findings<'t> {
 
     fn warn(&mut self, kind: &'static str, args: &[(&'static str, &str)]) {
         let args = args.iter().map(|(name, value)| (*name, printable(value))).collect();
-        self.doubts.push(FileWarning::Misread { kind, args });
+        self.warnings.push(FileWarning::Misread { kind, args });
     }
 
     /// The name that was probably meant. Skipped after 100 problems, which usually have one cause, because comparing
@@ -92,12 +92,12 @@ impl<'t> Findings<'t> {
         is_under_limit.then(|| suggest::nearest(name, names)).flatten().unwrap_or("none")
     }
 
-    fn written(&self, span: Span) -> &'t str {
+    fn source_text(&self, span: Span) -> &'t str {
         self.text.get(span.offset..span.offset + span.len).unwrap_or_default()
     }
 
     /// The first of these keys that is in the mapping without a value, which the parser treats as absent.
-    fn without_value(&self, mapping: Span, keys: &[&'static str]) -> &'static str {
+    fn find_empty_key(&self, mapping: Span, keys: &[&'static str]) -> &'static str {
         let indent = mapping.column as usize - 1;
         let mut lines = self.text.get(mapping.offset..).unwrap_or_default().lines();
         let first = lines.next().unwrap_or_default();
@@ -115,7 +115,7 @@ impl<'t> Findings<'t> {
     /// Returns the number if it is within the bounds, and reports it otherwise.
     fn number<T: TryFrom<i64>>(&mut self, key: &str, value: &At<i64>, min: i64, max: i64) -> Option<T> {
         // The parser reads `8_080` as 8080, but the author may have meant another number.
-        let written = self.written(value.span);
+        let written = self.source_text(value.span);
         if written.contains('_') && written.bytes().all(|b| b.is_ascii_digit() || b == b'_') {
             let finding = codes::NOT_DECIMAL.at(value.span).arg("written", written);
             self.add(finding.arg("meant", value.value));
@@ -145,8 +145,8 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         return Err(Problems(found.problems));
     }
     let file = &*file;
-    header(&file.api_version, &file.kind, &mut found);
-    names::label("cluster", &file.metadata.name, &mut found);
+    check_header(&file.api_version, &file.kind, &mut found);
+    names::check_label("cluster", &file.metadata.name, &mut found);
     let spec = &file.spec;
     let networks = networks::check(&spec.networks, &mut found);
     let hosts = hosts::check(&spec.hosts, spec.ssh.as_ref(), &networks, &mut found);
@@ -165,12 +165,12 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     if storage.is_some() == spec.storage.is_some() {
         storage::check_dependent_services(&mut services, &spec.services, storage.as_ref(), &mut found);
         let mut singletons = singleton::SingletonChecker::new(context, &networks, storage.as_ref());
-        singletons.services(&mut services, &mut found);
+        singletons.check_services(&mut services, &mut found);
         let requested = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
         services.extend(requested.and_then(|at| export::check(at, &mut singletons, platform, &mut found)));
     }
     let firewall =
-        fields::parse_keyword("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
+        fields::parse_keyword("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::as_str, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
@@ -205,9 +205,9 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         pair.mirrors.sort();
         pair.mirrors.dedup();
     }
-    let others = files_backup::Others {
-        of_database: database.as_mut().and_then(|database| database.backup.as_mut()),
-        of_kubernetes: kubernetes.as_ref().and_then(|kubernetes| kubernetes.backup.as_ref()),
+    let others = files_backup::OtherBackups {
+        database: database.as_mut().and_then(|database| database.backup.as_mut()),
+        kubernetes: kubernetes.as_ref().and_then(|kubernetes| kubernetes.backup.as_ref()),
     };
     let requested = spec.storage.as_ref().and_then(|at| at.value.backup.as_ref()).zip(storage.as_ref());
     let files_backup =
@@ -246,7 +246,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
             kubernetes,
             kubernetes_lacks,
             files_backup,
-            warnings: empty_tls.chain(found.doubts).collect(),
+            warnings: empty_tls.chain(found.warnings).collect(),
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));
@@ -258,12 +258,12 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
 pub(crate) fn header_problems(text: &str) -> Vec<Problem> {
     let mut found = Findings::new(text);
     if let Ok(read) = crate::yaml::read::<raw::Header>(text) {
-        header(&read.api_version, &read.kind, &mut found);
+        check_header(&read.api_version, &read.kind, &mut found);
     }
     found.problems
 }
 
-fn header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
+fn check_header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
     for (code, at, expected) in [(codes::API_VERSION, api_version, API_VERSION), (codes::KIND, kind, KIND)] {
         // `kind` is case-insensitive.
         let is_valid = if expected == KIND { at.value.eq_ignore_ascii_case(KIND) } else { at.value == expected };

@@ -35,7 +35,7 @@ pub(super) fn is_dns_name(name: &str) -> bool {
 }
 
 /// Refuses a name that is not a DNS label. `what` is a keyword that the messages translate.
-pub(super) fn label(what: &str, name: &At<String>, found: &mut Findings) {
+pub(super) fn check_label(what: &str, name: &At<String>, found: &mut Findings) {
     if !is_label(&name.value) {
         found.add(codes::BAD_NAME.at(name.span).arg("what", what).arg("name", &name.value));
     }
@@ -48,7 +48,7 @@ pub(super) fn is_local(name: &str) -> bool {
     LOCAL.contains(&name.split('.').next().unwrap_or_default()) || name.ends_with(".localhost")
 }
 
-pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
+pub(super) fn check_dns_name(name: &At<String>, found: &mut Findings) {
     // An address in place of a name would otherwise pass: its octets are labels.
     if !is_dns_name(&name.value) || name.value.parse::<IpAddr>().is_ok() {
         found.add(codes::BAD_DNS_NAME.at(name.span).arg("name", &name.value));
@@ -56,18 +56,18 @@ pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
 }
 
 /// Refuses a value that is neither a DNS name nor an IP address.
-pub(super) fn server(name: &At<String>, found: &mut Findings) {
+pub(super) fn check_server(name: &At<String>, found: &mut Findings) {
     if name.value.parse::<IpAddr>().is_ok() {
         return;
     }
     if !is_dns_name(&name.value) {
         found.add(codes::BAD_SERVER.at(name.span).arg("value", &name.value));
     } else if name.value.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
-        found.doubts.push(FileWarning::NoAddress(name.value.clone()));
+        found.warnings.push(FileWarning::InvalidIpAddress(name.value.clone()));
     }
 }
 
-const MAX_FILE: usize = 255;
+const MAX_FILE_NAME_BYTES: usize = 255;
 
 /// Whether MariaDB accepts a name for a schema, a table or an account. A quoted name may contain any character of the
 /// Basic Multilingual Plane, but no trailing space. MariaDB also accepts control characters; they are refused here
@@ -79,7 +79,7 @@ pub fn is_database_name(name: &str, max: usize) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
     let file_name_bytes: usize = name.chars().map(|c| if plain(c) { 1 } else { 5 }).sum();
     (1..=max).contains(&name.chars().count())
-        && file_name_bytes <= MAX_FILE
+        && file_name_bytes <= MAX_FILE_NAME_BYTES
         && name.chars().all(|c| !c.is_control() && u32::from(c) <= 0xffff)
         && !name.ends_with(' ')
         // MariaDB's prefix for legacy names that are not encoded.
@@ -93,7 +93,7 @@ fn is_deceptive(c: char) -> bool {
 }
 
 /// Refuses a name that MariaDB rejects, or that a person would mistake for another one.
-pub(super) fn database_name(code: Code, name: &At<String>, max: usize, found: &mut Findings) {
+pub(super) fn check_database_name(code: Code, name: &At<String>, max: usize, found: &mut Findings) {
     if has_lost_characters(&name.value) {
         found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", &name.value));
     } else if !is_database_name(&name.value, max) || name.value.chars().any(is_deceptive) {
@@ -101,7 +101,7 @@ pub(super) fn database_name(code: Code, name: &At<String>, max: usize, found: &m
     }
 }
 
-pub(super) fn unique<'a>(what: &str, names: impl IntoIterator<Item = &'a At<String>>, found: &mut Findings) {
+pub(super) fn check_unique<'a>(what: &str, names: impl IntoIterator<Item = &'a At<String>>, found: &mut Findings) {
     let mut first: BTreeMap<&str, &At<String>> = BTreeMap::new();
     for name in names {
         if let Some(earlier) = first.get(name.value.as_str()) {

@@ -27,10 +27,10 @@ pub(super) fn check<'a>(raw: &'a At<Vec<raw::Network>>, found: &mut Findings) ->
     if raw.value.is_empty() {
         found.add(codes::NO_NETWORKS.at(raw.span));
     }
-    names::unique("network", raw.value.iter().map(|n| &n.name), found);
+    names::check_unique("network", raw.value.iter().map(|n| &n.name), found);
     let mut checked: Vec<CheckedNetwork<'a>> = Vec::new();
     for network in &raw.value {
-        names::label("network", &network.name, found);
+        names::check_label("network", &network.name, found);
         let cidr = cidr(&network.cidr, found);
         if let Some(cidr) = cidr {
             let overlapping = checked.iter().find(|c| c.cidr.is_some_and(|o| o.contains(&cidr) || cidr.contains(&o)));
@@ -69,7 +69,7 @@ pub(super) fn containing<'n, 'a>(
 }
 
 /// Whether all networks are valid. Only then can an address be reported as outside them.
-pub(super) fn all_known(networks: &[CheckedNetwork<'_>]) -> bool {
+pub(super) fn all_valid(networks: &[CheckedNetwork<'_>]) -> bool {
     !networks.is_empty() && networks.iter().all(|n| n.cidr.is_some())
 }
 
@@ -114,7 +114,7 @@ pub(super) fn require_in_network(
             found.add(finding.arg("address", address).arg("network", cidr));
         }
         Some(_) => {}
-        None if all_known(networks) => {
+        None if all_valid(networks) => {
             let finding = codes::ADDRESS_OUTSIDE.at(span).arg("host", &raw.name.value);
             found.add(finding.arg("address", address).arg("networks", list(networks)));
         }

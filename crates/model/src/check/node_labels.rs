@@ -7,7 +7,7 @@ use crate::kubernetes::{Taint, is_label_value};
 use crate::{codes, raw};
 
 /// Keys that follow from the host's roles, or that the kubelet sets at every start.
-const RESERVED: [&str; 5] = [
+const RESERVED_KEYS: [&str; 5] = [
     "node-role.kubernetes.io/control-plane",
     "node-role.kubernetes.io/worker",
     "kubernetes.io/hostname",
@@ -15,7 +15,7 @@ const RESERVED: [&str; 5] = [
     "kubernetes.io/arch",
 ];
 /// Kubernetes' controllers add and remove the taints with this prefix.
-const CONDITION_TAINTS: &str = "node.kubernetes.io/";
+const CONDITION_TAINT_PREFIX: &str = "node.kubernetes.io/";
 
 fn is_key(key: &str) -> bool {
     let (prefix, name) = key.split_once('/').map_or((None, key), |(prefix, name)| (Some(prefix), name));
@@ -36,7 +36,7 @@ pub(super) fn labels(host: &raw::Host, found: &mut Findings) -> BTreeMap<String,
     for (key, value) in &host.labels {
         if !is_key(key) || !is_label_value(&value.value) {
             found.add(codes::NODE_LABEL.at(value.span).arg("label", format!("{key}={}", value.value)));
-        } else if RESERVED.contains(&key.as_str()) {
+        } else if RESERVED_KEYS.contains(&key.as_str()) {
             found.add(codes::NODE_KEY_RESERVED.at(value.span).arg("key", key));
         }
     }
@@ -48,7 +48,9 @@ pub(super) fn taints(host: &raw::Host, found: &mut Findings) -> Vec<Taint> {
     for at in &host.taints {
         match parse_taint(&at.value) {
             None => found.add(codes::NODE_TAINT.at(at.span).arg("taint", &at.value)),
-            Some(Taint { key, .. }) if RESERVED.contains(&key.as_str()) || key.starts_with(CONDITION_TAINTS) => {
+            Some(Taint { key, .. })
+                if RESERVED_KEYS.contains(&key.as_str()) || key.starts_with(CONDITION_TAINT_PREFIX) =>
+            {
                 found.add(codes::NODE_KEY_RESERVED.at(at.span).arg("key", key));
             }
             Some(taint) if taints.iter().any(|other| (&other.key, &other.effect) == (&taint.key, &taint.effect)) => {

@@ -10,7 +10,7 @@ use crate::{codes, raw};
 
 /// Each key with its oldest and newest series. Older releases lack a static build or a binary that Quorate uses, and
 /// etcd 3.7 has other settings for its corruption checks.
-const SERIES: [(&str, [(u32, u32); 2]); 4] = [
+const SUPPORTED_SERIES: [(&str, [(u32, u32); 2]); 4] = [
     ("etcd", [(3, 5), (3, 6)]),
     ("containerd", [(1, 7), (2, u32::MAX)]),
     ("runc", [(1, 1), (1, u32::MAX)]),
@@ -24,7 +24,7 @@ pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found:
         found.add(codes::KUBERNETES_UPSTREAM.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
     };
     let mut versions = [None; 4];
-    for ((version, at), (key, [oldest, newest])) in versions.iter_mut().zip(written).zip(SERIES) {
+    for ((version, at), (key, [oldest, newest])) in versions.iter_mut().zip(written).zip(SUPPORTED_SERIES) {
         let Some(at) = at else { continue };
         *version = Version::parse(&at.value).filter(|version| (oldest..=newest).contains(&version.series()));
         if version.is_none() {
@@ -41,7 +41,7 @@ pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found:
     if let Some(at) = raw.etcd.as_ref().filter(|_| shares_etcd) {
         found.add(codes::KUBERNETES_UPSTREAM_SHARED.at(at.span));
     }
-    let runtime_keys = SERIES.iter().zip(written).skip(1);
+    let runtime_keys = SUPPORTED_SERIES.iter().zip(written).skip(1);
     let missing: Vec<_> = runtime_keys.filter(|(_, at)| at.is_none()).map(|((key, _), _)| *key).collect();
     if matches!(missing.len(), 1 | 2) {
         found.add(codes::KUBERNETES_UPSTREAM_PARTIAL.at(*span).arg("missing", missing.join(", ")));
@@ -71,7 +71,7 @@ pub(super) fn registries(written: &[raw::ImageRegistry], found: &mut Findings) -
             found.add(finding.arg("why", why));
         }
         let account = raw.account.as_ref().and_then(|At { value: account, .. }| {
-            let password = ssh::secret(&account.password_from, found)?;
+            let password = ssh::password_source(&account.password_from, found)?;
             Some(ServiceAccount { user: account.user.value.trim().to_owned(), password })
         });
         let ca_file = raw.ca_file.as_ref().map(|at| paths::local_path(at, found));

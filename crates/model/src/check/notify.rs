@@ -1,17 +1,17 @@
 //! Validation of notifications: at least one recipient, and no password in plain text.
 
 use super::{Findings, fields, names, ssh};
-use crate::notify::{Channel, Email, Hook, MailTls, Notify};
+use crate::notify::{Channel, Email, MailTls, Notify, WebhookKind};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-const IMPLICIT: u16 = 465;
+const IMPLICIT_TLS_PORT: u16 = 465;
 
 pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     // Destructure exhaustively, so that a new channel cannot be accepted and then silently ignored.
     let raw @ raw::Notify { language: _, proxy: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
-    let plain = [(Hook::Webhook, webhook), (Hook::Wecom, wecom)];
-    let signed = [(Hook::Dingtalk, dingtalk), (Hook::Feishu, feishu)];
+    let plain = [(WebhookKind::Webhook, webhook), (WebhookKind::Wecom, wecom)];
+    let signed = [(WebhookKind::Dingtalk, dingtalk), (WebhookKind::Feishu, feishu)];
     let plain = plain.into_iter().filter_map(|(kind, hook)| Some((kind, &hook.as_ref()?.url_from, None)));
     let signed = signed
         .into_iter()
@@ -22,8 +22,8 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     }
     let mut channels = Vec::new();
     for (kind, url, secret) in hooks {
-        let secret = secret.and_then(|at| ssh::source("secretFrom", at, found));
-        channels.extend(ssh::source("urlFrom", url, found).map(|url| Channel::Hook { kind, url, secret }));
+        let secret = secret.and_then(|at| ssh::secret_source("secretFrom", at, found));
+        channels.extend(ssh::secret_source("urlFrom", url, found).map(|url| Channel::Hook { kind, url, secret }));
     }
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
     let language_tag = |chinese| if chinese { "zh-CN" } else { "en" };
@@ -36,16 +36,16 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
 }
 
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {
-    names::server(&raw.server, found);
+    names::check_server(&raw.server, found);
     ssh::refuse_password(raw.password.as_ref(), found);
     let tls = match (&raw.tls, &raw.port) {
         // Port 465 always uses implicit TLS.
-        (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
-        (tls, _) => fields::parse_keyword("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
+        (None, Some(port)) if port.value == i64::from(IMPLICIT_TLS_PORT) => MailTls::Implicit,
+        (tls, _) => fields::parse_keyword("tls", tls.as_ref(), &MailTls::ALL, MailTls::as_str, found),
     };
     let default_port = match tls {
         MailTls::Starttls => 587,
-        MailTls::Implicit => IMPLICIT,
+        MailTls::Implicit => IMPLICIT_TLS_PORT,
         MailTls::None => 25,
     };
     if raw.to.value.is_empty() {
@@ -64,7 +64,11 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
         tls,
         from: raw.from.value.clone(),
         to: raw.to.value.iter().map(|at| at.value.clone()).collect(),
-        login: raw.password_from.as_ref().and_then(|at| ssh::secret(at, found)).map(|password| (user, password)),
+        login: raw
+            .password_from
+            .as_ref()
+            .and_then(|at| ssh::password_source(at, found))
+            .map(|password| (user, password)),
     }
 }
 

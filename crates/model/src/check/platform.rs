@@ -4,7 +4,7 @@ use super::Findings;
 use super::fields::report_unknown;
 use super::hosts::CheckedHost;
 use crate::capability::Capability;
-use crate::platform::{Offline, Platform, PlatformKind};
+use crate::platform::{InstallationMedia, Platform, PlatformKind};
 use crate::types::Role;
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -12,14 +12,14 @@ use crate::{codes, raw};
 pub(super) fn check(spec: &raw::Spec, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Platform> {
     let at = spec.platform.as_ref()?;
     let kind_name = &at.value.kind;
-    let Some(kind) = PlatformKind::from_word(&kind_name.value) else {
-        let expected: Vec<&str> = PlatformKind::ALL.into_iter().map(PlatformKind::word).collect();
+    let Some(kind) = PlatformKind::from_name(&kind_name.value) else {
+        let expected: Vec<&str> = PlatformKind::ALL.into_iter().map(PlatformKind::as_str).collect();
         report_unknown(codes::UNKNOWN_PLATFORM, "kind", kind_name, &expected, found);
         return None;
     };
-    let control = hosts.iter().any(|h| h.roles.contains(&Role::Control) || h.roles_unclear);
+    let control = hosts.iter().any(|h| h.roles.contains(&Role::Control) || h.has_invalid_roles);
     if !control && !hosts.is_empty() {
-        found.add(codes::PLATFORM_NO_CONTROL.at(kind_name.span).arg("kind", kind.word()));
+        found.add(codes::PLATFORM_NO_CONTROL.at(kind_name.span).arg("kind", kind.as_str()));
     }
     // A database built into the platform is declared as a service, so that the file states where it runs.
     let has_database_service = spec.services.iter().any(is_database);
@@ -29,22 +29,22 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[CheckedHost<'_>], found: &mut Fin
     // Whether Rancher needs a database depends on its version, which is reported separately if invalid.
     let undecided = kind == PlatformKind::Rancher && at.value.version.is_some() && version.is_none();
     if platform.uses_database() && !undecided && spec.database.is_none() && !has_database_service {
-        found.add(codes::PLATFORM_NO_DATABASE.at(kind_name.span).arg("kind", kind.word()));
+        found.add(codes::PLATFORM_NO_DATABASE.at(kind_name.span).arg("kind", kind.as_str()));
     }
     if kind == PlatformKind::Rainbond && version == Some((5, 1)) && has_single_host_database(spec, hosts) {
         let finding = codes::PLATFORM_DATABASE_ALONE.at(kind_name.span);
-        found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
+        found.add(finding.arg("kind", kind.as_str()).arg("version", "5.1"));
     }
-    if platform.by_grctl() {
-        super::quorum::rainbond_5_1(hosts, found);
+    if platform.is_installed_by_grctl() {
+        super::quorum::check_rainbond_5_1_limit(hosts, found);
     }
     Some(platform)
 }
 
-pub(super) fn offline(spec: &raw::Spec, found: &mut Findings) -> Option<Offline> {
+pub(super) fn offline(spec: &raw::Spec, found: &mut Findings) -> Option<InstallationMedia> {
     let platform = &spec.platform.as_ref()?.value;
     let at = platform.offline.as_ref()?;
-    if PlatformKind::from_word(&platform.kind.value)? != PlatformKind::Dce {
+    if PlatformKind::from_name(&platform.kind.value)? != PlatformKind::Dce {
         found.add(codes::PLATFORM_OFFLINE.at(at.span).arg("kind", &platform.kind.value));
     }
     let mut path = |key: &str, at: &At<String>| {
@@ -54,7 +54,7 @@ pub(super) fn offline(spec: &raw::Spec, found: &mut Findings) -> Option<Offline>
         at.value.clone()
     };
     let raw::Offline { directory, iso, packages } = &at.value;
-    Some(Offline {
+    Some(InstallationMedia {
         directory: path("directory", directory),
         iso: path("iso", iso),
         packages: path("packages", packages),
@@ -84,7 +84,7 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
             PlatformKind::Kubernetes => "1.36.4",
             PlatformKind::Dce => "5.0",
         };
-        let finding = codes::PLATFORM_VERSION.at(at.span).arg("kind", kind.word());
+        let finding = codes::PLATFORM_VERSION.at(at.span).arg("kind", kind.as_str());
         found.add(finding.arg("version", &at.value).arg("expected", expected));
     }
     version

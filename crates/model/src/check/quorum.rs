@@ -14,7 +14,7 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 /// Every write is replicated to every member. Beyond nine, more members only make etcd slower (see the etcd FAQ).
-const MAX_ETCD: usize = 9;
+const MAX_ETCD_MEMBERS: usize = 9;
 const MIN_COMPUTE: usize = 2;
 /// The limit in Rainbond 5.1's installation guide.
 const MAX_COMPUTE_RAINBOND_5_1: usize = 100;
@@ -25,7 +25,7 @@ pub(super) fn check(
     hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) {
-    if hosts.is_empty() || hosts.iter().any(|h| h.roles_unclear) {
+    if hosts.is_empty() || hosts.iter().any(|h| h.has_invalid_roles) {
         return;
     }
     let members = etcd_members(hosts);
@@ -34,9 +34,9 @@ pub(super) fn check(
     let votes = hosts.iter().filter(|h| galera.is_some() && h.roles.contains(&Role::Database));
     let votes = votes.chain(hosts.iter().filter(|h| Some(h.name()) == arbitrator));
     refuse_ipv6(members.iter().copied().map(|h| ("etcd", h)).chain(votes.map(|h| ("Galera", h))), found);
-    etcd(raw.span, &members, found);
+    check_etcd_count(raw.span, &members, found);
     if members.len() >= 3 {
-        compute(hosts, found);
+        check_min_compute(hosts, found);
     }
 }
 
@@ -59,13 +59,13 @@ fn refuse_ipv6<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Chec
     }
 }
 
-fn etcd(span: Span, members: &[&CheckedHost<'_>], found: &mut Findings) {
+fn check_etcd_count(span: Span, members: &[&CheckedHost<'_>], found: &mut Findings) {
     let count = hosts::count_after_replacements(members);
     let Some(last) = members.last() else {
         found.add(codes::ETCD_NONE.at(span));
         return;
     };
-    if count > MAX_ETCD {
+    if count > MAX_ETCD_MEMBERS {
         found.add(codes::ETCD_TOO_MANY.at(last.raw.roles.span).arg("members", count));
     } else if count.is_multiple_of(2) {
         let mut finding = codes::ETCD_EVEN.at(last.raw.roles.span).arg("members", count);
@@ -82,7 +82,7 @@ fn compute_hosts<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Vec<&'h CheckedHost<'a
     hosts.iter().filter(|h| h.roles.contains(&Role::Compute)).collect()
 }
 
-fn compute(hosts: &[CheckedHost<'_>], found: &mut Findings) {
+fn check_min_compute(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let compute = compute_hosts(hosts);
     if let Some(last) = compute.last().filter(|_| compute.len() < MIN_COMPUTE) {
         found.add(codes::COMPUTE_FEW.at(last.raw.roles.span).arg("count", compute.len()));
@@ -90,7 +90,7 @@ fn compute(hosts: &[CheckedHost<'_>], found: &mut Findings) {
 }
 
 /// Checks Rainbond 5.1's maximum of compute hosts. Like the minimum, it applies only to highly available clusters.
-pub(super) fn rainbond_5_1(hosts: &[CheckedHost<'_>], found: &mut Findings) {
+pub(super) fn check_rainbond_5_1_limit(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let compute = compute_hosts(hosts);
     let too_many = compute.len() > MAX_COMPUTE_RAINBOND_5_1 && etcd_members(hosts).len() >= 3;
     if let Some(last) = compute.last().filter(|_| too_many) {

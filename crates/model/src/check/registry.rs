@@ -10,7 +10,7 @@ use crate::{codes, raw};
 
 /// Length of a signer's public key in Base64.
 const SIGNER_LENGTH: usize = 128;
-const TTL_S: u32 = 5;
+const DEFAULT_TTL_S: u32 = 5;
 
 pub(super) fn check(
     at: &At<raw::Bootstrap>,
@@ -19,16 +19,16 @@ pub(super) fn check(
     found: &mut Findings,
 ) -> Bootstrap {
     let raw = &at.value;
-    let count = hosts.iter().filter(|host| host.has_any(&[Role::Bootstrap])).count();
-    if !(1..=2).contains(&count) && !hosts.iter().any(|host| host.roles_unclear) {
+    let count = hosts.iter().filter(|host| host.has_any_role(&[Role::Bootstrap])).count();
+    if !(1..=2).contains(&count) && !hosts.iter().any(|host| host.has_invalid_roles) {
         found.add(codes::BOOTSTRAP_HOSTS.at(at.span).arg("count", count));
     }
     let dce =
-        spec.platform.as_ref().is_some_and(|p| PlatformKind::from_word(&p.value.kind.value) == Some(PlatformKind::Dce));
+        spec.platform.as_ref().is_some_and(|p| PlatformKind::from_name(&p.value.kind.value) == Some(PlatformKind::Dce));
     if dce {
         found.add(codes::BOOTSTRAP_BESIDE_DCE.at(at.span));
     } else {
-        endpoint(at, spec, endpoints, found);
+        check_endpoint(at, spec, endpoints, found);
     }
     // Editors may wrap a line of this length.
     let signer: String = raw.signer.value.split_whitespace().collect();
@@ -37,14 +37,14 @@ pub(super) fn check(
     if !is_key && signer != Bootstrap::PENDING_SIGNER {
         found.add(codes::BOOTSTRAP_SIGNER.at(raw.signer.span));
     }
-    let mut mirrors: Vec<_> = raw.mirrors.iter().map(|at| registry(at, found)).collect();
+    let mut mirrors: Vec<_> = raw.mirrors.iter().map(|at| check_mirror(at, found)).collect();
     mirrors.sort();
     mirrors.dedup();
     let dns = raw.dns.as_ref().map(|at| dns(&at.value, found));
     Bootstrap { signer, packages: raw.packages.unwrap_or(true), uploads: raw.uploads.unwrap_or(false), mirrors, dns }
 }
 
-fn endpoint(at: &At<raw::Bootstrap>, spec: &raw::Spec, endpoints: &[Endpoint], found: &mut Findings) {
+fn check_endpoint(at: &At<raw::Bootstrap>, spec: &raw::Spec, endpoints: &[Endpoint], found: &mut Findings) {
     let Some(written) = spec.endpoints.iter().find(|endpoint| endpoint.name.value == BOOTSTRAP) else {
         return found.add(codes::BOOTSTRAP_ENDPOINT.at(at.span).arg("why", "missing"));
     };
@@ -61,7 +61,7 @@ fn endpoint(at: &At<raw::Bootstrap>, spec: &raw::Spec, endpoints: &[Endpoint], f
 }
 
 /// Accepts a DNS name or an IPv4 address, with an optional port.
-fn registry(at: &At<String>, found: &mut Findings) -> String {
+fn check_mirror(at: &At<String>, found: &mut Findings) -> String {
     let (name, port) = at.value.split_once(':').unwrap_or((&at.value, "443"));
     if !names::is_dns_name(name) || port.starts_with('+') || port.parse::<u16>().is_err() {
         found.add(codes::BOOTSTRAP_MIRROR.at(at.span).arg("value", &at.value));
@@ -70,7 +70,7 @@ fn registry(at: &At<String>, found: &mut Findings) -> String {
 }
 
 fn dns(raw: &raw::BootstrapDns, found: &mut Findings) -> BootstrapDns {
-    let ttl_s = raw.ttl_seconds.as_ref().and_then(|at| found.number("ttlSeconds", at, 1, 300)).unwrap_or(TTL_S);
+    let ttl_s = raw.ttl_seconds.as_ref().and_then(|at| found.number("ttlSeconds", at, 1, 300)).unwrap_or(DEFAULT_TTL_S);
     let server = raw.server.as_ref().and_then(|raw| {
         let (address, key) = (raw.address.value.parse().ok(), raw.key.value.trim_end_matches('.'));
         if address.is_none() {
@@ -79,7 +79,7 @@ fn dns(raw: &raw::BootstrapDns, found: &mut Findings) -> BootstrapDns {
         if !names::is_dns_name(&key.to_ascii_lowercase().replace('_', "a")) {
             found.add(codes::BOOTSTRAP_DNS_SERVER.at(raw.key.span).arg("key", "key"));
         }
-        let secret = ssh::source("secretFrom", &raw.secret_from, found)?;
+        let secret = ssh::secret_source("secretFrom", &raw.secret_from, found)?;
         Some(DnsServer { address: address?, key: key.to_owned(), secret })
     });
     BootstrapDns { ttl_s, server }

@@ -12,12 +12,12 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 /// The value from Rancher's guide: its agents' connections are idle for minutes.
-const TIMEOUT_S: u32 = 900;
+const DEFAULT_TIMEOUT_S: u32 = 900;
 /// A stream such as a watch can be idle for hours, and HTTP/2 pings do not reset HAProxy's timers.
 const GRPC_TIMEOUT_S: u32 = 86_400;
 
 /// The routes checked so far, to detect conflicts.
-pub(super) struct Table<'a> {
+pub(super) struct RouteTable<'a> {
     context: ServiceContext<'a>,
     /// The endpoint ports that have a TCP passthrough route.
     tcp: BTreeSet<(&'a str, i64)>,
@@ -29,17 +29,18 @@ pub(super) fn endpoint_of(raw: &raw::Route) -> &str {
     raw.endpoint.as_ref().map_or(PLATFORM, |at| &at.value)
 }
 
-impl<'a> Table<'a> {
+impl<'a> RouteTable<'a> {
     pub(super) fn new(context: ServiceContext<'a>) -> Self {
         let all = context.spec.services.iter().flat_map(|service| &service.publish).map(|at| &at.value);
-        let tcp = all.filter(|raw| raw.protocol.as_ref().is_some_and(|at| at.value == Protocol::Tcp.word()));
+        let tcp = all.filter(|raw| raw.protocol.as_ref().is_some_and(|at| at.value == Protocol::Tcp.as_str()));
         let tcp = tcp.map(|raw| (endpoint_of(raw), raw.at.as_ref().unwrap_or(&raw.port).value)).collect();
         Self { context, tcp, taken: BTreeMap::new() }
     }
 
     pub(super) fn add(&mut self, service: &str, at: &At<raw::Route>, found: &mut Findings) -> Option<Route> {
         let (raw, span) = (&at.value, Span { len: 0, ..at.span });
-        let protocol = fields::parse_keyword("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
+        let protocol =
+            fields::parse_keyword("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::as_str, found);
         if protocol == Protocol::Tcp {
             let keys = [
                 ("hosts", raw.hosts.as_ref().map(|at| at.span)),
@@ -64,7 +65,7 @@ impl<'a> Table<'a> {
         });
         let mut number = |key, at: &Option<At<i64>>, max| at.as_ref().and_then(|at| found.number(key, at, 1, max));
         let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800);
-        let timeout_s = timeout_s.unwrap_or(if grpc { GRPC_TIMEOUT_S } else { TIMEOUT_S });
+        let timeout_s = timeout_s.unwrap_or(if grpc { GRPC_TIMEOUT_S } else { DEFAULT_TIMEOUT_S });
         let max_body_mib = number("maxBodyMib", &raw.max_body_mib, 1 << 20);
         let backend_tls = raw.backend_tls.as_ref().map(|at| backend_tls::check(at, &hosts, found));
         let port = found.port(&raw.port)?;

@@ -15,7 +15,7 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 /// With the prefix `svc-`, this is the maximum length of an account name.
-const MAX_NAME: usize = 28;
+const MAX_NAME_LEN: usize = 28;
 
 /// The variables that one service's templates may use.
 struct TemplateScope {
@@ -32,7 +32,7 @@ pub(super) fn check(
     found: &mut Findings,
 ) -> Option<Run> {
     let (raw, name) = (&at.value, &service.name);
-    check_format("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
+    check_format("name", &name.value, name.span, name.value.len() <= MAX_NAME_LEN, found);
     let mut scope = TemplateScope::new(raw, ports, context);
     scope.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
     let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
@@ -74,7 +74,7 @@ pub(super) fn check(
         );
     }
     let sources = files::sources(raw, found);
-    names::unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
+    names::check_unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
     let mut secrets = BTreeMap::new();
     for secret in &raw.secrets {
         ssh::refuse_password(secret.password.as_ref(), found);
@@ -85,7 +85,7 @@ pub(super) fn check(
             is_alphanumeric_or(&secret.name.value, "_-"),
             found,
         );
-        secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
+        secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::password_source(at, found)));
     }
     let program = program(at, &scope, found)?;
     let [storage, once] = [&raw.storage, &raw.once].map(|at| at.as_ref().is_some_and(|at| at.value));
@@ -182,7 +182,7 @@ fn container(image: &At<String>, raw: &raw::Run, scope: &TemplateScope, found: &
     let leading = raw.entrypoint.iter().flat_map(|at| at.value.list()).skip(1);
     let args: Vec<_> = leading.chain(raw.args.iter().flat_map(|at| at.value.list())).cloned().collect();
     let args = scope.arguments(&args, found);
-    let runtime = fields::parse_keyword("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
+    let runtime = fields::parse_keyword("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::as_str, found);
     Program::Image { reference, archive, args, volumes, runtime }
 }
 

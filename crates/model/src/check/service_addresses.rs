@@ -28,7 +28,7 @@ pub(super) fn check(hosts: &[CheckedHost<'_>], networks: &[CheckedNetwork<'_>], 
             } else if let Some((other, first)) = seen.insert(address, (host.name(), span)) {
                 let finding = codes::DUPLICATE_ADDRESS.at(span).related(first, other).arg("address", address);
                 found.add(finding.arg("host", host.name()).arg("other", other));
-            } else if let Some(other) = hosts.iter().find(|other| logs_in_to(other, host, address))
+            } else if let Some(other) = hosts.iter().find(|other| has_ssh_conflict(other, host, address))
                 && let Some(external) = &other.raw.external_address
             {
                 let finding = codes::DUPLICATE_ADDRESS.at(span).related(external.span, other.name());
@@ -40,8 +40,10 @@ pub(super) fn check(hosts: &[CheckedHost<'_>], networks: &[CheckedNetwork<'_>], 
 
 /// Whether an SSH connection to `other` would reach `owner` at this service address. A different port may be forwarded
 /// to `other`, and equal external addresses are reported separately.
-fn logs_in_to(other: &CheckedHost<'_>, owner: &CheckedHost<'_>, address: IpAddr) -> bool {
-    other.external == Some(address) && owner.external != Some(address) && other.ssh.port == owner.ssh.port
+fn has_ssh_conflict(other: &CheckedHost<'_>, owner: &CheckedHost<'_>, address: IpAddr) -> bool {
+    other.external_address == Some(address)
+        && owner.external_address != Some(address)
+        && other.ssh.port == owner.ssh.port
 }
 
 /// Whether the host has a service address in the range.
@@ -50,7 +52,7 @@ pub(super) fn is_attached(host: &CheckedHost<'_>, cidr: IpNet) -> bool {
 }
 
 /// Whether all service addresses were parsed. If not, one has its own error and the host's networks are unknown.
-pub(super) fn are_all_read(host: &CheckedHost<'_>) -> bool {
+pub(super) fn are_all_parsed(host: &CheckedHost<'_>) -> bool {
     host.service_addresses.len() == host.raw.service_addresses.len()
 }
 
@@ -65,10 +67,10 @@ pub(super) fn check_endpoint(
         return;
     }
     let (endpoint, network) = (&raw.name.value, &network.raw.name.value);
-    if raw.by.as_ref().is_some_and(|by| by.value == Owner::Platform.word()) {
+    if raw.by.as_ref().is_some_and(|by| by.value == Owner::Platform.as_str()) {
         found.add(codes::PLATFORM_VIP_ON_SERVICE_NETWORK.at(span).arg("endpoint", endpoint).arg("network", network));
     }
-    if raw.through.as_ref().is_some_and(|through| through.value == BalancerKind::Lvs.word()) {
+    if raw.through.as_ref().is_some_and(|through| through.value == BalancerKind::Lvs.as_str()) {
         for host in hosts.iter().filter(|host| host.roles.contains(&Role::Gateway) && !is_attached(host, cidr)) {
             let finding = codes::GATEWAY_OUTSIDE_NETWORK.at(host.raw.name.span).arg("host", host.name());
             found.add(finding.arg("endpoint", endpoint).arg("network", network));

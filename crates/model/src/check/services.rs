@@ -8,16 +8,16 @@ use super::service_context::ServiceContext;
 use super::{Findings, compose, names, routes, run, ssh};
 use crate::capability::Capability;
 use crate::problem::Code;
-use crate::service::{Health, Service, ServiceAccount, ServicePlace};
+use crate::service::{Health, Service, ServiceAccount, ServicePlacement};
 use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
 pub(super) fn check(context: ServiceContext<'_>, found: &mut Findings) -> Vec<Service> {
     let raw = &context.spec.services;
-    names::unique("service", raw.iter().map(|s| &s.name), found);
+    names::check_unique("service", raw.iter().map(|s| &s.name), found);
     let known: BTreeSet<&str> = context.hosts.iter().map(CheckedHost::name).collect();
-    let mut routes = routes::Table::new(context);
+    let mut routes = routes::RouteTable::new(context);
     raw.iter().filter_map(|raw| service(raw, context, &known, &mut routes, found)).collect()
 }
 
@@ -25,10 +25,10 @@ fn service(
     raw: &raw::Service,
     context: ServiceContext<'_>,
     known: &BTreeSet<&str>,
-    routes: &mut routes::Table<'_>,
+    routes: &mut routes::RouteTable<'_>,
     found: &mut Findings,
 ) -> Option<Service> {
-    names::label("service", &raw.name, found);
+    names::check_label("service", &raw.name, found);
     let keys = [
         ("run", raw.run.as_ref().map(|at| at.span)),
         ("ports", raw.ports.as_ref().map(|at| at.span)),
@@ -41,7 +41,10 @@ fn service(
         refuse_keys_without("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
     }
     let account = raw.account.as_ref().and_then(|At { value: account, .. }| {
-        Some(ServiceAccount { user: account.user.value.clone(), password: ssh::secret(&account.password_from, found)? })
+        Some(ServiceAccount {
+            user: account.user.value.clone(),
+            password: ssh::password_source(&account.password_from, found)?,
+        })
     });
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
     let place = placement(raw, context.hosts, known, found);
@@ -84,13 +87,13 @@ fn capability(raw: &raw::Service, is_optional: bool, found: &mut Findings) -> Op
         }
         return Some(Capability::Control);
     };
-    let capability = Capability::from_id(&at.value).filter(|it| Capability::OF_SERVICES.contains(it));
+    let capability = Capability::from_id(&at.value).filter(|it| Capability::FOR_SERVICES.contains(it));
     if capability.is_none() {
         report_unknown(
             codes::UNKNOWN_CAPABILITY,
             "capability",
             at,
-            &Capability::OF_SERVICES.map(Capability::id),
+            &Capability::FOR_SERVICES.map(Capability::id),
             found,
         );
     }
@@ -132,21 +135,21 @@ fn placement(
     hosts: &[CheckedHost<'_>],
     known: &BTreeSet<&str>,
     found: &mut Findings,
-) -> Option<ServicePlace> {
+) -> Option<ServicePlacement> {
     let problem = |code: Code, span| code.at(span).arg("service", &raw.name.value);
     if raw.role.is_none() {
         refuse_keys_without("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
     }
     let (chosen, span) = match (&raw.hosts, &raw.role, &raw.external) {
-        (Some(list), None, None) => (named_hosts(&raw.name.value, &list.value, hosts, known, found), list.span),
+        (Some(list), None, None) => (check_host_list(&raw.name.value, &list.value, hosts, known, found), list.span),
         (None, Some(role), None) => (hosts_with_role(role, raw.replicas.as_ref(), hosts, found)?, role.span),
         (None, None, None) => (vec![], raw.name.span),
         (None, None, Some(external)) => {
-            names::server(&external.value.address, found);
+            names::check_server(&external.value.address, found);
             if let Some(needs) = &raw.needs {
                 found.add(problem(codes::NEEDS_WITHOUT_HOSTS, needs.span));
             }
-            return Some(ServicePlace::External { address: external.value.address.value.clone() });
+            return Some(ServicePlacement::External { address: external.value.address.value.clone() });
         }
         (Some(list), Some(_), None) => {
             found.add(codes::ONE_OF.at(list.span).arg("key", &raw.name.value).arg("keys", "hosts, role"));
@@ -162,7 +165,7 @@ fn placement(
         return None;
     }
     let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, len_i64(&chosen)))?;
-    Some(ServicePlace::Hosts { hosts: chosen, needs })
+    Some(ServicePlacement::Hosts { hosts: chosen, needs })
 }
 
 fn hosts_with_role(
@@ -171,15 +174,15 @@ fn hosts_with_role(
     hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Option<Vec<HostName>> {
-    let Some(role) = Role::from_word(&at.value) else {
-        let expected = Role::ALL.map(Role::word);
+    let Some(role) = Role::from_name(&at.value) else {
+        let expected = Role::ALL.map(Role::as_str);
         let finding = codes::UNKNOWN_CHOICE.at(at.span).arg("key", "role").arg("value", &at.value);
         found.add(finding.arg("nearest", found.nearest(&at.value, expected)).arg("expected", expected.join(", ")));
         return None;
     };
     let mut matching: Vec<HostName> =
         hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name().into()).collect();
-    if hosts.iter().any(|h| h.roles_unclear) {
+    if hosts.iter().any(|h| h.has_invalid_roles) {
         return None;
     }
     if let Some(replicas) = replicas.filter(|_| !matching.is_empty()) {
@@ -188,7 +191,7 @@ fn hosts_with_role(
     Some(matching)
 }
 
-pub(super) fn named_hosts(
+pub(super) fn check_host_list(
     service: &str,
     list: &[At<String>],
     hosts: &[CheckedHost<'_>],

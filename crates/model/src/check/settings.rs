@@ -68,13 +68,14 @@ const CONNECTION_SETTINGS: [&str; 18] = [
     "user",
 ];
 /// Settings that have their own cluster file key with Galera and replication.
-const KEYS: [(&str, &str); 2] = [("max_connections", "maxConnections"), ("innodb_buffer_pool_size", "bufferPoolMib")];
+const DEDICATED_KEYS: [(&str, &str); 2] =
+    [("max_connections", "maxConnections"), ("innodb_buffer_pool_size", "bufferPoolMib")];
 
 pub(super) fn check(raw: &raw::Database, found: &mut Findings) -> BTreeMap<String, String> {
     if let (Some(_), Some(setting)) = (&raw.external, raw.settings.values().next()) {
         found.add(codes::SETTINGS_EXTERNAL.at(setting.span));
     }
-    let keys: &[_] = if raw.galera.is_some() || raw.replication.is_some() { &KEYS } else { &[] };
+    let keys: &[_] = if raw.galera.is_some() || raw.replication.is_some() { &DEDICATED_KEYS } else { &[] };
     let settings: BTreeMap<_, _> = raw.settings.iter().map(|(name, value)| setting(name, value, keys, found)).collect();
     let mut names = BTreeSet::new();
     for (name, value) in raw.settings.iter().filter(|(name, _)| !names.insert(normalize(name))) {
@@ -102,7 +103,7 @@ fn setting(name: &str, value: &At<String>, keys: &[(&str, &str)], found: &mut Fi
     // A `#`, a quote or a line break would end the value early.
     if !is_valid_name || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
         found.add(codes::BAD_SETTING.at(value.span).arg("name", name));
-    } else if let Some(why) = reserved(without_prefixes(&normalized)) {
+    } else if let Some(why) = reserved_reason(without_prefixes(&normalized)) {
         found.add(codes::SETTING_RESERVED.at(value.span).arg("name", name).arg("why", why));
     } else if let Some((_, key)) = keys.iter().find(|(setting, _)| *setting == without_prefixes(&normalized)) {
         found.add(codes::SETTING_HAS_KEY.at(value.span).arg("name", name).arg("key", key));
@@ -115,7 +116,7 @@ fn without_prefixes(name: &str) -> &str {
 }
 
 /// A message keyword for the reason why a setting is reserved.
-fn reserved(name: &str) -> Option<&'static str> {
+fn reserved_reason(name: &str) -> Option<&'static str> {
     if DURABILITY_SETTINGS.contains(&name) {
         Some("durable")
     } else if REPLICATION_SETTINGS.contains(&name) || REPLICATION_PREFIXES.iter().any(|prefix| name.starts_with(prefix))

@@ -11,7 +11,7 @@ use super::service_context::ServiceContext;
 use super::{Findings, service_addresses, vips};
 use crate::codes;
 use crate::problem::Span;
-use crate::service::{Program, Runtime, Service, ServicePlace};
+use crate::service::{Program, Runtime, Service, ServicePlacement};
 use crate::storage::Storage;
 use crate::types::Role;
 use crate::yaml::At;
@@ -36,7 +36,7 @@ impl<'a> SingletonChecker<'a> {
         Self { context, storage, networks, taken: taken.collect() }
     }
 
-    pub(super) fn services(&mut self, services: &mut [Service], found: &mut Findings) {
+    pub(super) fn check_services(&mut self, services: &mut [Service], found: &mut Findings) {
         let declared: BTreeMap<_, _> = self.context.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
         for service in services {
             let Some(raw) = declared.get(&service.name) else { continue };
@@ -61,11 +61,14 @@ impl<'a> SingletonChecker<'a> {
         let Some(Storage::Glusterfs(volume)) = self.storage else { return Some("storage") };
         let reasons = [
             ("split", volume.may_split),
-            ("etcd", !hosts.iter().any(|host| host.roles_unclear || host.has_any(&[Role::Control, Role::Etcd]))),
+            (
+                "etcd",
+                !hosts.iter().any(|host| host.has_invalid_roles || host.has_any_role(&[Role::Control, Role::Etcd])),
+            ),
             ("ipv6", hosts.iter().any(|host| host.address.is_some_and(|address| address.is_ipv6()))),
             ("docker", run.runtime() == Some(Runtime::Docker)),
             ("instance", matches!(&run.program, Program::Unit(unit) if unit.contains('@'))),
-            ("needs", matches!(service.place, ServicePlace::Hosts { needs: 2.., .. })),
+            ("needs", matches!(service.place, ServicePlacement::Hosts { needs: 2.., .. })),
         ];
         reasons.into_iter().find_map(|(why, applies)| applies.then_some(why))
     }
@@ -80,7 +83,7 @@ impl<'a> SingletonChecker<'a> {
         }
         vips::refuse_host_address(address, at.span, self.context.hosts, found);
         let Some(cidr) = networks::containing(self.networks, address).and_then(|network| network.cidr) else {
-            if networks::all_known(self.networks) {
+            if networks::all_valid(self.networks) {
                 let finding = codes::VIP_OUTSIDE.at(at.span).arg("vip", address);
                 found.add(finding.arg("networks", networks::list(self.networks)));
             }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use super::{Findings, names, paths};
 use crate::codes;
 use crate::problem::Span;
-use crate::raw::{self, Hidden};
+use crate::raw::{self, DiscardedSecret};
 use crate::types::{Bastion, OmittedLogin, SecretSource, Ssh, SshAuth, Sudo};
 use crate::typos::character;
 use crate::yaml::At;
@@ -44,12 +44,12 @@ impl Layer {
             passphrase: passphrase(raw.passphrase_from.as_ref(), raw.password_from.as_ref(), found),
             sudo: raw.sudo.as_ref().map(|s| {
                 refuse_password(s.password.as_ref(), found);
-                Sudo { password: s.password_from.as_ref().and_then(|p| secret(p, found)) }
+                Sudo { password: s.password_from.as_ref().and_then(|p| password_source(p, found)) }
             }),
             bastion: raw.bastion.as_ref().map(|b| {
                 refuse_password(b.password.as_ref(), found);
                 refuse_passphrase(b.passphrase.as_ref(), found);
-                names::server(&b.address, found);
+                names::check_server(&b.address, found);
                 BastionLayer {
                     address: b.address.value.clone(),
                     user: b.user.as_ref().map(|u| user(u, found)),
@@ -62,7 +62,7 @@ impl Layer {
     }
 
     /// Takes the settings that this layer omits from `lower`. A bastion counts as one setting.
-    pub(super) fn over(self, lower: &Self) -> Self {
+    pub(super) fn merge_over(self, lower: &Self) -> Self {
         let lower = lower.clone();
         Self {
             user: self.user.or(lower.user),
@@ -125,7 +125,7 @@ fn auth(
         found.add(codes::AUTH_TWICE.at(password.span).related(key.span, "keyFile"));
     }
     let key = key_file.map(|k| SshAuth::KeyFile(self::key_file(k, found)));
-    let password = password_from.and_then(|p| secret(p, found)).map(SshAuth::Password);
+    let password = password_from.and_then(|p| password_source(p, found)).map(SshAuth::Password);
     key.or(password)
 }
 
@@ -139,7 +139,7 @@ fn passphrase(
     if let Some(password) = password {
         found.add(codes::PASSPHRASE_WITHOUT_KEY.at(from.span).related(password.span, "passwordFrom"));
     }
-    source("passphraseFrom", from, found)
+    secret_source("passphraseFrom", from, found)
 }
 
 fn key_file(at: &At<String>, found: &mut Findings) -> PathBuf {
@@ -156,11 +156,11 @@ fn key_file(at: &At<String>, found: &mut Findings) -> PathBuf {
 }
 
 /// Validates a `passwordFrom` source. A finding never repeats the value, which may be the secret itself.
-pub(super) fn secret(at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
-    source("passwordFrom", at, found)
+pub(super) fn password_source(at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
+    secret_source("passwordFrom", at, found)
 }
 
-pub(super) fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
+pub(super) fn secret_source(name: &str, at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
     let from = match &at.value {
         raw::SecretSource::Plain => {
             found.add(plaintext_problem(name, at.span));
@@ -197,17 +197,17 @@ pub(super) fn is_env_name(text: &str) -> bool {
     text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_') && !text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-fn refuse_passphrase(at: Option<&At<Hidden>>, found: &mut Findings) {
+fn refuse_passphrase(at: Option<&At<DiscardedSecret>>, found: &mut Findings) {
     refuse_plaintext("passphrase", at, found);
 }
 
 /// Refuses a `password:` key.
-pub(super) fn refuse_password(at: Option<&At<Hidden>>, found: &mut Findings) {
+pub(super) fn refuse_password(at: Option<&At<DiscardedSecret>>, found: &mut Findings) {
     refuse_plaintext("password", at, found);
 }
 
-fn refuse_plaintext(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
-    let empty = |at: &At<Hidden>| {
+fn refuse_plaintext(key: &str, at: Option<&At<DiscardedSecret>>, found: &mut Findings) {
+    let empty = |at: &At<DiscardedSecret>| {
         let line = found.text.lines().nth(at.span.line as usize - 1).unwrap_or_default();
         let value = line.split_once(&format!("{key}:")).map(|(_, rest)| rest.split(" # ").next().unwrap_or(rest));
         value.is_some_and(|rest| ["", "~", "null"].contains(&rest.trim()))

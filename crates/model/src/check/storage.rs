@@ -18,10 +18,10 @@ use crate::{codes, raw, reserved};
 
 /// More replicas would slow down every write without adding safety.
 const MAX_REPLICAS: i64 = 9;
-const DIRECTORY: &str = "/srv/glusterfs";
-const NFS_DIRECTORY: &str = "/srv/nfs";
+const DEFAULT_BRICK_DIR: &str = "/srv/glusterfs";
+const DEFAULT_NFS_DIR: &str = "/srv/nfs";
 /// Directories that a host needs to boot, or that Quorate needs before any storage is mounted.
-const RESERVED: [&str; 14] = [
+const RESERVED_DIRS: [&str; 14] = [
     "/bin",
     "/boot",
     "/dev",
@@ -66,7 +66,7 @@ pub(super) fn check(
         None => vec![default_mount(hosts, platform, for_pods, &Role::ALL)],
     };
     if let Some(At { value: external, .. }) = &raw.external {
-        names::server(&external.address, found);
+        names::check_server(&external.address, found);
         let export = export(external, found).map(|export| Export { mounts: nfs_mounts(found), ..export });
         return Some(Storage::External { address: external.address.value.clone(), export });
     }
@@ -79,7 +79,7 @@ pub(super) fn check(
         return Some(Storage::Glusterfs(Glusterfs { mounts, ..volume }));
     }
     let Some(nfs) = &raw.nfs else {
-        let empty = found.without_value(at.span, &["glusterfs", "nfs"]);
+        let empty = found.find_empty_key(at.span, &["glusterfs", "nfs"]);
         found.add(codes::STORAGE_KIND_NONE.at(at.span).arg("empty", empty));
         return None;
     };
@@ -89,7 +89,7 @@ pub(super) fn check(
     }
     let server = NfsServer {
         host: members.first().map_or("", |host| host.name()).into(),
-        directory: nfs.value.directory.as_ref().map_or_else(|| NFS_DIRECTORY.to_owned(), |at| directory(at, found)),
+        directory: nfs.value.directory.as_ref().map_or_else(|| DEFAULT_NFS_DIR.to_owned(), |at| directory(at, found)),
         system_disk: nfs.value.system_disk.as_ref().is_some_and(|at| at.value),
         mounts: nfs_mounts(found),
     };
@@ -100,7 +100,7 @@ pub(super) fn check(
 }
 
 /// Whether the kernel accepts this NFS mount option, and it cannot cause lost writes or locks.
-fn is_option(option: &str) -> bool {
+fn is_safe_nfs_option(option: &str) -> bool {
     let Some((name, value)) = option.split_once('=') else {
         return ["hard", "noac", "noresvport", "resvport"].contains(&option);
     };
@@ -129,12 +129,12 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let option = |at: &At<String>| {
         let name = at.value.split('=').next().unwrap_or_default().to_owned();
         let what = if name.ends_with("vers") { "vers" } else { "option" };
-        check_format(what, &at.value, at.span, is_option(&at.value) && seen.insert(name), found)
+        check_format(what, &at.value, at.span, is_safe_nfs_option(&at.value) && seen.insert(name), found)
     };
     Some(Export {
         options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
         path: check_format("export", path, at.span, is_valid, found),
-        version: fields::parse_keyword("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
+        version: fields::parse_keyword("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::as_str, found),
         mounts: vec![],
     })
 }
@@ -160,8 +160,8 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[CheckedHost<'_>], found: &mut Fin
     let raw = &at.value;
     let groups: Vec<_> = members.chunks(replicas).collect();
     let arbiters = match &raw.arbiters {
-        Some(at) => named_arbiters(at, replicas, groups.len(), hosts, found),
-        None if replicas == 2 => arbiters(&groups, hosts),
+        Some(at) => check_arbiters(at, replicas, groups.len(), hosts, found),
+        None if replicas == 2 => choose_arbiters(&groups, hosts),
         None => vec![],
     };
     let mut arbiters = arbiters.into_iter();
@@ -171,7 +171,7 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[CheckedHost<'_>], found: &mut Fin
         replicas,
         sets: groups.iter().map(set).collect(),
         may_split: raw.arbiters.as_ref().is_some_and(|at| at.value.is_empty()),
-        directory: raw.directory.as_ref().map_or_else(|| DIRECTORY.to_owned(), |at| directory(at, found)),
+        directory: raw.directory.as_ref().map_or_else(|| DEFAULT_BRICK_DIR.to_owned(), |at| directory(at, found)),
         system_disk: raw.system_disk.as_ref().is_some_and(|at| at.value),
         tls: raw.tls.as_ref().is_none_or(|at| at.value),
         mounts: vec![],
@@ -184,7 +184,7 @@ fn names_of<'h>(hosts: impl Iterator<Item = &'h CheckedHost<'h>>) -> Vec<HostNam
 
 /// Chooses a host without a brick for each pair. Prefers the fewest failure domains shared with the pair, then control
 /// hosts, which are least likely to leave, then file order. Empty if there are too few hosts.
-fn arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<HostName> {
+fn choose_arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<HostName> {
     let mut free: Vec<_> = hosts.iter().filter(|host| !host.roles.contains(&Role::Storage)).collect();
     free.sort_by_key(|host| !host.roles.contains(&Role::Control));
     free.reverse();
@@ -197,7 +197,7 @@ fn arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<Hos
     pairs.iter().map(choose).collect::<Option<_>>().unwrap_or_default()
 }
 
-fn named_arbiters(
+fn check_arbiters(
     at: &At<Vec<At<String>>>,
     replicas: usize,
     pairs: usize,
@@ -209,7 +209,7 @@ fn named_arbiters(
     } else if !at.value.is_empty() && at.value.len() != pairs {
         found.add(codes::ARBITERS_COUNT.at(at.span).arg("count", len_i64(&at.value)).arg("pairs", pairs));
     }
-    names::unique("host", &at.value, found);
+    names::check_unique("host", &at.value, found);
     let free: BTreeSet<&str> =
         hosts.iter().filter(|h| !h.roles.contains(&Role::Storage)).map(CheckedHost::name).collect();
     for name in at.value.iter().filter(|name| !free.contains(name.value.as_str())) {
@@ -225,7 +225,7 @@ fn is_nested(one: &str, other: &str) -> bool {
 
 fn directory(at: &At<String>, found: &mut Findings) -> String {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    let taken = RESERVED.into_iter().chain(reserved::etcd_directories()).any(|reserved| is_nested(path, reserved));
+    let taken = RESERVED_DIRS.into_iter().chain(reserved::etcd_directories()).any(|reserved| is_nested(path, reserved));
     check_format("directory", path, at.span, is_safe_path(path) && !taken, found)
 }
 
@@ -242,7 +242,7 @@ fn default_mount(
     let nodes = if for_pods { Kubernetes::node_roles(platform) } else { vec![] };
     Mount {
         path: path.to_owned(),
-        hosts: names_of(hosts.iter().filter(|host| host.has_any(roles) || host.has_any(&nodes))),
+        hosts: names_of(hosts.iter().filter(|host| host.has_any_role(roles) || host.has_any_role(&nodes))),
     }
 }
 
@@ -264,7 +264,8 @@ fn mounts(
         }
         let roles: Vec<_> = raw.roles.iter().flat_map(|at| &at.value).map(|at| hosts::role(at, found)).collect();
         let Some(roles) = roles.into_iter().collect::<Option<Vec<_>>>() else { continue };
-        let mounting_hosts: Vec<_> = hosts.iter().filter(|host| raw.roles.is_none() || host.has_any(&roles)).collect();
+        let mounting_hosts: Vec<_> =
+            hosts.iter().filter(|host| raw.roles.is_none() || host.has_any_role(&roles)).collect();
         if mounting_hosts.is_empty() {
             found.add(codes::MOUNT_NOWHERE.at(raw.roles.as_ref().map_or(raw.path.span, |at| at.span)));
         }
@@ -307,7 +308,7 @@ pub(super) fn check_dependent_services(
 
 /// The hosts with the role `storage`. `None` if any host has invalid roles.
 fn members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Option<Vec<&'h CheckedHost<'a>>> {
-    let roles_are_valid = !hosts.iter().any(|h| h.roles_unclear);
+    let roles_are_valid = !hosts.iter().any(|h| h.has_invalid_roles);
     roles_are_valid.then(|| hosts.iter().filter(|h| h.roles.contains(&Role::Storage)).collect())
 }
 

@@ -11,7 +11,7 @@ use crate::types::Role;
 use crate::yaml::At;
 
 const SHELLS: [&str; 5] = ["sh", "bash", "dash", "ash", "zsh"];
-const SECRET_NAMES: [&str; 12] = [
+const SECRET_SUFFIXES: [&str; 12] = [
     "PASSWORD",
     "REQUIREPASS",
     "MASTERAUTH",
@@ -26,10 +26,10 @@ const SECRET_NAMES: [&str; 12] = [
     "ACCESS_KEY",
 ];
 /// Well-known ports of protocols other than plain HTTP.
-const NOT_HTTP: [i64; 11] = [22, 443, 1883, 3306, 5432, 5672, 6379, 6443, 8443, 11211, 27017];
+const NON_HTTP_PORTS: [i64; 11] = [22, 443, 1883, 3306, 5432, 5672, 6379, 6443, 8443, 11211, 27017];
 
 pub(super) fn check(spec: &raw::Spec, found: &mut Findings) {
-    roles(spec, found);
+    check_roles(spec, found);
     if let Some(At { value: platform, .. }) = &spec.platform {
         if let Some(at) = &platform.proxy {
             warn_if_loopback("platform.proxy", &at.value, found);
@@ -39,21 +39,21 @@ pub(super) fn check(spec: &raw::Spec, found: &mut Findings) {
         }
     }
     if let Some(email) = spec.notify.as_ref().and_then(|at| at.value.email.as_ref()) {
-        mail(email, found);
+        check_email(email, found);
     }
     for service in &spec.services {
         let name = &service.name.value;
         if let Some(at) = &service.run {
-            run(name, &at.value, found);
+            check_run(name, &at.value, found);
         }
         if let Some(command) = service.health.as_ref().and_then(|at| at.value.command.as_ref()) {
-            health_command(&format!("services.{name}.health.command"), command.value.list(), found);
+            check_health_command(&format!("services.{name}.health.command"), command.value.list(), found);
         }
-        service.publish.iter().for_each(|at| route(name, &at.value, spec, found));
+        service.publish.iter().for_each(|at| check_route(name, &at.value, spec, found));
     }
 }
 
-fn roles(spec: &raw::Spec, found: &mut Findings) {
+fn check_roles(spec: &raw::Spec, found: &mut Findings) {
     // A platform's installer may provide the database and the bootstrap hosts itself.
     let installer = spec.platform.as_ref().is_some_and(|at| at.value.kind.value != "kubernetes");
     let sections = [
@@ -61,7 +61,7 @@ fn roles(spec: &raw::Spec, found: &mut Findings) {
         (Role::Database, spec.database.is_some() || installer),
         (Role::Bootstrap, spec.bootstrap.is_some() || installer),
     ];
-    for role in sections.into_iter().filter(|(_, present)| !present).map(|(role, _)| role.word()) {
+    for role in sections.into_iter().filter(|(_, present)| !present).map(|(role, _)| role.as_str()) {
         let assigned = spec.hosts.value.iter().flat_map(|host| &host.roles.value).any(|at| at.value == role);
         let mut service_roles = spec.services.iter().flat_map(|service| service.role.iter().chain(&service.capability));
         if assigned && !service_roles.any(|at| at.value == role) {
@@ -70,7 +70,7 @@ fn roles(spec: &raw::Spec, found: &mut Findings) {
     }
 }
 
-fn mail(email: &raw::Email, found: &mut Findings) {
+fn check_email(email: &raw::Email, found: &mut Findings) {
     if email.user.is_some() && email.password_from.is_none() {
         found.warn("mail-user", &[]);
     }
@@ -80,24 +80,24 @@ fn mail(email: &raw::Email, found: &mut Findings) {
     }
 }
 
-fn route(service: &str, route: &raw::Route, spec: &raw::Spec, found: &mut Findings) {
+fn check_route(service: &str, route: &raw::Route, spec: &raw::Spec, found: &mut Findings) {
     let is_machine = |at: &&At<String>| {
-        Role::from_word(&at.value).is_some()
+        Role::from_name(&at.value).is_some()
             || spec.hosts.value.iter().any(|host| host.name.value == at.value || host.address.value == at.value)
     };
     if let Some(at) = route.hosts.iter().flat_map(|at| &at.value).find(is_machine) {
         found.warn("route-hosts", &[("service", service), ("name", &at.value)]);
     }
-    if route.protocol.is_none() && route.backend_tls.is_none() && NOT_HTTP.contains(&route.port.value) {
+    if route.protocol.is_none() && route.backend_tls.is_none() && NON_HTTP_PORTS.contains(&route.port.value) {
         found.warn("route-protocol", &[("service", service), ("port", &route.port.value.to_string())]);
     }
 }
 
-fn run(service: &str, run: &raw::Run, found: &mut Findings) {
+fn check_run(service: &str, run: &raw::Run, found: &mut Findings) {
     let key = |key: &str| format!("services.{service}.run.{key}");
     let lists = [&run.entrypoint, &run.command, &run.args].into_iter().flatten();
     let argv: Vec<_> = lists.flat_map(|at| at.value.list()).cloned().collect();
-    arguments(&key(if run.image.is_some() { "args" } else { "command" }), &argv, found);
+    check_arguments(&key(if run.image.is_some() { "args" } else { "command" }), &argv, found);
     let texts: Vec<_> = argv.iter().map(|arg| arg.value.as_str()).collect();
     if run.image.is_some() && texts.windows(2).any(is_runtime_option) {
         found.warn("runtime-option", &[("key", &key("args"))]);
@@ -112,7 +112,7 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
         }
     }
     for (path, at) in &run.files {
-        if let Some(kind) = file(path, &at.value) {
+        if let Some(kind) = file_warning(path, &at.value) {
             found.warn(kind, &[("key", &key(&format!("files[{path}]")))]);
         }
     }
@@ -137,21 +137,21 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
     }
 }
 
-fn health_command(key: &str, args: &[At<String>], found: &mut Findings) {
+fn check_health_command(key: &str, args: &[At<String>], found: &mut Findings) {
     if args.first().is_some_and(|program| program.value.contains(char::is_whitespace)) {
         found.warn("one-word", &[("key", key)]);
     }
     if args.iter().any(|arg| arg.value.split("{{").skip(1).any(crate::template::starts_with_variable)) {
         found.warn("health-variable", &[("key", key)]);
     }
-    arguments(key, args, found);
+    check_arguments(key, args, found);
 }
 
 fn base_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-fn arguments(key: &str, args: &[At<String>], found: &mut Findings) {
+fn check_arguments(key: &str, args: &[At<String>], found: &mut Findings) {
     let texts: Vec<_> = args.iter().map(|arg| arg.value.as_str()).collect();
     let takes_script = |arg: &&str| arg.starts_with('-') && !arg.starts_with("--") && arg.ends_with('c');
     let shell = texts.iter().position(|arg| SHELLS.contains(&base_name(arg)));
@@ -178,7 +178,7 @@ fn arguments(key: &str, args: &[At<String>], found: &mut Findings) {
     // In `[/bin/a, --peers=b,c]` the second comma was meant as part of the value.
     let gap = |pair: &[At<String>]| found.text.get(pair[0].span.offset + pair[0].span.len..pair[1].span.offset);
     let is_split_at_comma =
-        |pair: &[At<String>]| gap(pair) == Some(",") && found.written(pair[1].span) == pair[1].value;
+        |pair: &[At<String>]| gap(pair) == Some(",") && found.source_text(pair[1].span) == pair[1].value;
     if args.windows(2).any(|pair| gap(pair) == Some(", ")) && args.windows(2).any(is_split_at_comma) {
         kinds.push("comma");
     }
@@ -252,7 +252,7 @@ fn is_plain_secret(name: &str, value: &str) -> bool {
         ["", "0", "1", "true", "false", "yes", "no", "on", "off"].contains(&value.to_ascii_lowercase().as_str());
     let upstream = name.ends_with("PROXY_PASS") && value.contains("://");
     let indirect = upstream || value.contains("{{") || value.starts_with(['/', '$', '-']);
-    has_url_password(value) || (SECRET_NAMES.iter().any(|suffix| name.ends_with(suffix)) && !is_boolean && !indirect)
+    has_url_password(value) || (SECRET_SUFFIXES.iter().any(|suffix| name.ends_with(suffix)) && !is_boolean && !indirect)
 }
 
 fn has_url_password(text: &str) -> bool {
@@ -265,7 +265,7 @@ fn has_url_password(text: &str) -> bool {
     text.split("://").skip(1).chain(dsn).any(|rest| password(rest) == Some(true))
 }
 
-fn file(path: &str, content: &str) -> Option<&'static str> {
+fn file_warning(path: &str, content: &str) -> Option<&'static str> {
     let extension = Path::new(path).extension();
     let is_path = ["./", "../", "~/", "/", "@", "file:"].iter().any(|start| content.starts_with(start))
         || base_name(content) == base_name(path)

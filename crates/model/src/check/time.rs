@@ -7,7 +7,7 @@ use crate::time::Time;
 use crate::{codes, raw};
 
 /// Keywords that surround a server in chrony and ntpd configuration files.
-const WORDS: [&str; 5] = ["server", "pool", "peer", "iburst", "prefer"];
+const NTP_KEYWORDS: [&str; 5] = ["server", "pool", "peer", "iburst", "prefer"];
 
 pub(super) fn check(raw: &raw::Time, file: &raw::File, found: &mut Findings) -> Time {
     let (spec, cluster) = (&file.spec, &file.metadata.name.value);
@@ -24,7 +24,7 @@ pub(super) fn check(raw: &raw::Time, file: &raw::File, found: &mut Findings) -> 
             || cluster_names.any(|it| it.value == server || server == format!("{}.{cluster}", it.value))
         {
             found.add(codes::TIME_SERVER_INSIDE.at(at.span).arg("server", &at.value));
-        } else if address.is_none() && (!is_name || WORDS.contains(&server.as_str())) {
+        } else if address.is_none() && (!is_name || NTP_KEYWORDS.contains(&server.as_str())) {
             found.add(codes::TIME_SERVER.at(at.span).arg("server", &at.value));
         } else if !servers.contains(&server) {
             servers.push(server);

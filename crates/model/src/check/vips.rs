@@ -89,7 +89,7 @@ pub(super) fn refuse_host_address(address: IpAddr, span: Span, hosts: &[CheckedH
     for host in hosts {
         let host_span = if host.address == Some(address) {
             host.raw.address.span
-        } else if host.external == Some(address) {
+        } else if host.external_address == Some(address) {
             host.raw.external_address.as_ref().map_or(host.raw.name.span, |a| a.span)
         } else if let Some((_, span)) = host.service_addresses.iter().find(|(own, _)| *own == address) {
             *span
@@ -129,7 +129,7 @@ fn network<'n, 'a>(
         None => match networks::containing(networks, address) {
             Some(network) => network,
             None => {
-                if networks::all_known(networks) {
+                if networks::all_valid(networks) {
                     let finding = codes::VIP_OUTSIDE.at(at.span).arg("vip", address);
                     found.add(finding.arg("networks", networks::list(networks)));
                 }
@@ -147,12 +147,12 @@ fn network<'n, 'a>(
 
 /// A candidate must have one of these roles. If the list is empty, any host qualifies.
 fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
-    let directors = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Lvs.word());
+    let directors = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Lvs.as_str());
     match raw.name.value.as_str() {
         _ if is_held_by_primary(raw, spec) => &[Role::Database],
         DATABASE | DATABASE_READ => &[Role::Balancer, Role::Database],
         CONTROL => &[Role::Control],
-        _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
+        _ if owners::is_dce_bootstrap(raw, spec) || owners::is_bootstrap_pair(raw, spec) => &[Role::Bootstrap],
         _ if directors => &[Role::Balancer],
         PLATFORM => &[Role::Gateway, Role::Control],
         _ => &[],
@@ -161,7 +161,7 @@ fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
 
 /// Whether this is the endpoint of a replicated database whose primary holds the address itself.
 pub(super) fn is_held_by_primary(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
-    let haproxy = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Haproxy.word());
+    let haproxy = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Haproxy.as_str());
     raw.name.value == DATABASE && is_replicated(spec) && !haproxy
 }
 
@@ -170,7 +170,7 @@ pub(super) fn is_replicated(spec: &raw::Spec) -> bool {
 }
 
 pub(super) fn role_list(roles: &[Role]) -> String {
-    roles.iter().map(|r| r.word()).collect::<Vec<_>>().join(", ")
+    roles.iter().map(|r| r.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 fn candidates(
@@ -182,7 +182,7 @@ fn candidates(
     found: &mut Findings,
 ) -> Vec<HostName> {
     let chosen = match &raw.candidates {
-        Some(listed) => named_candidates(raw, roles, listed, hosts, found),
+        Some(listed) => explicit_candidates(raw, roles, listed, hosts, found),
         None => default_candidates(raw, roles, hosts, found),
     };
     for (host, span) in &chosen {
@@ -191,7 +191,7 @@ fn candidates(
             && let Some(own) = networks::containing(networks, address)
             && own.raw.name.value != network.raw.name.value
             && !network.cidr.is_some_and(|cidr| service_addresses::is_attached(host, cidr))
-            && service_addresses::are_all_read(host)
+            && service_addresses::are_all_parsed(host)
         {
             let finding = codes::CANDIDATE_NETWORK.at(*span).related(host.raw.address.span, host.name());
             let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);
@@ -201,7 +201,7 @@ fn candidates(
     chosen.iter().map(|(host, _)| HostName::from(host.name())).collect()
 }
 
-fn named_candidates<'h, 'a>(
+fn explicit_candidates<'h, 'a>(
     raw: &raw::Endpoint,
     roles: &[Role],
     listed: &At<Vec<At<String>>>,
@@ -227,7 +227,7 @@ fn named_candidates<'h, 'a>(
             found.add(finding.arg("expected", known().collect::<Vec<_>>().join(", ")));
             continue;
         };
-        if !roles.is_empty() && !host.has_any(roles) && !host.roles_unclear {
+        if !roles.is_empty() && !host.has_any_role(roles) && !host.has_invalid_roles {
             let finding = codes::CANDIDATE_ROLE.at(at.span).related(host.raw.roles.span, host.name());
             let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);
             found.add(finding.arg("roles", role_list(roles)));
@@ -255,7 +255,7 @@ fn default_candidates<'h, 'a>(
         }
     }
     // The check of the database mode reports missing database hosts.
-    if ![DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) && !hosts.iter().any(|h| h.roles_unclear) {
+    if ![DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) && !hosts.iter().any(|h| h.has_invalid_roles) {
         let finding = codes::NO_CANDIDATES.at(raw.name.span).arg("endpoint", &raw.name.value);
         found.add(finding.arg("roles", role_list(roles)));
     }

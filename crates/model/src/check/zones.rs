@@ -29,7 +29,7 @@ fn reversed_offset(name: &str) -> Option<String> {
 }
 
 /// Whether this looks like a POSIX rule such as `CST-8`, which needs no zone file.
-fn is_rule(name: &str) -> bool {
+fn is_posix_rule(name: &str) -> bool {
     let offset = name.trim_start_matches(|c: char| c.is_ascii_alphabetic());
     let numeric = offset.trim_start_matches(['+', '-']).starts_with(|c: char| c.is_ascii_digit());
     name.starts_with('<') || (name.len() - offset.len() >= 3 && numeric)
@@ -40,7 +40,7 @@ pub(super) fn check_service_zone(name: &str, key: &str, found: &mut Findings) {
     let name = name.trim_start_matches(':').trim_start_matches("posix/");
     if let Some(actual) = reversed_offset(name) {
         found.warn("zone-sign", &[("key", key), ("zone", name), ("actual", &actual)]);
-    } else if !(name.is_empty() || name.starts_with('/') || is_known(name) || is_rule(name)) {
+    } else if !(name.is_empty() || name.starts_with('/') || is_known(name) || is_posix_rule(name)) {
         found.warn("zone-unknown", &[("key", key), ("zone", name), ("nearest", nearest(name, found))]);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use super::{has_hosts, names};
+use super::{has_hosts, host_names};
 use crate::typos::source::Source;
 use crate::yaml::At;
 use crate::{raw, yaml};
@@ -13,7 +13,7 @@ pub fn with_addresses(text: &str, name: &str, service: &[IpAddr], external: Opti
     if service.is_empty() && external.is_none() {
         return Some(text.to_owned());
     }
-    let expected = names(text)?;
+    let expected = host_names(text)?;
     let mut text = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&text).ok()?;
     let host = file.spec.hosts.value.iter().find(|host| host.name.value == name)?;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::{Backup, Hidden, Scalar, SecretSource, forms};
+use super::{Backup, DiscardedSecret, Scalar, SecretSource, forms};
 use crate::charset::Charset;
 use crate::database_tls::DatabaseTlsMode;
 use crate::types::{Durability, OnReplicaLoss, Timing};
@@ -188,8 +188,8 @@ pub(crate) struct ExternalDatabase {
     /// Example: `{ env: DB_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
 }
 
 /// A database that an application uses, with its own account.
@@ -222,8 +222,8 @@ pub(crate) struct Schema {
     /// Example: `{ env: CONSOLE_DB }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
 }
 
 /// An additional database account.
@@ -239,8 +239,8 @@ pub(crate) struct Account {
     /// Default: generated once
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
     /// Allowed client hosts: addresses, names, patterns with `%`, IPv4 networks.
     ///
     /// Default: anywhere

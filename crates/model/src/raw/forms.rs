@@ -31,7 +31,7 @@ pub(crate) enum Entries<T> {
 }
 
 /// An argument list or a command line.
-pub(crate) type Words = OrText<Vec<At<String>>>;
+pub(crate) type CommandLine = OrText<Vec<At<String>>>;
 
 impl<T> OrText<T> {
     /// The full form, which every value has once `check::compose` has expanded it.
@@ -40,7 +40,7 @@ impl<T> OrText<T> {
     }
 }
 
-impl Words {
+impl CommandLine {
     pub fn list(&self) -> &[At<String>] {
         self.full().map_or(&[], Vec::as_slice)
     }
@@ -117,20 +117,20 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for FormVisitor<Entries<T>> {
 pub(crate) struct FileEntry {
     pub value: At<FileValue>,
     /// The position of the value's text. For an alias, this is its anchor.
-    pub defined: Span,
+    pub definition_span: Span,
 }
 
 #[derive(Debug)]
 pub(crate) enum FileValue {
     Text(String),
     /// Content that YAML reads as a number or a boolean, such as `1.10` or `on`. It must be taken from the file's text.
-    Typed,
+    NonStringScalar,
     Source(FileSource),
 }
 
 impl<'de> Deserialize<'de> for FileEntry {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        yaml::with_definition(deserializer).map(|(value, defined)| Self { value, defined })
+        yaml::with_definition(deserializer).map(|(value, defined)| Self { value, definition_span: defined })
     }
 }
 
@@ -152,19 +152,19 @@ impl<'de> Visitor<'de> for FormVisitor<FileValue> {
     }
 
     fn visit_bool<E>(self, _: bool) -> Result<FileValue, E> {
-        Ok(FileValue::Typed)
+        Ok(FileValue::NonStringScalar)
     }
 
     fn visit_u64<E>(self, _: u64) -> Result<FileValue, E> {
-        Ok(FileValue::Typed)
+        Ok(FileValue::NonStringScalar)
     }
 
     fn visit_i64<E>(self, _: i64) -> Result<FileValue, E> {
-        Ok(FileValue::Typed)
+        Ok(FileValue::NonStringScalar)
     }
 
     fn visit_f64<E>(self, _: f64) -> Result<FileValue, E> {
-        Ok(FileValue::Typed)
+        Ok(FileValue::NonStringScalar)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FileValue, A::Error> {

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::{Hidden, SecretSource};
+use super::{DiscardedSecret, SecretSource};
 use crate::notify::MailTls;
 use crate::yaml::At;
 
@@ -103,6 +103,6 @@ pub(crate) struct Email {
     /// Example: `{ env: SMTP_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::{Entries, External, FileEntry, Hidden, OrText, Scalar, SecretSource, Words};
+use super::{CommandLine, DiscardedSecret, Entries, External, FileEntry, OrText, Scalar, SecretSource};
 use crate::capability::Capability;
 use crate::service::{Protocol, Runtime};
 use crate::types::Role;
@@ -94,7 +94,7 @@ pub(crate) struct Service {
     pub image: Option<At<String>>,
     /// Compose alias of `run.command`.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub command: Option<At<Words>>,
+    pub command: Option<At<CommandLine>>,
     /// Compose alias of `run.volumes`.
     pub volumes: Option<At<Vec<At<OrText<Volume>>>>>,
     /// Compose alias of `run.user`.
@@ -102,7 +102,7 @@ pub(crate) struct Service {
     pub user: Option<At<String>>,
     /// Compose alias of `run.entrypoint`.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub entrypoint: Option<At<Words>>,
+    pub entrypoint: Option<At<CommandLine>>,
     /// Compose alias of `run.env`.
     #[schemars(with = "Option<Entries<Scalar>>")]
     pub environment: Option<At<Entries<At<String>>>>,
@@ -150,7 +150,7 @@ pub(crate) struct Run {
     /// Default: the image's
     /// Example: `[--port, 8080]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub args: Option<At<Words>>,
+    pub args: Option<At<CommandLine>>,
     /// With `image`: bind mounts as `HOST:CONTAINER`, with `:ro` if read-only. A missing host path is created, owned by
     /// `user` if that is numeric.
     ///
@@ -165,7 +165,7 @@ pub(crate) struct Run {
     ///
     /// Example: `[/opt/web/server, 8080]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub command: Option<At<Words>>,
+    pub command: Option<At<CommandLine>>,
     /// Distribution packages to install first.
     ///
     /// Default: none
@@ -268,7 +268,7 @@ pub(crate) struct Run {
     /// Default: the image's
     /// Example: `[/bin/web]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub entrypoint: Option<At<Words>>,
+    pub entrypoint: Option<At<CommandLine>>,
     /// Compose alias of `run.env`.
     #[schemars(with = "Option<Entries<Scalar>>")]
     pub environment: Option<At<Entries<At<String>>>>,
@@ -362,8 +362,8 @@ pub(crate) struct ServiceSecret {
     /// Example: `{ env: TOKEN }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
-    pub password: Option<At<Hidden>>,
+    #[serde(default, deserialize_with = "DiscardedSecret::deserialize_present")]
+    pub password: Option<At<DiscardedSecret>>,
 }
 
 /// An HTTP, gRPC, TCP or command health check. It must finish within one second.
@@ -389,10 +389,10 @@ pub(crate) struct Health {
     ///
     /// Example: `[/opt/web/check]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub command: Option<At<Words>>,
+    pub command: Option<At<CommandLine>>,
     /// Compose alias of `command`: `[CMD, …]`, `[CMD-SHELL, …]` or a string.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
-    pub test: Option<At<Words>>,
+    pub test: Option<At<CommandLine>>,
     /// Compose key: duration added to `run.startSeconds`.
     #[serde(rename = "start_period")]
     pub start_period: Option<At<String>>,

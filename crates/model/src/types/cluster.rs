@@ -12,7 +12,7 @@ use super::ssh::SecretSource;
 use crate::availability::Availabilities;
 use crate::endpoint::{BalancerKind, Endpoint, EndpointKind, Owner, Vip};
 use crate::notify::Notify;
-use crate::platform::{Offline, Platform};
+use crate::platform::{InstallationMedia, Platform};
 use crate::registry::Bootstrap;
 use crate::service::Service;
 use crate::storage::{Glusterfs, Storage};
@@ -36,7 +36,7 @@ pub struct Cluster {
     pub availability: Availabilities,
     /// Failure domains that are written in several ways, for a warning.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub respelled: Vec<Respelled>,
+    pub respelled: Vec<LookalikeDomain>,
     #[serde(default)]
     pub firewall: Firewall,
     /// `None`: hosts keep their current source, and new clusters use packages.
@@ -52,7 +52,7 @@ pub struct Cluster {
     pub console: Option<crate::Console>,
     /// The installation media of the platform's installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub offline: Option<Offline>,
+    pub offline: Option<InstallationMedia>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes: Option<crate::Kubernetes>,
     /// A keyword for the reason, if the file describes a Kubernetes cluster that cannot be deployed.
@@ -70,7 +70,7 @@ pub enum FileWarning {
     /// The `tls` key of this endpoint has no value, so TLS is disabled.
     EmptyTls(String),
     /// Digits and dots that are not a valid IP address, and are therefore treated as a name.
-    NoAddress(String),
+    InvalidIpAddress(String),
     /// A key without a value, and its line.
     NoValue(String, u32),
     /// Valid input that probably does not have the intended effect. Its message is `misread-<kind>`.
@@ -80,7 +80,7 @@ pub enum FileWarning {
 /// A failure domain name that resembles another one, and is treated as the same domain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Respelled {
+pub struct LookalikeDomain {
     pub host: HostName,
     /// As `kind: name`.
     pub written: String,
@@ -112,7 +112,7 @@ impl Firewall {
     pub const ALL: [Self; 2] = [Self::Operator, Self::Managed];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Operator => "operator",
             Self::Managed => "managed",
@@ -234,7 +234,7 @@ impl Cluster {
     }
 
     /// The external NFS server's address, and the export that the hosts mount.
-    pub fn export(&self) -> Option<(&str, &crate::Export)> {
+    pub fn external_export(&self) -> Option<(&str, &crate::Export)> {
         let Some(Storage::External { address, export }) = &self.storage else { return None };
         Some((address, export.as_ref()?))
     }
@@ -253,7 +253,7 @@ impl Cluster {
 
     /// The endpoints whose virtual IPs HAProxy serves for the database. For a replicated database, `database` is
     /// included only with `through: haproxy`; otherwise the primary holds that address.
-    pub fn balanced(&self) -> impl Iterator<Item = (&Endpoint, &Vip)> {
+    pub fn balanced_endpoints(&self) -> impl Iterator<Item = (&Endpoint, &Vip)> {
         let replicated = matches!(self.database, Some(Database { mode: DatabaseMode::Replication(_), .. }));
         self.vips().filter(move |(e, _)| match (e.name.as_str(), e.through) {
             (DATABASE, through) => through == Some(BalancerKind::Haproxy) || (through.is_none() && !replicated),
@@ -265,7 +265,7 @@ impl Cluster {
     pub fn balancers(&self) -> Vec<&Host> {
         let hosts: BTreeMap<&HostName, &Host> = self.hosts.iter().map(|h| (&h.name, h)).collect();
         let mut seen = BTreeSet::new();
-        let candidates = self.balanced().flat_map(|(_, vip)| &vip.candidates);
+        let candidates = self.balanced_endpoints().flat_map(|(_, vip)| &vip.candidates);
         candidates.filter(|c| seen.insert(*c)).filter_map(|c| hosts.get(c).copied()).collect()
     }
 
@@ -275,7 +275,7 @@ impl Cluster {
     }
 
     /// The endpoints whose ports the platform serves itself.
-    pub fn left_to_platform(&self) -> impl Iterator<Item = &Endpoint> {
+    pub fn platform_served_endpoints(&self) -> impl Iterator<Item = &Endpoint> {
         self.endpoints.iter().filter(|e| e.ports_by == Owner::Platform)
     }
 

@@ -95,7 +95,7 @@ impl Timing {
     pub const ALL: [Self; 2] = [Self::Safe, Self::Fast];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Safe => "safe",
             Self::Fast => "fast",
@@ -118,7 +118,7 @@ impl Durability {
     pub const ALL: [Self; 2] = [Self::ReplicaDisk, Self::ReplicaMemory];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::ReplicaDisk => "replicaDisk",
             Self::ReplicaMemory => "replicaMemory",
@@ -145,7 +145,7 @@ impl OnReplicaLoss {
     pub const ALL: [Self; 2] = [Self::Degrade, Self::Block];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Degrade => "degrade",
             Self::Block => "block",

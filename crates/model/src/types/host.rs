@@ -70,7 +70,7 @@ impl Role {
     ];
 
     /// The name in the cluster file.
-    pub const fn word(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Control => "control",
             Self::Etcd => "etcd",
@@ -84,8 +84,8 @@ impl Role {
         }
     }
 
-    pub fn from_word(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|r| r.word() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|r| r.as_str() == name)
     }
 }
 

@@ -2,41 +2,43 @@
 
 use std::cell::OnceCell;
 
-use super::character::{ascii_equivalent, ascii_lookalike, kind};
+use super::character::{ascii_equivalent, ascii_lookalike, message_keyword};
 use crate::problem::{Problem, Span};
 use crate::{codes, keys, template, yaml};
 
 /// Problems that a typo in the file's structure can cause, possibly at another position.
-const STRUCTURE: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown-key", "missing-key", "yaml-alias"];
+const STRUCTURAL_ERROR_CODES: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown-key", "missing-key", "yaml-alias"];
 
 /// The prefixes of unexpanded template placeholders.
 const PLACEHOLDERS: [&str; 2] = ["${", "{{"];
 
 /// A text, indexed once for all its problems.
-pub(crate) struct Causes<'a> {
+pub(crate) struct RootCauseFinder<'a> {
     text: &'a str,
     lines: Lines<'a>,
     /// The first line that is indented with non-ASCII whitespace.
-    odd_indent: OnceCell<Option<Problem>>,
+    non_ascii_indent: OnceCell<Option<Problem>>,
 }
 
-impl<'a> Causes<'a> {
+impl<'a> RootCauseFinder<'a> {
     pub(crate) fn new(text: &'a str) -> Self {
-        Self { text, lines: Lines::new(text), odd_indent: OnceCell::new() }
+        Self { text, lines: Lines::new(text), non_ascii_indent: OnceCell::new() }
     }
 
     /// Returns the root cause of a problem, or the problem itself.
     pub(crate) fn root_cause(&self, problem: Problem) -> Problem {
-        if let Some(found) = in_value(&problem, self.text) {
+        if let Some(found) = find_typo_in_value(&problem, self.text) {
             return found;
         }
-        if !STRUCTURE.contains(&problem.code) {
+        if !STRUCTURAL_ERROR_CODES.contains(&problem.code) {
             return problem;
         }
         let lines = &self.lines;
         let at = problem.span.line as usize;
-        if let Some(found) =
-            lines.conflict().or_else(|| misplaced(lines, &problem)).or_else(|| misplaced_under_spec(lines, &problem))
+        if let Some(found) = lines
+            .find_merge_conflict()
+            .or_else(|| find_misplaced_key(lines, &problem))
+            .or_else(|| find_misplaced_spec_key(lines, &problem))
         {
             return found;
         }
@@ -53,35 +55,39 @@ impl<'a> Causes<'a> {
         }
         // The parser notices a typo on its own line or on the next non-blank one.
         let nearby_lines = || lines.non_blank(at).into_iter().chain(lines.previous_non_blank(at));
-        let hyphen = || nearby_lines().find_map(|line| missing_space(lines, line));
-        let colon = || nearby_lines().find_map(|line| tight_colon(lines, line));
+        let hyphen = || nearby_lines().find_map(|line| missing_space_after_hyphen(lines, line));
+        let colon = || nearby_lines().find_map(|line| missing_space_after_colon(lines, line));
         if problem.code != "yaml-syntax" {
-            let indent = self.odd_indent.get_or_init(|| lines.odd_indent(None));
-            let placeholder = || placeholder(lines, at);
-            let found = indent.clone().or_else(|| misaligned(lines, &problem)).or_else(hyphen).or_else(placeholder);
-            return found.or_else(|| tight_colon(lines, at)).unwrap_or(problem);
+            let indent = self.non_ascii_indent.get_or_init(|| lines.find_invalid_indent(None));
+            let placeholder = || find_placeholder(lines, at);
+            let found =
+                indent.clone().or_else(|| find_misaligned_key(lines, &problem)).or_else(hyphen).or_else(placeholder);
+            return found.or_else(|| missing_space_after_colon(lines, at)).unwrap_or(problem);
         }
-        None.or_else(|| lines.odd_indent(Some(at)))
+        None.or_else(|| lines.find_invalid_indent(Some(at)))
             .or_else(hyphen)
-            .or_else(|| placeholder(lines, at))
-            .or_else(|| nearby_lines().find_map(|line| backslash(lines, line).or_else(|| sign(lines, line))))
-            .or_else(|| nearby_lines().find_map(|line| odd_character(lines, line)))
-            .or_else(|| nearby_lines().find_map(|line| open_quote(lines, line)))
+            .or_else(|| find_placeholder(lines, at))
+            .or_else(|| {
+                nearby_lines()
+                    .find_map(|line| find_invalid_escape(lines, line).or_else(|| find_reserved_indicator(lines, line)))
+            })
+            .or_else(|| nearby_lines().find_map(|line| find_lookalike_character(lines, line)))
+            .or_else(|| nearby_lines().find_map(|line| find_unclosed_quote(lines, line)))
             .or_else(colon)
             .unwrap_or(problem)
     }
 }
 
 /// Finds a stray separator, a placeholder or a lookalike character in an invalid value.
-fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
+fn find_typo_in_value(problem: &Problem, text: &str) -> Option<Problem> {
     let written = text.get(problem.span.offset..problem.span.offset + problem.span.len)?;
     // Trailing commas are often left over when a flow collection is rewritten with one entry per line.
-    if !STRUCTURE.contains(&problem.code)
+    if !STRUCTURAL_ERROR_CODES.contains(&problem.code)
         && let Some(separator) = written.chars().next_back().filter(|c| matches!(c, ',' | ';'))
     {
         return Some(codes::STRAY_END.at(problem.span).arg("sign", separator));
     }
-    if !STRUCTURE.contains(&problem.code) && PLACEHOLDERS.iter().any(|prefix| written.contains(prefix)) {
+    if !STRUCTURAL_ERROR_CODES.contains(&problem.code) && PLACEHOLDERS.iter().any(|prefix| written.contains(prefix)) {
         return (problem.code != codes::PATH_VARIABLE.id).then(|| codes::PLACEHOLDER.at(problem.span));
     }
     // A word in another script is not a typo, but one foreign letter in an ASCII word is.
@@ -89,19 +95,19 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
         return None;
     }
     let suggests = problem.args.contains_key("nearest");
-    let is_suspicious = |c: char| kind(c).is_some() || (suggests && !c.is_ascii());
+    let is_suspicious = |c: char| message_keyword(c).is_some() || (suggests && !c.is_ascii());
     let c = problem
         .args
         .values()
         .filter(|value| written.contains(value.as_str()))
         .find_map(|v| v.chars().find(|c| is_suspicious(*c)))?;
     let at = written.find(c).unwrap_or(0);
-    let before = yaml::number(written[..at].chars().count());
+    let before = yaml::saturating_u32(written[..at].chars().count());
     let span = Span { offset: problem.span.offset + at, len: 0, column: problem.span.column + before, ..problem.span };
-    Some(character(c, span))
+    Some(unexpected_character_problem(c, span))
 }
 
-fn character(c: char, span: Span) -> Problem {
+fn unexpected_character_problem(c: char, span: Span) -> Problem {
     let suggestion = match ascii_equivalent(c) {
         Some(' ') => "space".to_owned(),
         Some(c) => c.to_string(),
@@ -109,7 +115,7 @@ fn character(c: char, span: Span) -> Problem {
     };
     let found = codes::ODD_CHARACTER.at(Span { len: c.len_utf8(), ..span });
     found
-        .arg("character", kind(c).unwrap_or("other"))
+        .arg("character", message_keyword(c).unwrap_or("other"))
         .arg("code", format!("U+{:04X}", u32::from(c)))
         .arg("meant", suggestion)
 }
@@ -143,7 +149,7 @@ impl<'a> Lines<'a> {
     }
 
     /// The first Git conflict marker.
-    fn conflict(&self) -> Option<Problem> {
+    fn find_merge_conflict(&self) -> Option<Problem> {
         let is_marker = |(_, line): &(usize, &str)| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ");
         let at = self.0.iter().position(is_marker)?;
         Some(codes::MERGE_CONFLICT.at(Span { len: 7, ..self.span_at(at + 1, 0) }))
@@ -152,12 +158,12 @@ impl<'a> Lines<'a> {
     fn span_at(&self, number: usize, at: usize) -> Span {
         let (offset, line) = self.0.get(number - 1).copied().unwrap_or_default();
         let column = line[..at].chars().count() + 1;
-        Span { offset: offset + at, len: 0, line: yaml::number(number), column: yaml::number(column) }
+        Span { offset: offset + at, len: 0, line: yaml::saturating_u32(number), column: yaml::saturating_u32(column) }
     }
 
     /// The first line that is indented with anything but spaces. A tab counts only up to the line after `error_line`,
     /// because it is valid inside braces.
-    fn odd_indent(&self, error_line: Option<usize>) -> Option<Problem> {
+    fn find_invalid_indent(&self, error_line: Option<usize>) -> Option<Problem> {
         (1..=self.0.len()).find_map(|number| {
             let line = self.get(number)?;
             let (at, c) = line.char_indices().find(|(_, c)| *c != ' ')?;
@@ -165,7 +171,9 @@ impl<'a> Lines<'a> {
                 '\t' if error_line.is_some_and(|at| number <= at + 1) => {
                     Some(codes::YAML_TAB.at(Span { len: 1, ..self.span_at(number, at) }))
                 }
-                _ if c.is_whitespace() && !c.is_ascii() => Some(character(c, self.span_at(number, at))),
+                _ if c.is_whitespace() && !c.is_ascii() => {
+                    Some(unexpected_character_problem(c, self.span_at(number, at)))
+                }
                 _ => None,
             }
         })
@@ -173,7 +181,7 @@ impl<'a> Lines<'a> {
 }
 
 /// An unindented key that belongs under another key. The parser reports it as unknown, or as missing from its parent.
-fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
+fn find_misplaced_key(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let key = problem.args.get("key")?;
     let found = |span, parent_key: &str| Some(codes::MISPLACED_KEY.at(span).arg("key", key).arg("under", parent_key));
     if problem.code == "unknown-key" && problem.span.column == 1 && keys::is_spec_key(key) {
@@ -192,7 +200,7 @@ fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
 }
 
 /// A key right under `spec` that belongs under the database or the platform.
-fn misplaced_under_spec(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
+fn find_misplaced_spec_key(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let (key, value) = lines.get(problem.span.line as usize)?.split_once(':')?;
     let is_under_spec = problem.args.get("expected").is_some_and(|known| known.split(", ").any(|it| it == "platform"));
     let belongs = match key.trim() {
@@ -204,7 +212,7 @@ fn misplaced_under_spec(lines: &Lines<'_>, problem: &Problem) -> Option<Problem>
 }
 
 /// An unexpanded template placeholder, or an unquoted service variable.
-fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn find_placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let in_services = || lines.0.iter().take(number).any(|(_, line)| line.trim_start().starts_with("services:"));
     let braces = line.match_indices("{{").map(|(at, _)| at);
@@ -222,7 +230,7 @@ fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 
 /// A supposedly missing key that is indented slightly differently from its siblings, so that it ends their mapping or
 /// belongs to another one.
-fn misaligned(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
+fn find_misaligned_key(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let key = problem.args.get("key").filter(|_| problem.code == "missing-key")?;
     let column = problem.span.column as usize - 1;
     let first = problem.span.line as usize;
@@ -239,7 +247,7 @@ fn misaligned(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
 }
 
 /// `-control` instead of `- control`.
-fn missing_space(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn missing_space_after_hyphen(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let at = line.len() - line.trim_start().len();
     let rest = line[at..].strip_prefix('-')?;
@@ -248,7 +256,7 @@ fn missing_space(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 }
 
 /// `{rack:a}` instead of `{rack: a}`.
-fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn missing_space_after_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut open = Vec::new();
     for (at, c) in line.char_indices() {
@@ -273,7 +281,7 @@ fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 }
 
 /// A quote that is not closed on its line, so that the parser includes the following lines in the value.
-fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn find_unclosed_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     lines.get(number)?;
     // A `#` inside quotes does not start a comment.
     let line = lines.0.get(number - 1)?.1;
@@ -286,7 +294,7 @@ fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 }
 
 /// A backslash in double quotes that is not a valid YAML escape, as in a Windows path.
-fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn find_invalid_escape(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut quoted = false;
     let mut chars = line.char_indices();
@@ -314,7 +322,7 @@ fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 }
 
 /// A value that begins with a character that YAML reserves.
-fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn find_reserved_indicator(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let values = line.match_indices(": ").map(|(at, _)| at + 2).chain(line.find("- ").map(|at| at + 2));
     values.into_iter().find_map(|from| {
@@ -325,14 +333,14 @@ fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 }
 
 /// A lookalike or invisible character in place of a key, YAML punctuation or an ASCII word.
-fn odd_character(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+fn find_lookalike_character(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut before = ' ';
     // Full-width punctuation after a non-ASCII character is not a typo.
     let (at, c) = line.char_indices().find(|(_, c)| {
-        let is_suspicious = kind(*c).is_some() && ascii_equivalent(before).is_some();
+        let is_suspicious = message_keyword(*c).is_some() && ascii_equivalent(before).is_some();
         before = *c;
         is_suspicious
     })?;
-    Some(character(c, lines.span_at(number, at)))
+    Some(unexpected_character_problem(c, lines.span_at(number, at)))
 }

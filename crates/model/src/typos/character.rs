@@ -10,7 +10,7 @@ pub(crate) fn is_invisible(c: char) -> bool {
 }
 
 /// Whether this is a variation selector, which chooses a form of the preceding character.
-pub(crate) fn is_variation(c: char) -> bool {
+pub(crate) fn is_variation_selector(c: char) -> bool {
     matches!(c, '\u{180b}'..='\u{180d}' | '\u{180f}' | '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}')
 }
 
@@ -22,7 +22,7 @@ pub(crate) fn has_lost_characters(text: &str) -> bool {
 }
 
 /// Non-ASCII whitespace, which parsers do not treat as a space.
-pub(crate) fn is_odd_space(c: char) -> bool {
+pub(crate) fn is_non_ascii_space(c: char) -> bool {
     c != ' ' && c.is_whitespace() && !c.is_ascii()
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn ascii_equivalent(c: char) -> Option<char> {
         '。' => Some('.'),
         '【' => Some('['),
         '】' => Some(']'),
-        _ if is_odd_space(c) => Some(' '),
+        _ if is_non_ascii_space(c) => Some(' '),
         // The full-width forms of ASCII.
         '\u{ff01}'..='\u{ff5e}' => std::iter::once(c).nfkc().next(),
         _ => None,
@@ -52,7 +52,7 @@ pub(crate) fn ascii_lookalike(c: char) -> Option<char> {
 }
 
 /// The message keyword for a character that is easily mistaken for another one.
-pub(crate) fn kind(c: char) -> Option<&'static str> {
+pub(crate) fn message_keyword(c: char) -> Option<&'static str> {
     Some(match c {
         _ if c.is_ascii() => return None,
         '：' => "wide-colon",
@@ -66,7 +66,7 @@ pub(crate) fn kind(c: char) -> Option<&'static str> {
         '\u{a0}' | '\u{202f}' => "no-break-space",
         '\u{200e}' | '\u{200f}' | '\u{61c}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => "direction",
         _ if is_invisible(c) => "invisible",
-        _ if is_odd_space(c) => "odd-space",
+        _ if is_non_ascii_space(c) => "odd-space",
         '０'..='９' | 'Ａ'..='Ｚ' | 'ａ'..='ｚ' => "wide-letter",
         _ if ascii_equivalent(c).is_some() => "wide-sign",
         _ => return None,
@@ -87,7 +87,11 @@ mod tests {
     #[test]
     fn every_normalized_character_has_a_message_keyword() {
         for c in '\u{80}'..'\u{ffff}' {
-            assert_eq!(ascii_equivalent(c).is_some() || is_invisible(c) || c == '…', kind(c).is_some(), "{c:?}");
+            assert_eq!(
+                ascii_equivalent(c).is_some() || is_invisible(c) || c == '…',
+                message_keyword(c).is_some(),
+                "{c:?}"
+            );
         }
     }
 }

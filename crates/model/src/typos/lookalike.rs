@@ -9,7 +9,7 @@ use super::character::{ascii_equivalent, is_invisible};
 use crate::suggest::distance;
 
 /// Maps each name to its canonical spelling: the most frequent one, or the first in a tie.
-pub(crate) fn spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMap<&'a str, &'a str> {
+pub(crate) fn canonical_spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMap<&'a str, &'a str> {
     let mut groups = Groups::default();
     for name in names {
         groups.add(name);
@@ -28,27 +28,27 @@ pub(crate) fn spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMa
 struct Groups<'a> {
     groups: Vec<Vec<(&'a str, usize)>>,
     /// Each name's group, and its index in that group.
-    written: BTreeMap<&'a str, (usize, usize)>,
+    positions: BTreeMap<&'a str, (usize, usize)>,
     folded: BTreeMap<String, usize>,
     /// The folded names and their groups, by Unicode skeleton.
-    outlines: BTreeMap<String, Vec<(String, usize)>>,
+    by_skeleton: BTreeMap<String, Vec<(String, usize)>>,
 }
 
 impl<'a> Groups<'a> {
     fn add(&mut self, name: &'a str) {
-        if let Some((group, index)) = self.written.get(name) {
+        if let Some((group, index)) = self.positions.get(name) {
             self.groups[*group][*index].1 += 1;
             return;
         }
         let folded = folded(name);
         let group = self.folded.get(&folded).copied().unwrap_or_else(|| {
             let name_skeletons = skeletons(&folded);
-            let lookalike = name_skeletons.iter().filter_map(|skeleton| self.outlines.get(skeleton)).flatten();
+            let lookalike = name_skeletons.iter().filter_map(|skeleton| self.by_skeleton.get(skeleton)).flatten();
             let lookalike =
                 lookalike.filter(|(other, _)| differ_by_alphabet(other, &folded)).map(|(_, group)| *group).next();
             let group = lookalike.unwrap_or(self.groups.len());
             for skeleton in name_skeletons {
-                self.outlines.entry(skeleton).or_default().push((folded.clone(), group));
+                self.by_skeleton.entry(skeleton).or_default().push((folded.clone(), group));
             }
             self.folded.insert(folded, group);
             group
@@ -56,7 +56,7 @@ impl<'a> Groups<'a> {
         if group == self.groups.len() {
             self.groups.push(Vec::new());
         }
-        self.written.insert(name, (group, self.groups[group].len()));
+        self.positions.insert(name, (group, self.groups[group].len()));
         self.groups[group].push((name, 1));
     }
 }
@@ -65,7 +65,7 @@ impl<'a> Groups<'a> {
 /// characters, leading zeros, a space or hyphen between a word and its number, Chinese numerals, traditional
 /// characters, and a trailing comment or entry that became part of the value.
 fn folded(name: &str) -> String {
-    let name = with_digits(without_tail(name));
+    let name = convert_chinese_numerals(strip_trailing_text(name));
     let visible = name.chars().filter(|c| !is_invisible(*c)).map(|c| ascii_equivalent(c).unwrap_or(c)).map(simplified);
     let text = visible.nfkc().collect::<String>().to_lowercase().nfkc().collect::<String>();
     let mut folded = String::with_capacity(text.len());
@@ -101,7 +101,7 @@ fn simplified(c: char) -> char {
 }
 
 /// Strips a comment after a full-width `＃`, or additional entries after a semicolon. `机柜 ＃1` is a name.
-fn without_tail(name: &str) -> &str {
+fn strip_trailing_text(name: &str) -> &str {
     let entries = name.split_once([';', '；']).filter(|(_, rest)| rest.contains([':', '：']));
     let is_comment = |(before, rest): &(&str, &str)| {
         before.ends_with(char::is_whitespace) && !rest.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -110,7 +110,7 @@ fn without_tail(name: &str) -> &str {
 }
 
 /// Converts Chinese numerals below 100 to digits.
-fn with_digits(name: &str) -> String {
+fn convert_chinese_numerals(name: &str) -> String {
     const DIGITS: &str = "〇一二三四五六七八九";
     let digit = |c: char| DIGITS.chars().zip('0'..='9').find(|(chinese, _)| *chinese == c).map(|(_, digit)| digit);
     let mut text = String::with_capacity(name.len());
@@ -162,10 +162,10 @@ pub(crate) fn is_typo(a: &str, b: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_typo, spellings};
+    use super::{canonical_spellings, is_typo};
 
-    fn alike(a: &str, b: &str) -> bool {
-        let spellings = spellings([a, b]);
+    fn are_lookalikes(a: &str, b: &str) -> bool {
+        let spellings = canonical_spellings([a, b]);
         spellings[a] == spellings[b]
     }
 
@@ -203,7 +203,7 @@ mod tests {
             ("rack-H", "rack-Н"),
             ("rack o", "rack ο"),
         ] {
-            assert!(alike(a, b), "{a} {b}");
+            assert!(are_lookalikes(a, b), "{a} {b}");
         }
         for (a, b) in [
             ("rack1", "rack2"),
@@ -218,13 +218,13 @@ mod tests {
             ("机柜1", "机柜l"),
             ("rack 0", "rack o"),
         ] {
-            assert!(!alike(a, b), "{a} {b}");
+            assert!(!are_lookalikes(a, b), "{a} {b}");
         }
     }
 
     #[test]
     fn the_most_frequent_spelling_wins() {
-        let spellings = spellings(["Rack1", "rack1", "rack2", "rack1"]);
+        let spellings = canonical_spellings(["Rack1", "rack1", "rack2", "rack1"]);
         assert_eq!((spellings["Rack1"], spellings["rack1"], spellings["rack2"]), ("rack1", "rack1", "rack2"));
     }
 

@@ -16,7 +16,7 @@ const API_VERSIONS: [(&str, &str); 8] = [
 ];
 
 /// Prefixes of `apiVersion` in Kubernetes manifests, excluding extension APIs.
-const KUBERNETES: [&str; 5] = ["apps/", "batch/", "autoscaling/", "policy/", "extensions/"];
+const KUBERNETES_API_PREFIXES: [&str; 5] = ["apps/", "batch/", "autoscaling/", "policy/", "extensions/"];
 
 /// Top-level keys that identify a tool if all of them are present.
 const KEYS: [(&[&str], &str); 7] = [
@@ -30,12 +30,12 @@ const KEYS: [(&[&str], &str); 7] = [
 ];
 
 /// Reports the tool that the file belongs to, at the key that identifies it.
-pub(crate) fn problem(text: &str) -> Option<Problem> {
+pub(crate) fn detect(text: &str) -> Option<Problem> {
     let report = |tool, span| codes::OTHER_TOOL.at(span).arg("tool", tool);
     let mut keys: Vec<(&str, &str, Span)> = Vec::new();
     let mut offset = 0;
     for (number, line) in text.split_inclusive('\n').enumerate() {
-        let span = Span { offset, len: line.trim_end().len(), line: yaml::number(number + 1), column: 1 };
+        let span = Span { offset, len: line.trim_end().len(), line: yaml::saturating_u32(number + 1), column: 1 };
         offset += line.len();
         let line = line.trim_end();
         if line.is_empty() || line.starts_with(['#', ' ', '\t']) || line == "---" {
@@ -75,8 +75,9 @@ pub(crate) fn problem(text: &str) -> Option<Problem> {
     let by_kind = || {
         let (_, value, span) = find_key("apiVersion")?;
         let version = value.trim();
-        let is_kubernetes =
-            version == "v1" || version.contains(".k8s.io/") || KUBERNETES.iter().any(|v| version.starts_with(v));
+        let is_kubernetes = version == "v1"
+            || version.contains(".k8s.io/")
+            || KUBERNETES_API_PREFIXES.iter().any(|v| version.starts_with(v));
         (is_kubernetes && !value_contains("kind", "cluster")).then(|| report("Kubernetes", *span))
     };
     by_version.or_else(|| if is_quorate { None } else { by_keys() }).or_else(by_kind)

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use super::character::{ascii_equivalent, is_invisible, is_odd_space, is_variation};
+use super::character::{ascii_equivalent, is_invisible, is_non_ascii_space, is_variation_selector};
 use crate::problem::Span;
 
 /// A text that is normalised for parsing.
@@ -13,14 +13,14 @@ pub(crate) struct Source<'a> {
     pub text: Cow<'a, str>,
     original: &'a str,
     /// Pairs of offsets in `text` and `original`. From each pair to the next, both texts advance equally.
-    steps: Vec<(usize, usize)>,
+    offset_pairs: Vec<(usize, usize)>,
 }
 
 impl<'a> Source<'a> {
     pub(crate) fn new(original: &'a str) -> Self {
         let text = without_fences(original);
         if text.is_ascii() && !text.contains('\u{1a}') {
-            return Self { text, original, steps: Vec::new() };
+            return Self { text, original, offset_pairs: Vec::new() };
         }
         let mut normalizer = Normalizer::default();
         // Old Windows editors end a file with Ctrl-Z.
@@ -41,19 +41,19 @@ impl<'a> Source<'a> {
         for c in text[end..].chars() {
             normalizer.put(c, (c != '\u{1a}').then_some(c));
         }
-        Self { text: Cow::Owned(normalizer.text), original, steps: normalizer.steps }
+        Self { text: Cow::Owned(normalizer.text), original, offset_pairs: normalizer.offset_pairs }
     }
 
     /// Maps an offset in `text` to the original.
     pub(crate) fn original_offset(&self, at: usize) -> usize {
-        let step = self.steps.partition_point(|(normalized, _)| *normalized <= at).checked_sub(1);
-        let (normalized, original) = step.map_or((0, 0), |step| self.steps[step]);
+        let step = self.offset_pairs.partition_point(|(normalized, _)| *normalized <= at).checked_sub(1);
+        let (normalized, original) = step.map_or((0, 0), |step| self.offset_pairs[step]);
         (original + (at - normalized)).min(self.original.len())
     }
 
     /// Maps a span in `text` to the original.
     pub(crate) fn span(&self, span: Span) -> Span {
-        if self.steps.is_empty() {
+        if self.offset_pairs.is_empty() {
             return span;
         }
         let offset = self.original_offset(span.offset);
@@ -109,15 +109,15 @@ struct Normalizer {
     text: String,
     /// The number of bytes consumed from the original.
     read: usize,
-    steps: Vec<(usize, usize)>,
+    offset_pairs: Vec<(usize, usize)>,
     /// The opening quote of the current string, which may span lines.
     quote: Option<char>,
     /// The open brackets and braces, and whether each was full-width.
-    open: Vec<bool>,
+    open_brackets: Vec<bool>,
     /// The offset at which the current entry's key would begin.
     key: Option<usize>,
     /// Whether a value may begin here.
-    fresh: bool,
+    at_value_start: bool,
 }
 
 impl Normalizer {
@@ -126,7 +126,7 @@ impl Normalizer {
         self.text.extend(replacement);
         self.read += c.len_utf8();
         if replacement.map_or(0, char::len_utf8) != c.len_utf8() {
-            self.steps.push((self.text.len(), self.read));
+            self.offset_pairs.push((self.text.len(), self.read));
         }
     }
 
@@ -142,7 +142,7 @@ impl Normalizer {
         while let Some((at, c)) = chars.next() {
             let rest = &line[at + c.len_utf8()..];
             let next = rest.chars().find(|c| !is_invisible(*c)).unwrap_or('\n');
-            if is_invisible(c) && !joins(c, before, next) {
+            if is_invisible(c) && !is_meaningful_joiner(c, before, next) {
                 self.put(c, None);
                 continue;
             }
@@ -161,7 +161,7 @@ impl Normalizer {
                 rest.chars().for_each(|c| self.put(c, Some(c)));
                 return;
             }
-            if self.fresh
+            if self.at_value_start
                 && ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''))
                 && !c.is_ascii()
                 && let Some(inner) = quoted(rest)
@@ -172,7 +172,7 @@ impl Normalizer {
                     let closing = ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''));
                     self.put(c, if closing { Some('\'') } else { (!is_invisible(c)).then_some(c) });
                 }
-                (self.fresh, before) = (false, '\'');
+                (self.at_value_start, before) = (false, '\'');
                 continue;
             }
             if at >= word.0 {
@@ -182,13 +182,14 @@ impl Normalizer {
                     line[at..at + length].chars().all(|c| ascii_equivalent(c).is_some() || is_invisible(c)),
                 );
             }
-            let normalized = if at < indent { self.in_indent(c) } else { self.replacement(c, (before, next), word.1) };
+            let normalized =
+                if at < indent { self.indent_replacement(c) } else { self.replacement(c, (before, next), word.1) };
             let normalized = normalized.unwrap_or(c);
             let needs_space = matches!(normalized, ':' | ',') && normalized != c && !next.is_whitespace();
             self.put(c, Some(normalized));
             if needs_space {
                 self.text.push(' ');
-                self.steps.push((self.text.len(), self.read));
+                self.offset_pairs.push((self.text.len(), self.read));
             }
             self.advance(normalized, normalized != c, if needs_space { ' ' } else { next });
             before = normalized;
@@ -196,12 +197,12 @@ impl Normalizer {
     }
 
     fn begin_entry(&mut self) {
-        (self.key, self.fresh) = (Some(self.text.len()), true);
+        (self.key, self.at_value_start) = (Some(self.text.len()), true);
     }
 
     /// A full-width space is two columns wide, so its indentation is ambiguous. It is kept, and reported later.
-    fn in_indent(&self, c: char) -> Option<char> {
-        (is_odd_space(c) && c != '\u{3000}').then_some(' ')
+    fn indent_replacement(&self, c: char) -> Option<char> {
+        (is_non_ascii_space(c) && c != '\u{3000}').then_some(' ')
     }
 
     /// The replacement for a character outside quotes, if it is unambiguous.
@@ -215,11 +216,11 @@ impl Normalizer {
         let is_unambiguous = match ascii {
             ' ' => latin(before) || latin(next),
             ':' => self.after_key(),
-            ',' => !self.open.is_empty() && latin(before),
-            '-' => (self.fresh && self.key.is_some() && next.is_whitespace()) || (word(before) && word(next)),
-            '[' | '{' => self.fresh,
-            ']' | '}' => self.open.last().is_some_and(|wide| *wide || latin(before)),
-            '~' => self.fresh && ascii_equivalent(next) == Some('/'),
+            ',' => !self.open_brackets.is_empty() && latin(before),
+            '-' => (self.at_value_start && self.key.is_some() && next.is_whitespace()) || (word(before) && word(next)),
+            '[' | '{' => self.at_value_start,
+            ']' | '}' => self.open_brackets.last().is_some_and(|wide| *wide || latin(before)),
+            '~' => self.at_value_start && ascii_equivalent(next) == Some('/'),
             '/' => in_latin_word && latin(before) && latin(next),
             '.' | '_' => word(before) && word(next),
             c if c.is_ascii_alphanumeric() => in_latin_word && latin(before) && latin(next),
@@ -238,17 +239,17 @@ impl Normalizer {
     fn advance(&mut self, c: char, wide: bool, next: char) {
         let before_space = next.is_whitespace();
         match c {
-            '"' | '\'' if self.fresh => (self.quote, self.fresh) = (Some(c), false),
-            '[' | '{' if self.fresh => {
-                self.open.push(wide);
+            '"' | '\'' if self.at_value_start => (self.quote, self.at_value_start) = (Some(c), false),
+            '[' | '{' if self.at_value_start => {
+                self.open_brackets.push(wide);
                 self.begin_entry();
             }
-            ']' | '}' if self.open.pop().is_some() => self.fresh = false,
-            ',' if !self.open.is_empty() => self.begin_entry(),
-            '-' if self.fresh && self.key.is_some() && before_space => self.begin_entry(),
-            ':' if before_space => (self.key, self.fresh) = (None, true),
+            ']' | '}' if self.open_brackets.pop().is_some() => self.at_value_start = false,
+            ',' if !self.open_brackets.is_empty() => self.begin_entry(),
+            '-' if self.at_value_start && self.key.is_some() && before_space => self.begin_entry(),
+            ':' if before_space => (self.key, self.at_value_start) = (None, true),
             _ if c.is_whitespace() => {}
-            _ => self.fresh = false,
+            _ => self.at_value_start = false,
         }
     }
 }
@@ -258,16 +259,16 @@ fn is_word_separator(c: char) -> bool {
 }
 
 /// Whether an invisible character joins letters of a script that needs it, such as Persian, or chooses a letter's form.
-fn joins(c: char, before: char, next: char) -> bool {
+fn is_meaningful_joiner(c: char, before: char, next: char) -> bool {
     let joins = matches!(c, '\u{200c}' | '\u{200d}') && ascii_equivalent(next).is_none();
-    (joins || is_variation(c)) && ascii_equivalent(before).is_none()
+    (joins || is_variation_selector(c)) && ascii_equivalent(before).is_none()
 }
 
 /// The text up to the closing quote, if that quote ends the value.
 fn quoted(rest: &str) -> Option<&str> {
     let is_quote = |c: char| ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''));
     let end = rest.find(is_quote)?;
-    let next_char = rest[end..].chars().skip(1).find(|c| !is_invisible(*c) && !is_odd_space(*c) && *c != ' ');
+    let next_char = rest[end..].chars().skip(1).find(|c| !is_invisible(*c) && !is_non_ascii_space(*c) && *c != ' ');
     next_char
         .is_none_or(|c| matches!(ascii_equivalent(c), Some('\n' | '\r' | ',' | ']' | '}' | ':' | '#')))
         .then_some(&rest[..end])

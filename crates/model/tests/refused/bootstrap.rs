@@ -9,7 +9,7 @@ const MIRRORS: &str = "mirrors: [registry.example.com]";
 
 /// The findings without their positions.
 #[track_caller]
-fn found(changes: &[(&str, &str)]) -> String {
+fn problems(changes: &[(&str, &str)]) -> String {
     let change = |text: String, (from, to): &(&str, &str)| {
         assert!(text.contains(from), "{from}");
         text.replace(from, to)
@@ -20,26 +20,29 @@ fn found(changes: &[(&str, &str)]) -> String {
 
 #[test]
 fn a_bootstrap_pair_requires_at_most_two_hosts_an_endpoint_and_a_signer() {
-    assert_eq!(found(&[]), "");
-    assert_eq!(found(&[("13, roles: [", "13, roles: [bootstrap, ")]), "bootstrap-hosts count=3");
+    assert_eq!(problems(&[]), "");
+    assert_eq!(problems(&[("13, roles: [", "13, roles: [bootstrap, ")]), "bootstrap-hosts count=3");
     assert_eq!(
-        found(&[("name: bootstrap,", "name: other, ports: [1], candidates: [node1],")]),
+        problems(&[("name: bootstrap,", "name: other, ports: [1], candidates: [node1],")]),
         "bootstrap-endpoint why=missing"
     );
-    assert_eq!(found(&[(VIP, "vip: 10.88.0.102, ports: [443, 8081]")]), "bootstrap-endpoint why=ports");
-    assert!(found(&[(VIP, "vip: 10.88.0.102, tls: {}")]).contains("bootstrap-endpoint why=shared"));
-    assert_eq!(found(&[("signer: ", "signer: x")]), "bootstrap-signer");
-    assert_eq!(found(&[("  bootstrap:", "  platform: { kind: dce }\n  bootstrap:")]), "bootstrap-beside-dce");
-    assert_eq!(found(&[("[registry.", "[https://registry.")]), "bootstrap-mirror value=https://registry.example.com");
+    assert_eq!(problems(&[(VIP, "vip: 10.88.0.102, ports: [443, 8081]")]), "bootstrap-endpoint why=ports");
+    assert!(problems(&[(VIP, "vip: 10.88.0.102, tls: {}")]).contains("bootstrap-endpoint why=shared"));
+    assert_eq!(problems(&[("signer: ", "signer: x")]), "bootstrap-signer");
+    assert_eq!(problems(&[("  bootstrap:", "  platform: { kind: dce }\n  bootstrap:")]), "bootstrap-beside-dce");
+    assert_eq!(
+        problems(&[("[registry.", "[https://registry.")]),
+        "bootstrap-mirror value=https://registry.example.com"
+    );
 }
 
 #[test]
 fn dns_updates_require_a_dns_endpoint() {
-    assert_eq!(found(&[(MIRRORS, "dns: {}")]), "bootstrap-endpoint why=dns");
-    assert_eq!(found(&[BY_DNS, (MIRRORS, "dns: {}")]), "");
+    assert_eq!(problems(&[(MIRRORS, "dns: {}")]), "bootstrap-endpoint why=dns");
+    assert_eq!(problems(&[BY_DNS, (MIRRORS, "dns: {}")]), "");
     let server = |address: &str, key: &str| {
         let server = format!("dns: {{ server: {{ address: {address}, key: '{key}', secretFrom: {{ env: KEY }} }} }}");
-        found(&[BY_DNS, (MIRRORS, &server)])
+        problems(&[BY_DNS, (MIRRORS, &server)])
     };
     assert_eq!(server("192.0.2.53", "Our_Key.example.com."), "");
     assert_eq!(server("dns.example.com", "a"), "bootstrap-dns-server key=address");

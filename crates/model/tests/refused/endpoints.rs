@@ -293,7 +293,7 @@ fn a_mistyped_address_gets_a_warning_and_a_name_may_end_in_a_number() {
     let example = include_str!("../../../../examples/dce-5.yaml");
     let warnings = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().warnings;
     for address in ["10.88.0.300", "10.88.0"] {
-        assert_eq!(warnings(address), [model::FileWarning::NoAddress(address.to_owned())]);
+        assert_eq!(warnings(address), [model::FileWarning::InvalidIpAddress(address.to_owned())]);
     }
     assert_eq!(warnings("db.01"), []);
 }

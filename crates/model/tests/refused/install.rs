@@ -8,7 +8,7 @@ fn file(install: &str) -> String {
     model::preset(Preset::Rancher2).replace("install: {}", &format!("install: {install}"))
 }
 
-fn found(file: &str) -> String {
+fn problems(file: &str) -> String {
     findings(file).iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
 }
 
@@ -23,15 +23,18 @@ fn invalid_helm_versions_urls_and_checksums_are_refused() {
         ("{ sha256: abc }", "install-value key=sha256 value=abc"),
         ("{ valuesFiles: ['https://a.example.com/v'] }", "install-value key=valuesFiles value=https://a.example.com/v"),
     ] {
-        assert_eq!(found(&file(install)).trim(), expected, "{install}");
+        assert_eq!(problems(&file(install)).trim(), expected, "{install}");
     }
 }
 
 #[test]
 fn install_requires_a_full_version_of_a_platform_with_a_chart() {
-    assert_eq!(found(&file("{}").replace("version: 2.15.0", "version: '2.15'")).trim(), "install-platform why=version");
+    assert_eq!(
+        problems(&file("{}").replace("version: 2.15.0", "version: '2.15'")).trim(),
+        "install-platform why=version"
+    );
     let kubernetes = model::preset(Preset::Kubernetes).replace("platform: {", "platform: { install: {},");
-    assert_eq!(found(&kubernetes).trim(), "install-platform why=kind");
+    assert_eq!(problems(&kubernetes).trim(), "install-platform why=kind");
 }
 
 #[test]
@@ -53,7 +56,7 @@ fn a_boolean_install_and_windows_paths_get_specific_hints() {
         (r"{ valuesFiles: ['.\conf/a.yaml'] }", "path-windows"),
         (r#"{ valuesFiles: [".\a.yaml"] }"#, "path-windows"),
     ] {
-        assert_eq!(found(&file(install)).trim(), expected, "{install}");
+        assert_eq!(problems(&file(install)).trim(), expected, "{install}");
     }
 }
 
@@ -76,7 +79,7 @@ fn suspicious_helm_values_get_a_warning_but_explicit_nulls_do_not() {
         ("", "install-empty"),
     ] {
         let text = file(install);
-        let warnings = [model::parse(&text).unwrap().warnings, model::without_value(&text)].concat();
+        let warnings = [model::parse(&text).unwrap().warnings, model::empty_key_warnings(&text)].concat();
         let kinds = warnings
             .iter()
             .map(|warning| if let FileWarning::Misread { kind, .. } = warning { *kind } else { "other" });

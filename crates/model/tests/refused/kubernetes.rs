@@ -5,7 +5,7 @@ use crate::refused::findings;
 const EXAMPLE: &str = include_str!("../fixtures/kubernetes-packages.yaml");
 
 /// The findings with these additional keys, without their positions.
-fn found(text: &str, keys: &str) -> String {
+fn problems(text: &str, keys: &str) -> String {
     let found = findings(&text.replace("platform: { ", &format!("platform: {{ {keys}, ")));
     found.iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
 }
@@ -14,7 +14,7 @@ fn found(text: &str, keys: &str) -> String {
 fn invalid_kubernetes_urls_networks_and_timeouts_are_refused() {
     let valid =
         "programs: /srv/k8s/, imageRepository: '10.0.0.9:5000/k8s', networkPlugin: 'https://a.example.com/c.yaml'";
-    assert_eq!(found(EXAMPLE, valid), "");
+    assert_eq!(problems(EXAMPLE, valid), "");
     for (key, value) in [
         ("programs", "http://a.example.com"),
         ("programs", "https://user:word@a.example.com"),
@@ -30,16 +30,16 @@ fn invalid_kubernetes_urls_networks_and_timeouts_are_refused() {
         ("serviceNetwork", "fd00::/112"),
     ] {
         assert!(
-            found(EXAMPLE, &format!("{key}: '{value}'")).starts_with(&format!("kubernetes-value key={key}")),
+            problems(EXAMPLE, &format!("{key}: '{value}'")).starts_with(&format!("kubernetes-value key={key}")),
             "{value}"
         );
     }
-    assert_eq!(found(EXAMPLE, "failoverSeconds: 60"), "");
-    assert!(found(EXAMPLE, "failoverSeconds: 59").contains("key=failoverSeconds"));
+    assert_eq!(problems(EXAMPLE, "failoverSeconds: 60"), "");
+    assert!(problems(EXAMPLE, "failoverSeconds: 59").contains("key=failoverSeconds"));
     let other = EXAMPLE.replace("kubernetes, version: 1.29.4", "dce").replace("names:", "ports: [6443], names:");
-    assert_eq!(found(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce takes=no");
-    assert!(!found(EXAMPLE, "proxy: 'http://me:hush@a.example.com:3128'").contains("hush"));
-    assert!(found(EXAMPLE, "noProxy: ['*.example.com', 10.0.0.0/8, 'a,b']").ends_with("key=noProxy value=a,b"));
+    assert_eq!(problems(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce takes=no");
+    assert!(!problems(EXAMPLE, "proxy: 'http://me:hush@a.example.com:3128'").contains("hush"));
+    assert!(problems(EXAMPLE, "noProxy: ['*.example.com', 10.0.0.0/8, 'a,b']").ends_with("key=noProxy value=a,b"));
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn control_plane_settings_are_checked() {
     let valid = "apiServer: { args: { v: 2, profiling: true, authorization-mode: 'Node,RBAC,Webhook' }, mounts: [/etc/a] }, \
                  scheduler: { args: { bind-address: 0.0.0.0 }, files: { a.yaml: b } }, audit: { enabled: false }, \
                  oidc: { issuer: 'https://id.example.com/a', clientId: k, groupsPrefix: '' }";
-    assert_eq!(found(EXAMPLE, valid), "");
+    assert_eq!(problems(EXAMPLE, valid), "");
     for (flag, value, why) in [
         ("--v", "2", "name"),
         ("etcd_servers", "a", "name"),
@@ -63,7 +63,7 @@ fn control_plane_settings_are_checked() {
         ("service-node-port-range", "1-65535", "ports"),
         ("admission-control-config-file", "/etc/kubernetes/files/kube-apiserver/a.yaml", "file"),
     ] {
-        let found = found(EXAMPLE, &format!("apiServer: {{ args: {{ '{flag}': \"{value}\" }} }}"));
+        let found = problems(EXAMPLE, &format!("apiServer: {{ args: {{ '{flag}': \"{value}\" }} }}"));
         assert_eq!(found, format!("kubernetes-flag flag={flag} key=apiServer why={why}"));
     }
     let oidc = |keys: &str| format!("oidc: {{ issuer: 'https://id.example.com', clientId: k, {keys} }}");
@@ -72,7 +72,7 @@ fn control_plane_settings_are_checked() {
             "audit: {{ policy: '{{ apiVersion: audit.k8s.io/{version}, kind: Policy, rules: [{{ level: {level} }}] }}' }}"
         )
     };
-    assert_eq!(found(EXAMPLE, &policy("v1", "None")), "");
+    assert_eq!(problems(EXAMPLE, &policy("v1", "None")), "");
     for (keys, key) in [
         ("scheduler: { files: { ../a: b } }".to_owned(), "files"),
         ("scheduler: { mounts: [/etc] }".to_owned(), "mounts"),
@@ -89,22 +89,22 @@ fn control_plane_settings_are_checked() {
         (policy("v1", "metadata"), "policy"),
         (policy("v1beta1", "Metadata"), "policy"),
     ] {
-        assert!(found(EXAMPLE, &keys).starts_with(&format!("kubernetes-value key={key} ")), "{keys}");
+        assert!(problems(EXAMPLE, &keys).starts_with(&format!("kubernetes-value key={key} ")), "{keys}");
     }
     let both = oidc("groupsClaim: g") + ", apiServer: { args: { authentication-config: /a } }";
-    assert!(found(EXAMPLE, &both).ends_with("why=authentication"));
+    assert!(problems(EXAMPLE, &both).ends_with("why=authentication"));
     let file = "scheduler: { args: { config: /etc/kubernetes/files/kube-scheduler/a }, files: { a: b } }";
-    assert_eq!(found(EXAMPLE, file), "");
+    assert_eq!(problems(EXAMPLE, file), "");
     let mask = "controllerManager: { args: { node-cidr-mask-size: 25 } }";
-    assert!(found(EXAMPLE, mask).ends_with("why=bridge"));
-    assert_eq!(found(EXAMPLE, &format!("{mask}, networkPlugin: none")), "");
-    assert!(found(EXAMPLE, "apiServer: { args: { feature-gates: 'A=true，B=true' } }").starts_with("odd-character"));
+    assert!(problems(EXAMPLE, mask).ends_with("why=bridge"));
+    assert_eq!(problems(EXAMPLE, &format!("{mask}, networkPlugin: none")), "");
+    assert!(problems(EXAMPLE, "apiServer: { args: { feature-gates: 'A=true，B=true' } }").starts_with("odd-character"));
 }
 
 #[test]
 fn an_eviction_rate_of_one_is_refused() {
     for flag in ["node-eviction-rate", "secondary-node-eviction-rate"] {
-        let with = |rate: &str| found(EXAMPLE, &format!("controllerManager: {{ args: {{ {flag}: {rate} }} }}"));
+        let with = |rate: &str| problems(EXAMPLE, &format!("controllerManager: {{ args: {{ {flag}: {rate} }} }}"));
         for rate in ["1", "1.0", "'+1'", "'10e-1'", "'1.00000001'", "'0x1p0'"] {
             assert_eq!(with(rate), format!("kubernetes-flag flag={flag} key=controllerManager why=eviction"), "{rate}");
         }
@@ -116,12 +116,12 @@ fn an_eviction_rate_of_one_is_refused() {
 
 #[test]
 fn flags_labels_and_taints_in_other_tools_syntax_get_a_specific_hint() {
-    assert_eq!(found(EXAMPLE, "apiServer: { args: ['--v=2'] }"), "wrong-type expected=mapping meant=flags");
-    assert_eq!(found(EXAMPLE, "audit: false"), "wrong-type expected=mapping meant=audit");
-    assert!(found(EXAMPLE, "apiServer: { extraArgs: { v: 2 } }").ends_with("nearest=args"));
+    assert_eq!(problems(EXAMPLE, "apiServer: { args: ['--v=2'] }"), "wrong-type expected=mapping meant=flags");
+    assert_eq!(problems(EXAMPLE, "audit: false"), "wrong-type expected=mapping meant=audit");
+    assert!(problems(EXAMPLE, "apiServer: { extraArgs: { v: 2 } }").ends_with("nearest=args"));
     for (keys, hint) in [("labels: [disk=ssd]", "meant=labels"), ("taints: [{ key: a }]", "meant=taints")] {
         let text = EXAMPLE.replacen("[compute]", &format!("[compute], {keys}"), 1);
-        assert!(found(&text, "drainSeconds: 9").ends_with(hint), "{keys}");
+        assert!(problems(&text, "drainSeconds: 9").ends_with(hint), "{keys}");
     }
 }
 
@@ -142,7 +142,7 @@ fn kubelet_settings_are_checked_by_name_version_and_type() {
         ("maxPods: -1", "kubelet-value format=unsigned name=maxPods value=-1"),
         ("maxPods: many", "wrong-type expected=number meant=none"),
     ] {
-        assert_eq!(found(EXAMPLE, &format!("kubelet: {{ {settings} }}")), expected);
+        assert_eq!(problems(EXAMPLE, &format!("kubelet: {{ {settings} }}")), expected);
     }
     let text = EXAMPLE.replace("platform: { ", "platform: { kubelet: { kubeReserved: { cpu: 1 } }, ");
     assert_eq!(model::parse(&text).unwrap().kubernetes.unwrap().kubelet["kubeReserved"]["cpu"], "1");
@@ -159,10 +159,10 @@ fn node_labels_and_taints_are_checked() {
         ("[compute], taints: ['a=b:NoSchedule', 'a=c:NoSchedule']", "duplicate-key key=a"),
         ("[compute], taints: ['node.kubernetes.io/a:NoExecute']", "node-key-reserved key=node.kubernetes.io/a"),
     ] {
-        assert_eq!(found(&EXAMPLE.replacen("[compute]", keys, 1), "drainSeconds: 9"), expected);
+        assert_eq!(problems(&EXAMPLE.replacen("[compute]", keys, 1), "drainSeconds: 9"), expected);
     }
     let other = "  hosts:\n    - { name: other, address: 10.88.0.19, roles: [gateway], labels: { disk: ssd } }\n";
-    assert_eq!(found(&EXAMPLE.replace("  hosts:\n", other), "drainSeconds: 9"), "not-a-node host=other");
+    assert_eq!(problems(&EXAMPLE.replace("  hosts:\n", other), "drainSeconds: 9"), "not-a-node host=other");
 }
 
 #[test]
@@ -181,26 +181,26 @@ fn rainbond_takes_a_kubernetes_version_and_its_gateways_and_builders_are_workers
         ("0.102 }", "0.102, portsBy: platform }", "owner-not-here endpoint=control why=api"),
         ("rainbond, version: 5.17", "cloudpods, version: 3.8.9", "kubernetes-beneath kind=cloudpods"),
     ] {
-        assert_eq!(found(&text.replace(from, to), "drainSeconds: 9"), expected);
+        assert_eq!(problems(&text.replace(from, to), "drainSeconds: 9"), expected);
     }
-    assert_eq!(found(EXAMPLE, "kubernetes: 1.29.4"), "kubernetes-beneath kind=kubernetes");
+    assert_eq!(problems(EXAMPLE, "kubernetes: 1.29.4"), "kubernetes-beneath kind=kubernetes");
 }
 
 #[test]
 fn rainbond_6_and_rancher_2_have_their_own_requirements() {
     let rainbond = include_str!("../../../../examples/rainbond-6.yaml");
     assert_eq!(model::parse(rainbond).unwrap().etcd.client_port, 2379, "its gateway listens on 12379");
-    assert_eq!(found(rainbond, "etcdProxy: true"), "kubernetes-lacks why=secret");
-    assert_eq!(found(&rainbond.replace("etcd: 3.6.14, ", ""), "etcd: shared"), "");
+    assert_eq!(problems(rainbond, "etcdProxy: true"), "kubernetes-lacks why=secret");
+    assert_eq!(problems(&rainbond.replace("etcd: 3.6.14, ", ""), "etcd: shared"), "");
     let rancher = include_str!("../../../../examples/rancher-2.yaml");
-    assert_eq!(found(rancher, "drainSeconds: 9"), "", "it needs no database");
-    let unversioned = found(&rancher.replace("version: 2.15.0, ", ""), "drainSeconds: 9");
+    assert_eq!(problems(rancher, "drainSeconds: 9"), "", "it needs no database");
+    let unversioned = problems(&rancher.replace("version: 2.15.0, ", ""), "drainSeconds: 9");
     assert!(unversioned.contains("kubernetes-beneath kind=rancher"), "{unversioned}");
     for text in [rainbond, rancher] {
-        let found = found(&text.replace("kubernetes: 1.36.4, ", ""), "drainSeconds: 9");
+        let found = problems(&text.replace("kubernetes: 1.36.4, ", ""), "drainSeconds: 9");
         assert_eq!(found.trim(), "platform-without-kubernetes");
     }
-    let old = found(&rancher.replace("2.15.0", "2.8.5"), "drainSeconds: 9");
+    let old = problems(&rancher.replace("2.15.0", "2.8.5"), "drainSeconds: 9");
     assert!(old.starts_with("platform-version") && !old.contains("kubernetes-beneath"), "{old}");
 }
 
@@ -222,7 +222,7 @@ fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
     ] {
         let cluster = model::parse(&text).unwrap();
         assert_eq!((cluster.kubernetes, cluster.kubernetes_lacks.as_deref()), (None, Some(why)));
-        assert_eq!(found(&text, "drainSeconds: 9"), format!("kubernetes-lacks why={why}"));
+        assert_eq!(problems(&text, "drainSeconds: 9"), format!("kubernetes-lacks why={why}"));
     }
 }
 
@@ -242,14 +242,14 @@ fn a_shared_etcd_needs_all_control_plane_nodes_and_no_platform_client() {
     let with_role = |hosts: usize| {
         EXAMPLE.replacen("[control]", "[control, etcd]", hosts).replacen("[compute]", "[compute, etcd]", 3 - hosts)
     };
-    assert_eq!([EXAMPLE, &with_role(3)].map(|text| found(text, "etcd: shared")), ["", ""]);
+    assert_eq!([EXAMPLE, &with_role(3)].map(|text| problems(text, "etcd: shared")), ["", ""]);
     assert_eq!(
-        [found(&with_role(2), "etcd: shared"), found(&with_role(2), "etcd: own")],
+        [problems(&with_role(2), "etcd: shared"), problems(&with_role(2), "etcd: own")],
         ["kubernetes-lacks why=members", ""]
     );
     let rainbond = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
-    assert_eq!(found(rainbond, "etcd: shared"), "kubernetes-lacks why=rights");
-    assert_eq!(found(EXAMPLE, "etcd: external"), "kubernetes-value key=etcd value=external");
+    assert_eq!(problems(rainbond, "etcd: shared"), "kubernetes-lacks why=rights");
+    assert_eq!(problems(EXAMPLE, "etcd: external"), "kubernetes-value key=etcd value=external");
 }
 
 #[test]
@@ -257,18 +257,18 @@ fn etcd_snapshots_need_one_destination_on_a_control_plane_node() {
     let on = |host: &str| {
         format!("backup: {{ to: {{ directory: {{ path: /mnt/b, host: {host} }} }}, keep: {{ daily: 2 }} }}")
     };
-    assert_eq!(found(EXAMPLE, &on("node2")), "");
-    assert!(found(EXAMPLE, &on("node2").replace("/mnt", "/var/lib/kubelet")).starts_with("backup-path "));
-    assert!(found(EXAMPLE, &on("node4")).starts_with("snapshots-host "));
+    assert_eq!(problems(EXAMPLE, &on("node2")), "");
+    assert!(problems(EXAMPLE, &on("node2").replace("/mnt", "/var/lib/kubelet")).starts_with("backup-path "));
+    assert!(problems(EXAMPLE, &on("node4")).starts_with("snapshots-host "));
     let database = "    - { name: database, host: node1 }\n  database: { single: {}, backup: { to: { directory: { path: /mnt/b } } } }\n  platform:";
     let both = EXAMPLE.replacen("[control]", "[control, database]", 1).replace("\n  platform:", database);
-    assert_eq!(found(&both, &on("node1")).trim(), "snapshots-twice");
+    assert_eq!(problems(&both, &on("node1")).trim(), "snapshots-twice");
 }
 
 #[test]
 fn platform_keys_under_spec_are_reported_as_misplaced() {
     for (line, key) in [("etcd: shared", "etcd"), ("backup: { to: {} }", "backup")] {
-        assert_eq!(found(&format!("{EXAMPLE}  {line}\n"), "drainSeconds: 9"), format!("key-of-another key={key}"));
+        assert_eq!(problems(&format!("{EXAMPLE}  {line}\n"), "drainSeconds: 9"), format!("key-of-another key={key}"));
     }
 }
 
@@ -277,8 +277,8 @@ fn storage_class_mounts_etcd_proxy_and_registry_mirrors_are_checked() {
     let with = |mounts: &str| {
         format!("{}  storage: {{ glusterfs: {{}}, {mounts} }}\n", EXAMPLE.replace("[control]", "[control, storage]"))
     };
-    assert_eq!(found(&with(""), "storageClass: shared"), "");
-    assert_eq!(found(&with(""), "storageClass: My_Files"), "kubernetes-value key=storageClass value=My_Files");
+    assert_eq!(problems(&with(""), "storageClass: shared"), "");
+    assert_eq!(problems(&with(""), "storageClass: My_Files"), "kubernetes-value key=storageClass value=My_Files");
     let different_paths = "mounts: [{ path: /a, roles: [control] }, { path: /b, roles: [compute] }]";
     for text in [
         EXAMPLE.to_owned(),
@@ -286,16 +286,16 @@ fn storage_class_mounts_etcd_proxy_and_registry_mirrors_are_checked() {
         with("mounts: [{ path: /a, roles: [compute] }]"),
         with("mounts: [{ path: /home/a }]"),
     ] {
-        assert_eq!(found(&text, "storageClass: shared"), "kubernetes-lacks why=mount");
+        assert_eq!(problems(&text, "storageClass: shared"), "kubernetes-lacks why=mount");
     }
     for keys in ["etcdProxy: true", "etcdProxy: grpc"] {
-        assert_eq!(found(EXAMPLE, keys), "kubernetes-lacks why=secret");
+        assert_eq!(problems(EXAMPLE, keys), "kubernetes-lacks why=secret");
     }
-    assert_eq!(found(EXAMPLE, "etcdProxy: tcp"), "kubernetes-value key=etcdProxy value=tcp");
+    assert_eq!(problems(EXAMPLE, "etcdProxy: tcp"), "kubernetes-value key=etcdProxy value=tcp");
     for (registry, mirror) in
         [("docker.io", "hub.example.com"), ("../etc", "https://a.example"), ("a.io", "https://a.io/\"")]
     {
-        let found = found(EXAMPLE, &format!("registryMirrors: {{ {registry}: '{mirror}' }}"));
+        let found = problems(EXAMPLE, &format!("registryMirrors: {{ {registry}: '{mirror}' }}"));
         assert!(found.starts_with("kubernetes-value key=registryMirrors"), "{found}");
     }
 }

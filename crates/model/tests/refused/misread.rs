@@ -79,7 +79,7 @@ fn suspicious_health_route_role_and_notify_values_are_reported() {
         assert_eq!(warnings(&text), expected, "{text}");
     }
     let recipe = "name: 12e4567\nfiles:\n  - from: f.txt\n    sha256:\n";
-    assert_eq!(model::without_value(recipe), [model::FileWarning::NoValue("sha256".to_owned(), 4)]);
+    assert_eq!(model::empty_key_warnings(recipe), [model::FileWarning::NoValue("sha256".to_owned(), 4)]);
 }
 
 #[test]

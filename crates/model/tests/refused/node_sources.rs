@@ -8,7 +8,7 @@ fn file(keys: &str) -> String {
     include_str!("../fixtures/kubernetes-packages.yaml").replace("1.29.4", &format!("1.29.4, {keys}"))
 }
 
-fn found(keys: &str) -> String {
+fn problems(keys: &str) -> String {
     findings(&file(keys)).iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
 }
 
@@ -26,7 +26,7 @@ fn upstream_versions_are_complete_and_supported() {
         ("{ containerd: 2.1.9 }", "kubernetes-upstream-partial missing=runc, cniPlugins"),
         ("{ etcd: 3.5.30 }, etcd: shared", "kubernetes-upstream-shared"),
     ] {
-        assert_eq!(found(&format!("upstream: {keys}")).trim(), expected, "{keys}");
+        assert_eq!(problems(&format!("upstream: {keys}")).trim(), expected, "{keys}");
     }
     let upstream = model::parse(&file("upstream: { etcd: v3.6.5 }")).unwrap().kubernetes.unwrap().upstream;
     assert_eq!((upstream.etcd, upstream.runtime), (Some(Version(3, 6, 5)), None));
@@ -44,11 +44,11 @@ fn invalid_and_duplicate_image_registries_are_refused() {
         ("{ address: a.io, plainHttp: true, caFile: /ca.crt }", "transport"),
         (&account("me:hunter2"), "user"),
     ] {
-        let found = found(&format!("registries: [{entries}]"));
+        let found = problems(&format!("registries: [{entries}]"));
         assert!(found.starts_with("kubernetes-registry ") && found.ends_with(&format!("why={why}")), "{found}");
     }
     assert_eq!(
-        found(&format!("registries: [{}, {{ address: '10.0.0.9:5000', plainHttp: true }}]", account("robot$a"))),
+        problems(&format!("registries: [{}, {{ address: '10.0.0.9:5000', plainHttp: true }}]", account("robot$a"))),
         ""
     );
 }

@@ -5,7 +5,7 @@ use crate::refused::{BASE, PLATFORM, findings};
 const COMMAND: &str = "run: { command: [/bin/web] }";
 
 /// The findings without their positions.
-fn found(platform: &str, services: &[&str]) -> String {
+fn problems(platform: &str, services: &[&str]) -> String {
     let services: String =
         services.iter().zip('a'..).map(|(s, name)| format!("    - {{ name: {name}, {s} }}\n")).collect();
     let base = BASE.replace(PLATFORM, &format!("{{ name: platform, vip: 10.88.0.100{platform} }}"));
@@ -23,7 +23,7 @@ fn only_containers_allow_dots_in_environment_variable_names() {
         (&image, "{ 1st: a }", "bad-value value=1st what=variable"),
         ("unit: a", "{ discovery.type: a }", "bad-value value=discovery.type what=variable"),
     ] {
-        assert_eq!(found("", &[&format!("role: control, run: {{ {program}, env: {env} }}")]), expected, "{env}");
+        assert_eq!(problems("", &[&format!("role: control, run: {{ {program}, env: {env} }}")]), expected, "{env}");
     }
 }
 
@@ -46,21 +46,27 @@ fn run_settings_are_checked() {
         ),
         ("command: [/bin/web, '-p{{ database.app.password }}']", "secret-in-arguments"),
     ] {
-        assert_eq!(found("", &[&format!("role: control, run: {{ {run} }}")]), expected, "{run}");
+        assert_eq!(problems("", &[&format!("role: control, run: {{ {run} }}")]), expected, "{run}");
     }
-    assert_eq!(found("", &[&format!("role: compute, {COMMAND}")]), "service-place-missing service=a");
-    assert_eq!(found("", &[&format!("external: {{ address: a.cn }}, {COMMAND}")]), "key-needs key=run needed=hosts");
-    assert_eq!(found("", &["role: control"]), "missing-key key=capability");
+    assert_eq!(problems("", &[&format!("role: compute, {COMMAND}")]), "service-place-missing service=a");
+    assert_eq!(problems("", &[&format!("external: {{ address: a.cn }}, {COMMAND}")]), "key-needs key=run needed=hosts");
+    assert_eq!(problems("", &["role: control"]), "missing-key key=capability");
     let account = "account: { user: a, passwordFrom: { env: A } }";
-    assert_eq!(found("", &[&format!("role: control, {account}, {COMMAND}")]), "key-needs key=account needed=external");
+    assert_eq!(
+        problems("", &[&format!("role: control, {account}, {COMMAND}")]),
+        "key-needs key=account needed=external"
+    );
 }
 
 #[test]
 fn replicas_are_the_first_hosts_of_the_role() {
     let file = format!("{BASE}  services: [{{ name: a, role: control, replicas: 2, {COMMAND} }}]\n");
     assert_eq!(model::parse(&file).unwrap().services[0].hosts(), ["node1", "node2"].map(model::HostName::from));
-    assert!(found("", &[&format!("role: control, replicas: 4, {COMMAND}")]).contains("key=replicas"));
-    assert_eq!(found("", &[&format!("hosts: [node1], replicas: 1, {COMMAND}")]), "key-needs key=replicas needed=role");
+    assert!(problems("", &[&format!("role: control, replicas: 4, {COMMAND}")]).contains("key=replicas"));
+    assert_eq!(
+        problems("", &[&format!("hosts: [node1], replicas: 1, {COMMAND}")]),
+        "key-needs key=replicas needed=role"
+    );
 }
 
 #[test]
@@ -79,7 +85,7 @@ fn spare_port_requirements_are_checked() {
         (PUBLISHED, "command: [/bin/web], files: { /etc/a: '{{ port }}' }", "file"),
         (PUBLISHED, "command: [/bin/web, 81]", "unused"),
     ] {
-        let found = found("", &[&format!("role: control, {keys}, run: {{ {run}, sparePort: 82 }}")]);
+        let found = problems("", &[&format!("role: control, {keys}, run: {{ {run}, sparePort: 82 }}")]);
         assert_eq!(found.replace("not-beside service=a why=", ""), why, "{keys}: {run}");
     }
 }
@@ -89,7 +95,7 @@ fn routes_are_checked() {
     let published = |platform, routes: &[&str]| {
         let services: Vec<_> =
             routes.iter().map(|route| format!("role: control, publish: [{{ port: 81{route} }}]")).collect();
-        found(platform, &services.iter().map(String::as_str).collect::<Vec<_>>())
+        problems(platform, &services.iter().map(String::as_str).collect::<Vec<_>>())
     };
     assert_eq!(published(", tls: {}", &["", ", path: /b/", ", hosts: ['*.A.cn']"]), "");
     assert_eq!(published("", &[", path: /", ""]), "duplicate-route other=a service=b");
@@ -137,12 +143,12 @@ fn file_sources_are_checked() {
         (&image, "/www: { source: a }, /www/b: text", "bad-value value=/www/b what=nested"),
     ] {
         assert_eq!(
-            found("", &[&format!("role: control, run: {{ {program}, files: {{ {files} }} }}")]),
+            problems("", &[&format!("role: control, run: {{ {program}, files: {{ {files} }} }}")]),
             expected,
             "{files}"
         );
     }
-    assert!(found("", &["role: control, run: { unit: a, files: { /a: { src: b } } }"]).starts_with("unknown-key"));
+    assert!(problems("", &["role: control, run: { unit: a, files: { /a: { src: b } } }"]).starts_with("unknown-key"));
 }
 
 #[test]
@@ -162,13 +168,17 @@ fn grpc_and_backend_tls_settings_are_checked() {
         (&with_ca(&pem("PRIVATE KEY")), "bad-value value=ca what=ca"),
         (&with_ca("ca.pem"), "bad-value value=ca what=ca"),
     ] {
-        assert_eq!(found("", &[&format!("role: control, publish: [{routes}]")]), expected, "{routes}");
+        assert_eq!(problems("", &[&format!("role: control, publish: [{routes}]")]), expected, "{routes}");
     }
     for (health, expected) in [
         ("grpc: ''", ""),
         ("grpc: true", "bad-value value=true what=grpc"),
         ("grpc: a.B, http: /", "one-of key=health keys=http, grpc, command"),
     ] {
-        assert_eq!(found("", &[&format!("role: control, ports: [81], health: {{ {health} }}")]), expected, "{health}");
+        assert_eq!(
+            problems("", &[&format!("role: control, ports: [81], health: {{ {health} }}")]),
+            expected,
+            "{health}"
+        );
     }
 }

@@ -4,7 +4,7 @@ use crate::refused::{BASE, case, findings};
 
 /// Applies the changes and expects the same cluster as from the unchanged file.
 #[track_caller]
-fn same(changes: &[(&str, &str)]) {
+fn assert_equals_base(changes: &[(&str, &str)]) {
     let mut text = BASE.to_owned();
     for (from, to) in changes {
         assert!(text.contains(from), "{from:?}");
@@ -15,17 +15,17 @@ fn same(changes: &[(&str, &str)]) {
 
 #[test]
 fn unambiguous_typos_are_accepted() {
-    same(&[("name: node1", "name: node1\u{200b}")]);
-    same(&[("address: 10.88.0.11", "address: \u{200e}10.88.0.11\u{a0}")]);
-    same(&[("name: node1,", "name：node1，")]);
-    same(&[("    - { name: node1", "    －　{ name: node1")]);
-    same(&[("cidr: 10.88.0.0/24", "cidr: “10.88.0.0/24”")]);
-    same(&[("[control, gateway, database]", "【control，gateway、database】")]);
-    same(&[("  ssh: {", "\u{a0}\u{a0}ssh: {")]);
-    same(&[("kind: Cluster", "kind: cluster")]);
-    same(&[("apiVersion", "---\n# one cluster\n---\napiVersion")]);
-    same(&[("galera: {} }\n", "galera: {} }\n---\n")]);
-    same(&[("galera: {} }\n", "galera: {} }\r\n\u{1a}")]);
+    assert_equals_base(&[("name: node1", "name: node1\u{200b}")]);
+    assert_equals_base(&[("address: 10.88.0.11", "address: \u{200e}10.88.0.11\u{a0}")]);
+    assert_equals_base(&[("name: node1,", "name：node1，")]);
+    assert_equals_base(&[("    - { name: node1", "    －　{ name: node1")]);
+    assert_equals_base(&[("cidr: 10.88.0.0/24", "cidr: “10.88.0.0/24”")]);
+    assert_equals_base(&[("[control, gateway, database]", "【control，gateway、database】")]);
+    assert_equals_base(&[("  ssh: {", "\u{a0}\u{a0}ssh: {")]);
+    assert_equals_base(&[("kind: Cluster", "kind: cluster")]);
+    assert_equals_base(&[("apiVersion", "---\n# one cluster\n---\napiVersion")]);
+    assert_equals_base(&[("galera: {} }\n", "galera: {} }\n---\n")]);
+    assert_equals_base(&[("galera: {} }\n", "galera: {} }\r\n\u{1a}")]);
     let home = |path: &str| {
         let text = BASE.replace("{ user: root }", &format!("\n    keyFile: {path}"));
         model::parse(&text).map(|cluster| cluster.hosts[0].ssh.auth.clone())

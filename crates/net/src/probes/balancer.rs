@@ -24,7 +24,7 @@ pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResu
     let found = address.literal().map_or_else(|| resolve_cached(&address.host), |at| vec![at.ip()]);
     let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
     let Some(first) = found.first().copied() else {
-        return ProbeResult::bad(Note::new(UNRESOLVED).with("name", &address.host));
+        return ProbeResult::failed(Note::new(UNRESOLVED).with("name", &address.host));
     };
     // Clients fall back to a name's next address.
     let port_states = (found.len() > 1).then(|| crate::probe_ports(&found, SHORT_TIMEOUT));
@@ -35,7 +35,7 @@ pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResu
         ExpectedResponse::SqlGreeting => greeting::probe_greeting(at),
         ExpectedResponse::Page { site, path, tls, cluster, gateways } => {
             let address = &Address { host: site.clone(), port: address.port };
-            Page { address, at, path, cluster }.probe(*tls, *gateways)
+            PageProbe { address, socket_address: at, path, cluster }.probe(*tls, *gateways)
         }
     }
 }
@@ -44,7 +44,7 @@ pub(super) fn probe_cached(address: &Address, expected: &ExpectedResponse) -> Pr
     static LAST_SUCCESS: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
     let last_success = || LAST_SUCCESS.lock().unwrap_or_else(PoisonError::into_inner);
     if last_success().get(&address.to_string()).is_some_and(|at| at.elapsed() < CACHE_TTL) {
-        return ProbeResult::good();
+        return ProbeResult::passed();
     }
     let seen = probe(address, expected);
     last_success().extend(seen.ok.then(|| (address.to_string(), Instant::now())));
@@ -58,9 +58,9 @@ fn probe_idle_connection(at: SocketAddr) -> ProbeResult {
     });
     match result {
         Err(error) if error.kind() != io::ErrorKind::WouldBlock => {
-            ProbeResult::bad(Note::new("port-silent").with("address", at).with("error", error))
+            ProbeResult::failed(Note::new("port-silent").with("address", at).with("error", error))
         }
-        _ => ProbeResult::good(),
+        _ => ProbeResult::passed(),
     }
 }
 
@@ -68,7 +68,7 @@ pub(super) fn report_open_ports(addresses: &[SocketAddr]) -> ProbeResult {
     let port_states = crate::probe_ports(&addresses.iter().copied().collect(), SHORT_TIMEOUT);
     let open: Vec<_> =
         port_states.into_iter().filter(|(_, open)| *open).map(|(address, _)| address.to_string()).collect();
-    ProbeResult::good().reading(OPEN, open.join(" "))
+    ProbeResult::passed().with_reading(OPEN, open.join(" "))
 }
 
 /// Resolves a name through a cache that is refreshed in the background. Only the first lookup blocks, because a slow or
@@ -101,20 +101,20 @@ fn resolve_cached(name: &str) -> Vec<IpAddr> {
     addresses(&waited.unwrap_or_else(PoisonError::into_inner).0).unwrap_or_default()
 }
 
-struct Page<'a> {
+struct PageProbe<'a> {
     address: &'a Address,
-    at: SocketAddr,
+    socket_address: SocketAddr,
     path: &'a str,
     cluster: &'a str,
 }
 
-impl Page<'_> {
+impl PageProbe<'_> {
     fn probe(&self, tls: bool, gateways: usize) -> ProbeResult {
         let start = Instant::now();
         let remaining = || PROBE_TIMEOUT.saturating_sub(start.elapsed());
-        let first = match self.gateway(tls, remaining()) {
+        let first = match self.query_gateway(tls, remaining()) {
             // The balancer may terminate TLS.
-            Err(note) if !tls => self.gateway(true, remaining()).map(|gateway| (true, gateway)).map_err(|_| note),
+            Err(note) if !tls => self.query_gateway(true, remaining()).map(|gateway| (true, gateway)).map_err(|_| note),
             answer => answer.map(|gateway| (tls, gateway)),
         };
         match first {
@@ -122,23 +122,23 @@ impl Page<'_> {
                 let mut answered = BTreeSet::from([gateway]);
                 for _ in 1..gateways * REQUESTS_PER_GATEWAY {
                     if answered.len() < gateways && start.elapsed() < SHORT_TIMEOUT {
-                        answered.extend(self.gateway(tls, SHORT_TIMEOUT).ok().flatten());
+                        answered.extend(self.query_gateway(tls, SHORT_TIMEOUT).ok().flatten());
                     }
                 }
-                ProbeResult::good().reading(ANSWERED, answered.into_iter().collect::<Vec<_>>().join(" "))
+                ProbeResult::passed().with_reading(ANSWERED, answered.into_iter().collect::<Vec<_>>().join(" "))
             }
-            Ok((_, None)) => ProbeResult::good(),
-            Err(note) => ProbeResult::bad(note),
+            Ok((_, None)) => ProbeResult::passed(),
+            Err(note) => ProbeResult::failed(note),
         }
     }
 
     /// The gateway that serves a new connection; `None` if the balancer redirects or requires authentication.
-    fn gateway(&self, tls: bool, timeout: Duration) -> Result<Option<String>, Note> {
+    fn query_gateway(&self, tls: bool, timeout: Duration) -> Result<Option<String>, Note> {
         let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
         // Only the URL is sent, so the certificate is not verified.
         let unverified = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
         let config = crate::http::direct_config(timeout).tls_config(unverified).build();
-        let client = crate::http::client_at(self.at, config);
+        let client = crate::http::client_at(self.socket_address, config);
         let note = |code: &str| Note::new(code).with("url", &url);
         let response = http::get_with(&client, &url);
         // The balancer may require a client certificate, or a server name that the cluster file does not have.
@@ -213,7 +213,7 @@ mod tests {
                 io::copy(&mut stream, &mut io::sink())
             });
             let address = &Address { host: "a".to_owned(), port: at.port() };
-            assert_eq!(Page { address, at, path: "/", cluster: "demo" }.probe(true, 1).ok, ok);
+            assert_eq!(PageProbe { address, socket_address: at, path: "/", cluster: "demo" }.probe(true, 1).ok, ok);
         }
     }
 

@@ -19,26 +19,26 @@ pub fn probe_greeting(address: SocketAddr) -> ProbeResult {
     let stream = TcpStream::connect_timeout(&address, PROBE_TIMEOUT);
     let connected = stream.is_ok();
     let result = parse_greeting(address, stream.and_then(|stream| first_packet(stream, deadline)));
-    if connected && !result.ok { result.reading(wire::reach::CONNECTED, "yes") } else { result }
+    if connected && !result.ok { result.with_reading(wire::reach::CONNECTED, "yes") } else { result }
 }
 
 fn parse_greeting(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
     match packet {
-        Err(error) => ProbeResult::bad(Note::new("sql-silent").with("address", address).with("error", error)),
+        Err(error) => ProbeResult::failed(Note::new("sql-silent").with("address", address).with("error", error)),
         Ok(packet) => match packet.split_first() {
             Some((&VERSION_10, rest)) => {
                 let version: Vec<_> = rest.iter().copied().take_while(|b| *b != 0).collect();
-                ProbeResult::good().reading("version", String::from_utf8_lossy(&version))
+                ProbeResult::passed().with_reading("version", String::from_utf8_lossy(&version))
             }
             // An error packet: a two-byte error number, then the message.
             Some((&ERROR, [low, high, ..])) if u16::from_le_bytes([*low, *high]) == ER_HOST_NOT_PRIVILEGED => {
-                ProbeResult::good()
+                ProbeResult::passed()
             }
             Some((&ERROR, rest)) => {
                 let message = String::from_utf8_lossy(rest.get(2..).unwrap_or_default()).into_owned();
-                ProbeResult::bad(Note::new("sql-refuses").with("address", address).with("error", message))
+                ProbeResult::failed(Note::new("sql-refuses").with("address", address).with("error", message))
             }
-            _ => ProbeResult::bad(Note::new("sql-stranger").with("address", address)),
+            _ => ProbeResult::failed(Note::new("sql-stranger").with("address", address)),
         },
     }
 }

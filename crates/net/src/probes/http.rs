@@ -13,10 +13,10 @@ const MAX_BODY: u64 = 64 * 1024;
 pub fn probe_page(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
     let url = format!("http://{address}{path}");
     match get(&url) {
-        Err(error) => ProbeResult::bad(Note::new("http-silent").with("url", url).with("error", error)),
-        Ok((200, body)) if body.contains(contains) => ProbeResult::good(),
-        Ok((200, _)) => ProbeResult::bad(Note::new("http-stranger").with("url", url).with("expected", contains)),
-        Ok((status, _)) => ProbeResult::bad(Note::new("http-status").with("url", url).with("status", status)),
+        Err(error) => ProbeResult::failed(Note::new("http-silent").with("url", url).with("error", error)),
+        Ok((200, body)) if body.contains(contains) => ProbeResult::passed(),
+        Ok((200, _)) => ProbeResult::failed(Note::new("http-stranger").with("url", url).with("expected", contains)),
+        Ok((status, _)) => ProbeResult::failed(Note::new("http-status").with("url", url).with("status", status)),
     }
 }
 
@@ -44,18 +44,20 @@ pub(super) fn check_status(url: &str, status: u16) -> Result<(), Note> {
 
 pub(super) fn probe_agent(address: SocketAddr) -> ProbeResult {
     match get(&format!("http://{address}/healthz")) {
-        Err(error) => ProbeResult::bad(Note::new("agent-silent").with("address", address).with("error", error)),
+        Err(error) => ProbeResult::failed(Note::new("agent-silent").with("address", address).with("error", error)),
         Ok((200, body)) => {
             let json: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
-            let mut result = ProbeResult::good();
+            let mut result = ProbeResult::passed();
             for name in ["version", "host"] {
                 if let Some(value) = json.get(name).and_then(|v| v.as_str()) {
-                    result = result.reading(name, value);
+                    result = result.with_reading(name, value);
                 }
             }
             result
         }
-        Ok((status, _)) => ProbeResult::bad(Note::new("agent-status").with("address", address).with("status", status)),
+        Ok((status, _)) => {
+            ProbeResult::failed(Note::new("agent-status").with("address", address).with("status", status))
+        }
     }
 }
 
@@ -117,7 +119,7 @@ mod tests {
     #[test]
     fn the_response_must_be_200_and_identify_the_server() {
         let good = server("HTTP/1.1 200 OK\r\ncontent-length: 10\r\nconnection: close\r\n\r\ndemo node1");
-        assert_eq!(probe_page(good, "/healthz", "demo node1"), ProbeResult::good());
+        assert_eq!(probe_page(good, "/healthz", "demo node1"), ProbeResult::passed());
         assert_eq!(code(&probe_page(good, "/healthz", "demo node2")), "http-stranger");
         let moved = server("HTTP/1.1 302 Found\r\nlocation: /x\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
         assert_eq!(code(&probe_page(moved, "/healthz", "")), "http-status");

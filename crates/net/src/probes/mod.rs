@@ -11,7 +11,7 @@ pub mod session;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub use rounds::{Prober, Rounds};
+pub use rounds::{ProbeScheduler, Prober};
 use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 /// The timeout of one probe.
@@ -27,16 +27,16 @@ pub struct ProbeResult {
 }
 
 impl ProbeResult {
-    pub fn good() -> Self {
+    pub fn passed() -> Self {
         Self { ok: true, ..Self::default() }
     }
 
-    pub fn bad(note: Note) -> Self {
+    pub fn failed(note: Note) -> Self {
         Self { note: Some(note), ..Self::default() }
     }
 
     #[must_use]
-    pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
+    pub fn with_reading(mut self, name: &str, value: impl ToString) -> Self {
         self.readings.insert(name.to_owned(), value.to_string());
         self
     }
@@ -55,28 +55,30 @@ impl ProbeResult {
 
 /// Runs the probes that need only the network, on any machine. Other kinds fail.
 pub const NETWORK: Prober =
-    Prober { perform: perform_over_network, timed_out: |_| ProbeResult::bad(Note::new(code::PROBE_HANGS)) };
+    Prober { perform: perform_over_network, timed_out: |_| ProbeResult::failed(Note::new(code::PROBE_HANGS)) };
 
 fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
     match kind {
         ProbeKind::Http { address, path, contains } => http::probe_page(*address, path, contains),
         ProbeKind::Listens { address } => probe_tcp(*address),
         ProbeKind::Nfs { address } => {
-            nfs::check_null_call(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+            nfs::check_null_call(*address).map_or_else(ProbeResult::failed, |()| ProbeResult::passed())
         }
         ProbeKind::Balancer { address, sign, seldom: false } => balancer::probe(address, sign),
         ProbeKind::Balancer { address, sign, seldom: true } => balancer::probe_cached(address, sign),
         ProbeKind::Doors { doors } => balancer::report_open_ports(doors),
         ProbeKind::Agent { address } => http::probe_agent(*address),
         ProbeKind::SqlGreeting { address } => greeting::probe_greeting(*address),
-        _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
+        _ => {
+            ProbeResult::failed(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host"))
+        }
     }
 }
 
 /// Checks that a TCP connection is accepted.
 fn probe_tcp(address: std::net::SocketAddr) -> ProbeResult {
     match std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT) {
-        Ok(_) => ProbeResult::good(),
-        Err(error) => ProbeResult::bad(Note::new("port-silent").with("address", address).with("error", error)),
+        Ok(_) => ProbeResult::passed(),
+        Err(error) => ProbeResult::failed(Note::new("port-silent").with("address", address).with("error", error)),
     }
 }

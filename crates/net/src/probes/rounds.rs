@@ -20,29 +20,34 @@ pub struct Prober {
 
 /// A set of probes, each with its own worker thread. A hung probe delays one round; later rounds report it without
 /// waiting or starting another thread.
-pub struct Rounds {
-    lanes: Vec<Lane>,
+pub struct ProbeScheduler {
+    slots: Vec<ProbeSlot>,
 }
 
-impl Rounds {
+impl ProbeScheduler {
     /// The threads start with the first round.
     pub fn new(prober: Prober, probes: &[Probe]) -> Self {
-        let lane =
-            |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, is_pending: false, is_started: false };
-        Self { lanes: probes.iter().map(lane).collect() }
+        let lane = |probe: &Probe| ProbeSlot {
+            prober,
+            probe: probe.clone(),
+            worker: None,
+            is_pending: false,
+            is_started: false,
+        };
+        Self { slots: probes.iter().map(lane).collect() }
     }
 
     /// Runs each probe once. Returns the reports in the probes' order within 1.5 s.
     pub fn run(&mut self) -> Vec<ProbeReport> {
         let since = Instant::now();
-        for lane in &mut self.lanes {
+        for lane in &mut self.slots {
             lane.start(since);
         }
-        self.lanes.iter_mut().map(|lane| lane.report(since)).collect()
+        self.slots.iter_mut().map(|lane| lane.report(since)).collect()
     }
 }
 
-struct Lane {
+struct ProbeSlot {
     prober: Prober,
     probe: Probe,
     worker: Option<Worker>,
@@ -57,7 +62,7 @@ struct Worker {
     results: Receiver<(ProbeResult, Duration)>,
 }
 
-impl Lane {
+impl ProbeSlot {
     fn start(&mut self, since: Instant) {
         // Discards a late result from an earlier round, which is stale.
         let is_still_running = |worker: &Worker| matches!(worker.results.try_recv(), Err(TryRecvError::Empty));
@@ -107,11 +112,17 @@ mod tests {
     fn a_hung_probe_is_not_restarted_until_it_returns() {
         let (requests, request_queue) = channel();
         let (result_sender, results) = channel();
-        let prober = Prober { perform: |_| ProbeResult::good().reading("thread", "new"), ..super::super::NETWORK };
+        let prober =
+            Prober { perform: |_| ProbeResult::passed().with_reading("thread", "new"), ..super::super::NETWORK };
         let probe = Probe { component: "vip".into(), name: "a".into(), kind: ProbeKind::Fence };
-        let lane =
-            Lane { prober, probe, worker: Some(Worker { requests, results }), is_pending: false, is_started: false };
-        let mut rounds = Rounds { lanes: vec![lane] };
+        let lane = ProbeSlot {
+            prober,
+            probe,
+            worker: Some(Worker { requests, results }),
+            is_pending: false,
+            is_started: false,
+        };
+        let mut rounds = ProbeScheduler { slots: vec![lane] };
         let code = |reports: &[ProbeReport]| reports[0].note.as_ref().map(|n| n.code.clone());
         let since = Instant::now();
         assert_eq!(code(&rounds.run()).as_deref(), Some("probe-hangs"));
@@ -120,10 +131,10 @@ mod tests {
         assert!(waited >= HANG_TIMEOUT && since.elapsed() < waited + HANG_TIMEOUT / 2, "only the first round waits");
         assert_eq!(request_queue.try_iter().count(), 1);
         // The late result must not count for the next round.
-        result_sender.send((ProbeResult::good(), Duration::ZERO)).unwrap();
+        result_sender.send((ProbeResult::passed(), Duration::ZERO)).unwrap();
         let other = std::thread::spawn(move || {
             request_queue.recv().unwrap();
-            result_sender.send((ProbeResult::good().reading("round", 3), Duration::ZERO)).unwrap();
+            result_sender.send((ProbeResult::passed().with_reading("round", 3), Duration::ZERO)).unwrap();
         });
         assert_eq!(rounds.run()[0].readings["round"], "3");
         other.join().unwrap();

@@ -11,7 +11,7 @@ use ureq::Body;
 use ureq::http::{Method, Request, Response};
 use url::{Origin, Url};
 
-use super::{HostsResolver, ProxyRules, TrustStore, explain, transport};
+use super::{ProxyRules, SystemResolver, TrustStore, redact_error_with_proxy, transport};
 
 const MAX_REDIRECTS: usize = 10;
 
@@ -53,7 +53,7 @@ impl Downloader {
             .timeout_connect(Some(timeout))
             .timeout_recv_response(Some(timeout))
             .user_agent("quorate");
-        Self { agent: ureq::Agent::with_parts(config.build(), transport::connector(trust), HostsResolver), proxies }
+        Self { agent: ureq::Agent::with_parts(config.build(), transport::connector(trust), SystemResolver), proxies }
     }
 
     /// An `authorization` header is not repeated after a redirect: the object stores behind registries reject it.
@@ -75,8 +75,10 @@ impl Downloader {
             }
             let proxy = self.proxies.select(&url)?;
             let request = self.agent.configure_request(request.body(()).map_err(io::Error::other)?);
-            let response =
-                self.agent.run(request.proxy(proxy.clone()).build()).map_err(|error| explain(error, proxy.as_ref()))?;
+            let response = self
+                .agent
+                .run(request.proxy(proxy.clone()).build())
+                .map_err(|error| redact_error_with_proxy(error, proxy.as_ref()))?;
             let location = response.headers().get("location").filter(|_| response.status().is_redirection());
             let Some(location) = location else { return Ok(response) };
             url = url

@@ -40,19 +40,19 @@ pub fn client(response_timeout: Duration, total_timeout: Duration, proxy: Option
         .timeout_global(Some(total_timeout))
         .timeout_recv_response(Some(response_timeout))
         .user_agent("quorate");
-    Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), HostsResolver))
+    Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), SystemResolver))
 }
 
 /// A client that uses the system resolver.
 pub(crate) fn resolving_client(config: ureq::config::Config) -> ureq::Agent {
-    ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
+    ureq::Agent::with_parts(config, DefaultConnector::default(), SystemResolver)
 }
 
 /// A body reader with an idle timeout, to detect a dead server. ureq only has a timeout for the whole body, which does
 /// not suit downloads.
 pub struct IdleTimeoutReader {
-    pieces: Receiver<io::Result<Vec<u8>>>,
-    piece: io::Cursor<Vec<u8>>,
+    chunks: Receiver<io::Result<Vec<u8>>>,
+    chunk: io::Cursor<Vec<u8>>,
     idle_timeout: Duration,
 }
 
@@ -69,14 +69,14 @@ impl IdleTimeoutReader {
                 }
             }
         });
-        Self { pieces, piece: io::Cursor::default(), idle_timeout }
+        Self { chunks: pieces, chunk: io::Cursor::default(), idle_timeout }
     }
 }
 
 impl Read for IdleTimeoutReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if self.piece.position() == self.piece.get_ref().len() as u64 {
-            self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.idle_timeout) {
+        if self.chunk.position() == self.chunk.get_ref().len() as u64 {
+            self.chunk = io::Cursor::new(match self.chunks.recv_timeout(self.idle_timeout) {
                 Ok(piece) => piece?,
                 Err(RecvTimeoutError::Disconnected) => vec![],
                 Err(RecvTimeoutError::Timeout) => {
@@ -84,7 +84,7 @@ impl Read for IdleTimeoutReader {
                 }
             });
         }
-        self.piece.read(buffer)
+        self.chunk.read(buffer)
     }
 }
 
@@ -124,7 +124,7 @@ fn status_and_excerpt(mut response: ureq::http::Response<ureq::Body>) -> (u16, S
 }
 
 /// Like [`redact_error`], but adds the proxy's address, because the proxy may be the cause.
-pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
+pub fn redact_error_with_proxy(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
     let error = redact_error(error);
     match proxy.filter(|_| TlsFailure::from_io_error(&error).is_none()) {
         Some(proxy) => io::Error::new(error.kind(), format!("proxy {}:{}: {error}", proxy.host(), proxy.port())),
@@ -190,9 +190,9 @@ pub fn resolve(host: &str, port: u16) -> Vec<SocketAddr> {
 }
 
 #[derive(Debug)]
-struct HostsResolver;
+struct SystemResolver;
 
-impl Resolver for HostsResolver {
+impl Resolver for SystemResolver {
     fn resolve(
         &self,
         uri: &Uri,

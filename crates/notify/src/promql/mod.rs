@@ -73,7 +73,7 @@ impl Metrics {
             Expr::Select(selector) => self.select(selector),
             Expr::Rate(selector, window_s) => self.rate(selector, *window_s),
             Expr::Vector(operand) => self.query(operand),
-            Expr::Aggregate { function, by, of: operand } => aggregate(*function, by, &self.query(operand)),
+            Expr::Aggregate { function, by, operand } => aggregate(*function, by, &self.query(operand)),
             Expr::Binary { operator, on, left, right } => match (self.evaluate(left), self.evaluate(right)) {
                 (Value::Scalar(a), Value::Scalar(b)) => {
                     return Value::Scalar(apply(*operator, a, b, a).unwrap_or(f64::NAN));

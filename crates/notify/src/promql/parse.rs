@@ -10,7 +10,7 @@ pub enum Expr {
     Aggregate {
         function: Aggregation,
         by: Vec<String>,
-        of: Box<Expr>,
+        operand: Box<Expr>,
     },
     Binary {
         operator: Operator,
@@ -121,7 +121,7 @@ impl<'t> Parser<'t> {
             Some(word) => return word.parse().ok().map(Expr::Number).or_else(|| self.selector(word).map(Expr::Select)),
         };
         let by = if self.accept("by") { self.labels()? } else { vec![] };
-        Some(Expr::Aggregate { function, by, of: Box::new(self.parenthesized()?) })
+        Some(Expr::Aggregate { function, by, operand: Box::new(self.parenthesized()?) })
     }
 
     fn parenthesized(&mut self) -> Option<Expr> {

@@ -32,13 +32,13 @@ pub struct Listing {
     pub files: Vec<ListedFiles>,
 }
 
-pub(crate) struct Client<'a> {
+pub(crate) struct BackupClient<'a> {
     pub session: &'a Session,
     pub file: &'a ClusterFile,
     pub fleet: Fleet,
 }
 
-impl<'a> Client<'a> {
+impl<'a> BackupClient<'a> {
     /// Fails before connecting unless the file configures database backups.
     pub async fn for_database(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
         runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
@@ -127,7 +127,7 @@ impl<'a> Client<'a> {
 }
 
 fn read_key(path: &Path) -> Result<Secret, Failure> {
-    let keys = Secret::new(files::key(path)?);
+    let keys = Secret::new(files::read_key(path)?);
     backup::seal::recipient(&keys).map_err(|_| Failure::input(Note::new("backup-identity")))?;
     Ok(keys)
 }

@@ -10,14 +10,14 @@ use runner::connection::link::Link;
 use tokio::sync::watch;
 use wire::backup::{AWAITS_WRITER, BackupReply, BackupRequest};
 
-use super::client::Client;
+use super::client::BackupClient;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) async fn restore_on_member(
-    client: &Client<'_>,
+    client: &BackupClient<'_>,
     link: Link,
     request: BackupRequest,
 ) -> Result<(HostName, BackupReply), Failure> {

@@ -8,7 +8,7 @@ use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedFiles};
 
-use super::client::{Client, not_configured, unexpected_reply};
+use super::client::{BackupClient, not_configured, unexpected_reply};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::frontend::Event;
@@ -32,13 +32,13 @@ pub struct Restored {
     pub backup: String,
     pub host: HostName,
     pub path: PathBuf,
-    /// The number of files that the backup lacks; [`wire::backup::MISSED`] in `path` lists them.
+    /// The number of files that the backup lacks; [`wire::backup::MISSED_PATHS_FILE`] in `path` lists them.
     pub missed: u64,
 }
 
 /// Creates and verifies a backup.
 pub async fn take(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
-    let mut client = Client::for_files(session, file).await?;
+    let mut client = BackupClient::for_files(session, file).await?;
     let identity = client.key().await?;
     let backups = request_listing(&mut client, BackupRequest::TakeFiles { identity }).await?;
     session.emit(Event::FilesBackedUp(&backups));
@@ -46,7 +46,7 @@ pub async fn take(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFil
 }
 
 pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
-    request_listing(&mut Client::for_files(session, file).await?, BackupRequest::ListFiles).await
+    request_listing(&mut BackupClient::for_files(session, file).await?, BackupRequest::ListFiles).await
 }
 
 /// Restores a backup into a new directory. No existing file is changed.
@@ -63,7 +63,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     {
         return Err(Failure::input(Note::new("files-bad-name").with("name", name)));
     }
-    let mut client = Client::for_files(session, file).await?;
+    let mut client = BackupClient::for_files(session, file).await?;
     let identity = client.keys(options.key_file.as_deref()).await?;
     let mut backup = options.backup.clone();
     if backup == "latest" {
@@ -84,7 +84,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
 }
 
 pub(crate) async fn request_listing(
-    client: &mut Client<'_>,
+    client: &mut BackupClient<'_>,
     request: BackupRequest,
 ) -> Result<Vec<ListedFiles>, Failure> {
     let result = client.request(HostPurpose::Files, request).await;

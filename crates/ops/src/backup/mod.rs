@@ -14,8 +14,8 @@ use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup};
 
 pub use self::client::Listing;
-pub(crate) use self::client::{Client, unexpected_reply};
-pub(crate) use self::restore::Source;
+pub(crate) use self::client::{BackupClient, unexpected_reply};
+pub(crate) use self::restore::RestoreSource;
 pub use self::restore::{RestoreOptions, parse_recovery_target, recovery_target, restore};
 pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;
@@ -34,14 +34,14 @@ pub struct BackupOptions {
 }
 
 #[derive(Debug, Serialize)]
-pub struct Taken {
+pub struct BackupResult {
     pub backup: ListedBackup,
     /// Backups that retention has deleted.
     pub removed: Vec<String>,
 }
 
-pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<Taken, Failure> {
-    let mut client = Client::for_database(session, file).await?;
+pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<BackupResult, Failure> {
+    let mut client = BackupClient::for_database(session, file).await?;
     let identity = if options.no_verify { None } else { Some(client.key().await?) };
     session.checkpoint()?;
     let taken = client.request(HostPurpose::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
@@ -55,11 +55,11 @@ pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions)
     if backup.verified.is_none() {
         session.report(Level::Progress, Note::new("backup-unverified").with("backup", &backup.record.name));
     }
-    Ok(Taken { backup, removed })
+    Ok(BackupResult { backup, removed })
 }
 
 pub async fn list(session: &Session, file: &ClusterFile) -> Result<Listing, Failure> {
-    Client::for_database(session, file).await?.list().await
+    BackupClient::for_database(session, file).await?.list().await
 }
 
 /// Stores etcd snapshots at the backup target, even if none is due.
@@ -70,7 +70,7 @@ pub async fn take_snapshots(session: &Session, file: &ClusterFile) -> Result<(),
 }
 
 pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
-    Client::for_snapshots(session, file)
+    BackupClient::for_snapshots(session, file)
         .await?
         .request(HostPurpose::Snapshots, BackupRequest::TakeSnapshots)
         .await
@@ -78,7 +78,7 @@ pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> 
 }
 
 /// Backs up the database and every etcd for which the file configures backups.
-pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+pub(crate) async fn back_up_database_and_etcd(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let by_control_plane = !components::backup_control_plane_nodes(&file.cluster).is_empty();
     if by_control_plane {
         take_snapshots(session, file).await?;

@@ -10,8 +10,8 @@ use tokio::sync::watch;
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
 
-use super::client::{Client, unexpected_reply};
-use crate::database::{SWITCHOVER_TIMEOUT, await_primary, order_switchover, warn_unless_synchronous};
+use super::client::{BackupClient, unexpected_reply};
+use crate::database::{SWITCHOVER_TIMEOUT, await_primary, request_switchover, warn_unless_synchronous};
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::Level;
@@ -21,7 +21,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const AWAITS_PROMOTION: &str = "lead";
 
 /// The host that must be promoted for a load, if any. Fails if it cannot be promoted now.
-pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName>, Failure> {
+pub(super) async fn candidate(client: &mut BackupClient<'_>) -> Result<Option<HostName>, Failure> {
     let host = match client.host_for(HostPurpose::Writing).await {
         Ok(_) => return Ok(None),
         Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
@@ -32,14 +32,14 @@ pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName
 }
 
 /// Reports the context separately, so that the failure keeps the code of the cause.
-fn cannot_promote(client: &Client<'_>, why: Note) -> Failure {
+fn cannot_promote(client: &BackupClient<'_>, why: Note) -> Failure {
     client.session.report(Level::Progress, Note::new("restore-cannot-promote"));
     Failure::failed(why)
 }
 
 /// Restores on `host`, promotes it when it requests that, and switches back afterwards.
 pub(super) async fn restore_as_primary(
-    client: &Client<'_>,
+    client: &BackupClient<'_>,
     host: &HostName,
     request: BackupRequest,
 ) -> Result<BackupReply, Failure> {
@@ -75,15 +75,15 @@ pub(super) async fn restore_as_primary(
 }
 
 /// Returns the former primary.
-async fn switch_to(Client { file, fleet, .. }: &Client<'_>, host: &HostName) -> Result<HostName, Note> {
-    let (from, to) = order_switchover(&file.cluster, fleet, Some(host.as_str())).await?;
+async fn switch_to(BackupClient { file, fleet, .. }: &BackupClient<'_>, host: &HostName) -> Result<HostName, Note> {
+    let (from, to) = request_switchover(&file.cluster, fleet, Some(host.as_str())).await?;
     await_primary(&file.cluster, fleet, &to, SWITCHOVER_TIMEOUT).await.map(|_| from)
 }
 
 /// Switches back once the former primary is eligible again. Otherwise the database still works, and the promoted host
 /// is reported as the primary, unless it is unreachable.
-async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName) {
-    let Client { session, file, fleet } = client;
+async fn switch_back(client: &BackupClient<'_>, promoted: &HostName, former: &HostName) {
+    let BackupClient { session, file, fleet } = client;
     let retry = Retry::new(SWITCHOVER_TIMEOUT, RETRY_INTERVAL);
     while let Err(why) = switch_to(client, former).await {
         if !runner::actions::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {

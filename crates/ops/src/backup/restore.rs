@@ -7,13 +7,13 @@ use runner::actions::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, Restored, Until};
+use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, RecoveryTarget, Restored};
 
-use super::client::{Client, not_configured, unexpected_reply};
+use super::client::{BackupClient, not_configured, unexpected_reply};
 use super::selection::{self, LoadSelection};
 use super::{delegation, promotion};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Question};
 use crate::session::{Session, boxed};
@@ -22,7 +22,7 @@ use crate::session::{Session, boxed};
 pub struct RestoreOptions {
     /// A backup's name, or `latest` for the last one before the recovery target.
     pub backup: String,
-    pub until: Until,
+    pub until: RecoveryTarget,
     pub load: LoadSelection,
     /// A file with the backup key, if neither the cluster nor this machine has it.
     pub key_file: Option<PathBuf>,
@@ -32,21 +32,21 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
     // A promotion sends a host name to the agents, which know only the names in the applied file.
-    let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
-    let mut client = Client { session, file: &applied, fleet };
+    let (applied, fleet) = boxed(|| session.connect_applied(file, RequiredHosts::AllHosts, Limits::default())).await?;
+    let mut client = BackupClient { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     let listed = client.list().await;
     if listed.is_err() && load.is_some() {
         finish_interrupted_swap(&client).await;
     }
     let backups = listed?.backups;
-    let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
+    let backup = select_backup(&options.backup, &until, &backups).map_err(Failure::input)?;
     if let Some(record) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
         session
             .report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &record.host));
     }
-    let source = Source { backup, until, identity };
-    let Some(load) = load else { return source.test(&mut client).await };
+    let source = RestoreSource { backup, until, identity };
+    let Some(load) = load else { return source.test_restore(&mut client).await };
     let promoted = source.check(&mut client, &load).await?;
     let preview = preview(&source.backup, &source.until, &load, promoted.as_ref());
     session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
@@ -54,13 +54,13 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
 }
 
 /// The backup and recovery target to restore, with the keys that may decrypt the backup.
-pub(crate) struct Source {
+pub(crate) struct RestoreSource {
     pub backup: String,
-    pub until: Until,
+    pub until: RecoveryTarget,
     pub identity: Secret,
 }
 
-impl Source {
+impl RestoreSource {
     fn request(&self, load: Option<Load>, needs_promotion: bool) -> BackupRequest {
         let Self { backup, until, identity } = self;
         BackupRequest::Restore {
@@ -73,7 +73,7 @@ impl Source {
     }
 
     /// Restores into a scratch instance only, which puts no load on the writer.
-    pub async fn test(&self, client: &mut Client<'_>) -> Result<Restored, Failure> {
+    pub async fn test_restore(&self, client: &mut BackupClient<'_>) -> Result<Restored, Failure> {
         client.session.checkpoint()?;
         parse_restore_reply(
             client.request(HostPurpose::Copying, self.request(None, false)).await,
@@ -82,7 +82,7 @@ impl Source {
     }
 
     /// Validates the request on the host that will restore. Returns that host if it must be promoted for the load.
-    pub async fn check(&self, client: &mut Client<'_>, load: &Load) -> Result<Option<HostName>, Failure> {
+    pub async fn check(&self, client: &mut BackupClient<'_>, load: &Load) -> Result<Option<HostName>, Failure> {
         let promoted = promotion::candidate(client).await?;
         let link = match &promoted {
             Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
@@ -100,12 +100,12 @@ impl Source {
     /// `promoted` is the result of [`Self::check`].
     pub async fn load(
         &self,
-        client: &mut Client<'_>,
+        client: &mut BackupClient<'_>,
         load: Load,
         promoted: Option<HostName>,
     ) -> Result<Restored, Failure> {
         client.session.checkpoint()?;
-        let if_disconnected = Note::new("restore-cut-off").with("what", names(&load).1);
+        let if_disconnected = Note::new("restore-cut-off").with("what", source_and_target_names(&load).1);
         let request = self.request(Some(load), promoted.is_some());
         let result = match promoted {
             Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
@@ -132,7 +132,7 @@ fn parse_restore_reply(
 }
 
 /// Tables reject writes during an interrupted swap, so the swap is finished even if the backups are unreachable.
-async fn finish_interrupted_swap(client: &Client<'_>) {
+async fn finish_interrupted_swap(client: &BackupClient<'_>) {
     for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
         match runner::actions::backup::request_with_progress(link, BackupRequest::Settle, |_, _, _| ())
             .await
@@ -149,14 +149,14 @@ async fn finish_interrupted_swap(client: &Client<'_>) {
     }
 }
 
-fn preview(backup: &str, until: &Until, load: &Load, promoted: Option<&HostName>) -> Preview {
+fn preview(backup: &str, until: &RecoveryTarget, load: &Load, promoted: Option<&HostName>) -> Preview {
     let note = match (&load.piece, load.replace) {
         (LoadScope::Tables(_), false) => Note::new("restore-load-tables-warning"),
         (LoadScope::Tables(_), true) => Note::new("restore-replace-tables-warning"),
         (_, false) => Note::new("restore-load-warning"),
         (_, true) => Note::new("restore-replace-warning"),
     };
-    let (from, to) = names(load);
+    let (from, to) = source_and_target_names(load);
     let note = note.with("schema", from).with("under", to).with("backup", backup);
     let mut preview = Preview::of(Level::Info, note.with_note("until", &recovery_target(until)));
     if let Some(host) = promoted {
@@ -166,23 +166,23 @@ fn preview(backup: &str, until: &Until, load: &Load, promoted: Option<&HostName>
 }
 
 /// A time, a GTID or `latest`. The default is the time of the backup.
-pub fn parse_recovery_target(text: Option<&str>) -> Result<Until, Failure> {
-    let Some(text) = text else { return Ok(Until::Backup) };
+pub fn parse_recovery_target(text: Option<&str>) -> Result<RecoveryTarget, Failure> {
+    let Some(text) = text else { return Ok(RecoveryTarget::Backup) };
     backup::parse_until(text).ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))
 }
 
 /// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
-pub fn recovery_target(until: &Until) -> Note {
+pub fn recovery_target(until: &RecoveryTarget) -> Note {
     match until {
-        Until::Backup => Note::new("restore-as-backed-up"),
-        Until::Latest => Note::new("restore-target-latest"),
-        Until::Time(at_s) => Note::new("restore-target-time").with("at_ms", at_s.saturating_mul(1000)),
-        Until::Gtid(gtid) => Note::new("restore-target-gtid").with("gtid", gtid),
+        RecoveryTarget::Backup => Note::new("restore-as-backed-up"),
+        RecoveryTarget::Latest => Note::new("restore-target-latest"),
+        RecoveryTarget::Time(at_s) => Note::new("restore-target-time").with("at_ms", at_s.saturating_mul(1000)),
+        RecoveryTarget::Gtid(gtid) => Note::new("restore-target-gtid").with("gtid", gtid),
     }
 }
 
 /// The names of the loaded schemas or tables, in the backup and in the live database.
-fn names(load: &Load) -> (String, String) {
+fn source_and_target_names(load: &Load) -> (String, String) {
     let schemas = load.piece.schemas().into_iter().map(|(schema, new_name)| (schema.to_owned(), new_name.to_owned()));
     let (from, to): (Vec<_>, Vec<_>) = match &load.piece {
         LoadScope::Tables(tables) => {
@@ -195,13 +195,13 @@ fn names(load: &Load) -> (String, String) {
 }
 
 /// The backup with that name, or the one that `latest` resolves to.
-fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String, Note> {
+fn select_backup(name: &str, until: &RecoveryTarget, backups: &[ListedBackup]) -> Result<String, Note> {
     let found = match name {
-        "latest" => backup::latest(until, backups),
+        "latest" => backup::latest_backup(until, backups),
         _ => backups.iter().find(|b| b.record.name == name),
     };
     // A GTID target is compared only with this cluster's backups, if it has any.
-    let rank = |b: &ListedBackup| (b.of_another && matches!(until, Until::Gtid(_)), b.record.ended_s);
+    let rank = |b: &ListedBackup| (b.of_another && matches!(until, RecoveryTarget::Gtid(_)), b.record.ended_s);
     let first = backups.iter().filter(|b| b.failed.is_none()).map(rank).min().map(|(_, ended_s)| ended_s);
     found.map(|b| b.record.name.clone()).ok_or_else(|| match (name, first) {
         ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::format_time(at_s)),

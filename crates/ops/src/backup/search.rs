@@ -9,9 +9,9 @@ use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, SearchFilter, SearchResult};
 use wire::text::printable;
 
-use super::client::{Client, not_configured, unexpected_reply};
+use super::client::{BackupClient, not_configured, unexpected_reply};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
@@ -35,11 +35,11 @@ pub struct SearchOptions {
 pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptions) -> Result<SearchResult, Failure> {
     let filter = filter(options).map_err(Failure::input)?;
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
-    let fleet = session.connect_with(file, Required::AnyHost, Limits::default()).await?;
+    let fleet = session.connect_with(file, RequiredHosts::AnyHost, Limits::default()).await?;
     for (host, error) in &fleet.absent {
         session.report(Level::Warning, Note::new("search-host-skipped").with("host", host).with_note("error", error));
     }
-    let mut client = Client { session, file, fleet };
+    let mut client = BackupClient { session, file, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     // The writer has the latest statements in its current log. The archive can be read without any running server.
     let mut link = client.host_for(HostPurpose::Writing).await;

@@ -56,7 +56,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
     }
     let mut tables: Vec<LoadTable> = Vec::new();
     for text in &selection.tables {
-        let (schema_name, table) = parts(text).ok_or_else(|| invalid("backup-bad-table", text))?;
+        let (schema_name, table) = split_qualified_name(text).ok_or_else(|| invalid("backup-bad-table", text))?;
         let under = match &selection.new_name {
             Some(name) => name.clone(),
             None if selection.replace => table.clone(),
@@ -75,7 +75,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
 }
 
 /// Splits `schema.table`. As in SQL, a name with dots must be in backticks.
-fn parts(text: &str) -> Option<(String, String)> {
+fn split_qualified_name(text: &str) -> Option<(String, String)> {
     let name = |text: &str| -> Option<(String, usize)> {
         let Some(quoted) = text.strip_prefix('`') else {
             let end = text.find('.').unwrap_or(text.len());
@@ -102,11 +102,11 @@ fn parts(text: &str) -> Option<(String, String)> {
 
 #[cfg(test)]
 mod tests {
-    use super::parts;
+    use super::split_qualified_name;
 
     #[test]
     fn qualified_table_names_are_parsed_with_sql_backtick_quoting() {
-        let both = |text| parts(text).map(|(schema, table)| format!("{schema}|{table}"));
+        let both = |text| split_qualified_name(text).map(|(schema, table)| format!("{schema}|{table}"));
         for (text, expected) in
             [("a.b", "a|b"), ("web-shop.订单", "web-shop|订单"), ("`a.b`.`c``d`", "a.b|c`d"), ("a.`b.c`", "a|b.c")]
         {

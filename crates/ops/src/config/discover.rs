@@ -14,7 +14,7 @@ use ssh::{OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
 use super::{Revisions, STATE_TIMEOUT, collect, hints, newest, states};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Kind};
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
@@ -33,18 +33,18 @@ pub struct Login {
 }
 
 /// Reads the revisions of the cluster to which a host belongs. New host keys are pinned in that cluster's directory.
-pub async fn read_through(session: &Session, login: &Login) -> Result<Revisions, Failure> {
+pub async fn read_via_host(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let mut result = discover(session, login).await;
     match &mut result {
-        Ok(revisions) => revisions.unreachable.values_mut().for_each(hints::name_options),
-        Err(failure) => hints::name_options_in(failure),
+        Ok(revisions) => revisions.unreachable.values_mut().for_each(hints::use_cli_hints),
+        Err(failure) => hints::use_cli_hints_in(failure),
     }
     result
 }
 
 async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
-    let staging = Staging(session.settings.state_directory.join(runner::unique::name(".first-contact")));
+    let staging = StagingDirectory(session.settings.state_directory.join(runner::unique::name(".first-contact")));
     let (trust_directory, mut fleet) = first_contact(session, &entry, &staging).await?;
     let (name, peers) = membership(&fleet, &entry).await?;
     let directory = session.settings.state_directory.join(&name);
@@ -56,7 +56,7 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     let search = Search { session, entry: &entry, cluster: &name, directory: &directory };
     let mut states = search.states(&mut fleet).await;
     if states.is_empty() {
-        (fleet, states) = search.control_host(&peers).await?;
+        (fleet, states) = search.find_control_host(&peers).await?;
     }
     // The file of a newer release can still be shown.
     let Some(cluster) = newest(&states).and_then(|state| model::parse(&state.file).ok()) else {
@@ -95,9 +95,9 @@ async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
 }
 
 /// A temporary directory for pinned host keys until the cluster's name is known. No cluster name begins with a dot.
-struct Staging(PathBuf);
+struct StagingDirectory(PathBuf);
 
-impl Drop for Staging {
+impl Drop for StagingDirectory {
     fn drop(&mut self) {
         let _ = std::fs::remove_dir_all(&self.0);
     }
@@ -105,9 +105,13 @@ impl Drop for Staging {
 
 /// Returns the connection, and the directory whose keys it was checked against. If any cluster has a key for the address,
 /// the host must present one of those: the missing cluster file is no reason to accept a changed key.
-async fn first_contact(session: &Session, entry: &Target, staging: &Staging) -> Result<(PathBuf, Fleet), Failure> {
+async fn first_contact(
+    session: &Session,
+    entry: &Target,
+    staging: &StagingDirectory,
+) -> Result<(PathBuf, Fleet), Failure> {
     let mut refusal = None;
-    for directory in pinning_directories(&session.settings.state_directory, entry)? {
+    for directory in directories_with_pinned_key(&session.settings.state_directory, entry)? {
         match connect_entry(session, entry, &directory).await {
             Ok(fleet) => return Ok((directory, fleet)),
             // The host key was accepted, but the login was refused.
@@ -121,7 +125,7 @@ async fn first_contact(session: &Session, entry: &Target, staging: &Staging) -> 
     }
 }
 
-fn pinning_directories(state_directory: &Path, entry: &Target) -> Result<BTreeSet<PathBuf>, Failure> {
+fn directories_with_pinned_key(state_directory: &Path, entry: &Target) -> Result<BTreeSet<PathBuf>, Failure> {
     let mut found = BTreeSet::new();
     for directory in std::fs::read_dir(state_directory).into_iter().flatten().flatten() {
         let (is_cluster, path) = (!directory.file_name().as_encoded_bytes().starts_with(b"."), directory.path());
@@ -138,7 +142,7 @@ fn pinning_directories(state_directory: &Path, entry: &Target) -> Result<BTreeSe
 
 async fn connect_entry(session: &Session, entry: &Target, directory: &Path) -> Result<Fleet, Failure> {
     let (targets, limits) = (std::slice::from_ref(entry), ssh::Limits::default());
-    let fleet = session.connect_targets(targets, directory, &entry.host, Required::AllHosts, limits).await?;
+    let fleet = session.connect_targets(targets, directory, &entry.host, RequiredHosts::AllHosts, limits).await?;
     if fleet.links.is_empty() { Err(fleet.explain(Note::new("config-entry-unreachable")).into()) } else { Ok(fleet) }
 }
 
@@ -175,7 +179,7 @@ impl Search<'_> {
         states
     }
 
-    async fn control_host(&self, peers: &[(String, IpAddr)]) -> Result<(Fleet, States), Failure> {
+    async fn find_control_host(&self, peers: &[(String, IpAddr)]) -> Result<(Fleet, States), Failure> {
         let mut failed = Fleet::default();
         for batch in peers.chunks(BATCH) {
             let target = |(host, address): &(String, IpAddr)| Target {
@@ -209,7 +213,10 @@ impl Search<'_> {
     }
 
     async fn attempt(&self, targets: &[Target]) -> Result<Fleet, Failure> {
-        match self.session.connect_targets(targets, self.directory, self.cluster, Required::AnyHost, QUICK_LIMITS).await
+        match self
+            .session
+            .connect_targets(targets, self.directory, self.cluster, RequiredHosts::AnyHost, QUICK_LIMITS)
+            .await
         {
             Ok(fleet) => Ok(fleet),
             Err(failure) if failure.kind == Kind::Cancelled => Err(failure),

@@ -15,7 +15,7 @@ fn replacements() -> [(Note, Note); 5] {
     ]
 }
 
-pub(super) fn name_options(note: &mut Note) {
+pub(super) fn use_cli_hints(note: &mut Note) {
     let inner = note.args.iter_mut().filter(|(name, _)| name.ends_with(".code")).map(|(_, code)| code);
     for code in inner.chain([&mut note.code]) {
         if let Some((_, replacement)) = replacements().into_iter().find(|(original, _)| original.code == *code) {
@@ -24,14 +24,14 @@ pub(super) fn name_options(note: &mut Note) {
     }
 }
 
-pub(super) fn name_options_in(failure: &mut Failure) {
+pub(super) fn use_cli_hints_in(failure: &mut Failure) {
     match &mut failure.reason {
-        Reason::Note(note) | Reason::Host(_, note) => name_options(note),
-        Reason::Hosts(errors) => errors.iter_mut().for_each(|(_, note)| name_options(note)),
+        Reason::Note(note) | Reason::Host(_, note) => use_cli_hints(note),
+        Reason::Hosts(errors) => errors.iter_mut().for_each(|(_, note)| use_cli_hints(note)),
         _ => {}
     }
     if let Some(cause) = &mut failure.cause {
-        name_options_in(cause);
+        use_cli_hints_in(cause);
     }
 }
 
@@ -44,8 +44,8 @@ mod tests {
         for (original, replacement) in replacements() {
             let nested = Note::new("ssh-bastion").with_note("error", &original);
             let cause = Failure::failed(Note::new("config-entry-unreachable").caused_by("a", &nested));
-            let mut failure = Failure::input(Reason::Hosts(vec![("a".into(), original)])).after(cause);
-            name_options_in(&mut failure);
+            let mut failure = Failure::input(Reason::Hosts(vec![("a".into(), original)])).caused_by(cause);
+            use_cli_hints_in(&mut failure);
             assert_eq!(failure.to_note(), replacement);
             assert_eq!(failure.cause.unwrap().to_note().args["cause0.error.code"], replacement.code);
         }

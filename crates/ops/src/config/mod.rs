@@ -16,9 +16,9 @@ use serde::Serialize;
 use wire::state::{Author, Revision};
 use wire::{ClusterState, Note, code};
 
-pub use self::discover::{Login, read_through};
+pub use self::discover::{Login, read_via_host};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
@@ -70,7 +70,7 @@ impl Revisions {
 
 /// Reads the revisions from the cluster that `file` describes.
 pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Failure> {
-    let (_, mut fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
+    let (_, mut fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let states = states(&mut fleet).await;
     if let Some((host, other)) = states.iter().find(|(_, state)| state.cluster != file.cluster.name) {
         let note = Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", &other.cluster);
@@ -127,7 +127,7 @@ fn earlier(mut found: Vec<Revision>, current: u64) -> Vec<Revision> {
 }
 
 /// Warns if a revision refers to an SSH key file that this machine lacks, as another operator's file often does.
-pub fn missing_key(session: &Session, revision: &Revision) -> Option<Note> {
+pub fn missing_ssh_key_warning(session: &Session, revision: &Revision) -> Option<Note> {
     let Cluster { hosts, .. } = model::parse(&revision.file).ok()?;
     hosts.iter().find_map(|host| match &host.ssh.auth {
         model::SshAuth::KeyFile(path)

@@ -43,8 +43,9 @@ async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<Ho
         require_participants(cluster, &fleet.absent)?;
     }
     let agents =
-        Agents::poll_until(cluster, fleet, |it| it.unsupported(cluster).is_empty() && it.writer().is_some()).await;
-    let unsupported = agents.unsupported(cluster);
+        Agents::poll_until(cluster, fleet, |it| it.without_pause_support(cluster).is_empty() && it.writer().is_some())
+            .await;
+    let unsupported = agents.without_pause_support(cluster);
     if !unsupported.is_empty() {
         let note = if was_paused { Note::new("pause-unconfirmed") } else { Note::new("pause-needs-agents") };
         return Err(note.with("hosts", comma_separated(&unsupported)));
@@ -53,16 +54,18 @@ async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<Ho
     if is_replicated(cluster) && statuses(cluster, fleet).await.0.get(writer).is_some_and(|it| !it.coordinated) {
         return Err(Note::new("pause-needs-etcd"));
     }
-    let outcome = pin(cluster, fleet, writer).await;
+    let outcome = pin_writer(cluster, fleet, writer).await;
     // If the rollback fails too, `status` keeps showing the pause.
     if outcome.is_err() && !was_paused && resume_agents(session, cluster, fleet).await.is_ok() {
-        mark(cluster, fleet, None).await;
+        set_markers(cluster, fleet, None).await;
     }
     outcome.map(|()| writer.clone())
 }
 
-async fn pin(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), Note> {
-    if let Some((host, error)) = mark(cluster, fleet, Some(Pause { writer: writer.to_string() })).await.pop_first() {
+async fn pin_writer(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), Note> {
+    if let Some((host, error)) =
+        set_markers(cluster, fleet, Some(Pause { writer: writer.to_string() })).await.pop_first()
+    {
         return Err(Note::new("at-host").with("host", host).with_note("error", &error));
     }
     let unconfirmed = || Note::new("pause-not-pinned").with("host", writer);
@@ -103,7 +106,7 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
 
 /// Clears the markers, and returns the hosts on which that failed.
 pub(super) async fn finish_resume(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
-    let failures = mark(cluster, fleet, None).await;
+    let failures = set_markers(cluster, fleet, None).await;
     session.report(Level::Info, Note::new("pause-ended"));
     for (host, why) in &failures {
         session.report(Level::Notice, Note::new("resume-missed").with("host", host).with_note("why", why));
@@ -139,7 +142,7 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
 }
 
 /// Sets or clears the markers, and returns the failures.
-async fn mark(cluster: &Cluster, fleet: &Fleet, pause: Option<Pause>) -> BTreeMap<HostName, Note> {
+async fn set_markers(cluster: &Cluster, fleet: &Fleet, pause: Option<Pause>) -> BTreeMap<HostName, Note> {
     let hosts = participants(cluster);
     let replies = fleet::call_each(&fleet.links, METRICS_TIMEOUT, |host| {
         hosts.contains(host).then(|| call::pause(pause.clone()))
@@ -191,13 +194,13 @@ impl Agents {
         }
     }
 
-    fn value(&self, host: &HostName, series: &str) -> Option<&str> {
+    fn metric_value(&self, host: &HostName, series: &str) -> Option<&str> {
         self.0.get(host)?.as_ref()?.lines().find(|line| line.starts_with(series))?.rsplit(' ').next()
     }
 
     fn writer(&self) -> Option<&HostName> {
         let mut writers =
-            self.0.keys().filter(|host| self.value(host, "quorate_verdict{name=\"database\"") == Some("1"));
+            self.0.keys().filter(|host| self.metric_value(host, "quorate_verdict{name=\"database\"") == Some("1"));
         writers.next().filter(|_| writers.next().is_none())
     }
 
@@ -206,9 +209,9 @@ impl Agents {
     }
 
     /// The members that are not known to obey a pause.
-    fn unsupported(&self, cluster: &Cluster) -> Vec<HostName> {
+    fn without_pause_support(&self, cluster: &Cluster) -> Vec<HostName> {
         let members = cluster.database_members().into_iter().map(|host| host.name.clone());
-        members.filter(|host| self.value(host, METRIC).is_none()).collect()
+        members.filter(|host| self.metric_value(host, METRIC).is_none()).collect()
     }
 }
 

@@ -17,7 +17,7 @@ use wire::facts::GaleraPosition;
 use wire::{Note, query};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
@@ -122,10 +122,10 @@ pub enum ServerState {
 
 /// The status of the database, according to the last applied cluster file.
 pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseStatus, Failure> {
-    let (applied, mut fleet) = session.connect_applied(file, Required::AnyHost, super::LIMITS).await?;
+    let (applied, mut fleet) = session.connect_applied(file, RequiredHosts::AnyHost, super::LIMITS).await?;
     let status = observe(session, &applied.cluster, &mut fleet).await?;
     match &status.topology {
-        Topology::Replication(it) if predates(&status.problems, it.record.as_ref()) => {
+        Topology::Replication(it) if problems_predate_record(&status.problems, it.record.as_ref()) => {
             observe(session, &applied.cluster, &mut fleet).await
         }
         _ => Ok(status),
@@ -133,7 +133,7 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
 }
 
 /// Whether the problems are stale: a replica became synchronous after the probes, but before the record was read.
-fn predates(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
+fn problems_predate_record(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
     let lacks_replica = |note: &Note| {
         [wire::code::REPLICATION_ASYNCHRONOUS, wire::code::REPLICATION_NOT_SYNCHRONOUS].contains(&&*note.code)
     };
@@ -150,9 +150,9 @@ async fn observe(session: &Session, cluster: &Cluster, fleet: &mut Fleet) -> Res
     let DatabaseHealth { capability, components, transfers } = health;
     let (state, margin, notes) = capability.map_or((State::Lost, None, vec![]), |it| (it.state, it.margin, it.notes));
     let (topology, unreachable) = match mode {
-        DatabaseMode::Replication(_) => replication(cluster, fleet, &components, &notes).await,
-        DatabaseMode::Galera(_) => servers(session, cluster, fleet, true).await,
-        DatabaseMode::Single => servers(session, cluster, fleet, false).await,
+        DatabaseMode::Replication(_) => replication_topology(cluster, fleet, &components, &notes).await,
+        DatabaseMode::Galera(_) => server_topology(session, cluster, fleet, true).await,
+        DatabaseMode::Single => server_topology(session, cluster, fleet, false).await,
         DatabaseMode::External { host, port, .. } => {
             (Topology::External { address: format!("{host}:{port}") }, BTreeMap::new())
         }
@@ -183,7 +183,7 @@ fn distinct_problems(
     problems
 }
 
-async fn replication(
+async fn replication_topology(
     cluster: &Cluster,
     fleet: &Fleet,
     dependencies: &[ComponentHealth],
@@ -219,12 +219,12 @@ async fn replication(
         record: record.cloned(),
         hosts,
         durability: replicas.durability(),
-        blocks: replicas.blocks(),
+        blocks: replicas.blocks_writes(),
     };
     (Topology::Replication(status), unreachable)
 }
 
-async fn servers(
+async fn server_topology(
     session: &Session,
     cluster: &Cluster,
     fleet: &Fleet,
@@ -299,7 +299,10 @@ mod tests {
     fn problems_that_contradict_the_record_are_probed_again() {
         let problems = [("b".into(), Note::new("replication-not-synchronous"))];
         let record = |sync| RecordSummary { paused: false, epoch: 1, primary: "a".into(), sync };
-        assert!(predates(&problems, Some(&record(vec!["b".into()]))) && !predates(&problems, Some(&record(vec![]))));
+        assert!(
+            problems_predate_record(&problems, Some(&record(vec!["b".into()])))
+                && !problems_predate_record(&problems, Some(&record(vec![])))
+        );
     }
 
     #[test]

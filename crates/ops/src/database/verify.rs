@@ -108,7 +108,7 @@ pub async fn verify(session: &Session, file: &ClusterFile) -> Result<Comparison,
 async fn verify_replicas(cluster: &Cluster, fleet: &Fleet) -> Result<Comparison, Failure> {
     let (statuses, _) = statuses(cluster, fleet).await;
     let members = Replicas::new(cluster, &statuses);
-    let primary = members.primary().ok_or_else(|| Failure::failed(members.missing_primary()))?;
+    let primary = members.primary().ok_or_else(|| Failure::failed(members.missing_primary_error()))?;
     let hosts: Vec<_> = members.all().map(|(host, _)| host).filter(|host| *host != primary).collect();
     for &host in &hosts {
         if statuses.contains_key(host) {
@@ -157,7 +157,7 @@ mod tests {
 
     use super::*;
 
-    fn different() -> Verification {
+    fn with_difference() -> Verification {
         Verification { different: vec!["shop.orders".to_owned()], ..Verification::default() }
     }
 
@@ -174,7 +174,7 @@ mod tests {
             ([identical(), identical()], Verdict::Identical),
             ([identical(), None], Verdict::Incomplete),
             ([identical(), Some(skipped)], Verdict::Incomplete),
-            ([Some(different()), None], Verdict::Different),
+            ([Some(with_difference()), None], Verdict::Different),
         ] {
             assert_eq!(replicas(results).verdict(), expected);
         }
@@ -182,7 +182,7 @@ mod tests {
 
     #[test]
     fn a_diverged_galera_member_gets_its_repair_commands() {
-        let members = [("node1".into(), Verification::default()), ("node2".into(), different())].into();
+        let members = [("node1".into(), Verification::default()), ("node2".into(), with_difference())].into();
         let comparison = Comparison::Galera { members };
         let notes = comparison.notes();
         let codes: Vec<_> = notes.iter().map(|(host, note)| (host.as_str(), note.code.as_str())).collect();
@@ -202,10 +202,10 @@ mod tests {
     fn comparison_json_is_backward_compatible() {
         let result = json!({ "identical": 0, "different": ["shop.orders"], "skipped": [], "error": null });
         assert_eq!(
-            json!(replicas([Some(different()), None])),
+            json!(replicas([Some(with_difference()), None])),
             json!({ "primary": "node1", "replicas": { "node2": result, "node3": null } })
         );
-        let galera = Comparison::Galera { members: [("node1".into(), different())].into() };
+        let galera = Comparison::Galera { members: [("node1".into(), with_difference())].into() };
         assert_eq!(json!(galera), json!({ "members": { "node1": result } }));
     }
 }

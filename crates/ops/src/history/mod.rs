@@ -63,10 +63,10 @@ pub(crate) async fn read_connected(
 async fn select(session: &Session, reader: &mut Reader, filter: &Filter) -> Result<Timeline, Failure> {
     // The previous day provides the initial state: ongoing outages and the holder of each role.
     let first_day = filter.since_ms.map_or(0, |since_ms| day_of(since_ms) - 1);
-    reader.index(session, first_day).await?;
+    reader.fetch_indexes(session, first_day).await?;
     let expanded = filter.clone().expanded(reader.cluster());
     if let Some(limit) = filter.limit {
-        let recent_day = reader.day_reaching(RECORDS_PER_ENTRY.saturating_mul(limit as u64));
+        let recent_day = reader.first_day_covering(RECORDS_PER_ENTRY.saturating_mul(limit as u64));
         reader.load(first_day.max(recent_day - 1)).await;
         let since_ms = filter.since_ms.max(Some(recent_day * DAY_MS));
         let recent = timeline(&reader.records(), &Filter { since_ms, ..expanded.clone() });
@@ -105,7 +105,7 @@ fn require_known_names(reader: &Reader, filter: &Filter) -> Result<(), Failure> 
 /// The period ends now and lasts thirty days, unless the filter overrides that.
 pub async fn availability(session: &Session, file: &ClusterFile, filter: &Filter) -> Result<Report<Period>, Failure> {
     let mut reader = Reader::connect(session, file).await?;
-    reader.index(session, 0).await?;
+    reader.fetch_indexes(session, 0).await?;
     let until_ms = filter.until_ms.map_or(reader.now_ms, |until_ms| until_ms.min(reader.now_ms));
     let since_ms = filter.since_ms.unwrap_or(until_ms - DEFAULT_PERIOD_MS);
     if since_ms >= until_ms {
@@ -145,7 +145,7 @@ pub async fn follow(
         }
         follower.forget_before(reader.now_ms - DAY_MS);
         let first_day = day_of(reader.now_ms) - 2;
-        if reader.index(session, first_day).await.is_ok() {
+        if reader.fetch_indexes(session, first_day).await.is_ok() {
             reader.load(first_day).await;
         }
         events = timeline(&reader.records(), &filter).events;

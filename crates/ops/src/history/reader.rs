@@ -28,13 +28,13 @@ const RECORDS_PER_REQUEST: u64 = 5000;
 const MAX_DAY_BYTES: u64 = 40 << 20;
 const NOTABLE_SKEW_MS: u64 = 60_000;
 
-type Version = (i64, Digest);
+type DayVersion = (i64, Digest);
 
 pub(super) struct Reader {
     applied: ClusterFile,
     fleet: Fleet,
     indexes: BTreeMap<HostName, Index>,
-    loaded: BTreeMap<Version, Vec<(u64, Record)>>,
+    loaded: BTreeMap<DayVersion, Vec<(u64, Record)>>,
     /// Cluster time at the latest index.
     pub now_ms: i64,
 }
@@ -69,7 +69,7 @@ impl Reader {
     }
 
     /// Fetches each host's index of days.
-    pub async fn index(&mut self, session: &Session, first_day: i64) -> Result<(), Failure> {
+    pub async fn fetch_indexes(&mut self, session: &Session, first_day: i64) -> Result<(), Failure> {
         self.indexes.clear();
         for (host, reply) in self.fleet.call_all(INDEX_TIMEOUT, |_| Some(call::history_index(first_day))).await {
             match reply {
@@ -103,7 +103,7 @@ impl Reader {
     }
 
     /// The latest day since which some host has at least `records` records.
-    pub fn day_reaching(&self, records: u64) -> i64 {
+    pub fn first_day_covering(&self, records: u64) -> i64 {
         let day_of_host = |index: &Index| {
             let mut sum = 0;
             index.days.iter().rev().find_map(|(day, digest)| {
@@ -120,12 +120,12 @@ impl Reader {
             let available = self.indexes.iter().flat_map(|(host, index)| {
                 index.days.range(first_day..).map(move |(day, digest)| ((*day, *digest), host))
             });
-            let mut holders = BTreeMap::<Version, Vec<&HostName>>::new();
+            let mut holders = BTreeMap::<DayVersion, Vec<&HostName>>::new();
             available.for_each(|(version, host)| holders.entry(version).or_default().push(host));
             self.loaded.retain(|version, _| holders.contains_key(version));
             holders.retain(|version, _| !self.loaded.contains_key(version));
             let requests = distribute(&holders);
-            let fetch = async |(host, versions): &(HostName, Vec<Version>)| {
+            let fetch = async |(host, versions): &(HostName, Vec<DayVersion>)| {
                 let link = self.fleet.links.get(host).ok_or_else(|| Note::new("host-absent").with("host", host))?;
                 let days =
                     link.call(call::history_read(versions.iter().map(|(day, _)| *day).collect()), READ_TIMEOUT).await?;
@@ -160,11 +160,12 @@ impl Reader {
 }
 
 /// Groups the days into requests, and spreads these over the hosts that have them.
-fn distribute(holders: &BTreeMap<Version, Vec<&HostName>>) -> Vec<(HostName, Vec<Version>)> {
-    let mut requests: Vec<(HostName, Vec<Version>)> = Vec::new();
+fn distribute(holders: &BTreeMap<DayVersion, Vec<&HostName>>) -> Vec<(HostName, Vec<DayVersion>)> {
+    let mut requests: Vec<(HostName, Vec<DayVersion>)> = Vec::new();
     for (version, hosts) in holders {
-        let has_room =
-            |versions: &[Version]| versions.iter().map(|(_, digest)| digest.count).sum::<u64>() < RECORDS_PER_REQUEST;
+        let has_room = |versions: &[DayVersion]| {
+            versions.iter().map(|(_, digest)| digest.count).sum::<u64>() < RECORDS_PER_REQUEST
+        };
         match requests.iter_mut().rev().find(|(host, versions)| hosts.contains(&host) && has_room(versions)) {
             Some((_, versions)) => versions.push(*version),
             None => requests.push((hosts[requests.len() % hosts.len()].clone(), vec![*version])),

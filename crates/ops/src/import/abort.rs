@@ -1,7 +1,7 @@
 //! Abandons an unfinished import.
 
 use wire::Note;
-use wire::database::import::{Order, Phase, Status};
+use wire::database::import::{Phase, Status, WorkerCommand};
 
 use super::client::Client;
 use super::describe::{is_worker_alive, summary};
@@ -31,7 +31,7 @@ pub async fn abort(session: &Session, file: &ClusterFile) -> Result<Option<Statu
 }
 
 pub(super) async fn roll_back(client: &mut Client<'_>, id: &str) -> Result<Status, Failure> {
-    let status = client.order(id, Order::Abort).await?;
+    let status = client.send_command(id, WorkerCommand::Abort).await?;
     if !status.phase.is_finished() && !is_worker_alive(&status) {
         client.start_workers(id).await?;
     }

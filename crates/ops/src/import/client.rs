@@ -8,17 +8,17 @@ use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
 use runner::connection::fleet::call_hosts;
 use ssh::Limits;
-use wire::database::import::{ImportReply, ImportRequest, Order, Status};
+use wire::database::import::{ImportReply, ImportRequest, Status, WorkerCommand};
 use wire::{ExternalServer, Note};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::{Session, boxed};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
-const ORDER_TIMEOUT: Duration = Duration::from_secs(90);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(90);
 /// The timeout for requests whose duration depends on the data. SSH keepalives detect a lost host earlier.
 const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// Equals the probe timeout, so that a hung server does not delay `db status` further.
@@ -31,7 +31,7 @@ const RECONNECT_INTERVAL: Duration = Duration::from_secs(5);
 pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest) -> Result<ImportReply, Failure> {
     let timeout = match request {
         ImportRequest::Status => STATUS_TIMEOUT,
-        ImportRequest::StartWorker { .. } | ImportRequest::Order { .. } => ORDER_TIMEOUT,
+        ImportRequest::StartWorker { .. } | ImportRequest::Order { .. } => COMMAND_TIMEOUT,
         _ => WORK_TIMEOUT,
     };
     let absent = || fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", host));
@@ -41,20 +41,20 @@ pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest)
 
 /// The unfinished import, if any member reports one quickly.
 pub(crate) async fn unfinished(cluster: &Cluster, fleet: &Fleet) -> Option<Status> {
-    let status = Survey::take(cluster, &mut fleet.clone(), QUICK_STATUS_TIMEOUT).await.status;
+    let status = MemberStatuses::query(cluster, &mut fleet.clone(), QUICK_STATUS_TIMEOUT).await.status;
     status.filter(|status| !status.phase.is_finished())
 }
 
 #[derive(Default)]
-struct Survey {
+struct MemberStatuses {
     writer: Option<HostName>,
     /// The status from the writer, or else from the first member that has one.
     status: Option<Status>,
     errors: BTreeMap<HostName, Note>,
 }
 
-impl Survey {
-    async fn take(cluster: &Cluster, fleet: &mut Fleet, timeout: Duration) -> Self {
+impl MemberStatuses {
+    async fn query(cluster: &Cluster, fleet: &mut Fleet, timeout: Duration) -> Self {
         let members = members(cluster);
         let request = |host: &model::Host| {
             members.contains(&host.name).then(|| runner::connection::call::import(ImportRequest::Status))
@@ -97,37 +97,43 @@ pub(super) struct Client<'a> {
     /// The credentials for the workers. If `None`, a worker uses the credentials stored on its host.
     pub source: Option<ExternalServer>,
     writer: Option<HostName>,
-    connected: Instant,
+    connected_at: Instant,
 }
 
 impl<'a> Client<'a> {
     pub async fn connect(session: &'a Session, file: &ClusterFile) -> Result<Self, Failure> {
-        Self::open(session, file, Required::AllHosts, Limits::default()).await
+        Self::open(session, file, RequiredHosts::AllHosts, Limits::default()).await
     }
 
     pub async fn connect_to_read(session: &'a Session, file: &ClusterFile) -> Result<Self, Failure> {
-        Self::open(session, file, Required::AnyHost, crate::settings::QUICK_LIMITS).await
+        Self::open(session, file, RequiredHosts::AnyHost, crate::settings::QUICK_LIMITS).await
     }
 
-    async fn open(session: &'a Session, file: &ClusterFile, hosts: Required, limits: Limits) -> Result<Self, Failure> {
-        require_own_database(&file.cluster)?;
+    async fn open(
+        session: &'a Session,
+        file: &ClusterFile,
+        hosts: RequiredHosts,
+        limits: Limits,
+    ) -> Result<Self, Failure> {
+        require_managed_database(&file.cluster)?;
         let (file, fleet) = boxed(|| session.connect_applied(file, hosts, limits)).await?;
-        require_own_database(&file.cluster)?;
-        Ok(Self { session, file, fleet, source: None, writer: None, connected: Instant::now() })
+        require_managed_database(&file.cluster)?;
+        Ok(Self { session, file, fleet, source: None, writer: None, connected_at: Instant::now() })
     }
 
     /// Replaces all connections, unless no host can be reached.
     pub async fn reconnect(&mut self) {
         let fleet =
-            boxed(|| self.session.connect_with(&self.file, Required::AnyHost, crate::settings::QUICK_LIMITS)).await;
+            boxed(|| self.session.connect_with(&self.file, RequiredHosts::AnyHost, crate::settings::QUICK_LIMITS))
+                .await;
         if let Some(fleet) = fleet.ok().filter(|fleet| !fleet.links.is_empty()) {
             self.fleet = fleet;
         }
-        self.connected = Instant::now();
+        self.connected_at = Instant::now();
     }
 
-    pub async fn read(&mut self) -> Result<Option<Status>, Failure> {
-        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
+    pub async fn read_status(&mut self) -> Result<Option<Status>, Failure> {
+        let survey = MemberStatuses::query(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
         if survey.errors.len() == self.file.cluster.database_members().len() {
             return Err(survey.explain(Note::new("import-no-answer")).into());
         }
@@ -146,10 +152,10 @@ impl<'a> Client<'a> {
             return Ok((writer, status.map(|status| *status)));
         }
         let lacks_member = members(&self.file.cluster).iter().any(|host| !self.fleet.links.contains_key(host));
-        if self.writer.is_none() && lacks_member && self.connected.elapsed() >= RECONNECT_INTERVAL {
+        if self.writer.is_none() && lacks_member && self.connected_at.elapsed() >= RECONNECT_INTERVAL {
             self.reconnect().await;
         }
-        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
+        let survey = MemberStatuses::query(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
         self.writer.clone_from(&survey.writer);
         match self.writer.clone() {
             Some(writer) => Ok((writer, survey.status)),
@@ -173,7 +179,7 @@ impl<'a> Client<'a> {
     }
 
     /// Sends a request that the writer answers with the status.
-    pub async fn change(&mut self, request: ImportRequest) -> Result<Status, Failure> {
+    pub async fn send_to_writer(&mut self, request: ImportRequest) -> Result<Status, Failure> {
         let (writer, _) = self.find_writer().await?;
         match call(&self.fleet, &writer, request).await? {
             ImportReply::Status { status: Some(status), .. } => Ok(*status),
@@ -181,8 +187,8 @@ impl<'a> Client<'a> {
         }
     }
 
-    pub async fn order(&mut self, id: &str, command: Order) -> Result<Status, Failure> {
-        self.change(ImportRequest::Order { id: id.to_owned(), order: command }).await
+    pub async fn send_command(&mut self, id: &str, command: WorkerCommand) -> Result<Status, Failure> {
+        self.send_to_writer(ImportRequest::Order { id: id.to_owned(), order: command }).await
     }
 
     pub async fn start_worker(&self, host: &HostName, id: &str) -> Result<(), Failure> {
@@ -206,7 +212,7 @@ impl<'a> Client<'a> {
     }
 }
 
-pub(super) fn require_own_database(cluster: &Cluster) -> Result<(), Failure> {
+pub(super) fn require_managed_database(cluster: &Cluster) -> Result<(), Failure> {
     match cluster.database.as_ref().map(|database| &database.mode) {
         None => Err(Failure::input(Note::new("db-not-configured"))),
         Some(DatabaseMode::External { .. }) => Err(Failure::input(Note::new("import-external"))),

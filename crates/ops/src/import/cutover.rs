@@ -7,7 +7,7 @@ use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::observe::transfers::Reporter;
 use wire::Note;
-use wire::database::import::{Order, Phase, Status};
+use wire::database::import::{Phase, Status, WorkerCommand};
 use wire::database::replication;
 
 use super::Imported;
@@ -24,7 +24,7 @@ use crate::session::{Session, boxed};
 const REPLICA_TIMEOUT: Duration = Duration::from_secs(120);
 const REPLICA_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A replica with less lag takes over without a noticeable delay.
-const CAUGHT_UP_MS: u64 = 2000;
+const MAX_REPLICA_LAG_MS: u64 = 2000;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CutoverOptions {
@@ -89,7 +89,7 @@ fn next_step(status: &Status, options: CutoverOptions) -> Step {
 async fn attach(client: &mut Client<'_>, mut status: Status) -> Result<Status, Failure> {
     client.session.report(Level::Progress, Note::new("import-attaching").with_note("summary", &summary(&status)));
     if status.has_failed {
-        status = client.order(&status.id, Order::Retry).await?;
+        status = client.send_command(&status.id, WorkerCommand::Retry).await?;
     }
     finish(client, status).await
 }
@@ -106,11 +106,11 @@ async fn begin(client: &mut Client<'_>, status: Status, options: CutoverOptions)
     preview.add_cautions((!is_protected).then(|| Note::new("import-no-replica")));
     client.session.confirm(&preview, Question::ChangeDatabase, Note::new("import-declined")).await?;
     let command = match options {
-        CutoverOptions { source_lost: true, .. } => Order::Publish,
-        CutoverOptions { manual_stop: true, verify_all, .. } => Order::ManualCutover { verify_all },
-        CutoverOptions { verify_all, .. } => Order::Cutover { verify_all },
+        CutoverOptions { source_lost: true, .. } => WorkerCommand::Publish,
+        CutoverOptions { manual_stop: true, verify_all, .. } => WorkerCommand::ManualCutover { verify_all },
+        CutoverOptions { verify_all, .. } => WorkerCommand::Cutover { verify_all },
     };
-    let status = client.order(&status.id, command).await?;
+    let status = client.send_command(&status.id, command).await?;
     finish(client, status).await
 }
 
@@ -119,9 +119,9 @@ async fn prepare_manual_stop(client: &mut Client<'_>, status: &Status) -> Result
     // Replaces the workers of an older release, which cannot parse these commands.
     client.start_workers(&status.id).await?;
     client.session.report(Level::Progress, Note::new("import-compares-before-stop"));
-    let status = client.order(&status.id, Order::Verify).await?;
+    let status = client.send_command(&status.id, WorkerCommand::Verify).await?;
     match watch(client, status, Goal::Imported).await?.error {
-        Some(error) => Err(Failure::from(Note::new("import-manual-not-ready")).after(error.into())),
+        Some(error) => Err(Failure::from(Note::new("import-manual-not-ready")).caused_by(error.into())),
         None => Ok(()),
     }
 }
@@ -179,7 +179,7 @@ async fn await_replica(client: &Client<'_>) -> bool {
     loop {
         let (members, _) = runner::actions::database::statuses(cluster, &client.fleet).await;
         let lag_ms = synchronous_lag_ms(cluster, &members);
-        if lag_ms.is_some_and(|lag| lag < CAUGHT_UP_MS) {
+        if lag_ms.is_some_and(|lag| lag < MAX_REPLICA_LAG_MS) {
             return true;
         }
         if members.len() < 2 || started.elapsed() >= REPLICA_TIMEOUT || session.is_cancelled() {
@@ -208,7 +208,7 @@ mod tests {
     use super::*;
     use crate::preview::Section;
 
-    const LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true, manual_stop: false };
+    const SOURCE_LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true, manual_stop: false };
 
     #[test]
     fn the_next_cutover_step_depends_on_the_phase_and_options() {
@@ -217,14 +217,14 @@ mod tests {
         for (status, options, expected) in [
             (server(Phase::Following), defaults, Step::Begin),
             (server(Phase::Copying), defaults, Step::AwaitCopy),
-            (server(Phase::Copying), LOST, Step::Begin),
+            (server(Phase::Copying), SOURCE_LOST, Step::Begin),
             (Status { has_order: true, ..server(Phase::Following) }, defaults, Step::Attach),
             (server(Phase::Verifying), CutoverOptions { manual_stop: true, ..defaults }, Step::AwaitCopy),
             (server(Phase::CuttingOver), defaults, Step::Attach),
-            (server(Phase::Publishing), LOST, Step::Attach),
-            (server(Phase::Done), LOST, Step::Report),
+            (server(Phase::Publishing), SOURCE_LOST, Step::Attach),
+            (server(Phase::Done), SOURCE_LOST, Step::Report),
             (server(Phase::Aborting), defaults, Step::Nothing),
-            (dump(Phase::Copying), LOST, Step::Nothing),
+            (dump(Phase::Copying), SOURCE_LOST, Step::Nothing),
             (dump(Phase::Publishing), defaults, Step::Attach),
         ] {
             assert_eq!(next_step(&status, options), expected, "{status:?} {options:?}");
@@ -235,7 +235,7 @@ mod tests {
     fn every_cutover_preview_includes_the_login_warnings() {
         let warning = Note::new("import-check-account-proxy");
         let status = Status { login_warnings: vec![warning.clone()], ..Status::default() };
-        for options in [CutoverOptions::default(), LOST] {
+        for options in [CutoverOptions::default(), SOURCE_LOST] {
             let is_repetition = |section: &Section| matches!(section, Section::Message(it) if it.note.inner("warning").as_ref() == Some(&warning));
             assert!(preview(&status, options).sections.iter().any(is_repetition), "{options:?}");
         }
@@ -251,7 +251,7 @@ mod tests {
             (Status { position: None, ..followed.clone() }, false),
             (followed, true),
         ] {
-            let sections = preview(&status, LOST).sections;
+            let sections = preview(&status, SOURCE_LOST).sections;
             let warns = sections
                 .iter()
                 .any(|section| matches!(section, Section::Message(it) if it.note.code == "import-source-not-lost"));
@@ -268,7 +268,7 @@ mod tests {
             (position, deferred.clone(), vec!["import-loses-after", "import-loses-deferred"]),
             (None, deferred, vec!["import-loses-since-copy"]),
         ] {
-            let sections = preview(&Status { position, deferred, ..Status::default() }, LOST).sections;
+            let sections = preview(&Status { position, deferred, ..Status::default() }, SOURCE_LOST).sections;
             let losses = sections.iter().filter_map(|section| match section {
                 Section::Message(it) if it.note.code.starts_with("import-loses-") => Some(it.note.code.as_str()),
                 _ => None,

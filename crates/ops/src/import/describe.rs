@@ -2,7 +2,7 @@
 
 use wire::Note;
 use wire::database::import::{Phase, Progress, Stage, Status, TableId};
-use wire::transfer::{bytes_of, size};
+use wire::transfer::{bytes_note, format_size};
 
 /// The heartbeat age at which a worker counts as dead: several missed heartbeats.
 const STALE_SECONDS: u64 = 20;
@@ -43,9 +43,9 @@ pub(super) fn activity(status: &Status, rate: Option<u64>) -> Note {
 }
 
 fn with_counts(note: Note, progress: &Progress, rate: Option<u64>) -> Note {
-    let bytes = bytes_of(progress.bytes, Some(progress.total_bytes));
+    let bytes = bytes_note(progress.bytes, Some(progress.total_bytes));
     let amount = match rate {
-        Some(rate) => Note::new("import-amount-at-rate").with_note("amount", &bytes).with("rate", size(rate)),
+        Some(rate) => Note::new("import-amount-at-rate").with_note("amount", &bytes).with("rate", format_size(rate)),
         None => bytes,
     };
     note.with("done", progress.tables).with("tables", progress.total_tables).with_note("amount", &amount)

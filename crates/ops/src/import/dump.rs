@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
 use wire::database::import::{Batch, Catalog, DumpRequest, Finding, ImportRequest, Options};
-use wire::transfer::bytes_of;
+use wire::transfer::bytes_note;
 
 use super::call;
 use crate::failure::Failure;
@@ -31,7 +31,7 @@ const PART_BYTES: usize = 8 << 20;
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(400);
 
 /// A dump that has been read to its end.
-pub(crate) struct Scanned {
+pub(crate) struct ScannedDump {
     pub name: String,
     pub catalog: Catalog,
     pub findings: Vec<Finding>,
@@ -45,19 +45,19 @@ pub(crate) async fn scan(
     path: &Path,
     schema_as: Option<&str>,
     options: &Options,
-) -> Result<Scanned, Failure> {
+) -> Result<ScannedDump, Failure> {
     let selection = Selection {
         default_schema: schema_as.map(str::to_owned),
         schemas: options.schemas.clone(),
         skip_accounts: options.skip_accounts,
     };
-    let stamp = Stamp::of(path).map_err(|problem| invalid(path, &problem.into()))?;
+    let stamp = FileStamp::of(path).map_err(|problem| invalid(path, &problem.into()))?;
     let file = DumpFile { path: path.to_owned(), stamp, selection };
     let Summary { catalog, findings, checksum, .. } =
         file.read(session, Note::new("import-dump-checking"), drop).await?;
     let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
     let jobs = if options.jobs == 0 { DEFAULT_JOBS } else { options.jobs };
-    Ok(Scanned { name, catalog, findings, file, checksum, jobs })
+    Ok(ScannedDump { name, catalog, findings, file, checksum, jobs })
 }
 
 pub(crate) async fn load(
@@ -65,7 +65,7 @@ pub(crate) async fn load(
     fleet: &Fleet,
     writer: &HostName,
     id: &str,
-    scanned: &Scanned,
+    scanned: &ScannedDump,
 ) -> Result<(), Failure> {
     let loader = Loader { fleet, writer };
     scanned.file.require_unchanged()?;
@@ -83,7 +83,7 @@ impl Loader<'_> {
         Box::pin(call(self.fleet, self.writer, ImportRequest::Dump(request))).await.map(drop)
     }
 
-    async fn send_rows(&self, session: &Session, scanned: &Scanned) -> Result<(), Failure> {
+    async fn send_rows(&self, session: &Session, scanned: &ScannedDump) -> Result<(), Failure> {
         let (sender, mut receiver) = tokio::sync::mpsc::channel(1);
         // Sending fails only after the load has failed, which also stops the reader.
         let sink = move |batch: Batch| drop(sender.blocking_send(batch));
@@ -107,7 +107,7 @@ impl Loader<'_> {
         scanned.file.require_unchanged()?;
         let (summary, ()) = outcome?;
         if summary.checksum != scanned.checksum {
-            return Err(scanned.file.changed());
+            return Err(scanned.file.changed_error());
         }
         self.send(DumpRequest::Close { rows: summary.rows }).await
     }
@@ -124,12 +124,12 @@ impl Loader<'_> {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-struct Stamp {
+struct FileStamp {
     bytes: u64,
     modified: Option<SystemTime>,
 }
 
-impl Stamp {
+impl FileStamp {
     /// Fails for anything that cannot be read twice. Opening a pipe could also block.
     fn of(path: &Path) -> Result<Self, Note> {
         let metadata = fs::metadata(path).map_err(|error| unreadable(&error))?;
@@ -146,7 +146,7 @@ impl Stamp {
 #[derive(Clone)]
 struct DumpFile {
     path: PathBuf,
-    stamp: Stamp,
+    stamp: FileStamp,
     selection: Selection,
 }
 
@@ -163,7 +163,7 @@ impl DumpFile {
         let (dump, counted) = (self.clone(), position.clone());
         let mut task = tokio::task::spawn_blocking(move || -> Result<Summary, DumpError> {
             let file = File::open(&dump.path).map_err(|error| unreadable(&error))?;
-            let mut text = import::dump::decompress(Monitored { file, position: counted, stop })?;
+            let mut text = import::dump::decompress(CountingReader { file, position: counted, stop })?;
             import::dump::read(&mut text, &dump.selection, &mut sink)
         });
         let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
@@ -171,7 +171,7 @@ impl DumpFile {
             if let Ok(outcome) = tokio::time::timeout(PROGRESS_INTERVAL, &mut task).await {
                 break outcome.map_err(|error| Failure::failed(error.to_string()))?;
             }
-            let amount = bytes_of(position.load(Ordering::Relaxed), Some(self.stamp.bytes));
+            let amount = bytes_note(position.load(Ordering::Relaxed), Some(self.stamp.bytes));
             progress.update(vec![activity.clone().with_note("amount", &amount)]);
         };
         session.checkpoint()?;
@@ -180,22 +180,22 @@ impl DumpFile {
     }
 
     fn require_unchanged(&self) -> Result<(), Failure> {
-        if Stamp::of(&self.path) == Ok(self.stamp) { Ok(()) } else { Err(self.changed()) }
+        if FileStamp::of(&self.path) == Ok(self.stamp) { Ok(()) } else { Err(self.changed_error()) }
     }
 
-    fn changed(&self) -> Failure {
+    fn changed_error(&self) -> Failure {
         invalid(&self.path, &Note::new("import-dump-changed").into())
     }
 }
 
 /// Counts the bytes before decompression, and lets another thread stop the reading.
-struct Monitored {
+struct CountingReader {
     file: File,
     position: Arc<AtomicU64>,
     stop: CancellationToken,
 }
 
-impl Read for Monitored {
+impl Read for CountingReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.stop.is_cancelled() {
             return Err(io::Error::other("cancelled"));

@@ -24,7 +24,7 @@ pub use self::cutover::{CutoverOptions, cutover};
 pub use self::describe::{deferred_tables, is_worker_alive, summary};
 pub use self::source::{ServerAddress, Source};
 pub use self::start::{ImportOptions, check, import};
-pub use self::watch::resumption;
+pub use self::watch::resume_hint;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 pub use crate::preview::ImportCheck;
@@ -63,5 +63,5 @@ impl Imported {
 
 /// The current or the last import. Without a writer, this is another member's copy of the record.
 pub async fn status(session: &Session, file: &ClusterFile) -> Result<Option<Status>, Failure> {
-    Client::connect_to_read(session, file).await?.read().await
+    Client::connect_to_read(session, file).await?.read_status().await
 }

@@ -9,11 +9,11 @@ use wire::database::import::{Phase, Position, Stage, Status};
 use super::describe::is_worker_alive;
 
 /// An error that lasts this long without any progress needs the operator.
-const ERROR_LIMIT: Duration = Duration::from_secs(300);
+const ERROR_TIMEOUT: Duration = Duration::from_secs(300);
 /// An error that recurs within this time counts as the same error.
 const ERROR_GAP: Duration = Duration::from_secs(60);
 /// The longest wait without a writer, or without a worker's heartbeat.
-pub(super) const SILENCE_LIMIT: Duration = Duration::from_secs(90);
+pub(super) const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(90);
 const RATE_WINDOW: Duration = Duration::from_secs(10);
 /// The time for the worker to clear an outdated error, or to unblock writes on the source after a failure.
 const GRACE_PERIOD: Duration = Duration::from_secs(10);
@@ -46,14 +46,14 @@ pub(super) enum Verdict {
 pub(super) struct Monitor {
     goal: Goal,
     last_heartbeat: Duration,
-    error: Option<Episode>,
+    error: Option<OngoingError>,
     /// The bytes and the position of the last status.
-    last_point: (u64, Option<Position>),
+    last_progress: (u64, Option<Position>),
     /// The recent byte counts of the current pass over the rows.
     samples: VecDeque<(Duration, u64)>,
 }
 
-struct Episode {
+struct OngoingError {
     code: String,
     since: Duration,
     last_seen: Duration,
@@ -61,7 +61,7 @@ struct Episode {
 
 impl Monitor {
     pub fn new(goal: Goal) -> Self {
-        Self { goal, last_heartbeat: Duration::ZERO, error: None, last_point: (0, None), samples: VecDeque::new() }
+        Self { goal, last_heartbeat: Duration::ZERO, error: None, last_progress: (0, None), samples: VecDeque::new() }
     }
 
     pub fn observe(&mut self, status: &Status, now: Duration) -> Verdict {
@@ -85,8 +85,8 @@ impl Monitor {
                 if is_resuming_source { Verdict::Waiting } else { Verdict::Failed }
             }
             (Goal::Imported, Phase::Following) if awaits_cutover && is_settled => Verdict::Reached,
-            _ if self.silence(now) >= SILENCE_LIMIT => Verdict::NoWorker,
-            _ if error_lasted >= ERROR_LIMIT => Verdict::ErrorPersists,
+            _ if self.heartbeat_age(now) >= HEARTBEAT_TIMEOUT => Verdict::NoWorker,
+            _ if error_lasted >= ERROR_TIMEOUT => Verdict::ErrorPersists,
             _ => Verdict::Waiting,
         }
     }
@@ -98,7 +98,7 @@ impl Monitor {
     }
 
     /// The time since a worker was last seen alive.
-    pub fn silence(&self, now: Duration) -> Duration {
+    pub fn heartbeat_age(&self, now: Duration) -> Duration {
         now.saturating_sub(self.last_heartbeat)
     }
 
@@ -122,13 +122,14 @@ impl Monitor {
     /// How long the present error has lasted without progress.
     fn track_error(&mut self, status: &Status, now: Duration) -> Duration {
         let progress = (status.progress.bytes, status.position.clone());
-        if progress != self.last_point {
-            (self.last_point, self.error) = (progress, None);
+        if progress != self.last_progress {
+            (self.last_progress, self.error) = (progress, None);
         }
         let Some(Note { code, .. }) = &status.error else { return Duration::ZERO };
-        let continues = |ongoing: &Episode| ongoing.code == *code && now.saturating_sub(ongoing.last_seen) < ERROR_GAP;
+        let continues =
+            |ongoing: &OngoingError| ongoing.code == *code && now.saturating_sub(ongoing.last_seen) < ERROR_GAP;
         let since = self.error.take().filter(continues).map_or(now, |ongoing| ongoing.since);
-        self.error = Some(Episode { code: code.clone(), since, last_seen: now });
+        self.error = Some(OngoingError { code: code.clone(), since, last_seen: now });
         now.saturating_sub(since)
     }
 }

@@ -5,15 +5,15 @@ use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, HostName};
 use wire::Note;
-use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Phase, Status, WorkerCommand};
 
 use super::abort::roll_back;
 use super::client::{Client, call, unexpected_reply};
 use super::describe::summary;
-use super::dump::{self, Scanned};
+use super::dump::{self, ScannedDump};
 use super::monitor::Goal;
 use super::source::Source;
-use super::watch::{resumption, watch};
+use super::watch::{resume_hint, watch};
 use super::{ImportCheck, Imported};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -34,7 +34,7 @@ struct Job {
     name: String,
     origin: Origin,
     options: Options,
-    dump: Option<Scanned>,
+    dump: Option<ScannedDump>,
 }
 
 /// Checks whether the source can be imported. Changes nothing.
@@ -71,7 +71,7 @@ async fn prepare<'a>(
     file: &ClusterFile,
     ImportOptions { source, options }: &ImportOptions,
 ) -> Result<(Client<'a>, Job), Failure> {
-    super::client::require_own_database(&file.cluster)?;
+    super::client::require_managed_database(&file.cluster)?;
     let (name, origin, dump) = match source {
         Source::Server { address, password, tls } => {
             if address.is_loopback() {
@@ -165,7 +165,7 @@ async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<
     client.source = job.server();
     let starting = async {
         let request = ImportRequest::Begin { origin: job.origin.clone(), options: job.options.clone() };
-        let status = client.change(request).await?;
+        let status = client.send_to_writer(request).await?;
         start_workers(client, &status).await?;
         Ok::<_, Failure>(status)
     };
@@ -178,11 +178,11 @@ async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<
 }
 
 async fn start_workers(client: &Client<'_>, status: &Status) -> Result<(), Failure> {
-    let note = Note::new("import-not-running").with_note("remedy", &resumption(status));
-    client.start_workers(&status.id).await.map_err(|cause| Failure::from(note).after(cause))
+    let note = Note::new("import-not-running").with_note("remedy", &resume_hint(status));
+    client.start_workers(&status.id).await.map_err(|cause| Failure::from(note).caused_by(cause))
 }
 
-async fn load(client: &mut Client<'_>, status: Status, scanned: &Scanned) -> Result<Status, Failure> {
+async fn load(client: &mut Client<'_>, status: Status, scanned: &ScannedDump) -> Result<Status, Failure> {
     let session = client.session;
     let loading = async {
         let (writer, _) = client.find_writer().await?;
@@ -192,7 +192,7 @@ async fn load(client: &mut Client<'_>, status: Status, scanned: &Scanned) -> Res
         }
     };
     let Err(cause) = session.phase(frontend::Phase::LoadDump, loading).await else {
-        let status = client.order(&status.id, Order::Publish).await?;
+        let status = client.send_command(&status.id, WorkerCommand::Publish).await?;
         return watch(client, status, Goal::Imported).await;
     };
     // The helper keeps the load's sessions until its connection is closed.
@@ -203,7 +203,7 @@ async fn load(client: &mut Client<'_>, status: Status, scanned: &Scanned) -> Res
         Ok(_) => Note::new("import-load-rolled-back"),
         Err(error) => Note::new("import-load-left").with_note("error", &error.to_note()),
     };
-    Err(Failure::new(cause.kind, note).after(cause))
+    Err(Failure::new(cause.kind, note).caused_by(cause))
 }
 
 async fn attach(client: &mut Client<'_>, job: &Job, writer: &HostName, mut status: Status) -> Result<Status, Failure> {
@@ -225,7 +225,7 @@ async fn attach(client: &mut Client<'_>, job: &Job, writer: &HostName, mut statu
     }
     start_workers(client, &status).await?;
     if status.has_failed {
-        status = client.order(&status.id, Order::Retry).await?;
+        status = client.send_command(&status.id, WorkerCommand::Retry).await?;
     }
     watch(client, status, Goal::Imported).await
 }

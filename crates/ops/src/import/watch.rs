@@ -9,7 +9,7 @@ use wire::database::import::{Phase, Status};
 
 use super::client::Client;
 use super::describe::activity;
-use super::monitor::{Goal, Monitor, SILENCE_LIMIT, Verdict};
+use super::monitor::{Goal, HEARTBEAT_TIMEOUT, Monitor, Verdict};
 use crate::failure::Failure;
 use crate::frontend::{self, Event};
 use crate::preview::Level;
@@ -17,7 +17,7 @@ use crate::session::boxed;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// The heartbeat age at which a worker is started on the writer, which may have been offline when the import began.
-const REVIVE_AFTER: Duration = Duration::from_secs(10);
+const WORKER_RESTART_DELAY: Duration = Duration::from_secs(10);
 
 /// Waits for `goal`, starting from the `last_status` status. Cancellation only ends the wait.
 pub(super) async fn watch(client: &mut Client<'_>, last_status: Status, goal: Goal) -> Result<Status, Failure> {
@@ -41,8 +41,8 @@ async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) ->
         let (writer, status) = match client.poll().await {
             Ok((writer, Some(status))) if status.id == last_status.id => (writer, status),
             Ok(_) => return Err(Note::new("import-superseded").into()),
-            Err(error) if last_answer.elapsed() >= SILENCE_LIMIT => {
-                return Err(failure(Note::new("import-lost-sight"), &last_status, goal).after(error.into()));
+            Err(error) if last_answer.elapsed() >= HEARTBEAT_TIMEOUT => {
+                return Err(failure(Note::new("import-lost-sight"), &last_status, goal).caused_by(error.into()));
             }
             Err(_) => {
                 progress.update(vec![Note::new("import-waiting-for-writer")]);
@@ -54,7 +54,7 @@ async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) ->
         let stop_reason = match monitor.observe(&status, started.elapsed()) {
             Verdict::Waiting => None,
             Verdict::Reached => return Ok(status),
-            Verdict::Aborted => return Err(after_error(Note::new("import-was-aborted").into(), &status)),
+            Verdict::Aborted => return Err(with_cause(Note::new("import-was-aborted").into(), &status)),
             Verdict::Completed => return Err(Note::new("import-completed-meanwhile").into()),
             Verdict::Failed if goal == Goal::CutOver => Some(Note::new("import-cutover-failed")),
             Verdict::Failed => Some(Note::new("import-failed")),
@@ -62,7 +62,7 @@ async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) ->
             Verdict::NoWorker => Some(Note::new("import-no-worker").with("host", &writer)),
         };
         if let Some(note) = stop_reason {
-            return Err(after_error(failure(note, &status, goal), &status));
+            return Err(with_cause(failure(note, &status, goal), &status));
         }
         // Otherwise the error is about to be reported as the result.
         let is_retrying = !monitor.has_given_up(&status) && (status.phase != Phase::Following || status.has_order);
@@ -75,7 +75,7 @@ async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) ->
         if status.is_source_stopped && !last_status.is_source_stopped {
             session.report(Level::Progress, Note::new("import-source-stopped").with("source", &status.source));
         }
-        if monitor.silence(started.elapsed()) >= REVIVE_AFTER
+        if monitor.heartbeat_age(started.elapsed()) >= WORKER_RESTART_DELAY
             && restarted.insert(writer.clone())
             && let Err(error) = client.start_worker(&writer, &status.id).await
         {
@@ -92,15 +92,15 @@ fn failure(note: Note, status: &Status, goal: Goal) -> Failure {
     note.with("writes", source).with_note("remedy", &remedy(status, goal)).into()
 }
 
-fn after_error(failure: Failure, status: &Status) -> Failure {
+fn with_cause(failure: Failure, status: &Status) -> Failure {
     match &status.error {
-        Some(error) => failure.after(error.clone().into()),
+        Some(error) => failure.caused_by(error.clone().into()),
         None => failure,
     }
 }
 
 /// How to resume or abort an import that has stopped.
-pub fn resumption(status: &Status) -> Note {
+pub fn resume_hint(status: &Status) -> Note {
     remedy(status, Goal::Imported)
 }
 

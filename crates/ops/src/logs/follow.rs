@@ -17,7 +17,7 @@ use wire::logs::{Direction, LogEntry, LogRequest, PAGE_ENTRIES};
 use super::tail::PAGE_TIMEOUT;
 use super::{LogFilter, LogLine, merge};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
@@ -27,9 +27,9 @@ use crate::settings::{Settings, UnknownHostKeys};
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// All hosts are polled at once. The replies that arrive within this time are merged; a later one joins the next batch.
 const MERGE_DELAY: Duration = Duration::from_millis(600);
-const RECONNECT: Duration = Duration::from_secs(2);
+const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 /// Frequent failed logins could get the operator's address banned.
-const RECONNECT_REFUSED: Duration = Duration::from_secs(30);
+const REFUSED_LOGIN_DELAY: Duration = Duration::from_secs(30);
 /// Readers wait while this many pages are pending, which bounds the memory if the output is slow.
 const PENDING_PAGES: usize = 64;
 
@@ -54,7 +54,7 @@ pub async fn follow(
     let filter = LogFilter { until_ms: None, ..filter.clone() };
     let started_ms = runner::observe::facts::now_ms();
     let (applied, mut fleet, units) = super::connect(session, file, &filter).await?;
-    let (logs, mut cursors) = super::newest(&fleet, &units, &filter).await;
+    let (logs, mut cursors) = super::read_newest(&fleet, &units, &filter).await;
     if logs.truncated {
         session.report(Level::Notice, Note::new("logs-truncated"));
     }
@@ -64,7 +64,7 @@ pub async fn follow(
     let late_since_ms = oldest_ms.or(Some(started_ms)).max(filter.since_ms);
 
     let (sender, mut receiver) = mpsc::channel(PENDING_PAGES);
-    let (start, unattended) = (Instant::now(), without_questions(session));
+    let (start, unattended) = (Instant::now(), without_prompts(session));
     let mut readers = Vec::new();
     for (host, units) in units {
         let cursor = cursors.remove(&host);
@@ -111,7 +111,7 @@ fn ticks(start: Instant) -> Interval {
 }
 
 /// Disables host key prompts: a prompt for one host would block the output of all.
-fn without_questions(session: &Session) -> Session {
+fn without_prompts(session: &Session) -> Session {
     let mut session = session.clone();
     if session.settings.unknown_host_keys == UnknownHostKeys::Ask {
         let unknown_host_keys = UnknownHostKeys::Refuse;
@@ -120,18 +120,18 @@ fn without_questions(session: &Session) -> Session {
     session
 }
 
-enum Report {
+enum ReaderEvent {
     Page(HostName, Vec<LogEntry>),
     Change(Update),
 }
 
 /// The changes of the hosts' state, and then all entries in order.
-fn batch(reports: impl Iterator<Item = Report>) -> Vec<Update> {
+fn batch(reports: impl Iterator<Item = ReaderEvent>) -> Vec<Update> {
     let (mut updates, mut entries) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
     for report in reports {
         match report {
-            Report::Page(host, page) => entries.entry(host).or_default().extend(page),
-            Report::Change(update) => updates.push(update),
+            ReaderEvent::Page(host, page) => entries.entry(host).or_default().extend(page),
+            ReaderEvent::Change(update) => updates.push(update),
         }
     }
     updates.push(Update::Entries(merge::by_time(entries)));
@@ -144,25 +144,27 @@ struct Reader<'a> {
     host: HostName,
     link: Option<Link>,
     is_down: bool,
-    updates: mpsc::Sender<Report>,
+    updates: mpsc::Sender<ReaderEvent>,
 }
 
 impl Reader<'_> {
     /// The cursor advances only with a page that has arrived, so a lost request or reply is simply repeated.
     async fn run(mut self, mut request: LogRequest, mut ticks: Interval) {
         while !self.updates.is_closed() {
-            let page = match self.connected().await {
-                Ok(link) => link.call(call::logs(request.clone()), PAGE_TIMEOUT).await.map_err(|why| (why, RECONNECT)),
+            let page = match self.ensure_connected().await {
+                Ok(link) => {
+                    link.call(call::logs(request.clone()), PAGE_TIMEOUT).await.map_err(|why| (why, RECONNECT_DELAY))
+                }
                 Err(error) => Err(error),
             };
             match page {
                 Ok(page) => {
                     if std::mem::take(&mut self.is_down) {
-                        self.send(Report::Change(Update::Resumed(self.host.clone()))).await;
+                        self.send(ReaderEvent::Change(Update::Resumed(self.host.clone()))).await;
                     }
                     request.cursor = page.next.or(request.cursor);
                     if !page.entries.is_empty() {
-                        self.send(Report::Page(self.host.clone(), page.entries)).await;
+                        self.send(ReaderEvent::Page(self.host.clone(), page.entries)).await;
                     }
                     if !page.more {
                         ticks.tick().await;
@@ -173,7 +175,7 @@ impl Reader<'_> {
                         self.link = None;
                     }
                     if !std::mem::replace(&mut self.is_down, true) {
-                        self.send(Report::Change(Update::Unreachable(self.host.clone(), why))).await;
+                        self.send(ReaderEvent::Change(Update::Unreachable(self.host.clone(), why))).await;
                     }
                     sleep(pause).await;
                 }
@@ -181,24 +183,25 @@ impl Reader<'_> {
         }
     }
 
-    async fn send(&self, report: Report) {
+    async fn send(&self, report: ReaderEvent) {
         // Without a receiver, `run` ends.
         let _ = self.updates.send(report).await;
     }
 
     /// An error includes the delay before the next attempt.
-    async fn connected(&mut self) -> Result<Link, (Note, Duration)> {
+    async fn ensure_connected(&mut self) -> Result<Link, (Note, Duration)> {
         if let Some(link) = &self.link {
             return Ok(link.clone());
         }
         let targets = self.file.targets.get().into_iter().flatten();
         let targets: Vec<_> = targets.filter(|target| target.host == self.host.as_str()).cloned().collect();
         let (directory, cluster) = (&self.file.directory, &self.file.cluster.name);
-        let fleet = self.session.connect_targets(&targets, directory, cluster, Required::AnyHost, QUICK_LIMITS).await;
-        let mut fleet = fleet.map_err(|failure| (failure.to_note(), RECONNECT_REFUSED))?;
+        let fleet =
+            self.session.connect_targets(&targets, directory, cluster, RequiredHosts::AnyHost, QUICK_LIMITS).await;
+        let mut fleet = fleet.map_err(|failure| (failure.to_note(), REFUSED_LOGIN_DELAY))?;
         self.link = fleet.links.remove(&self.host);
         let absent = || Note::new("host-absent").with("host", &self.host);
-        self.link.clone().ok_or_else(|| (fleet.absent.remove(&self.host).unwrap_or_else(absent), RECONNECT))
+        self.link.clone().ok_or_else(|| (fleet.absent.remove(&self.host).unwrap_or_else(absent), RECONNECT_DELAY))
     }
 }
 

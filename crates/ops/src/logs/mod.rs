@@ -17,7 +17,7 @@ use wire::logs::LogEntry;
 pub use self::follow::{Update, follow};
 use self::tail::Window;
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
@@ -65,7 +65,7 @@ pub async fn read(session: &Session, file: &ClusterFile, filter: &LogFilter) -> 
 }
 
 pub(crate) async fn read_units(fleet: &Fleet, units: &Units, filter: &LogFilter) -> Result<Logs, Failure> {
-    let (logs, _) = newest(fleet, units, filter).await;
+    let (logs, _) = read_newest(fleet, units, filter).await;
     if logs.entries.is_empty() && logs.unreachable.len() == units.len() {
         let note = Note::new("logs-no-host");
         return Err(logs.unreachable.iter().fold(note, |note, (host, why)| note.caused_by(host.as_str(), why)).into());
@@ -81,7 +81,7 @@ async fn connect(
 ) -> Result<(ClusterFile, Fleet, Units), Failure> {
     check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
     // The names are checked afterwards: the applied file may have a host or a service that this one lacks.
-    let (applied, fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
+    let (applied, fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let units = select_units(&applied, filter)?;
     Ok((applied, fleet, units))
 }
@@ -111,7 +111,7 @@ pub(crate) fn check_limits(since_ms: Option<i64>, until_ms: Option<i64>, lines: 
 /// The cursor of the newest entry on each host that answered; `None` if it has no entry.
 type Cursors = BTreeMap<HostName, Option<String>>;
 
-async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Cursors) {
+async fn read_newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Cursors) {
     let has_implicit_limit = filter.lines.is_none() && filter.since_ms.is_some();
     let window = Window {
         since_ms: filter.since_ms,
@@ -127,8 +127,8 @@ async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Curs
     logs.unreachable.extend(units.keys().filter_map(|host| Some((host.clone(), fleet.absent.get(host)?.clone()))));
     for (host, tail) in join_all(reads).await {
         logs.truncated |= tail.has_older && (has_implicit_limit || tail.entries.len() < window.lines);
-        if tail.error.is_none() || tail.newest.is_some() {
-            cursors.insert(host.clone(), tail.newest);
+        if tail.error.is_none() || tail.newest_cursor.is_some() {
+            cursors.insert(host.clone(), tail.newest_cursor);
         }
         logs.unreachable.extend(tail.error.map(|error| (host.clone(), error)));
         entries.insert(host, tail.entries);

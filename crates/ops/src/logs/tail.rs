@@ -24,7 +24,7 @@ pub(crate) struct Tail {
     /// Oldest first.
     pub entries: Vec<LogEntry>,
     /// The cursor of the units' newest entry, even if that is outside the window.
-    pub newest: Option<String>,
+    pub newest_cursor: Option<String>,
     /// Whether the limit on lines or bytes has omitted entries.
     pub has_older: bool,
     /// Why reading ended early. The entries that were read until then are kept.
@@ -43,7 +43,7 @@ pub(crate) async fn read(link: &Link, units: Vec<String>, window: Window) -> Tai
                 break;
             }
         };
-        tail.newest = tail.newest.or(page.first);
+        tail.newest_cursor = tail.newest_cursor.or(page.first);
         bytes += page.entries.iter().map(LogEntry::size).sum::<usize>();
         request.limit = request.limit.saturating_sub(page.entries.len());
         tail.entries.extend(page.entries);

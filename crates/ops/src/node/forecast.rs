@@ -11,54 +11,55 @@ use crate::{files, inputs};
 
 /// Whether the later runs can be checked in advance. They cannot if all hosts with the cluster state are replaced,
 /// because the successors get the state only when they join.
-pub(super) fn is_possible(removal: &Removal<'_>) -> bool {
+pub(super) fn can_check_ahead(removal: &Removal<'_>) -> bool {
     removal.transition.is_none()
         || removal.facts.iter().any(|(host, facts)| !removal.hosts.contains(host) && facts.state.is_some())
 }
 
 /// Returns the plan that applies the next file to the remaining and the new hosts, if it can be known yet.
 pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure> {
-    let RemovalRequest { saved, next, options, .. } = &removal.request;
-    if let Some(note) = run::undeployable(&next.cluster) {
+    let RemovalRequest { original: saved, next, options, .. } = &removal.request;
+    if let Some(note) = run::undeployable_reason(&next.cluster) {
         return Err(note.into());
     }
     if next.text != saved.text {
         files::check_replaceable(&saved.path)?;
     }
     let leaving: Vec<_> = removal.hosts.iter().filter_map(|host| removal.applied.cluster.host(host)).cloned().collect();
-    if !is_possible(removal) {
-        return before_join(removal, &leaving).await.map(|()| None);
+    if !can_check_ahead(removal) {
+        return check_before_join(removal, &leaving).await.map(|()| None);
     }
-    let plan = after_removal(removal, &leaving, Rotation::Nothing).await?;
+    let plan = plan_after_removal(removal, &leaving, Rotation::Nothing).await?;
     // The CA rotation restarts more servers, which a host in maintenance may not allow.
     let in_maintenance = removal.facts.values().any(|facts| !facts.maintenance.hosts.is_empty());
     if in_maintenance && !options.keep_authorities && plan.absent.is_empty() {
-        after_removal(removal, &leaving, Rotation::Authorities { outside: false, of_engines: false }).await?;
+        plan_after_removal(removal, &leaving, Rotation::Authorities { outside: false, of_engines: false }).await?;
     }
     Ok(Some(plan))
 }
 
 /// The deferred check: the successors have the cluster state now, and no host has been removed yet.
-pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
+pub(super) async fn check_after_join(removal: &Removal<'_>) -> Result<(), Failure> {
     let Err(why) = check(removal).await else { return Ok(()) };
     Err(match planner::leave::unfinished_replacements(&removal.applied.cluster).next() {
-        Some(incomplete) => Failure::new(why.kind, incomplete).after(why),
+        Some(incomplete) => Failure::new(why.kind, incomplete).caused_by(why),
         None => why,
     })
 }
 
-async fn after_removal(removal: &Removal<'_>, leaving: &[Host], rotation: Rotation) -> Result<Plan, Failure> {
+async fn plan_after_removal(removal: &Removal<'_>, leaving: &[Host], rotation: Rotation) -> Result<Plan, Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let mode = Mode::confirmed(rotation);
-    let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &mode, &removal.fleet).await?;
+    let (inputs, mut fleet) = inputs::load_for_later_phase(session, next, &options.run, &mode, &removal.fleet).await?;
     runner::execution::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
 }
 
 /// Checks the next file against the leaving hosts' state, as far as that is possible before their successors join.
-async fn before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
+async fn check_before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let Some(state) = runner::state::revision::newest(&removal.facts) else { return Ok(()) };
-    let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &Mode::default(), &removal.fleet).await?;
+    let (inputs, mut fleet) =
+        inputs::load_for_later_phase(session, next, &options.run, &Mode::default(), &removal.fleet).await?;
     runner::execution::forecast::before_join(&inputs, &mut fleet, leaving, state)
         .await
         .map_err(|error| next.failure(error))

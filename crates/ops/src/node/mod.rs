@@ -21,7 +21,7 @@ pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Reason};
 use crate::inputs;
 use crate::plan::{Planned, plan};
@@ -31,8 +31,9 @@ use crate::session::Session;
 use crate::session::boxed;
 
 pub fn parse_roles(names: &[String]) -> Result<Vec<Role>, Failure> {
-    let unknown = |name| Note::new("node-role").with("role", name).with("roles", Role::ALL.map(Role::word).join(", "));
-    names.iter().map(|name| Role::from_word(name).ok_or_else(|| Failure::input(unknown(name)))).collect()
+    let unknown =
+        |name| Note::new("node-role").with("role", name).with("roles", Role::ALL.map(Role::as_str).join(", "));
+    names.iter().map(|name| Role::from_name(name).ok_or_else(|| Failure::input(unknown(name)))).collect()
 }
 
 /// Adds hosts to the file if planning succeeds. Returns the new file and its plan, which is not applied.
@@ -83,7 +84,7 @@ pub async fn remove(
             .map_err(Failure::input)?;
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
-    let request = RemovalRequest { session, saved: file, next: next?, options };
+    let request = RemovalRequest { session, original: file, next: next?, options };
     boxed(|| remove_named(request, hosts, &[])).await
 }
 
@@ -101,7 +102,7 @@ pub async fn replace(
     }
     if let Err(unknown) = file.require_hosts(hosts) {
         // It may be the successor in another replacement.
-        let applied = session.connect_applied_quietly(file, Required::AnyHost).await.ok();
+        let applied = session.connect_applied_quietly(file, RequiredHosts::AnyHost).await.ok();
         return Err(applied
             .and_then(|(applied, _)| unfinished_replacement(applied.cluster.host(host)?))
             .unwrap_or(unknown));
@@ -120,7 +121,7 @@ pub async fn replace(
     if let Some(address) = inherited.and_then(|successor| successor.external_address) {
         session.report(Level::Notice, Note::new("node-successor-reached").with("host", name).with("address", address));
     }
-    let request = RemovalRequest { session, saved: file, next, options };
+    let request = RemovalRequest { session, original: file, next, options };
     boxed(|| remove_named(request, hosts, std::slice::from_ref(name))).await
 }
 
@@ -129,7 +130,7 @@ async fn remove_named(
     hosts: &[HostName],
     successors: &[HostName],
 ) -> Result<Removed, Failure> {
-    let saved = request.saved;
+    let saved = request.original;
     let (applied, fleet) = request.connect(saved).await?;
     check_new_hosts(&request, successors, &fleet).await?;
     let addresses: Vec<_> = hosts.iter().filter_map(|name| Some(saved.cluster.host(name)?.address)).collect();
@@ -188,7 +189,7 @@ async fn check_dropped<'a>(
     file: &'a ClusterFile,
     options: RemoveOptions,
 ) -> Result<Option<Removal<'a>>, Failure> {
-    let request = RemovalRequest { session, saved: file, next: file.clone(), options };
+    let request = RemovalRequest { session, original: file, next: file.clone(), options };
     let (applied, fleet) = request.connect(file).await?;
     let hosts = names_of(dropped(&applied.cluster, &file.cluster));
     if hosts.is_empty() {
@@ -209,7 +210,8 @@ async fn check_new_hosts(
     }
     let RemovalRequest { session, next, options, .. } = request;
     let mode = Mode::default();
-    let (inputs, mut fleet) = boxed(|| inputs::load_ahead(session, next, &options.run, &mode, current_fleet)).await?;
+    let (inputs, mut fleet) =
+        boxed(|| inputs::load_for_later_phase(session, next, &options.run, &mode, current_fleet)).await?;
     let cluster = &inputs.cluster;
     if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))
     {

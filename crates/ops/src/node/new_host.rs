@@ -31,12 +31,12 @@ impl NewHost {
             |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
         let parsed = parts
             .filter(|(name, _)| is_valid_name(name))
-            .and_then(|(name, addresses)| Self::at(name.into(), addresses));
+            .and_then(|(name, addresses)| Self::parse_addresses(name.into(), addresses));
         // Escaping reveals invisible characters.
         parsed.ok_or_else(|| Failure::input(Note::new("node-address").with("host", host.escape_debug())))
     }
 
-    fn at(name: HostName, addresses: &str) -> Option<Self> {
+    fn parse_addresses(name: HostName, addresses: &str) -> Option<Self> {
         let (own, external_address) = match addresses.split_once(['@', '＠']) {
             Some((own, external)) => (own, Some(external.trim().parse().ok()?)),
             None => (addresses, None),

@@ -13,7 +13,7 @@ use crate::{rotation, run};
 
 /// Checks every phase, and describes them in their order.
 pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
-    let Removal { request: RemovalRequest { session, saved, next, options }, hosts, .. } = removal;
+    let Removal { request: RemovalRequest { session, original: saved, next, options }, hosts, .. } = removal;
     let (before, after) = (&removal.applied.cluster, &next.cluster);
     let last_run = forecast::check(removal).await?;
     let (mut preview, mut warnings) = (Preview::default(), Vec::new());
@@ -30,7 +30,7 @@ pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
     describe_membership(removal, &mut preview);
     let resolvers = components::registry::name_servers_change(before, after);
     let current = removal.cluster_before_removal();
-    preview.add_cautions(removal.backups_move(current).into_iter().chain(resolvers.clone()));
+    preview.add_cautions(removal.backup_target_warning(current).into_iter().chain(resolvers.clone()));
     warnings.extend(planner::backups_move(current, after).into_iter().chain(resolvers));
     if let Some(mut plan) = last_run {
         plan.remarks.retain(|note| !warnings.contains(note));

@@ -13,7 +13,7 @@ use wire::relocation::{HostMove, names};
 use wire::{Note, code};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Reason};
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview};
@@ -59,7 +59,7 @@ pub async fn rename(
     // If another machine prepared the host, the local host key pin still has the old name, and a later move would miss
     // it.
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
-        pins(&next)?.relabel_pin(target, host.as_str())?;
+        pinned_host_keys(&next)?.relabel_pin(target, host.as_str())?;
     }
     if let Some(note) = unfinished_rename(name, &report.outcomes) {
         session.report(Level::Notice, note);
@@ -92,7 +92,7 @@ async fn relocate(
     let pending = |cancelled| Failure::incomplete(cancelled, Note::new("relocation-not-started"));
     match boxed(|| run::run(session, next, &start, Mode { approval, ..Mode::default() })).await {
         Ok(report) => report.ok_or_else(|| pending(true)),
-        Err(why) if has_moved => Err(pending(false).after(why)),
+        Err(why) if has_moved => Err(pending(false).caused_by(why)),
         Err(why) => Err(why),
     }
 }
@@ -108,7 +108,7 @@ async fn prepare_hosts(
     let (mut inputs, fleet) = crate::inputs::load(session, next, &options.run, &Mode::default()).await?;
     let (sender, receiver) = unbounded_channel();
     inputs.events = sender;
-    let forwarding = tokio::spawn(run::forward(session.clone(), receiver, false));
+    let forwarding = tokio::spawn(run::forward_events(session.clone(), receiver, false));
     let request = Request { base: (&saved.cluster, &saved.text), without: &options.without, force: options.force };
     let prepared = boxed(|| relocation::prepare(inputs, fleet, request)).await.map_err(|error| saved.failure(error))?;
     let Some(relocation) = prepared else { return save().map(|()| false) };
@@ -136,7 +136,7 @@ async fn prepare_hosts(
         _ => None,
     });
     Err(match cause {
-        Some(cause) => interrupted.after(Failure::failed(cause)),
+        Some(cause) => interrupted.caused_by(Failure::failed(cause)),
         None => interrupted,
     })
 }
@@ -161,14 +161,14 @@ fn preview(next: &ClusterFile, relocation: &Relocation) -> Preview {
     preview
 }
 
-fn pins(file: &ClusterFile) -> Result<Trust, Failure> {
+fn pinned_host_keys(file: &ClusterFile) -> Result<Trust, Failure> {
     Ok(Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse)?)
 }
 
 /// A host that this machine knows must present the same key at its new address, whatever the policy for unknown keys.
 async fn verify_host_keys(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let targets = secrets::ssh_targets(session, &file.cluster).await?;
-    let trust = pins(file)?;
+    let trust = pinned_host_keys(file)?;
     let targets = file.targets.get_or_init(|| targets).iter();
     let moved: Vec<_> = targets.filter(|it| trust.knows_host(&it.host) && !trust.has_key_for(it)).cloned().collect();
     if moved.is_empty() {
@@ -177,7 +177,8 @@ async fn verify_host_keys(session: &Session, file: &ClusterFile) -> Result<(), F
     let mut strict = session.clone();
     strict.settings = Arc::new(Settings { unknown_host_keys: UnknownHostKeys::Refuse, ..(*session.settings).clone() });
     let cluster = &file.cluster.name;
-    let connected = strict.connect_targets(&moved, &file.directory, cluster, Required::AllHosts, Limits::default());
+    let connected =
+        strict.connect_targets(&moved, &file.directory, cluster, RequiredHosts::AllHosts, Limits::default());
     let Err(why) = connected.await else { return Ok(()) };
     let Some(keys) = why.note().and_then(|note| note.args.get("keys")).cloned() else { return Err(why) };
     let path = file.directory.join("known_hosts");
@@ -186,7 +187,7 @@ async fn verify_host_keys(session: &Session, file: &ClusterFile) -> Result<(), F
 
 /// Labels the pins with the new names, and frees the former addresses for other machines.
 fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
-    let trust = pins(file)?;
+    let trust = pinned_host_keys(file)?;
     for target in file.targets.get().into_iter().flatten() {
         if let Some(host) = moves.iter().find(|host| host.name == target.host) {
             trust.relabel_pin(target, &host.former_name)?;

@@ -26,16 +26,16 @@ pub struct Removed {
 }
 
 pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
-    let (session, saved) = (removal.request.session, removal.request.saved);
+    let (session, saved) = (removal.request.session, removal.request.original);
     session.confirm_workflow(&preview::build(&removal).await?).await?;
-    if saved.path.is_file() && files::cluster(&saved.path)? != saved.text {
-        return Err(saved.changed_meanwhile("nothing"));
+    if saved.path.is_file() && files::read_cluster_file(&saved.path)? != saved.text {
+        return Err(saved.concurrent_edit_error("nothing"));
     }
-    let checked_ahead = forecast::is_possible(&removal);
+    let checked_ahead = forecast::can_check_ahead(&removal);
     // Without a forecast, other edits of the file have not been shown and need their own confirmation.
     let approval =
         if checked_ahead || saved.cluster == removal.applied.cluster { Approval::Given } else { Approval::Ask };
-    let backups_move = removal.backups_move(&removal.applied.cluster);
+    let backups_move = removal.backup_target_warning(&removal.applied.cluster);
 
     session.phase(Phase::CopyImage, copy_image(&removal)).await?;
     if let Some(transition) = removal.transition.take() {
@@ -51,7 +51,7 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
     let mut report = session.phase(Phase::Reconfigure, reconfigure(&request, &hosts, approval)).await?;
     // The backups come first: the rotation takes longer, and is remembered as pending if it is interrupted.
     let mut no_backup = None;
-    if let Some(moved) = backups_move.filter(|_| report.complete() && !report.stopped) {
+    if let Some(moved) = backups_move.filter(|_| report.is_complete() && !report.stopped) {
         match session.phase(Phase::SafetyBackup, back_up(&request)).await {
             // The run ended degraded, because the new target had no backup.
             Ok(()) => report.health = status::health(session, &request.next).await?,
@@ -93,7 +93,7 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
     let mode = Mode { approval: Approval::Given, explains_resumption: true, ..Mode::default() };
     let report = run::run(removal.request.session, transition, &options, mode).await?;
     let cancelled = report.as_ref().is_none_or(|report| report.stopped);
-    if cancelled || report.is_none_or(|report| !report.complete()) {
+    if cancelled || report.is_none_or(|report| !report.is_complete()) {
         let successors = removal.hosts.iter().filter_map(|host| Some(&transition.cluster.successor(host)?.name));
         let note = Note::new(NOT_JOINED).with("successor", as_argument(successors));
         return Err(Failure::incomplete(cancelled, note.with("host", comma_separated(&removal.hosts))));
@@ -106,7 +106,7 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
         .session
         .cancellable(runner::actions::removal::check_successors(&checked, &mut removal.fleet))
         .await??;
-    if checked_ahead { Ok(()) } else { forecast::after_join(removal).await }
+    if checked_ahead { Ok(()) } else { forecast::check_after_join(removal).await }
 }
 
 async fn remove_hosts(removal: &mut Removal<'_>) -> Result<(), Failure> {
@@ -130,14 +130,14 @@ async fn reconfigure(request: &RemovalRequest<'_>, hosts: &[HostName], approval:
     match run::run(session, next, &options.run, mode).await {
         Ok(report) => report.ok_or_else(|| pending(Kind::Cancelled)),
         Err(why) if why.note().is_some_and(|note| note.code == code::APPLY_DECLINED) => Err(pending(why.kind)),
-        Err(why) => Err(pending(why.kind).after(why)),
+        Err(why) => Err(pending(why.kind).caused_by(why)),
     }
 }
 
 /// Takes backups now, so that the new target does not stay empty until the next scheduled backup.
 async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> Result<(), Failure> {
     session.report(Level::Paragraph, Note::new("node-backup"));
-    backup::database_and_etcd(session, next).await?;
+    backup::back_up_database_and_etcd(session, next).await?;
     if !next.cluster.files_backup_hosts().is_empty() {
         session.checkpoint()?;
         backup::files::take(session, next).await?;
@@ -154,7 +154,7 @@ async fn rotate_ca(request: &RemovalRequest<'_>, hosts: &[HostName], report: &Re
         session.report(Level::Info, with_hosts(note));
         return Ok(false);
     }
-    if !report.complete() || report.stopped {
+    if !report.is_complete() || report.stopped {
         return Err(Failure::incomplete(report.stopped, with_hosts(Note::new("node-lost-then-rotate"))));
     }
     // The hosts' keys were deleted, so the rotation can wait until all hosts are back. `status` reports it.

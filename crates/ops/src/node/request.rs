@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, HostName};
-use planner::leave::{covers, missing_groups, with_successors};
+use planner::leave::{covers_capabilities, missing_groups, with_successors};
 use runner::Fleet;
 use wire::{Facts, Note, code};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::{Required, with_logins_of};
+use crate::connect::{RequiredHosts, with_logins_of};
 use crate::failure::Failure;
 use crate::run::RunOptions;
 use crate::session::Session;
@@ -29,7 +29,7 @@ pub struct RemoveOptions {
 
 pub(super) struct RemovalRequest<'a> {
     pub session: &'a Session,
-    pub saved: &'a ClusterFile,
+    pub original: &'a ClusterFile,
     /// The file without the hosts, and with their successors.
     pub next: ClusterFile,
     pub options: RemoveOptions,
@@ -38,7 +38,7 @@ pub(super) struct RemovalRequest<'a> {
 impl RemovalRequest<'_> {
     pub async fn connect(&self, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
         // Another machine may answer at the address of a lost host. Nothing is sent to it.
-        let required = if self.options.lost { Required::AnyHost } else { Required::AllHosts };
+        let required = if self.options.lost { RequiredHosts::AnyHost } else { RequiredHosts::AllHosts };
         self.session.connect_applied_quietly(file, required).await
     }
 
@@ -61,7 +61,7 @@ impl RemovalRequest<'_> {
             false => with_successors(&applied.text, &self.next.text)?,
         };
         // The SSH settings and the path of the image are specific to this machine.
-        Some(applied.version(Cluster { engines: next.engines.clone(), ..with_logins_of(cluster, next) }, text))
+        Some(applied.with_version(Cluster { engines: next.engines.clone(), ..with_logins_of(cluster, next) }, text))
     }
 }
 
@@ -88,7 +88,7 @@ impl<'a> Removal<'a> {
             return Err(Failure::failed(note.clone()));
         }
         let facts = runner::actions::removal::check_feasible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
-        let (saved, generation) = (request.saved, &mut request.options.run.from_generation);
+        let (saved, generation) = (request.original, &mut request.options.run.from_generation);
         *generation = runner::resolve_base((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
             .map_err(|error| saved.failure(error))?;
         let has_started =
@@ -96,7 +96,8 @@ impl<'a> Removal<'a> {
         let transition = if request.options.lost || has_started { None } else { request.transition(&applied, &hosts) };
         // If successors take over everything, that can be checked only after they have joined.
         let is_fully_replaced = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
-            covers(cluster, &request.next.cluster) && hosts.iter().all(|host| missing_groups(cluster, host).is_empty())
+            covers_capabilities(cluster, &request.next.cluster)
+                && hosts.iter().all(|host| missing_groups(cluster, host).is_empty())
         });
         if !is_fully_replaced {
             runner::actions::removal::check_no_outage(&request.for_runner(&applied, &hosts), &mut fleet).await?;
@@ -111,7 +112,7 @@ impl<'a> Removal<'a> {
 
     /// Warns if the backup target differs from that of `before`. The advice differs for a lost host, from which backups
     /// cannot be copied.
-    pub fn backups_move(&self, before: &Cluster) -> Option<Note> {
+    pub fn backup_target_warning(&self, before: &Cluster) -> Option<Note> {
         let moved = planner::backups_move(before, &self.request.next.cluster)?;
         let is_lost_source =
             |host: &HostName| self.fleet.absent.contains_key(host) && moved.args.get("from") == Some(&host.0);

@@ -18,12 +18,12 @@ use crate::session::Session;
 /// The maximum number of warnings per values file.
 const MAX_WARNINGS: usize = 5;
 
-fn values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, Value>>, Note> {
+fn read_values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, Value>>, Note> {
     if path.is_dir() {
         return Err(Note::new("platform-values-directory").with("path", path.display()));
     }
-    let text = files::saved(path, "source-unreadable").map_err(|failure| failure.to_note())?;
-    for (kind, line) in model::values_mistakes(&text, &[]).into_iter().take(MAX_WARNINGS) {
+    let text = files::read_saved(path, "source-unreadable").map_err(|failure| failure.to_note())?;
+    for (kind, line) in model::lint_values(&text, &[]).into_iter().take(MAX_WARNINGS) {
         let note = Note::new("platform-values-misread").with("path", path.display());
         warnings.push(note.with("kind", kind).with("line", line));
     }
@@ -35,9 +35,9 @@ fn values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, 
 }
 
 /// The files of the release that do not exist on this machine.
-pub struct Missing(Vec<PathBuf>);
+pub struct MissingFiles(Vec<PathBuf>);
 
-impl Missing {
+impl MissingFiles {
     /// A copy of `note` for each file.
     pub fn notes(&self, note: &Note) -> Vec<Note> {
         self.0.iter().map(|path| note.clone().with("path", path.display()).with(FILE_KEY, "platform.install")).collect()
@@ -53,7 +53,7 @@ impl Missing {
 }
 
 /// Adds the release's values files and local chart to `cluster`, unless one of them is missing.
-pub fn read(session: &Session, cluster_file: &Path, cluster: &mut Cluster) -> Result<Option<Missing>, Failure> {
+pub fn read(session: &Session, cluster_file: &Path, cluster: &mut Cluster) -> Result<Option<MissingFiles>, Failure> {
     let (missing, warnings) = inspect(session, cluster_file, cluster)?;
     warnings.into_iter().for_each(|note| session.warn_once(note));
     Ok(missing)
@@ -64,13 +64,13 @@ pub fn inspect(
     session: &Session,
     cluster_file: &Path,
     cluster: &mut Cluster,
-) -> Result<(Option<Missing>, Vec<Note>), Failure> {
-    let platform = release::of(cluster);
+) -> Result<(Option<MissingFiles>, Vec<Note>), Failure> {
+    let platform = release::definition_of(cluster);
     let Some(install) = cluster.kubernetes.as_mut().and_then(|it| it.install.as_mut()) else {
         return Ok((None, Vec::new()));
     };
     let directory = cluster_file.parent().unwrap_or(Path::new(""));
-    let mut missing = Missing(Vec::new());
+    let mut missing = MissingFiles(Vec::new());
     let mut locate = |configured: &PathBuf| {
         let path = directory.join(runner::connection::targets::expand_home(configured, &session.settings.home));
         if path.try_exists().is_ok_and(|exists| !exists) {
@@ -81,7 +81,7 @@ pub fn inspect(
     };
     let (mut inputs, mut errors, mut warnings) = (InstallInputs::default(), Vec::new(), Vec::new());
     for path in install.values_files.iter().filter_map(&mut locate) {
-        match values(&path, &mut warnings) {
+        match read_values(&path, &mut warnings) {
             Ok(documents) => inputs.values.extend(documents),
             Err(error) => errors.push(error),
         }
@@ -113,15 +113,15 @@ pub fn inspect(
 /// version, the run continues, because it may repair Kubernetes; the release job then refuses an upgrade itself.
 pub(crate) async fn complete(
     session: &Session,
-    missing: Option<Missing>,
+    missing: Option<MissingFiles>,
     cluster: &mut Cluster,
     fleet: &Fleet,
 ) -> Result<(), Failure> {
-    let Some((definition, desired)) = release::of(cluster) else { return Ok(()) };
+    let Some((definition, desired)) = release::definition_of(cluster) else { return Ok(()) };
     if let Some(unfinished) = super::suspension::read(cluster, fleet).await.into_iter().flatten().next() {
         session.warn_once(Note::new("platform-restore-unfinished").with("set", unfinished.set));
     }
-    let installed = super::installed(cluster, fleet).await.map(|it| it.version.as_deref().and_then(Version::parse));
+    let installed = super::release_state(cluster, fleet).await.map(|it| it.version.as_deref().and_then(Version::parse));
     if let Some(missing) = missing {
         // Another operator must be able to repair the cluster with only its file and an SSH key.
         if installed.is_ok_and(|installed| installed != Some(desired)) {
@@ -143,7 +143,7 @@ mod tests {
     use crate::session::tests::unattended;
 
     /// Returns the cluster, and the codes of the warnings or the errors.
-    fn inspected(install: &str, contents: &[(&str, &str)]) -> (Cluster, Result<String, String>) {
+    fn inspect_files(install: &str, contents: &[(&str, &str)]) -> (Cluster, Result<String, String>) {
         let directory = tempfile::tempdir().unwrap();
         for (name, text) in contents {
             std::fs::write(directory.path().join(name), text).unwrap();
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn the_problems_of_all_files_are_reported_together() {
-        let (_, outcome) = inspected("{ valuesFiles: [a, b, ., c], chart: b }", &[("b", "x: 1\nx: 2\n")]);
+        let (_, outcome) = inspect_files("{ valuesFiles: [a, b, ., c], chart: b }", &[("b", "x: 1\nx: 2\n")]);
         let expected = "source-missing source-missing platform-values-invalid platform-values-directory chart-invalid";
         assert_eq!(outcome, Err(expected.to_owned()));
     }
@@ -169,7 +169,7 @@ mod tests {
     #[test]
     fn later_yaml_documents_in_a_values_file_take_precedence() {
         let (cluster, outcome) =
-            inspected("{ valuesFiles: [a] }", &[("a", "x: { a: 1, b: 1 }\n---\nx: { b: 2 }\n---\n")]);
+            inspect_files("{ valuesFiles: [a] }", &[("a", "x: { a: 1, b: 1 }\n---\nx: { b: 2 }\n---\n")]);
         assert_eq!(outcome, Ok(String::new()));
         assert_eq!(release::preview(&cluster).unwrap().values["x"], serde_json::json!({ "a": 1, "b": 2 }));
     }
@@ -177,17 +177,17 @@ mod tests {
     #[test]
     fn a_dotted_key_and_the_chart_of_another_product_get_a_warning() {
         for (text, expected) in [("name: rancher\n", ""), ("name: nginx\n", "platform-chart-name")] {
-            assert_eq!(inspected("{ chart: . }", &[("Chart.yaml", text)]).1, Ok(expected.to_owned()));
+            assert_eq!(inspect_files("{ chart: . }", &[("Chart.yaml", text)]).1, Ok(expected.to_owned()));
         }
-        let (_, outcome) = inspected("{ valuesFiles: [a] }", &[("a", "cluster.replicas: 2\n")]);
+        let (_, outcome) = inspect_files("{ valuesFiles: [a] }", &[("a", "cluster.replicas: 2\n")]);
         assert_eq!(outcome, Ok("platform-values-misread".to_owned()));
     }
 
     #[test]
     fn a_local_chart_of_another_version_is_refused() {
-        let (_, version) = release::of(&inspected("{}", &[]).0).unwrap();
+        let (_, version) = release::definition_of(&inspect_files("{}", &[]).0).unwrap();
         let outcome =
-            |it: &str| inspected("{ chart: . }", &[("Chart.yaml", &format!("name: rancher\nversion: {it}\n"))]).1;
+            |it: &str| inspect_files("{ chart: . }", &[("Chart.yaml", &format!("name: rancher\nversion: {it}\n"))]).1;
         for same in [format!("{version}"), format!("v{version}"), format!("{version}-fork.1+build")] {
             assert_eq!(outcome(&same), Ok(String::new()), "{same}");
         }

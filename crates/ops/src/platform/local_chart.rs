@@ -90,7 +90,7 @@ impl IgnoreRule {
 /// The rules of the chart's `.helmignore`, and one for `.git/`.
 fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
     let path = root.join(".helmignore");
-    let text = path.is_file().then(|| files::saved(&path, "source-unreadable")).transpose();
+    let text = path.is_file().then(|| files::read_saved(&path, "source-unreadable")).transpose();
     let text = text.map_err(|failure| failure.to_note())?.unwrap_or_default();
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
     let parse = |line: &str| {
@@ -101,7 +101,7 @@ fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
 
 /// Follows symbolic links. The same files always yield the same archive.
 fn pack(root: &Path) -> Result<Vec<u8>, Note> {
-    if !root.join(archive::MARKER).is_file() {
+    if !root.join(archive::METADATA_FILE).is_file() {
         return Err(invalid(root, archive::no_chart()));
     }
     let rules = ignore_rules(root)?;

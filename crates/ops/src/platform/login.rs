@@ -11,7 +11,7 @@ use wire::platform::Check;
 use wire::{Note, Probe, ProbeKind};
 
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::session::Session;
 
@@ -25,9 +25,9 @@ pub struct Administrator {
 }
 
 pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Administrator, Failure> {
-    let (definition, _) = super::managed(&file.cluster)?;
+    let (definition, _) = super::require_managed(&file.cluster)?;
     let (profile, url) = (definition.profile(), definition.url(&file.cluster).map_err(Failure::input)?);
-    let mut fleet = session.connect_with(file, Required::AnyHost, ssh::Limits::default()).await?;
+    let mut fleet = session.connect_with(file, RequiredHosts::AnyHost, ssh::Limits::default()).await?;
     let password =
         runner::observe::health::stored_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
     let password = password.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
@@ -35,9 +35,10 @@ pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Admi
 }
 
 /// The probe with which `status` logs in from this host.
-fn probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
+fn login_probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
     let host = cluster.host(host)?;
-    let mut probes = components::on(cluster, host).flat_map(|component| component.monitoring().probes(cluster, host));
+    let mut probes = components::components_on_host(cluster, host)
+        .flat_map(|component| component.monitoring().probes(cluster, host));
     probes.find(|probe| matches!(probe.kind, ProbeKind::Platform(Check::Login { .. })))
 }
 
@@ -46,7 +47,7 @@ pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result
     let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
     let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), POLL_INTERVAL));
     loop {
-        let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
+        let request = |host: &HostName| login_probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
         let mut last_error = Note::new("platform-no-control-host");
         for answer in session
             .cancellable(runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request))

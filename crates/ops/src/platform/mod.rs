@@ -23,17 +23,17 @@ use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
 
-fn managed(cluster: &Cluster) -> Result<(&'static dyn Definition, Version), Failure> {
-    release::of(cluster).ok_or_else(|| Failure::input(Note::new("platform-not-installed-by-apply")))
+fn require_managed(cluster: &Cluster) -> Result<(&'static dyn Definition, Version), Failure> {
+    release::definition_of(cluster).ok_or_else(|| Failure::input(Note::new("platform-not-installed-by-apply")))
 }
 
-fn is_release(step: &str) -> bool {
+fn is_release_step(step: &str) -> bool {
     step.split('/').next() == Some(components::RELEASE) && step.ends_with("/once")
 }
 
 /// Whether the plan installs or changes the platform.
-pub(crate) fn releases(plan: &Plan) -> bool {
-    plan.steps.iter().any(|step| is_release(&step.id))
+pub(crate) fn has_release_step(plan: &Plan) -> bool {
+    plan.steps.iter().any(|step| is_release_step(&step.id))
 }
 
 /// Fails while a release is running: a backup or a restore would mix the states before and after it.
@@ -42,8 +42,9 @@ fn require_idle(installed: &Installed) -> Result<(), Note> {
 }
 
 /// The state of the release, from the first control host that reports it.
-pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Installed, Note> {
-    let (definition, _) = release::of(cluster).ok_or_else(|| Note::new("platform-not-installed-by-apply"))?;
+pub(crate) async fn release_state(cluster: &Cluster, fleet: &Fleet) -> Result<Installed, Note> {
+    let (definition, _) =
+        release::definition_of(cluster).ok_or_else(|| Note::new("platform-not-installed-by-apply"))?;
     let query = || query::platform(definition.profile().id);
     let mut failure = None;
     for host in cluster.control_plane_nodes() {
@@ -60,10 +61,10 @@ pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Instal
 }
 
 /// Reports the login URL and user if the run installed or changed the platform.
-pub(crate) fn announce(session: &Session, cluster: &Cluster, report: &Report) {
-    if let Some((definition, version)) = release::of(cluster)
-        && report.complete()
-        && report.outcomes.keys().any(|step| is_release(step))
+pub(crate) fn report_login(session: &Session, cluster: &Cluster, report: &Report) {
+    if let Some((definition, version)) = release::definition_of(cluster)
+        && report.is_complete()
+        && report.outcomes.keys().any(|step| is_release_step(step))
         && let Ok(url) = definition.url(cluster)
     {
         let profile = definition.profile();

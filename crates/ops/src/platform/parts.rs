@@ -12,15 +12,15 @@ const RAINBOND_SCHEMAS: [&str; 2] = ["console", "region"];
 
 /// The contents of a backup set in addition to the etcd snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Parts {
+pub(super) struct BackupScope {
     pub database: bool,
     pub files: bool,
 }
 
-impl Parts {
+impl BackupScope {
     /// Fails if a required part cannot be backed up.
     pub fn of(cluster: &Cluster) -> Result<Self, Note> {
-        let database = database(cluster);
+        let database = platform_database(cluster);
         let files = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.storage_class.is_some());
         if database.is_some_and(|database| matches!(database.mode, DatabaseMode::External { .. })) {
             return Err(Note::new("platform-set-no-external"));
@@ -54,7 +54,7 @@ impl Parts {
 }
 
 /// The cluster's database, if the platform uses it.
-fn database(cluster: &Cluster) -> Option<&Database> {
+fn platform_database(cluster: &Cluster) -> Option<&Database> {
     let is_used = cluster.platform?.uses_database();
     cluster.database.as_ref().filter(|_| is_used)
 }
@@ -68,7 +68,7 @@ fn is_internal(name: &str) -> bool {
 
 /// Cloudpods' operator creates a schema for each service, so all undeclared schemas count as Cloudpods'.
 fn owns_schema(cluster: &Cluster, name: &str) -> bool {
-    let Some((database, platform)) = database(cluster).zip(cluster.platform) else { return false };
+    let Some((database, platform)) = platform_database(cluster).zip(cluster.platform) else { return false };
     match platform.kind {
         PlatformKind::Rainbond => RAINBOND_SCHEMAS.contains(&name),
         _ => !is_internal(name) && database.schemas.iter().all(|schema| schema.name != name),
@@ -83,7 +83,7 @@ fn owns_account(cluster: &Cluster, user: &str) -> bool {
 }
 
 /// The platform's part of a backup that has these schemas.
-pub(super) fn in_backup(cluster: &Cluster, backup: String, mut schemas: SchemaUsers) -> SetDatabase {
+pub(super) fn platform_part_of_backup(cluster: &Cluster, backup: String, mut schemas: SchemaUsers) -> SetDatabase {
     schemas.retain(|name, _| owns_schema(cluster, name));
     let accounts: BTreeSet<_> =
         schemas.values().flatten().filter(|user| owns_account(cluster, user)).cloned().collect();
@@ -99,7 +99,7 @@ pub(super) fn still_owned(cluster: &Cluster, mut saved: SetDatabase) -> SetDatab
 
 /// The live schemas that a restore does not change.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Untouched {
+pub(super) struct UntouchedSchemas {
     /// Schemas of other applications.
     pub others: Vec<String>,
     /// Platform schemas that the set lacks. A newer version of the platform may have created them.
@@ -107,17 +107,17 @@ pub(super) struct Untouched {
     pub added_accounts: Vec<String>,
 }
 
-pub(super) fn untouched(cluster: &Cluster, saved: &SetDatabase, mut live: SchemaUsers) -> Untouched {
+pub(super) fn untouched_schemas(cluster: &Cluster, saved: &SetDatabase, mut live: SchemaUsers) -> UntouchedSchemas {
     live.retain(|name, _| !is_internal(name) && !saved.schemas.contains(name));
     let others = live.keys().filter(|name| !owns_schema(cluster, name)).cloned().collect();
-    let SetDatabase { schemas: added, mut accounts, .. } = in_backup(cluster, String::new(), live);
+    let SetDatabase { schemas: added, mut accounts, .. } = platform_part_of_backup(cluster, String::new(), live);
     accounts.retain(|user| !saved.accounts.contains(user));
-    Untouched { others, added, added_accounts: accounts }
+    UntouchedSchemas { others, added, added_accounts: accounts }
 }
 
 /// See [`wire::backup::BackupSet::credentials`].
-pub(super) fn credentials(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<String> {
-    let users = database(cluster).into_iter().flat_map(|database| {
+pub(super) fn credentials_digest(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<String> {
+    let users = platform_database(cluster).into_iter().flat_map(|database| {
         let owners = database.schemas.iter().filter(|schema| owns_schema(cluster, &schema.name));
         owners.map(|schema| &schema.user).chain(database.accounts.iter().map(|account| &account.user))
     });
@@ -168,7 +168,7 @@ mod tests {
             (with_class, "platform-set-no-key key=storage.backup"),
             (external, "platform-set-no-external"),
         ] {
-            assert_eq!(Parts::of(&cluster).map_or_else(|error| error, Parts::note).to_string(), expected);
+            assert_eq!(BackupScope::of(&cluster).map_or_else(|error| error, BackupScope::note).to_string(), expected);
         }
     }
 
@@ -177,14 +177,17 @@ mod tests {
         let cluster = cloudpods(|_| ());
         let live =
             [("keystone", "keystone shop root"), ("region", "region"), ("shop", "shop"), ("quorate_loading_1", "x")];
-        let saved = in_backup(&cluster, "b".to_owned(), schemas(&live));
+        let saved = platform_part_of_backup(&cluster, "b".to_owned(), schemas(&live));
         assert_eq!([&saved.schemas, &saved.accounts], [&["keystone", "region"]; 2]);
-        let rainbond_set =
-            in_backup(&with_kind(cluster.clone(), PlatformKind::Rainbond), "b".to_owned(), schemas(&live));
+        let rainbond_set = platform_part_of_backup(
+            &with_kind(cluster.clone(), PlatformKind::Rainbond),
+            "b".to_owned(),
+            schemas(&live),
+        );
         assert_eq!((rainbond_set.schemas, rainbond_set.accounts.len()), (vec!["region".to_owned()], 0));
 
         let later = schemas(&[&live[..], &[("llm", "llm keystone")]].concat());
-        let Untouched { others, added, added_accounts } = untouched(&cluster, &saved, later);
+        let UntouchedSchemas { others, added, added_accounts } = untouched_schemas(&cluster, &saved, later);
         assert_eq!([others, added, added_accounts], [["shop"], ["llm"], ["llm"]]);
 
         let declared = cloudpods(|spec| spec["database"]["schemas"] = json!([{ "name": "region", "user": "region" }]));
@@ -196,7 +199,7 @@ mod tests {
     fn the_digest_covers_only_passwords_that_the_platform_stores() {
         let cluster = cloudpods(|_| ());
         let digest = |passwords: &[(&str, &str)]| {
-            credentials(
+            credentials_digest(
                 &cluster,
                 &passwords.iter().map(|(name, it)| ((*name).to_owned(), Secret::new((*it).to_owned()))).collect(),
             )

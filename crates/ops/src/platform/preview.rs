@@ -4,14 +4,14 @@ use model::Cluster;
 use wire::Note;
 use wire::backup::{BackupSet, SetDatabase};
 
-use super::parts::Untouched;
+use super::parts::UntouchedSchemas;
 use crate::preview::{Level, Preview};
 
 pub(super) fn restore_preview(
     cluster: &Cluster,
     set: &BackupSet,
     database: Option<&SetDatabase>,
-    untouched: &Untouched,
+    untouched: &UntouchedSchemas,
 ) -> Preview {
     let note = Note::new("platform-restore").with("set", &set.name).with("version", &set.version);
     let mut preview = Preview::of(Level::Info, note);
@@ -42,7 +42,7 @@ pub(super) fn restore_preview(
 }
 
 /// Cloudpods' operator does not reset the password of an existing account, so a repeated upgrade could not use it.
-pub(super) fn added_accounts_warning(untouched: &Untouched) -> Option<Note> {
+pub(super) fn added_accounts_warning(untouched: &UntouchedSchemas) -> Option<Note> {
     let accounts =
         if untouched.added_accounts.is_empty() { "-".to_owned() } else { untouched.added_accounts.join(", ") };
     let note =

@@ -13,14 +13,14 @@ use runner::{FACTS_TIMEOUT, Report};
 use secret::Secret;
 use serde::Serialize;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, LoadScope, SetDatabase, SetReason, Until};
+use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, LoadScope, RecoveryTarget, SetDatabase, SetReason};
 use wire::kubernetes::Suspension;
 
-use super::parts::{self, Untouched};
+use super::parts::{self, UntouchedSchemas};
 use super::{login, preview, sets, suspension};
-use crate::backup::{Client, Source, unexpected_reply};
+use crate::backup::{BackupClient, RestoreSource, unexpected_reply};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview};
@@ -52,23 +52,23 @@ pub struct Restored {
 }
 
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
-    let (cluster, (definition, version)) = (&file.cluster, super::managed(&file.cluster)?);
+    let (cluster, (definition, version)) = (&file.cluster, super::require_managed(&file.cluster)?);
     let url = definition.url(cluster).map_err(Failure::input)?;
-    let (applied, _) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;
+    let (applied, _) = boxed(|| session.connect_applied_quietly(file, RequiredHosts::AllHosts)).await?;
     if !differs_only_in_release(cluster, &applied.cluster) {
         session.require_applied(file).await?;
     }
-    let mut client = Client::for_snapshots(session, file).await?;
+    let mut client = BackupClient::for_snapshots(session, file).await?;
     suspension::require_all_nodes(cluster, &client.fleet)?;
     let unfinished = suspension::read(cluster, &client.fleet).await.into_iter().flatten().next();
     let name = options.set.clone().or(unfinished.map(|it| it.set));
-    let set =
-        choose(&sets::listed(&mut client).await?, name.as_deref(), definition.profile().id).map_err(Failure::input)?;
+    let set = select_set(&sets::list_sets(&mut client).await?, name.as_deref(), definition.profile().id)
+        .map_err(Failure::input)?;
 
     // The snapshot contains the passwords from the time of the backup. Only a release of the set's version can replace
     // them.
     let passwords = runner::observe::health::stored_secrets(&mut client.fleet).await?.passwords;
-    let needs_release = set.credentials.is_none() || set.credentials != parts::credentials(cluster, &passwords);
+    let needs_release = set.credentials.is_none() || set.credentials != parts::credentials_digest(cluster, &passwords);
     let file_version = version.to_string();
     if needs_release && file_version != set.version {
         return Err(Failure::input(Note::new("platform-restore-passwords").with("version", &set.version)));
@@ -79,24 +79,25 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let (keys, download) = (client.keys(options.key_file.as_deref()).await?, Download::new(file)?);
     boxed(|| snapshot::fetch_kubernetes(&mut client, &set.snapshot, keys.clone(), &download.snapshot)).await?;
     let etcd =
-        boxed(|| snapshot::Prepared::of_kubernetes(session, file, download.snapshot.clone(), quiet_run())).await?;
+        boxed(|| snapshot::PreparedRestore::for_kubernetes(session, file, download.snapshot.clone(), quiet_mode()))
+            .await?;
     suspension::require_all_nodes(cluster, &etcd.fleet)?;
     let release = needs_release.then(|| Note::new("platform-restore-release"));
     let cautions = etcd.cautions(file).chain(release).chain(set_version.clone()).collect();
 
     let database = set.database.clone().map(|saved| parts::still_owned(cluster, saved));
     let restored = Restored { set, safety_set: None, replaced_volumes: None, url, file_version, database: None };
-    let mut data = Data { client, keys, database, untouched: Untouched::default(), restored };
+    let mut data = DataRestore { client, keys, database, untouched: UntouchedSchemas::default(), restored };
     boxed(|| data.restore(cautions)).await?;
-    let Data { restored, untouched, .. } = data;
+    let DataRestore { restored, untouched, .. } = data;
 
     // A run that stops halfway would leave Kubernetes down.
     let (uninterruptible, set) = (session.ignoring_cancellation(), &restored.set);
-    let report = boxed(|| etcd.execute(&uninterruptible, file, suspension::resumption(cluster))).await;
+    let report = boxed(|| etcd.execute(&uninterruptible, file, suspension::resume_steps(cluster))).await;
     report.and_then(|report| require_complete(Some(report))).map_err(|why| interrupted(set, why))?;
     drop(download);
 
-    let started = boxed(|| start(session, file, needs_release)).await;
+    let started = boxed(|| start_platform(session, file, needs_release)).await;
     if started.is_ok() {
         let note =
             Note::new("platform-restored").with("title", definition.profile().title).with("version", &set.version);
@@ -107,7 +108,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         .into_iter()
         .flatten()
         .for_each(|note| session.report(Level::Notice, note));
-    started.map_err(|why| Failure::new(why.kind, Note::new("platform-restore-no-login")).after(why))?;
+    started.map_err(|why| Failure::new(why.kind, Note::new("platform-restore-no-login")).caused_by(why))?;
     Ok(restored)
 }
 
@@ -123,7 +124,7 @@ fn differs_only_in_release(file: &Cluster, applied: &Cluster) -> bool {
     without_release(file) == without_release(applied)
 }
 
-fn choose(sets: &[BackupSet], name: Option<&str>, platform: &str) -> Result<BackupSet, Note> {
+fn select_set(sets: &[BackupSet], name: Option<&str>, platform: &str) -> Result<BackupSet, Note> {
     let sets: Vec<_> = sets.iter().filter(|set| set.platform == platform).cloned().collect();
     match name.filter(|name| *name != "latest") {
         Some(name) => {
@@ -135,13 +136,13 @@ fn choose(sets: &[BackupSet], name: Option<&str>, platform: &str) -> Result<Back
 }
 
 /// A run that is reported only if it fails, because the platform is still down when it ends.
-fn quiet_run() -> Mode {
-    Mode { approval: Approval::Given, first_part: true, explains_resumption: true, ..Mode::default() }
+fn quiet_mode() -> Mode {
+    Mode { approval: Approval::Given, defers_kubernetes: true, explains_resumption: true, ..Mode::default() }
 }
 
 fn require_complete(report: Option<Report>) -> Result<(), Failure> {
     match report {
-        Some(report) if report.complete() && !report.was_cut_short => Ok(()),
+        Some(report) if report.is_complete() && !report.was_cut_short => Ok(()),
         Some(_) => Err(Note::new("platform-restore-run-failed").into()),
         None => Err(Failure::cancelled(Note::new("workflow-stopped"))),
     }
@@ -149,13 +150,13 @@ fn require_complete(report: Option<Report>) -> Result<(), Failure> {
 
 fn interrupted(set: &BackupSet, why: Failure) -> Failure {
     let cancelled = why.kind == crate::failure::Kind::Cancelled;
-    Failure::incomplete(cancelled, Note::new("platform-restore-interrupted").with("set", &set.name)).after(why)
+    Failure::incomplete(cancelled, Note::new("platform-restore-interrupted").with("set", &set.name)).caused_by(why)
 }
 
-async fn start(session: &Session, file: &ClusterFile, needs_release: bool) -> Result<(), Failure> {
+async fn start_platform(session: &Session, file: &ClusterFile, needs_release: bool) -> Result<(), Failure> {
     if needs_release {
         require_complete(
-            run::run(session, file, &RunOptions::default(), Mode { releases: true, ..quiet_run() }).await?,
+            run::run(session, file, &RunOptions::default(), Mode { includes_release: true, ..quiet_mode() }).await?,
         )?;
     }
     session.report(Level::Progress, Note::new("platform-restore-waiting"));
@@ -187,15 +188,15 @@ impl Drop for Download {
 }
 
 /// Restores the schemas and the volumes.
-struct Data<'a> {
-    client: Client<'a>,
+struct DataRestore<'a> {
+    client: BackupClient<'a>,
     keys: Secret,
     database: Option<SetDatabase>,
-    untouched: Untouched,
+    untouched: UntouchedSchemas,
     restored: Restored,
 }
 
-impl Data<'_> {
+impl DataRestore<'_> {
     /// Holds the run lock from the confirmation until the data is replaced, so that no release can start.
     async fn restore(&mut self, cautions: Vec<Note>) -> Result<(), Failure> {
         let (session, cluster) = (self.client.session, &self.client.file.cluster);
@@ -221,7 +222,7 @@ impl Data<'_> {
             return session.confirm_workflow(&preview).await;
         }
         // Without the API no job can run, because it could not renew its lock.
-        if let Ok(installed) = super::installed(&file.cluster, &self.client.fleet).await {
+        if let Ok(installed) = super::release_state(&file.cluster, &self.client.fleet).await {
             super::require_idle(&installed)?;
         }
         let preview = self.check(cautions).await?;
@@ -244,20 +245,20 @@ impl Data<'_> {
         replaced.map_err(|why| interrupted(&self.restored.set, why))
     }
 
-    fn load(&self) -> Option<(Source, Load)> {
+    fn load_request(&self) -> Option<(RestoreSource, Load)> {
         let SetDatabase { backup, schemas, accounts } = self.database.clone().filter(|it| !it.schemas.is_empty())?;
-        let source = Source { backup, until: Until::Backup, identity: self.keys.clone() };
+        let source = RestoreSource { backup, until: RecoveryTarget::Backup, identity: self.keys.clone() };
         Some((source, Load { piece: LoadScope::Schemas(schemas), replace: true, accounts }))
     }
 
     /// Runs the quick checks, and builds the preview.
     async fn check(&mut self, cautions: Vec<Note>) -> Result<Preview, Failure> {
         let (cluster, mut promoted) = (&self.client.file.cluster, None::<HostName>);
-        if let Some((source, load)) = self.load() {
+        if let Some((source, load)) = self.load_request() {
             promoted = source.check(&mut self.client, &load).await?;
         }
         if let Some(saved) = &self.database {
-            self.untouched = parts::untouched(cluster, saved, sets::live_schemas(&mut self.client).await?);
+            self.untouched = parts::untouched_schemas(cluster, saved, sets::live_schemas(&mut self.client).await?);
         }
         let mut preview =
             preview::restore_preview(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);
@@ -271,8 +272,8 @@ impl Data<'_> {
     async fn verify(&mut self) -> Result<(), Failure> {
         let session = self.client.session;
         session.report(Level::Progress, Note::new("platform-restore-verifying"));
-        if let Some((source, load)) = self.load() {
-            let tested = source.test(&mut self.client).await?.schemas;
+        if let Some((source, load)) = self.load_request() {
+            let tested = source.test_restore(&mut self.client).await?.schemas;
             if let Some((schema, _)) =
                 load.piece.schemas().into_iter().find(|(name, _)| tested.iter().all(|it| it.name != *name))
             {
@@ -284,7 +285,7 @@ impl Data<'_> {
         let request = BackupRequest::StageVolumes { backup: backup.clone(), identity: self.keys.clone() };
         let (host, reply) = self.client.request(HostPurpose::Files, request).await?;
         let BackupReply::FilesRestored { missed, .. } = reply else { return Err(unexpected_reply(&host)) };
-        sets::warn_of_missed(session, backup, missed);
+        sets::warn_of_missed_files(session, backup, missed);
         Ok(())
     }
 
@@ -293,7 +294,7 @@ impl Data<'_> {
         let mut progress = Suspension { set: self.restored.set.name.clone(), data_restored: false };
         session.report(Level::Progress, Note::new("platform-restore-stopping"));
         suspension::suspend(cluster, &self.client.fleet, lock, &progress).await?;
-        if let Some((source, load)) = self.load() {
+        if let Some((source, load)) = self.load_request() {
             // A request that only completes an interrupted swap does not restore the accounts.
             while self.restored.database.as_ref().is_none_or(|database| database.ended) {
                 let promoted = source.check(&mut self.client, &load).await?;
@@ -339,7 +340,7 @@ mod tests {
             serde_json::from_value(record).unwrap()
         };
         let sets = [set("a", 1, "ours", "upgrade"), set("b", 2, "ours", "restore"), set("c", 3, "other", "manual")];
-        let chosen = |name, platform| choose(&sets, name, platform).map_or_else(|why| why.code, |set| set.name);
+        let chosen = |name, platform| select_set(&sets, name, platform).map_or_else(|why| why.code, |set| set.name);
         let names = [None, Some("latest"), Some("b"), Some("c")];
         assert_eq!(names.map(|name| chosen(name, "ours")), ["a", "a", "b", "platform-set-unknown"]);
         assert_eq!(chosen(None, "third"), "platform-set-none");

@@ -7,35 +7,35 @@ use runner::actions::backup::HostPurpose;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, BackupSet, ListedSnapshot, SchemaUsers, SetDatabase, SetReason};
 
-use super::parts::{self, Parts};
-use crate::backup::{Client, files, unexpected_reply};
+use super::parts::{self, BackupScope};
+use crate::backup::{BackupClient, files, unexpected_reply};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::{Session, boxed};
 
 /// Takes a set now. The run lock keeps a release from starting meanwhile.
 pub async fn take(session: &Session, file: &ClusterFile) -> Result<BackupSet, Failure> {
-    super::managed(&file.cluster)?;
-    Parts::of(&file.cluster).map_err(incomplete_set_error)?;
+    super::require_managed(&file.cluster)?;
+    BackupScope::of(&file.cluster).map_err(incomplete_set_error)?;
     let fleet = session.connect(file).await?;
     session.exclusively(&file.cluster, fleet, "platform-backup", take_for(session, file, SetReason::Manual)).await
 }
 
 /// Oldest first.
 pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<BackupSet>, Failure> {
-    listed(&mut Client::for_snapshots(session, file).await?).await
+    list_sets(&mut BackupClient::for_snapshots(session, file).await?).await
 }
 
-pub(super) async fn listed(client: &mut Client<'_>) -> Result<Vec<BackupSet>, Failure> {
+pub(super) async fn list_sets(client: &mut BackupClient<'_>) -> Result<Vec<BackupSet>, Failure> {
     match client.request(HostPurpose::Reading, BackupRequest::ListSets).await? {
         (_, BackupReply::Sets(sets)) => Ok(sets),
         (host, _) => Err(unexpected_reply(&host)),
     }
 }
 
-pub(super) async fn live_schemas(client: &mut Client<'_>) -> Result<SchemaUsers, Failure> {
+pub(super) async fn live_schemas(client: &mut BackupClient<'_>) -> Result<SchemaUsers, Failure> {
     match client.request(HostPurpose::Copying, BackupRequest::ListSchemas).await? {
         (_, BackupReply::Schemas(schemas)) => Ok(schemas),
         (host, _) => Err(unexpected_reply(&host)),
@@ -48,15 +48,17 @@ fn incomplete_set_error(why: Note) -> Failure {
 
 /// The caller holds the run lock. The hosts back up according to the applied file, which may not be `file` yet.
 pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetReason) -> Result<BackupSet, Failure> {
-    let profile = super::managed(&file.cluster)?.0.profile();
-    let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;
-    let parts = Parts::of(&applied.cluster).map_err(incomplete_set_error)?;
-    let installed = super::installed(&file.cluster, &fleet).await?;
+    let profile = super::require_managed(&file.cluster)?.0.profile();
+    let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, RequiredHosts::AllHosts)).await?;
+    let parts = BackupScope::of(&applied.cluster).map_err(incomplete_set_error)?;
+    let installed = super::release_state(&file.cluster, &fleet).await?;
     super::require_idle(&installed)?;
     let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
-    let credentials =
-        parts::credentials(&applied.cluster, &runner::observe::health::stored_secrets(&mut fleet).await?.passwords);
-    let client = &mut Client { session, file: &applied, fleet };
+    let credentials = parts::credentials_digest(
+        &applied.cluster,
+        &runner::observe::health::stored_secrets(&mut fleet).await?.passwords,
+    );
+    let client = &mut BackupClient { session, file: &applied, fleet };
 
     session.report(Level::Progress, Note::new("platform-set-taking").with_note("parts", &parts.note()));
     let snapshot = take_snapshot(client).await?;
@@ -81,13 +83,13 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
     Ok(set)
 }
 
-async fn own_snapshots(client: &mut Client<'_>) -> Result<Vec<ListedSnapshot>, Failure> {
+async fn own_snapshots(client: &mut BackupClient<'_>) -> Result<Vec<ListedSnapshot>, Failure> {
     let listing = client.list().await?;
     let all = if client.file.cluster.shares_etcd() { listing.snapshots } else { listing.kubernetes_snapshots };
     Ok(all.into_iter().filter(|snapshot| !snapshot.of_another).collect())
 }
 
-async fn take_snapshot(client: &mut Client<'_>) -> Result<ListedSnapshot, Failure> {
+async fn take_snapshot(client: &mut BackupClient<'_>) -> Result<ListedSnapshot, Failure> {
     let before = own_snapshots(client).await?;
     client.session.checkpoint()?;
     let (host, _) = client.request(HostPurpose::Snapshots, BackupRequest::TakeSnapshots).await?;
@@ -96,7 +98,7 @@ async fn take_snapshot(client: &mut Client<'_>) -> Result<ListedSnapshot, Failur
     own_snapshots(client).await?.into_iter().rfind(is_new).ok_or_else(|| unexpected_reply(&host))
 }
 
-async fn take_database(client: &mut Client<'_>) -> Result<SetDatabase, Failure> {
+async fn take_database(client: &mut BackupClient<'_>) -> Result<SetDatabase, Failure> {
     let (identity, schemas) = (Some(client.key().await?), live_schemas(client).await?);
     client.session.checkpoint()?;
     let (host, reply) = client.request(HostPurpose::Copying, BackupRequest::Take { identity, etcd: false }).await?;
@@ -104,20 +106,20 @@ async fn take_database(client: &mut Client<'_>) -> Result<SetDatabase, Failure> 
     if backup.record.without_primary || backup.record.diverged {
         return Err(Note::new("platform-set-database-stale").with("host", host).into());
     }
-    Ok(parts::in_backup(&client.file.cluster, backup.record.name, schemas))
+    Ok(parts::platform_part_of_backup(&client.file.cluster, backup.record.name, schemas))
 }
 
-async fn take_files(client: &mut Client<'_>) -> Result<String, Failure> {
+async fn take_files(client: &mut BackupClient<'_>) -> Result<String, Failure> {
     let identity = client.key().await?;
     client.session.checkpoint()?;
     let Some(backup) = files::request_listing(client, BackupRequest::TakeFiles { identity }).await?.pop() else {
         return Err(unexpected_reply(&client.host_for(HostPurpose::Files).await?.host));
     };
-    warn_of_missed(client.session, &backup.name, backup.verified.map_or(0, |verified| verified.missed));
+    warn_of_missed_files(client.session, &backup.name, backup.verified.map_or(0, |verified| verified.missed));
     Ok(backup.name)
 }
 
-pub(super) fn warn_of_missed(session: &Session, backup: &str, missed: u64) {
+pub(super) fn warn_of_missed_files(session: &Session, backup: &str, missed: u64) {
     if missed > 0 {
         session.report(Level::Warning, Note::new("platform-set-missed").with("backup", backup).with("count", missed));
     }

@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use runner::actions::snapshot::Steps;
 use runner::connection::call;
 use runner::{FACTS_TIMEOUT, Fleet};
-use wire::kubernetes::{SUSPENSION, Suspension, Work};
+use wire::kubernetes::{NodeOperation, SUSPENSION, Suspension};
 use wire::{Note, Resource, query};
 
 use crate::cluster_file::comma_separated;
@@ -55,7 +55,7 @@ pub(super) async fn suspend(
 ) -> Result<(), Failure> {
     require_all_nodes(cluster, fleet)?;
     let steps = nodes(cluster).into_iter().filter_map(|node| {
-        let work = Work::Suspend { node: node.to_string(), suspension: suspension.clone() };
+        let work = NodeOperation::Suspend { node: node.to_string(), suspension: suspension.clone() };
         let step = format!("{}/{node}/restore", components::kubernetes::ID);
         Some(fleet.links.get(node)?.execute_step(
             cluster,
@@ -68,8 +68,9 @@ pub(super) async fn suspend(
     Ok(join_all(steps).await.into_iter().collect::<Result<(), _>>()?)
 }
 
-pub(super) fn resumption(cluster: &Cluster) -> Steps {
-    let step = |node: &HostName| (node.clone(), vec![Resource::Kubernetes(Work::Resume { node: node.to_string() })]);
+pub(super) fn resume_steps(cluster: &Cluster) -> Steps {
+    let step =
+        |node: &HostName| (node.clone(), vec![Resource::Kubernetes(NodeOperation::Resume { node: node.to_string() })]);
     nodes(cluster).into_iter().map(step).collect()
 }
 

@@ -3,7 +3,7 @@
 use model::Cluster;
 use wire::Note;
 
-use super::parts::Parts;
+use super::parts::BackupScope;
 
 /// A checked change of the platform's version.
 pub(crate) struct Upgrade {
@@ -18,7 +18,8 @@ impl Upgrade {
 
     /// Announces the set, or explains why `cluster` cannot take one.
     pub fn announcement(&self, cluster: &Cluster) -> Result<Note, Note> {
-        let parts = Parts::of(cluster).map_err(|why| Note::new("platform-upgrade-no-set").with_note("why", &why))?;
+        let parts =
+            BackupScope::of(cluster).map_err(|why| Note::new("platform-upgrade-no-set").with_note("why", &why))?;
         Ok(Note::new("platform-upgrade-set").with("from", &self.from).with_note("parts", &parts.note()))
     }
 }

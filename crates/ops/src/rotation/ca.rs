@@ -6,7 +6,7 @@ use components::kubernetes::authorities::replace;
 use model::Cluster;
 use runner::credentials::external_ca;
 use runner::credentials::keyring::{self, ROOT_CERTIFICATE};
-use runner::credentials::rotation::{Phase, Rotation};
+use runner::credentials::rotation::{Rotation, RotationPhase};
 use wire::Note;
 use wire::kubernetes::{CA, ETCD_CA};
 use wire::state::Retirement;
@@ -34,9 +34,9 @@ pub(crate) struct CaRotation<'a> {
     file: &'a ClusterFile,
     cause: Cause,
     /// `None` if the last run has started.
-    phase: Option<Phase>,
+    phase: Option<RotationPhase>,
     /// Whether the servers for external clients keep their root.
-    external_root_stays: bool,
+    keeps_external_root: bool,
     external_root: String,
     /// The path of the key that is needed to keep the external root, if this machine lacks it.
     pub missing_key: Option<PathBuf>,
@@ -53,13 +53,14 @@ impl<'a> CaRotation<'a> {
     pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
         let state = runner::observe::health::stored_state(&mut session.connect(file).await?).await?;
-        let phase = (!(state.secrets.forgetting && state.lost.is_empty())).then(|| Phase::of(&state.secrets));
+        let phase =
+            (!(state.secrets.forgetting && state.lost.is_empty())).then(|| RotationPhase::from_secrets(&state.secrets));
         let (pending_keeps_root, has_external_clients) =
             (external_ca::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
         if keep_outside && has_external_clients && pending_keeps_root == Some(false) {
             return Err(Failure::input(Note::new("authority-outside-due")));
         }
-        let is_starting = phase == Some(Phase::Settled);
+        let is_starting = phase == Some(RotationPhase::Idle);
         if let Some(path) = external_ca::missing_key(&state.secrets, &file.directory)
             .filter(|_| keep_outside && has_external_clients && is_starting)
         {
@@ -75,33 +76,33 @@ impl<'a> CaRotation<'a> {
             file,
             cause,
             phase,
-            external_root_stays: has_external_clients && keeps_root,
+            keeps_external_root: has_external_clients && keeps_root,
             external_root: external_ca::root(&state.secrets).to_owned(),
             missing_key,
             root_to_distribute: (has_external_clients && !keeps_root).then(|| file.directory.join(ROOT_CERTIFICATE)),
-            kubernetes_cas: replace::due(&state.secrets, is_starting && cause != Cause::Removal),
+            kubernetes_cas: replace::due_for_rotation(&state.secrets, is_starting && cause != Cause::Removal),
             exposed_to: if is_starting { vec![] } else { state.lost },
         })
     }
 
     pub fn describe(&self, preview: &mut Preview) {
-        describe_impact(preview, &self.file.cluster, self.missing_key.as_deref(), self.external_root_stays);
+        describe_impact(preview, &self.file.cluster, self.missing_key.as_deref(), self.keeps_external_root);
         describe_kubernetes_impact(preview, &self.file.cluster, &self.kubernetes_cas);
     }
 
     fn next_phase(&self) -> Rotation {
-        Rotation::Authorities { outside: !self.external_root_stays, of_engines: self.cause != Cause::Removal }
+        Rotation::Authorities { outside: !self.keeps_external_root, of_engines: self.cause != Cause::Removal }
     }
 
     /// The first remaining run. The later ones restart the same servers.
     pub fn first_run(&self) -> Rotation {
-        if self.phase == Some(Phase::Settled) { self.next_phase() } else { Rotation::RepeatPhase }
+        if self.phase == Some(RotationPhase::Idle) { self.next_phase() } else { Rotation::RepeatPhase }
     }
 
     /// Runs the confirmed rotation. `unattended`: no operator is present to distribute the new root certificate.
     pub async fn run(mut self, unattended: bool) -> Result<(), Failure> {
         let (session, file) = (self.session, self.file);
-        self.remaining_runs(unattended).await?;
+        self.run_remaining(unattended).await?;
         while !self.exposed_to.is_empty() {
             session
                 .report(Level::Paragraph, Note::new("authority-once-more").with("hosts", self.exposed_to.join(", ")));
@@ -109,10 +110,10 @@ impl<'a> CaRotation<'a> {
             let mut preview = Preview::default();
             self.describe(&mut preview);
             session.emit(Event::Preview(&preview));
-            self.remaining_runs(unattended).await?;
+            self.run_remaining(unattended).await?;
         }
         let key = keyring::root_key_file(&file.directory, &self.external_root);
-        let done = match self.external_root_stays {
+        let done = match self.keeps_external_root {
             true => Note::new("authority-replaced-inside").with("path", key.display()),
             false => Note::new("authority-replaced"),
         };
@@ -126,13 +127,13 @@ impl<'a> CaRotation<'a> {
         Ok(())
     }
 
-    async fn remaining_runs(&self, unattended: bool) -> Result<(), Failure> {
+    async fn run_remaining(&self, unattended: bool) -> Result<(), Failure> {
         let (session, file) = (self.session, self.file);
         let titles = [Note::new("authority-announce"), Note::new("authority-replace"), Note::new("authority-forget")];
         // A run that has begun is repeated until it has reached all hosts.
         let first = match self.phase {
-            Some(Phase::Settled | Phase::Announced) => 0,
-            Some(Phase::Replaced) => 1,
+            Some(RotationPhase::Idle | RotationPhase::NewCaTrusted) => 0,
+            Some(RotationPhase::NewCaIssuing) => 1,
             None => 2,
         };
         let unfinished = |cancelled| Failure::incomplete(cancelled, Note::new("authority-unfinished"));
@@ -141,7 +142,7 @@ impl<'a> CaRotation<'a> {
                 refuse_foreign_members(session, file).await?;
             }
             // Nothing is pending yet, unless a removal has made the rotation necessary.
-            if number == 0 && self.phase == Some(Phase::Settled) && self.cause != Cause::Removal {
+            if number == 0 && self.phase == Some(RotationPhase::Idle) && self.cause != Cause::Removal {
                 session.checkpoint()?;
             }
             if session.is_cancelled() {

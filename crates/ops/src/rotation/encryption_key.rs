@@ -27,7 +27,7 @@ async fn observe_all(session: &Session, file: &ClusterFile) -> Result<(Fleet, BT
 }
 
 /// The key with which all Secrets are encrypted, unless a migration or rotation is in progress.
-async fn settled_key(session: &Session, file: &ClusterFile) -> Result<Option<String>, Failure> {
+async fn stable_key(session: &Session, file: &ClusterFile) -> Result<Option<String>, Failure> {
     let (_, facts) = observe_all(session, file).await?;
     let view = ClusterFacts { cluster: &file.cluster, facts: &facts, recover_with: None };
     Ok(encryption::settled_key(view).map(str::to_owned))
@@ -51,11 +51,11 @@ pub(super) fn first_run(resumes: bool) -> Rotation {
 
 pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool) -> Result<(), Failure> {
     apply(session, file, first_run(resumes)).await?;
-    let mut key = settled_key(session, file).await?;
+    let mut key = stable_key(session, file).await?;
     // The first run may have used up its passes if a step was retried.
     if key.is_none() {
         apply(session, file, Rotation::Nothing).await?;
-        key = settled_key(session, file).await?;
+        key = stable_key(session, file).await?;
     }
     let in_use = key.ok_or_else(|| unfinished(false))?;
     apply(session, file, Rotation::RetireEncryptionKeys { in_use }).await?;

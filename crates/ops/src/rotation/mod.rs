@@ -46,7 +46,7 @@ pub struct Rotated {
 }
 
 pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptions) -> Result<Rotated, Failure> {
-    let supplied = secrets::names(&file.cluster);
+    let supplied = secrets::supplied_names(&file.cluster);
     if let Some(account) = options.accounts.iter().find(|account| supplied.contains(*account)) {
         return Err(Failure::input(Note::new("secret-given").with("name", account)));
     }
@@ -113,9 +113,9 @@ async fn confirm(
     );
     let (mut preview, mut has_steps, has_several_runs) = (Preview::default(), false, runs.len() > 1);
     for (title, run_rotation) in runs {
-        let mode = mode(file, run_rotation);
+        let mode = run_mode(file, run_rotation);
         // Without its files, the platform would keep a password that no longer works.
-        if mode.releases
+        if mode.includes_release
             && let Some(missing) = crate::platform::inputs::read(session, &file.path, &mut file.cluster.clone())?
         {
             return Err(missing.failure());
@@ -146,17 +146,17 @@ async fn confirm(
 }
 
 /// The platform gets its new passwords in the same run.
-fn mode(file: &ClusterFile, rotation: Rotation) -> Mode {
+fn run_mode(file: &ClusterFile, rotation: Rotation) -> Mode {
     let is_used = |name: &String| release::uses_secret(&file.cluster, name);
     Mode {
-        releases: matches!(&rotation, Rotation::Passwords(names) if names.iter().any(is_used)),
+        includes_release: matches!(&rotation, Rotation::Passwords(names) if names.iter().any(is_used)),
         ..Mode::confirmed(rotation)
     }
 }
 
 /// Rotates secrets that a single run distributes to all hosts.
 async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, rotation: Rotation) -> Result<(), Failure> {
-    match run::run(session, file, &RunOptions::default(), mode(file, rotation.clone())).await? {
+    match run::run(session, file, &RunOptions::default(), run_mode(file, rotation.clone())).await? {
         None => Err(Failure::cancelled(Note::new("secret-as-before"))),
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
         Some(report) => {

@@ -28,7 +28,7 @@ use crate::files;
 use crate::frontend::SecretOrigin;
 use crate::session::Session;
 
-type Values = BTreeMap<String, Secret>;
+type SecretValues = BTreeMap<String, Secret>;
 
 const CA_UNREADABLE: &str = "ca-file-unreadable";
 const REGISTRY_CA_INVALID: &str = "kubernetes-registry-ca";
@@ -81,24 +81,28 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
         for (name, source) in channel.secrets() {
             let field = match channel {
                 Channel::Email(_) => "passwordFrom",
-                Channel::Hook { .. } if name == channel.url_name() => "urlFrom",
+                Channel::Hook { .. } if name == channel.url_secret_name() => "urlFrom",
                 Channel::Hook { .. } => "secretFrom",
             };
-            add(format!("notify.{}.{field}", channel.word()), &name, source);
+            add(format!("notify.{}.{field}", channel.name()), &name, source);
         }
     }
     for service in &cluster.services {
         let secrets = service.run.iter().flat_map(|run| &run.secrets);
         for (name, source) in secrets.filter_map(|(name, source)| Some((name, source.as_ref()?))) {
-            add(format!("services[{}].run.secrets[{name}].passwordFrom", service.name), &service.secret(name), source);
+            add(
+                format!("services[{}].run.secrets[{name}].passwordFrom", service.name),
+                &service.secret_name(name),
+                source,
+            );
         }
         if let Some(account) = &service.account {
             let key = format!("services[{}].account.passwordFrom", service.name);
-            add(key, &service.secret(model::ACCOUNT_SECRET), &account.password);
+            add(key, &service.secret_name(model::ACCOUNT_SECRET), &account.password);
         }
     }
     if let Some(server) = cluster.bootstrap.as_ref().and_then(Bootstrap::dns_server) {
-        add("bootstrap.dns.server.secretFrom".to_owned(), Bootstrap::DNS_KEY, &server.secret);
+        add("bootstrap.dns.server.secretFrom".to_owned(), Bootstrap::DNS_KEY_SECRET, &server.secret);
     }
     for registry in cluster.image_registries() {
         if let Some(account) = &registry.account {
@@ -119,7 +123,7 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
     }));
     all.extend(cluster.site_certificates().map(|site| {
         let source = Source::Tls { certificate: site.certificate, key: site.key };
-        Reference { cluster: &cluster.name, key: site.file_key(), names: site.secrets().into(), source }
+        Reference { cluster: &cluster.name, key: site.cluster_file_key(), names: site.secret_names().into(), source }
     }));
     all
 }
@@ -129,7 +133,7 @@ impl Reference<'_> {
         SecretOrigin { cluster: self.cluster, key: &self.key, repetition: 0 }
     }
 
-    fn read(&self, session: &Session) -> Result<Values, Failure> {
+    fn read(&self, session: &Session) -> Result<SecretValues, Failure> {
         let values = match self.source {
             Source::Secret(source) => self.read_once(session, source).map(|value| vec![value]).map_err(Failure::from),
             Source::Tls { certificate, key } => read_tls(session, certificate, key),
@@ -157,14 +161,19 @@ impl Reference<'_> {
 
     /// The deployed values. `None` if the reference is new or was edited, because the operator then wants a different
     /// value.
-    fn deployed(&self, state: &ClusterState) -> Option<Values> {
+    fn deployed_values(&self, state: &ClusterState) -> Option<SecretValues> {
         let applied = model::parse(&state.file).ok()?;
         references(&applied).iter().find(|other| other.names == self.names && other.source == self.source)?;
         self.names.iter().map(|name| Some((name.clone(), deployed(&state.secrets, name)?.clone()))).collect()
     }
 
     /// The warning that the deployed values replace `local`. `None` if `local` is invalid rather than unavailable.
-    fn fallback_warning(&self, session: &Session, local: &Result<Values, Failure>, deployed: &Values) -> Option<Note> {
+    fn fallback_warning(
+        &self,
+        session: &Session,
+        local: &Result<SecretValues, Failure>,
+        deployed: &SecretValues,
+    ) -> Option<Note> {
         let error = local.as_ref().err().and_then(Failure::note);
         let kept = |kind: &str, source: &str| Note::new("secret-kept").with("kind", kind).with("source", source);
         let note = match (&self.source, error) {
@@ -201,7 +210,7 @@ fn is_invalid(failure: &Failure) -> bool {
 }
 
 fn read_pem(session: &Session, path: &Path) -> Result<String, Failure> {
-    files::pem(&runner::connection::targets::expand_home(path, &session.settings.home), "tls-unreadable")
+    files::read_pem(&runner::connection::targets::expand_home(path, &session.settings.home), "tls-unreadable")
 }
 
 fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
@@ -228,7 +237,7 @@ pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String,
 
 /// Returns only the certificates: the file may also contain a key, and the copy on the hosts is world-readable.
 fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
-    let text = files::pem(&runner::connection::targets::expand_home(path, &session.settings.home), CA_UNREADABLE)?;
+    let text = files::read_pem(&runner::connection::targets::expand_home(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));
@@ -239,26 +248,26 @@ fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Fail
     Ok(certificates.concat())
 }
 
-fn validate(cluster: &Cluster, values: &Values) -> Result<(), Failure> {
+fn validate(cluster: &Cluster, values: &SecretValues) -> Result<(), Failure> {
     for channel in cluster.notify.iter().flat_map(|notify| &notify.channels) {
-        if values.get(&channel.url_name()).is_some_and(|url| !notify::is_url(url)) {
-            return Err(Failure::input(Note::new("notify-no-url").with("channel", channel.word())));
+        if values.get(&channel.url_secret_name()).is_some_and(|url| !notify::is_url(url)) {
+            return Err(Failure::input(Note::new("notify-no-url").with("channel", channel.name())));
         }
     }
-    if values.get(Bootstrap::DNS_KEY).is_some_and(|key| STANDARD.decode(key.expose()).is_err()) {
+    if values.get(Bootstrap::DNS_KEY_SECRET).is_some_and(|key| STANDARD.decode(key.expose()).is_err()) {
         return Err(Failure::input(Note::new("bootstrap-dns-secret")));
     }
     Ok(())
 }
 
 /// The names of the secrets that the operator supplies. All others are generated.
-pub fn names(cluster: &Cluster) -> BTreeSet<String> {
+pub fn supplied_names(cluster: &Cluster) -> BTreeSet<String> {
     references(cluster).into_iter().flat_map(|reference| reference.names).collect()
 }
 
 /// Reads the secrets whose names start with `prefix`, for commands that do not connect to the hosts.
-pub fn read_local(session: &Session, cluster: &Cluster, prefix: &str) -> Result<Values, Failure> {
-    let mut values = Values::new();
+pub fn read_local(session: &Session, cluster: &Cluster, prefix: &str) -> Result<SecretValues, Failure> {
+    let mut values = SecretValues::new();
     for reference in references(cluster).iter().filter(|it| it.names.iter().all(|name| name.starts_with(prefix))) {
         values.extend(reference.read(session)?);
     }
@@ -267,14 +276,14 @@ pub fn read_local(session: &Session, cluster: &Cluster, prefix: &str) -> Result<
 }
 
 /// The referenced values that this machine can read without a prompt.
-pub(crate) fn readable(session: &Session, cluster: &Cluster) -> Vec<Secret> {
+pub(crate) fn readable_values(session: &Session, cluster: &Cluster) -> Vec<Secret> {
     let unattended = |reference: &Reference<'_>| !matches!(reference.source, Source::Secret(SecretSource::Prompt(_)));
     let values = references(cluster).into_iter().filter(unattended).filter_map(|it| it.read(session).ok());
-    values.flat_map(Values::into_values).collect()
+    values.flat_map(SecretValues::into_values).collect()
 }
 
 /// The passwords of accounts and services that are readable locally and differ from the `deployed` ones.
-pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values) -> Vec<String> {
+pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &SecretValues) -> Vec<String> {
     let logins = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));
     let references = references(cluster);
     let changed = |(name, source): (String, Option<_>)| {
@@ -290,14 +299,14 @@ pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values
 pub struct LocalSecrets<'c> {
     session: &'c Session,
     cluster: &'c Cluster,
-    values: Values,
+    values: SecretValues,
     /// References that yielded an error, or an empty answer to a prompt.
-    unresolved: Vec<(Reference<'c>, Result<Values, Failure>)>,
+    unresolved: Vec<(Reference<'c>, Result<SecretValues, Failure>)>,
 }
 
 impl<'c> LocalSecrets<'c> {
     pub fn read(session: &'c Session, cluster: &'c Cluster) -> Result<Self, Failure> {
-        let mut local = Self { session, cluster, values: Values::new(), unresolved: Vec::new() };
+        let mut local = Self { session, cluster, values: SecretValues::new(), unresolved: Vec::new() };
         for reference in references(cluster) {
             match reference.read(session) {
                 Ok(values) if values.values().all(|value| !value.expose().is_empty()) => local.values.extend(values),
@@ -310,7 +319,7 @@ impl<'c> LocalSecrets<'c> {
     }
 
     /// Takes the unresolved values from the cluster state on these hosts.
-    pub async fn complete(self, fleet: &mut Fleet) -> Result<Values, Failure> {
+    pub async fn complete(self, fleet: &mut Fleet) -> Result<SecretValues, Failure> {
         if self.unresolved.is_empty() {
             return Ok(self.values);
         }
@@ -323,7 +332,7 @@ impl<'c> LocalSecrets<'c> {
     }
 
     /// Takes the unresolved values from `state`, and warns about each once per command.
-    fn complete_from(self, state: Option<&ClusterState>) -> Result<Values, Failure> {
+    fn complete_from(self, state: Option<&ClusterState>) -> Result<SecretValues, Failure> {
         let (session, cluster) = (self.session, self.cluster);
         let (values, warnings) = self.resolve(state.filter(|state| state.cluster == cluster.name))?;
         validate(cluster, &values)?;
@@ -331,10 +340,10 @@ impl<'c> LocalSecrets<'c> {
         Ok(values)
     }
 
-    fn resolve(mut self, state: Option<&ClusterState>) -> Result<(Values, Vec<Note>), Failure> {
+    fn resolve(mut self, state: Option<&ClusterState>) -> Result<(SecretValues, Vec<Note>), Failure> {
         let mut warnings = Vec::new();
         for (reference, local) in self.unresolved {
-            let deployed = state.and_then(|state| reference.deployed(state));
+            let deployed = state.and_then(|state| reference.deployed_values(state));
             match deployed.and_then(|values| Some((reference.fallback_warning(self.session, &local, &values)?, values)))
             {
                 Some((warning, values)) => {
@@ -387,25 +396,25 @@ spec:
 ";
 
     /// The state after an apply in which each secret had its name as its value.
-    fn applied(file: &str) -> ClusterState {
+    fn applied_state(file: &str) -> ClusterState {
         let cluster = model::parse(file).unwrap();
-        let given = names(&cluster).into_iter().map(|name| (name.clone(), Secret::new(name))).collect();
+        let given = supplied_names(&cluster).into_iter().map(|name| (name.clone(), Secret::new(name))).collect();
         let (mut secrets, _) =
             runner::credentials::secrets::generate(&cluster, time::OffsetDateTime::now_utc()).unwrap();
-        runner::credentials::secrets::complete(&cluster, &mut secrets, &given);
+        runner::credentials::secrets::add_missing(&cluster, &mut secrets, &given);
         serde_json::from_value(
             serde_json::json!({ "cluster": "demo", "generation": 1, "file": file, "secrets": secrets }),
         )
         .unwrap()
     }
 
-    fn resolve(state: Option<&ClusterState>) -> Result<(Values, Vec<Note>), Failure> {
+    fn resolve(state: Option<&ClusterState>) -> Result<(SecretValues, Vec<Note>), Failure> {
         LocalSecrets::read(&unattended(), &model::parse(FILE).unwrap())?.resolve(state)
     }
 
     #[test]
     fn unavailable_secrets_keep_their_deployed_values() {
-        let (values, warnings) = resolve(Some(&applied(FILE))).unwrap();
+        let (values, warnings) = resolve(Some(&applied_state(FILE))).unwrap();
         assert_eq!(values.iter().filter(|(name, value)| value.expose() == name.as_str()).count(), 9);
         let expected = [
             "database.schemas[shop].passwordFrom",
@@ -427,8 +436,8 @@ spec:
 
     #[test]
     fn a_new_or_edited_reference_must_be_readable() {
-        let generated = applied(&FILE.replace(", passwordFrom: { file: /nonexistent/shop }", ""));
-        let moved = applied(&FILE.replace("/nonexistent/shop", "/nonexistent/former"));
+        let generated = applied_state(&FILE.replace(", passwordFrom: { file: /nonexistent/shop }", ""));
+        let moved = applied_state(&FILE.replace("/nonexistent/shop", "/nonexistent/former"));
         for state in [None, Some(&generated), Some(&moved)] {
             let Err(Failure { kind: Kind::Input, reason: Reason::Note(note), .. }) = resolve(state) else {
                 panic!("accepted")

@@ -29,22 +29,23 @@ pub async fn ssh_target(session: &Session, host: &Host) -> Result<Target, Failur
 
 async fn targets_of(session: &Session, cluster: &str, hosts: &[Host]) -> Result<Vec<Target>, Failure> {
     let (mut keys, home) = (Keys::new(session.settings.ssh_agent.clone()).await, &session.settings.home);
-    let mut login = Login { session: session.clone(), cluster: cluster.into(), hosts: hosts.to_vec(), asked: vec![] };
+    let mut login =
+        SshCredentials { session: session.clone(), cluster: cluster.into(), hosts: hosts.to_vec(), prompted: vec![] };
     // Avoid a reference cycle: the action holds the targets, which hold this session.
     login.session.action = None;
     let targets = runner::connection::targets::targets(hosts, home, &mut keys, &mut login)?;
     Ok(boxed(|| runner::connection::ssh_config::attach(targets, hosts, home, keys, Box::new(login))).await?)
 }
 
-struct Login {
+struct SshCredentials {
     session: Session,
     cluster: String,
     hosts: Vec<Host>,
-    asked: Vec<SecretSource>,
+    prompted: Vec<SecretSource>,
 }
 
 /// The SSH settings that use this source. They share one answer.
-fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
+fn ssh_setting_names(hosts: &[Host], source: &SecretSource) -> String {
     let is_password = |auth: &SshAuth| matches!(auth, SshAuth::Password(password) if password == source);
     let keys = hosts.iter().flat_map(|host| {
         let (ssh, bastion) = (&host.ssh, host.ssh.bastion.as_ref());
@@ -61,11 +62,11 @@ fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
     Vec::from_iter(keys).join(", ")
 }
 
-impl Operator for Login {
+impl Operator for SshCredentials {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
-        let repetition = self.asked.iter().filter(|earlier| *earlier == source).count();
-        self.asked.push(source.clone());
-        let key = ssh_keys(&self.hosts, source);
+        let repetition = self.prompted.iter().filter(|earlier| *earlier == source).count();
+        self.prompted.push(source.clone());
+        let key = ssh_setting_names(&self.hosts, source);
         read_secret(&self.session, source, SecretOrigin { cluster: &self.cluster, key: &key, repetition })
     }
 

@@ -8,13 +8,13 @@ use wire::etcd::snapshot::EtcdInstance;
 use crate::failure::Failure;
 
 #[derive(Clone, Copy)]
-pub(super) struct Etcd {
-    pub of: EtcdInstance,
+pub(super) struct EtcdTarget {
+    pub instance: EtcdInstance,
     /// Whether Kubernetes stores its data in this etcd, which is its own or shared with the cluster.
     pub has_kubernetes: bool,
 }
 
-impl Etcd {
+impl EtcdTarget {
     pub fn select(cluster: &Cluster, kubernetes: bool) -> Result<Self, Failure> {
         if kubernetes && cluster.kubernetes.is_none() {
             return Err(Failure::input(Note::new("kubernetes-none")));
@@ -24,12 +24,12 @@ impl Etcd {
         }
         let shared = cluster.shares_etcd();
         Ok(Self {
-            of: if kubernetes && !shared { EtcdInstance::Kubernetes } else { EtcdInstance::Cluster },
+            instance: if kubernetes && !shared { EtcdInstance::Kubernetes } else { EtcdInstance::Cluster },
             has_kubernetes: kubernetes || shared,
         })
     }
 
     pub fn component(self) -> ComponentChoice {
-        (self.of == EtcdInstance::Kubernetes).then_some(components::kubernetes::ETCD)
+        (self.instance == EtcdInstance::Kubernetes).then_some(components::kubernetes::ETCD)
     }
 }

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use components::kubernetes::authorities::{Authorities, former_marks};
+use components::kubernetes::authorities::{Authorities, former_fingerprints};
 use runner::Fleet;
 use secret::Secret;
 use wire::Note;
@@ -60,8 +60,8 @@ pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
 /// The cluster's CAs with the marks that identify its former ones, and its encryption keys.
 pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::observe::health::stored_secrets(fleet).await?;
-    let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
-    Ok(((authorities, former_marks(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
+    let authorities = Authorities::from_secrets(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
+    Ok(((authorities, former_fingerprints(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }
 
 pub(super) fn write_pki(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
@@ -78,7 +78,7 @@ pub(super) fn authorities_to_restore(
 ) -> Result<(Option<Authorities>, Option<Note>), Failure> {
     let path = pki_path(snapshot);
     let note = |code: &str| Note::new(code).with("path", path.display());
-    let is_in_snapshot = |authorities: &Authorities| contains(snapshot, authorities.mark()).unwrap_or(false);
+    let is_in_snapshot = |authorities: &Authorities| contains(snapshot, authorities.fingerprint()).unwrap_or(false);
     let rotated_warning = || Note::new("kubernetes-authorities-replaced");
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
@@ -89,11 +89,15 @@ pub(super) fn authorities_to_restore(
         }
         Err(error) => return Err(Failure::input(note("snapshot-unreadable").with("error", error))),
     };
-    match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(is_in_snapshot) {
+    match textfile::decode(&bytes)
+        .ok()
+        .and_then(|text| Authorities::from_json(&Secret::new(text)))
+        .filter(is_in_snapshot)
+    {
         None => Err(Failure::input(note("kubernetes-authorities-unfit"))),
         // CAs that the cluster has rotated since must not be restored.
-        Some(saved) if saved.mark() == current.mark() => Ok((None, None)),
-        Some(saved) if former.iter().any(|mark| mark == saved.mark()) => Ok((None, Some(rotated_warning()))),
+        Some(saved) if saved.fingerprint() == current.fingerprint() => Ok((None, None)),
+        Some(saved) if former.iter().any(|mark| mark == saved.fingerprint()) => Ok((None, Some(rotated_warning()))),
         Some(saved) => Ok((Some(saved), Some(note("kubernetes-authorities-return")))),
     }
 }

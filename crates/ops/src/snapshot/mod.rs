@@ -7,7 +7,7 @@ mod kubernetes;
 mod restore;
 mod save;
 
-pub(crate) use self::restore::Prepared;
+pub(crate) use self::restore::PreparedRestore;
 pub use self::restore::{RestoreOptions, restore};
 pub(crate) use self::save::fetch_kubernetes;
 pub use self::save::{Saved, fetch, list, save, take};

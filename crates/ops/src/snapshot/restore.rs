@@ -9,7 +9,7 @@ use wire::Note;
 use wire::etcd::snapshot::EtcdInstance;
 
 use super::checksum::is_intact;
-use super::etcd::Etcd;
+use super::etcd::EtcdTarget;
 use super::{encryption, kubernetes};
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::Failure;
@@ -31,15 +31,15 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let etcd = check_snapshot(file, options)?;
     session.require_applied(file).await?;
     let mode = Mode { approval: Approval::ShowOnly, ..Mode::default() };
-    let prepared = boxed(|| Prepared::new(session, file, options.clone(), etcd, mode)).await?;
+    let prepared = boxed(|| PreparedRestore::new(session, file, options.clone(), etcd, mode)).await?;
     session.confirm_workflow(&preview(file, &prepared)).await?;
     boxed(|| prepared.execute(session, file, vec![])).await
 }
 
 /// A restore that has passed all checks. No host has been changed yet.
-pub(crate) struct Prepared {
+pub(crate) struct PreparedRestore {
     options: RestoreOptions,
-    etcd: Etcd,
+    etcd: EtcdTarget,
     pub fleet: Fleet,
     members: Members,
     /// The mode of the run in which the other members join.
@@ -47,10 +47,10 @@ pub(crate) struct Prepared {
     ca_warning: Option<Note>,
 }
 
-impl Prepared {
+impl PreparedRestore {
     /// Prepares a Kubernetes restore for a workflow that has its own confirmation, and has compared the file with the
     /// applied one.
-    pub async fn of_kubernetes(
+    pub async fn for_kubernetes(
         session: &Session,
         file: &ClusterFile,
         snapshot: PathBuf,
@@ -65,7 +65,7 @@ impl Prepared {
         session: &Session,
         file: &ClusterFile,
         options: RestoreOptions,
-        etcd: Etcd,
+        etcd: EtcdTarget,
         mode: Mode,
     ) -> Result<Self, Failure> {
         let (cluster, from) = (&file.cluster, options.snapshot.as_path());
@@ -93,13 +93,15 @@ impl Prepared {
         Ok(Self { options, etcd, fleet, members, mode, ca_warning })
     }
 
-    fn other_minor(&self, file: &ClusterFile) -> Option<Note> {
+    fn minor_version_warning(&self, file: &ClusterFile) -> Option<Note> {
         kubernetes::minor_version_warning(&self.options.snapshot, file.cluster.kubernetes.as_ref()?.minor)
     }
 
     /// The warnings for the preview of another workflow.
     pub fn cautions(&self, file: &ClusterFile) -> impl Iterator<Item = Note> {
-        [self.other_minor(file), self.ca_warning.clone(), database_warning(&self.members)].into_iter().flatten()
+        [self.minor_version_warning(file), self.ca_warning.clone(), database_warning(&self.members)]
+            .into_iter()
+            .flatten()
     }
 
     /// `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
@@ -129,12 +131,12 @@ impl Prepared {
     }
 }
 
-fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, Failure> {
+fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<EtcdTarget, Failure> {
     let from = &options.snapshot;
     if !is_intact(from)? {
         return Err(Failure::input(Note::new("snapshot-damaged").with("path", from.display())));
     }
-    let etcd = Etcd::select(&file.cluster, options.kubernetes)?;
+    let etcd = EtcdTarget::select(&file.cluster, options.kubernetes)?;
     if file.cluster.kubernetes.is_some()
         && kubernetes::has_kubernetes_data(from).is_ok_and(|has| has != etcd.has_kubernetes)
     {
@@ -150,15 +152,15 @@ async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Res
     runner::execution::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
 
-fn preview(file: &ClusterFile, prepared: &Prepared) -> Preview {
-    let Prepared { options, etcd, fleet, members, ca_warning, .. } = prepared;
+fn preview(file: &ClusterFile, prepared: &PreparedRestore) -> Preview {
+    let PreparedRestore { options, etcd, fleet, members, ca_warning, .. } = prepared;
     let (mut preview, from) = (Preview::default(), &options.snapshot);
-    if etcd.of == EtcdInstance::Cluster {
+    if etcd.instance == EtcdInstance::Cluster {
         preview.add(Level::Info, Note::new("snapshot-restore").with("path", from.display()));
     }
     if etcd.has_kubernetes {
         preview.add(Level::Info, Note::new("snapshot-restore-kubernetes").with("path", from.display()));
-        preview.add_cautions(prepared.other_minor(file));
+        preview.add_cautions(prepared.minor_version_warning(file));
         let has_volumes = file.cluster.kubernetes.is_some() && file.cluster.storage.is_some();
         preview.add_cautions(has_volumes.then(|| Note::new("kubernetes-restore-volumes")));
         let nodes = file.cluster.nodes();

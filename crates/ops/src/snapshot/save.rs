@@ -15,11 +15,11 @@ use wire::backup::ListedSnapshot;
 use wire::etcd::snapshot::{EtcdInstance, SnapshotRequest};
 
 use super::checksum::{is_intact, unwritable};
-use super::etcd::Etcd;
+use super::etcd::EtcdTarget;
 use super::{encryption, kubernetes};
-use crate::backup::Client;
+use crate::backup::BackupClient;
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::frontend::Event;
 use crate::preview::Level;
@@ -35,11 +35,11 @@ pub struct Saved {
 
 /// The snapshots at the backup target, oldest first.
 pub async fn list(session: &Session, file: &ClusterFile, kubernetes: bool) -> Result<Vec<ListedSnapshot>, Failure> {
-    let etcd = Etcd::select(&file.cluster, kubernetes)?;
-    listed(&mut Client::for_snapshots(session, file).await?, etcd.of).await
+    let etcd = EtcdTarget::select(&file.cluster, kubernetes)?;
+    list_snapshots(&mut BackupClient::for_snapshots(session, file).await?, etcd.instance).await
 }
 
-async fn listed(client: &mut Client<'_>, instance: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
+async fn list_snapshots(client: &mut BackupClient<'_>, instance: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
     let listing = client.list().await?;
     match (instance, components::kubernetes_backup_warning(&client.file.cluster)) {
         (EtcdInstance::Cluster, _) => Ok(listing.snapshots),
@@ -50,13 +50,13 @@ async fn listed(client: &mut Client<'_>, instance: EtcdInstance) -> Result<Vec<L
 
 /// Saves a new snapshot to the file `to`.
 pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &Path) -> Result<Saved, Failure> {
-    let etcd = Etcd::select(&file.cluster, kubernetes)?;
+    let etcd = EtcdTarget::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
-    let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
+    let (applied, mut fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Limits::default()).await?;
     let current = if etcd.has_kubernetes { Some(kubernetes::current_pki(&mut fleet).await?) } else { None };
-    let authorities = current.map(|((authorities, _), keys)| encryption::with_keys(&authorities.text(), &keys));
+    let authorities = current.map(|((authorities, _), keys)| encryption::with_keys(&authorities.to_json(), &keys));
     let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
-    partial.download(&link, SnapshotRequest::Take(etcd.of), authorities).await
+    partial.download(&link, SnapshotRequest::Take(etcd.instance), authorities).await
 }
 
 /// Decrypts the snapshot `name`, or `latest`, from the backup target to the file `to`.
@@ -68,11 +68,11 @@ pub async fn fetch(
     key_file: Option<&Path>,
     to: &Path,
 ) -> Result<Saved, Failure> {
-    let etcd = Etcd::select(&file.cluster, kubernetes)?;
+    let etcd = EtcdTarget::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
-    let mut client = Client::for_snapshots(session, file).await?;
+    let mut client = BackupClient::for_snapshots(session, file).await?;
     let identity = client.keys(key_file).await?;
-    let snapshots = listed(&mut client, etcd.of).await?;
+    let snapshots = list_snapshots(&mut client, etcd.instance).await?;
     let latest = snapshots.iter().rfind(|it| !it.of_another).or(snapshots.last()).filter(|_| name == "latest");
     let name = latest.map_or(name, |latest| &latest.name).to_owned();
     if let Some(snapshot) = snapshots.iter().find(|it| it.name == name) {
@@ -83,46 +83,46 @@ pub async fn fetch(
     {
         session.report(Level::Warning, Note::new("snapshot-of-another").with("name", &other.name));
     }
-    open(&mut client, etcd, name, identity, partial).await
+    decrypt_and_download(&mut client, etcd, name, identity, partial).await
 }
 
 /// Like [`fetch`], for a snapshot of Kubernetes whose name is known.
 pub(crate) async fn fetch_kubernetes(
-    client: &mut Client<'_>,
+    client: &mut BackupClient<'_>,
     name: &str,
     identity: Secret,
     to: &Path,
 ) -> Result<Saved, Failure> {
-    let etcd = Etcd::select(&client.file.cluster, true)?;
-    open(client, etcd, name.to_owned(), identity, PartialFile::create(to, etcd)?).await
+    let etcd = EtcdTarget::select(&client.file.cluster, true)?;
+    decrypt_and_download(client, etcd, name.to_owned(), identity, PartialFile::create(to, etcd)?).await
 }
 
-async fn open(
-    client: &mut Client<'_>,
-    etcd: Etcd,
+async fn decrypt_and_download(
+    client: &mut BackupClient<'_>,
+    etcd: EtcdTarget,
     name: String,
     identity: Secret,
     partial: PartialFile<'_>,
 ) -> Result<Saved, Failure> {
     let (link, mut authorities) = (client.host_for(HostPurpose::Reading).await?, None);
     if etcd.has_kubernetes {
-        authorities = snapshot::decrypt_authorities(&link, name.clone(), identity.clone()).await?;
+        authorities = snapshot::decrypt_cas(&link, name.clone(), identity.clone()).await?;
         if authorities.is_none() {
             client.session.report(Level::Warning, Note::new("snapshot-without-authorities"));
         }
     }
-    partial.download(&link, SnapshotRequest::Open { of: etcd.of, name, identity }, authorities).await
+    partial.download(&link, SnapshotRequest::Open { of: etcd.instance, name, identity }, authorities).await
 }
 
 /// A file that gets its final name only when it is complete and verified.
 struct PartialFile<'p> {
-    to: &'p Path,
+    destination: &'p Path,
     part: PathBuf,
     file: File,
 }
 
 impl<'p> PartialFile<'p> {
-    fn create(to: &'p Path, etcd: Etcd) -> Result<Self, Failure> {
+    fn create(to: &'p Path, etcd: EtcdTarget) -> Result<Self, Failure> {
         let pki_file = etcd.has_kubernetes.then(|| kubernetes::pki_path(to));
         if let Some(path) = [Some(to), pki_file.as_deref()].into_iter().flatten().find(|path| path.exists()) {
             return Err(Failure::input(Note::new("snapshot-exists").with("path", path.display())));
@@ -134,7 +134,7 @@ impl<'p> PartialFile<'p> {
         let _ = std::fs::remove_file(&part);
         let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&part);
         let file = file.map_err(|error| unwritable(&part, &error))?;
-        Ok(Self { to, part, file })
+        Ok(Self { destination: to, part, file })
     }
 
     async fn download(
@@ -143,13 +143,14 @@ impl<'p> PartialFile<'p> {
         request: SnapshotRequest,
         authorities: Option<Secret>,
     ) -> Result<Saved, Failure> {
-        let Download { bytes, warning } = snapshot::save(link, request, &mut self.file, self.to).await?;
-        self.file.sync_all().map_err(|error| unwritable(self.to, &error))?;
+        let Download { bytes, warning } = snapshot::save(link, request, &mut self.file, self.destination).await?;
+        self.file.sync_all().map_err(|error| unwritable(self.destination, &error))?;
         if !is_intact(&self.part)? {
             return Err(Failure::failed(Note::new("snapshot-not-whole")));
         }
-        let authorities = authorities.map(|text| kubernetes::write_pki(self.to, &text)).transpose()?;
-        atomic_file::commit(&self.file, &self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
+        let authorities = authorities.map(|text| kubernetes::write_pki(self.destination, &text)).transpose()?;
+        atomic_file::commit(&self.file, &self.part, self.destination)
+            .map_err(|error| unwritable(self.destination, &error))?;
         Ok(Saved { bytes, authorities, warning })
     }
 }
@@ -164,7 +165,7 @@ impl Drop for PartialFile<'_> {
 /// Stores a snapshot of every etcd with the backups. `kubernetes` only requires that the cluster has it.
 pub async fn take(session: &Session, file: &ClusterFile, kubernetes: bool) -> Result<(), Failure> {
     if kubernetes {
-        Etcd::select(&file.cluster, true)?;
+        EtcdTarget::select(&file.cluster, true)?;
     }
     crate::backup::take_snapshots(session, file).await
 }

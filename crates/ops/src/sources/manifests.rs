@@ -13,18 +13,18 @@ use crate::files;
 const MAX_BYTES: usize = 8 << 20;
 
 /// A manifest that does not exist on this machine.
-pub(super) struct Missing {
-    written: PathBuf,
+pub(super) struct MissingManifest {
+    configured: PathBuf,
     path: PathBuf,
 }
 
-impl Missing {
+impl MissingManifest {
     pub fn note(&self, note: Note) -> Note {
         note.with("path", self.path.display()).with(FILE_KEY, "platform.manifests")
     }
 
     pub fn is_listed_in(&self, cluster: &Cluster) -> bool {
-        cluster.kubernetes.iter().flat_map(|it| &it.manifests).any(|manifest| manifest.path == self.written)
+        cluster.kubernetes.iter().flat_map(|it| &it.manifests).any(|manifest| manifest.path == self.configured)
     }
 }
 
@@ -41,11 +41,11 @@ fn files_in(root: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure> {
+fn read_contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure> {
     let refused = |note: Note, path: &Path| Failure::input(note.with("path", path.display()));
     let mut objects = Vec::new();
     for path in files_in(root).map_err(|error| refused(Note::new("source-unreadable").with("error", error), root))? {
-        let text = files::saved(&path, "source-unreadable")?;
+        let text = files::read_saved(&path, "source-unreadable")?;
         *bytes += text.len();
         if *bytes > MAX_BYTES {
             return Err(refused(Note::new("kubernetes-manifests-large").with("mib", MAX_BYTES >> 20), &path));
@@ -65,15 +65,15 @@ fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure>
 }
 
 /// Adds the manifests' contents to `cluster`, whose file is in `directory`.
-pub(super) fn read(directory: &Path, home: &Path, cluster: &mut Cluster) -> Result<Vec<Missing>, Failure> {
+pub(super) fn read(directory: &Path, home: &Path, cluster: &mut Cluster) -> Result<Vec<MissingManifest>, Failure> {
     let (mut missing, mut bytes) = (Vec::new(), 0);
     for Manifest { path: configured, contents: read } in cluster.kubernetes.iter_mut().flat_map(|it| &mut it.manifests)
     {
         let path = directory.join(runner::connection::targets::expand_home(configured, home));
         if path.try_exists().is_ok_and(|exists| !exists) {
-            missing.push(Missing { written: configured.clone(), path });
+            missing.push(MissingManifest { configured: configured.clone(), path });
         } else {
-            *read = Some(contents(&path, &mut bytes)?);
+            *read = Some(read_contents(&path, &mut bytes)?);
         }
     }
     Ok(missing)
@@ -87,7 +87,7 @@ mod tests {
     fn a_directory_yields_its_manifests_in_order() {
         let directory = tempfile::tempdir().unwrap();
         let write = |name: &str, text: &str| std::fs::write(directory.path().join(name), text).unwrap();
-        let read = || contents(directory.path(), &mut 0).map_err(|failure| failure.note().unwrap().code.clone());
+        let read = || read_contents(directory.path(), &mut 0).map_err(|failure| failure.note().unwrap().code.clone());
         write("README.md", "not a manifest");
         assert_eq!(read().unwrap_err(), "kubernetes-manifests-empty");
         write("b.yml", "{ apiVersion: v1, kind: B, metadata: { name: b } }");

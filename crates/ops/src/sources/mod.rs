@@ -18,23 +18,23 @@ use crate::failure::Failure;
 use crate::session::Session;
 
 /// A source that does not exist on this machine.
-struct Missing {
+struct MissingSource {
     service: String,
     target: String,
     path: PathBuf,
 }
 
-fn key(service: &str, target: &str) -> String {
+fn source_key(service: &str, target: &str) -> String {
     format!("services[{service}].run.files[{target}].source")
 }
 
-impl Missing {
+impl MissingSource {
     fn note(&self, note: Note) -> Note {
-        note.with("path", self.path.display()).with(FILE_KEY, key(&self.service, &self.target))
+        note.with("path", self.path.display()).with(FILE_KEY, source_key(&self.service, &self.target))
     }
 
     /// The path as it is written in a version of the cluster file.
-    fn written_in<'c>(&self, cluster: &'c Cluster) -> Option<&'c Path> {
+    fn configured_path<'c>(&self, cluster: &'c Cluster) -> Option<&'c Path> {
         let service = cluster.services.iter().find(|service| service.name == self.service)?;
         Some(&service.run.as_ref()?.sources.get(&self.target)?.path)
     }
@@ -42,8 +42,8 @@ impl Missing {
 
 /// The result of reading every source on this machine.
 pub struct LocalSources {
-    missing: Vec<Missing>,
-    missing_manifests: Vec<manifests::Missing>,
+    missing: Vec<MissingSource>,
+    missing_manifests: Vec<manifests::MissingManifest>,
 }
 
 impl LocalSources {
@@ -58,18 +58,18 @@ impl LocalSources {
                 let root =
                     directory.join(runner::connection::targets::expand_home(&source.path, &session.settings.home));
                 if root.try_exists().is_ok_and(|exists| !exists) {
-                    missing.push(Missing { service: name.clone(), target: target.clone(), path: root });
+                    missing.push(MissingSource { service: name.clone(), target: target.clone(), path: root });
                     continue;
                 }
-                let refused = |note: Note| Failure::input(note.with(FILE_KEY, key(name, target)));
+                let refused = |note: Note| Failure::input(note.with(FILE_KEY, source_key(name, target)));
                 let tree = scan::walk(&root, &mut usage).map_err(refused)?;
                 if !tree.has_files() {
                     let note = Note::new("source-empty").with("path", root.display());
-                    session.warn_once(note.with(FILE_KEY, key(name, target)));
+                    session.warn_once(note.with(FILE_KEY, source_key(name, target)));
                 }
-                if let Some(path) = (on_host && !source.private).then(|| tree.private_key()).flatten() {
+                if let Some(path) = (on_host && !source.private).then(|| tree.find_private_key()).flatten() {
                     let note = Note::new("source-public-key").with("path", path.display());
-                    session.warn_once(note.with(FILE_KEY, key(name, target)));
+                    session.warn_once(note.with(FILE_KEY, source_key(name, target)));
                 }
                 source.contents = SourceContents::Local { listing: tree.listing().map_err(refused)?, root };
             }
@@ -133,7 +133,9 @@ impl LocalSources {
 
     /// Fails if a missing source is new or was edited: the operator then does not want the deployed version.
     fn require_deployed(&self, cluster: &Cluster, applied: Option<&Cluster>) -> Result<(), Failure> {
-        let differs = |missing: &&Missing| applied.and_then(|it| missing.written_in(it)) != missing.written_in(cluster);
+        let differs = |missing: &&MissingSource| {
+            applied.and_then(|it| missing.configured_path(it)) != missing.configured_path(cluster)
+        };
         match self.missing.iter().find(differs) {
             Some(missing) => Err(Failure::input(missing.note(Note::new("source-missing")))),
             None => Ok(()),

@@ -98,7 +98,7 @@ impl Tree {
     }
 
     /// The first file that contains a private key in PEM.
-    pub(super) fn private_key(&self) -> Option<&Path> {
+    pub(super) fn find_private_key(&self) -> Option<&Path> {
         let small = self.0.values().filter(|(_, metadata)| metadata.is_file() && metadata.len() <= MAX_KEY_BYTES);
         let is_key = |path: &&Path| fs::read_to_string(path).is_ok_and(|text| text.contains("PRIVATE KEY-----"));
         small.map(|(path, _)| path.as_path()).find(is_key)

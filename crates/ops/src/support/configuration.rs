@@ -13,7 +13,7 @@ use crate::config::Revisions;
 use crate::failure::Failure;
 
 /// The keys of a service under which every value may be a secret.
-const OPAQUE: [&str; 3] = ["env", "environment", "files"];
+const SENSITIVE_KEYS: [&str; 3] = ["env", "environment", "files"];
 
 pub(super) fn add(archive: &mut Archive<'_>, local: &ClusterFile, revisions: Result<Revisions, Failure>) {
     if !revisions.as_ref().is_ok_and(|revisions| revisions.current.file == local.text) {
@@ -27,7 +27,7 @@ pub(super) fn add(archive: &mut Archive<'_>, local: &ClusterFile, revisions: Res
 }
 
 fn add_file(archive: &mut Archive<'_>, path: &str, text: &str) {
-    match split(text) {
+    match split_secrets(text) {
         Some((document, _)) => archive.add_json(path, &document),
         None => archive.omit(path, None, Note::new("support-unreadable-revision")),
     }
@@ -35,7 +35,7 @@ fn add_file(archive: &mut Archive<'_>, path: &str, text: &str) {
 
 /// A value that was removed from a cluster file.
 #[derive(Debug, PartialEq)]
-pub(super) enum Removed {
+pub(super) enum RedactedValue {
     /// The content of a file of a service or of the Kubernetes control plane.
     File(String),
     /// The value of a key with a sensitive name.
@@ -46,7 +46,7 @@ pub(super) enum Removed {
 
 /// Separates a file from its possible secrets. `None` if it is invalid, because its secrets are then unknown.
 /// The values of variables are not returned: they have several notations, which [`model::Run::env`] unifies.
-pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
+pub(super) fn split_secrets(text: &str) -> Option<(Value, Vec<RedactedValue>)> {
     model::parse(text).ok()?;
     let (mut document, mut removed) = (model::read::<Value>(text).ok()?, Vec::new());
     if let Some(services) = document.pointer_mut("/spec/services") {
@@ -57,16 +57,20 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
             }
             let fields = value.as_object_mut().into_iter().flatten();
             // A string under `env` is the name of the variable that supplies a secret.
-            for (key, opaque) in fields.filter(|(key, value)| OPAQUE.contains(&key.as_str()) && !value.is_string()) {
+            for (key, opaque) in
+                fields.filter(|(key, value)| SENSITIVE_KEYS.contains(&key.as_str()) && !value.is_string())
+            {
                 match opaque.as_object_mut().filter(|_| key == "files") {
                     // A source has only a path. As a secret, a name such as `server` would be redacted all over the
                     // logs.
                     Some(files) => {
                         for content in files.values_mut().filter(|file| file.get("source").is_none()) {
-                            hide(content, &mut |text| removed.push(Removed::File(text)));
+                            redact_scalars(content, &mut |text| removed.push(RedactedValue::File(text)));
                         }
                     }
-                    None => hide(opaque, &mut |text| removed.extend((key == "files").then_some(Removed::File(text)))),
+                    None => redact_scalars(opaque, &mut |text| {
+                        removed.extend((key == "files").then_some(RedactedValue::File(text)))
+                    }),
                 }
             }
         });
@@ -74,25 +78,25 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
     // A webhook's kubeconfig, for example, can contain a token or a key.
     for component in ["apiServer", "controllerManager", "scheduler"] {
         if let Some(files) = document.pointer_mut(&format!("/spec/platform/{component}/files")) {
-            hide(files, &mut |text| removed.push(Removed::File(text)));
+            redact_scalars(files, &mut |text| removed.push(RedactedValue::File(text)));
         }
     }
     visit(&mut document, &mut |value| {
         let fields = value.as_object_mut().into_iter().flatten();
         for (_, secret) in fields.filter(|(key, value)| is_sensitive_name(key) && value.is_string()) {
-            hide(secret, &mut |text| removed.push(Removed::Secret(text)));
+            redact_scalars(secret, &mut |text| removed.push(RedactedValue::Secret(text)));
         }
     });
     visit(&mut document, &mut |value| {
         if let Value::String(text) = value {
-            *text = text.split_inclusive([' ', '\n', '"', '\'']).map(|word| hide_query(word, &mut removed)).collect();
+            *text = text.split_inclusive([' ', '\n', '"', '\'']).map(|word| redact_query(word, &mut removed)).collect();
         }
     });
     Some((document, removed))
 }
 
 /// Replaces the values in the query of a URL or a path. Their names do not show which of them are secrets.
-fn hide_query(word: &str, removed: &mut Vec<Removed>) -> String {
+fn redact_query(word: &str, removed: &mut Vec<RedactedValue>) -> String {
     let url = word.trim_end_matches([' ', '\n', '"', '\'']);
     let Some((path, query)) = url.split_once('?').filter(|(path, _)| path.contains('/')) else {
         return word.to_owned();
@@ -102,14 +106,14 @@ fn hide_query(word: &str, removed: &mut Vec<Removed>) -> String {
         if value.is_empty() {
             return parameter.to_owned();
         }
-        removed.push(Removed::Parameter(name.to_owned(), value.to_owned()));
+        removed.push(RedactedValue::Parameter(name.to_owned(), value.to_owned()));
         format!("{}{REDACTED}", &parameter[..parameter.len() - value.len()])
     };
     format!("{path}?{}{}", query.split('&').map(hide).collect::<Vec<_>>().join("&"), &word[url.len()..])
 }
 
 /// Replaces every scalar, and passes the strings to `removed`.
-fn hide(value: &mut Value, removed: &mut impl FnMut(String)) {
+fn redact_scalars(value: &mut Value, removed: &mut impl FnMut(String)) {
     visit(value, &mut |value| {
         if !value.is_object()
             && !value.is_array()
@@ -135,31 +139,32 @@ mod tests {
         env: { source: planted }
         files: { /opt/server: { source: server, private: true }, /etc/web.conf: inline }
 ";
-        let (document, removed) = split(&(model::preset(model::Preset::ThreeNode).to_owned() + service)).unwrap();
+        let (document, removed) =
+            split_secrets(&(model::preset(model::Preset::ThreeNode).to_owned() + service)).unwrap();
         let run = &document["spec"]["services"][0]["run"];
         let source = serde_json::json!({ "source": "server", "private": true });
         assert_eq!(run["files"], serde_json::json!({ "/opt/server": source, "/etc/web.conf": REDACTED }));
         assert_eq!(run["env"]["source"], REDACTED);
-        assert_eq!(removed, [Removed::File("inline".to_owned())]);
+        assert_eq!(removed, [RedactedValue::File("inline".to_owned())]);
     }
 
     #[test]
     fn inline_control_plane_files_are_redacted() {
         let (example, platform) = (include_str!("../../../../examples/kubernetes.yaml"), "  platform: { ");
         let with_file = format!("{platform}apiServer: {{ files: {{ webhook.conf: inline }} }}, ");
-        let (document, removed) = split(&example.replace(platform, &with_file)).unwrap();
+        let (document, removed) = split_secrets(&example.replace(platform, &with_file)).unwrap();
         assert_eq!(document["spec"]["platform"]["apiServer"]["files"]["webhook.conf"], REDACTED);
-        assert_eq!(removed, [Removed::File("inline".to_owned())]);
+        assert_eq!(removed, [RedactedValue::File("inline".to_owned())]);
     }
 
     #[test]
     fn every_example_is_converted_and_keeps_its_hosts() {
         let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
         for path in examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
-            let (document, _) = split(&std::fs::read_to_string(&path).unwrap()).unwrap();
+            let (document, _) = split_secrets(&std::fs::read_to_string(&path).unwrap()).unwrap();
             assert!(document["spec"]["hosts"][0]["address"].is_string(), "{}", path.display());
         }
-        assert_eq!(split("kind: Other\n"), None);
+        assert_eq!(split_secrets("kind: Other\n"), None);
     }
 
     #[test]
@@ -167,7 +172,7 @@ mod tests {
         for (word, expected) in
             [("http://a/b?k=v&e=&bare'", "http://a/b?k=#&e=&#'"), ("/a?", "/a?"), ("why?a", "why?a")]
         {
-            assert_eq!(hide_query(word, &mut vec![]).replace(REDACTED, "#"), expected);
+            assert_eq!(redact_query(word, &mut vec![]).replace(REDACTED, "#"), expected);
         }
     }
 }

@@ -43,7 +43,7 @@ pub(super) struct Inspection {
     /// The contents of the files from which the host's daemons read their secrets.
     pub secret_files: Vec<Secret>,
     /// How many copies of private sources are missing from `secret_files`, wholly or in part.
-    unread: usize,
+    unread_count: usize,
 }
 
 pub(super) type Inspections = BTreeMap<HostName, Result<Inspection, Note>>;
@@ -53,12 +53,12 @@ fn command_query(command: &str) -> Query<Output> {
 }
 
 /// The version of the binary that the host's daemons run, which may be older than this one.
-fn installed_version() -> Query<Output> {
+fn installed_version_query() -> Query<Output> {
     command_query(&format!("{} --version", wire::PROGRAM))
 }
 
-fn packages(cluster: &Cluster, host: &Host) -> Query<Versions> {
-    let packages = components::on(cluster, host).flat_map(|component| component.descriptor().packages);
+fn packages_query(cluster: &Cluster, host: &Host) -> Query<Versions> {
+    let packages = components::components_on_host(cluster, host).flat_map(|component| component.descriptor().packages);
     let names: BTreeSet<_> = packages.map(|package| package.name).chain(["systemd"]).collect();
     query::packages(names.into_iter().map(str::to_owned).collect())
 }
@@ -74,14 +74,14 @@ pub(super) async fn inspect(cluster: &Cluster, fleet: &Fleet) -> Inspections {
 
 async fn inspect_host(cluster: &Cluster, host: &Host, link: &Link) -> Result<Inspection, Note> {
     let paths = components::logs::secret_files(cluster, host);
-    let commands = COMMANDS.iter().map(|(_, command)| command_query(command)).chain([installed_version()]);
+    let commands = COMMANDS.iter().map(|(_, command)| command_query(command)).chain([installed_version_query()]);
     let mut queries: Vec<FactQuery> =
         commands.chain(paths.iter().map(|path| files::read_query(path))).map(Into::into).collect();
-    queries.push(packages(cluster, host).into());
+    queries.push(packages_query(cluster, host).into());
     let facts = link.call(call::facts(queries), QUERY_TIMEOUT).await?;
-    let (mut secret_files, unread) = files::private_on_host(cluster, link, QUERY_TIMEOUT).await?;
+    let (mut secret_files, unread) = files::read_private_files(cluster, link, QUERY_TIMEOUT).await?;
     secret_files.extend(paths.iter().filter_map(|path| files::content(&facts, path)));
-    Ok(Inspection { facts, secret_files, unread })
+    Ok(Inspection { facts, secret_files, unread_count: unread })
 }
 
 pub(super) fn add_facts(
@@ -95,7 +95,7 @@ pub(super) fn add_facts(
     for host in &cluster.hosts {
         let (name, directory) = (&host.name, format!("hosts/{}", host.name));
         let facts = match inspections.get(name) {
-            Some(Ok(Inspection { facts, unread, .. })) => {
+            Some(Ok(Inspection { facts, unread_count: unread, .. })) => {
                 if *unread > 0 {
                     archive.omit("secrets", Some(name), Note::new("support-private-unread").with("count", unread));
                 }
@@ -128,11 +128,11 @@ pub(super) fn add_facts(
             }
         }
         let quorate =
-            facts.get(&installed_version()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
+            facts.get(&installed_version_query()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
         let host_versions = json!({
             "quorate": quorate, "os": facts.os, "osVersion": facts.os_version, "kernel": facts.kernel,
             "architecture": facts.architecture,
-            "packages": facts.get(&packages(cluster, host)),
+            "packages": facts.get(&packages_query(cluster, host)),
         });
         versions.insert(name, host_versions);
     }
@@ -169,7 +169,7 @@ pub(super) async fn add_logs(
                 archive.omit(&directory, Some(host), Note::new("support-logs-withheld"));
             }
             // The cluster state has no copy of private sources.
-            Some(_) if inspection.is_err() && files::with_private_sources(cluster).next().is_some() => {
+            Some(_) if inspection.is_err() && files::services_with_private_sources(cluster).next().is_some() => {
                 archive.omit(&directory, Some(host), Note::new("support-private-withheld"));
             }
             Some(link) => reads.push(read_logs(link, &sources, window)),
@@ -178,7 +178,7 @@ pub(super) async fn add_logs(
     for (host, source, tail) in join_all(reads).await.into_iter().flatten() {
         let path = format!("hosts/{host}/logs/{source}.log");
         if tail.error.is_none() || !tail.entries.is_empty() {
-            archive.add_text(&path, &text(&tail.entries));
+            archive.add_text(&path, &format_entries(&tail.entries));
         }
         if tail.has_older {
             archive.mark_truncated(&path);
@@ -214,7 +214,7 @@ fn surplus(entries: &[LogEntry], bytes: usize) -> usize {
     entries.len() - fitting.count()
 }
 
-fn text(entries: &[LogEntry]) -> String {
+fn format_entries(entries: &[LogEntry]) -> String {
     let mut text = String::new();
     for entry in entries {
         let (second, millisecond) = (backup::format_time(entry.at_ms / 1000).replace(' ', "T"), entry.at_ms % 1000);
@@ -237,6 +237,6 @@ mod tests {
         let (size, entries) = (entry.size(), vec![entry; 3]);
         assert_eq!([0, size, 3 * size - 1, 3 * size].map(|bytes| surplus(&entries, bytes)), [3, 2, 1, 0]);
         let prefix = "1970-01-01T00:00:01.007Z a.service[7]:";
-        assert_eq!(text(&entries[..1]), format!("{prefix} x\n{prefix} y\n"));
+        assert_eq!(format_entries(&entries[..1]), format!("{prefix} x\n{prefix} y\n"));
     }
 }

@@ -17,7 +17,7 @@ use wire::Note;
 use self::archive::Archive;
 pub use self::archive::{Manifest, Omission};
 use crate::cluster_file::ClusterFile;
-use crate::connect::Required;
+use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::logs::tail::Window;
 use crate::preview::Level;
@@ -69,7 +69,7 @@ pub async fn create(
     let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
     archive::check_destination(&path)?;
 
-    let (applied, mut fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
+    let (applied, mut fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let cluster = &applied.cluster;
     session.report(Level::Progress, Note::new("support-collecting").with("hosts", fleet.links.len()));
     let states = config::states(&mut fleet).await;

@@ -8,7 +8,7 @@ use secret::Redactor;
 use ssh::{Auth, Sudo};
 use wire::ClusterState;
 
-use super::configuration::{Removed, split};
+use super::configuration::{RedactedValue, split_secrets};
 use super::hosts::Inspections;
 use crate::cluster_file::ClusterFile;
 use crate::session::Session;
@@ -25,7 +25,7 @@ pub(super) fn gather(
     // An outdated copy may have passwords that were rotated since.
     states.values().flat_map(|state| state.secrets.values()).for_each(|secret| redactor.add(secret.expose()));
     for file in files {
-        crate::secrets::readable(session, &file.cluster).iter().for_each(|secret| redactor.add(secret.expose()));
+        crate::secrets::readable_values(session, &file.cluster).iter().for_each(|secret| redactor.add(secret.expose()));
         let targets = file.targets.get().into_iter().flatten();
         for target in targets.flat_map(|target| target.bastion.as_deref().into_iter().chain([target])) {
             if let Auth::Password(password) = &target.auth {
@@ -37,41 +37,41 @@ pub(super) fn gather(
         }
     }
     let mut collector = Collector::new(redactor, files.map(|file| &file.cluster));
-    revisions.iter().for_each(|text| cluster_file(&mut collector, text));
+    revisions.iter().for_each(|text| collect_from_cluster_file(&mut collector, text));
     let on_hosts = inspections.values().flatten().flat_map(|inspection| &inspection.secret_files);
-    on_hosts.for_each(|content| collector.file(content.expose()));
+    on_hosts.for_each(|content| collector.add_file(content.expose()));
     collector.redactor
 }
 
-fn cluster_file(collector: &mut Collector, text: &str) {
-    for removed in split(text).into_iter().flat_map(|(_, removed)| removed) {
+fn collect_from_cluster_file(collector: &mut Collector, text: &str) {
+    for removed in split_secrets(text).into_iter().flat_map(|(_, removed)| removed) {
         match removed {
-            Removed::File(content) => collector.file(&content),
-            Removed::Secret(value) => collector.secret(&value),
-            Removed::Parameter(name, value) => collector.variable(&name, &value),
+            RedactedValue::File(content) => collector.add_file(&content),
+            RedactedValue::Secret(value) => collector.add_secret(&value),
+            RedactedValue::Parameter(name, value) => collector.add_variable(&name, &value),
         }
     }
     for service in model::parse(text).iter().flat_map(|cluster| &cluster.services) {
         if let Some(Health::Command(args)) = &service.health {
-            command(collector, &args.join(" "));
+            collect_from_command(collector, &args.join(" "));
         }
         let Some(run) = &service.run else { continue };
         for (name, value) in &run.env {
-            literals(value).for_each(|text| collector.variable(name, text));
+            literals(value).for_each(|text| collector.add_variable(name, text));
         }
         if let Program::Command(args) | Program::Image { args, .. } = &run.program {
-            command(collector, &args.iter().flat_map(literals).collect::<Vec<_>>().join(" "));
+            collect_from_command(collector, &args.iter().flat_map(literals).collect::<Vec<_>>().join(" "));
         }
     }
 }
 
-fn command(collector: &mut Collector, line: &str) {
+fn collect_from_command(collector: &mut Collector, line: &str) {
     collector.redactor.learn(line);
     // `mask_secrets` also recognizes the short options of database clients. It masks the rest of the line.
     let masked = model::mask_secrets(line);
     let start = line.bytes().zip(masked.bytes()).position(|(plain, masked)| plain != masked);
     if let Some(word) = start.and_then(|start| line.get(start..)?.split_whitespace().next()) {
-        collector.secret(word.strip_prefix("-p").unwrap_or(word).trim_matches(['"', '\'']));
+        collector.add_secret(word.strip_prefix("-p").unwrap_or(word).trim_matches(['"', '\'']));
     }
 }
 
@@ -106,12 +106,12 @@ mod tests {
     fn service_secrets_are_redacted_in_the_cluster_file_and_in_logs() {
         let text = model::preset(model::Preset::ThreeNode).to_owned() + SERVICES;
         let mut collector = Collector::new(Redactor::default(), [&model::parse(&text).unwrap()]);
-        cluster_file(&mut collector, &text);
+        collect_from_cluster_file(&mut collector, &text);
         let redact = |text: &str| collector.redactor.redact(text).replace(secret::REDACTED, "#");
 
         let log = "planted1 planted2 p3 PIN=4711 planted4 planted5 planted6planted6 webshop node1";
         assert_eq!(redact(log), "# # # # # # # webshop node1");
-        let document = split(&text).unwrap().0.to_string();
+        let document = split_secrets(&text).unwrap().0.to_string();
         assert!(document.contains("WEB_TOKEN") && document.contains("PLAIN"), "{document}");
         assert_eq!(document.matches("planted").count(), 1, "only the command is left to the redactor: {document}");
         assert!(!document.contains("4711") && !document.contains("p3"), "{document}");
@@ -120,8 +120,8 @@ mod tests {
     #[test]
     fn values_from_host_secret_files_and_commands_are_redacted() {
         let mut collector = Collector::new(Redactor::default(), []);
-        collector.file("URL=\"mysql://shop:generated@db:3306/shop\"\nSEED=\"supplied\"\n");
-        command(&mut collector, "mysqladmin ping -psesame");
+        collector.add_file("URL=\"mysql://shop:generated@db:3306/shop\"\nSEED=\"supplied\"\n");
+        collect_from_command(&mut collector, "mysqladmin ping -psesame");
         let redacted = collector.redactor.redact("generated supplied sesame ping");
         assert_eq!(redacted.replace(secret::REDACTED, "#"), "# # # ping");
     }
@@ -135,9 +135,12 @@ mod tests {
       health: { port: 8080, http: '/ping?k=planted&n=42' }
 ";
         let text = model::preset(model::Preset::ThreeNode).to_owned() + service;
-        assert_eq!(split(&text).unwrap().0["spec"]["services"][0]["health"]["http"], "/ping?k=[redacted]&n=[redacted]");
+        assert_eq!(
+            split_secrets(&text).unwrap().0["spec"]["services"][0]["health"]["http"],
+            "/ping?k=[redacted]&n=[redacted]"
+        );
         let mut collector = Collector::new(Redactor::default(), []);
-        cluster_file(&mut collector, &text);
+        collect_from_cluster_file(&mut collector, &text);
         assert_eq!(collector.redactor.redact("planted n=42 42").replace(secret::REDACTED, "#"), "# # 42");
     }
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::connection::fleet::Connected;
+use runner::connection::fleet::ConnectOutcome;
 use ssh::{OnUnknownKey, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
@@ -18,7 +18,7 @@ use crate::failure::{Failure, Reason};
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 
-const RETRY: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// The retry delays after consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten
 /// minutes.
 const REFUSED_RETRY_S: [u64; 3] = [10, 60, 300];
@@ -28,7 +28,7 @@ pub(super) struct Connections {
     pub fleet: Fleet,
     attempts: BTreeMap<HostName, Attempt>,
     /// Each task connects to several hosts, which can then share their bastion.
-    pending: JoinSet<(Vec<HostName>, Connected)>,
+    pending: JoinSet<(Vec<HostName>, ConnectOutcome)>,
     /// The hosts that were not contacted, because they have no pinned key.
     unconfirmed: Vec<HostName>,
 }
@@ -52,7 +52,7 @@ impl Connections {
         is_applied: bool,
     ) -> Result<(), WatchError> {
         while let Some(joined) = self.pending.try_join_next() {
-            self.adopt(joined.ok());
+            self.record_outcome(joined.ok());
         }
         let now = Instant::now();
         let is_due = |host: &&model::Host| {
@@ -66,7 +66,7 @@ impl Connections {
         while self.awaits_first_answer()
             && let Some(joined) = self.pending.join_next().await
         {
-            self.adopt(joined.ok());
+            self.record_outcome(joined.ok());
         }
         Ok(())
     }
@@ -80,7 +80,7 @@ impl Connections {
     ) -> Result<(), WatchError> {
         let path = file.directory.join("known_hosts");
         if !path.exists() {
-            return Err(WatchError::NotConnected(unconfirmed(due)));
+            return Err(WatchError::NotConnected(unconfirmed_keys_error(due)));
         }
         let trust = Trust::open(path, OnUnknownKey::Refuse).map_err(runner::Error::from);
         let trust = Arc::new(trust.map_err(|error| WatchError::Failed(error.into()))?);
@@ -125,11 +125,11 @@ impl Connections {
         self.attempts.iter().any(|(host, attempt)| attempt.is_pending && !self.fleet.absent.contains_key(host))
     }
 
-    fn adopt(&mut self, outcome: Option<(Vec<HostName>, Connected)>) {
+    fn record_outcome(&mut self, outcome: Option<(Vec<HostName>, ConnectOutcome)>) {
         let Some((hosts, connected)) = outcome else { return self.cancel_pending() };
         let (mut fleet, has_unknown_key) = match connected {
-            Connected::Fleet(fleet) | Connected::Refused(fleet, _) => (fleet, false),
-            Connected::UnknownKeys(_) => (Fleet::default(), true),
+            ConnectOutcome::Fleet(fleet) | ConnectOutcome::Refused(fleet, _) => (fleet, false),
+            ConnectOutcome::UnknownKeys(_) => (Fleet::default(), true),
         };
         for host in hosts {
             let Some(attempt) = self.attempts.get_mut(&host) else { continue };
@@ -154,12 +154,12 @@ impl Connections {
     }
 
     /// Whether a connection has ended, and its host has not been tried since.
-    pub fn has_broken(&self) -> bool {
+    pub fn has_lost_connection(&self) -> bool {
         self.fleet.absent.values().any(|why| why.code == code::HOST_LOST)
     }
 
     /// Forgets the hosts that a new revision lacks, or has at another address.
-    pub fn revise(&mut self, cluster: &Cluster) {
+    pub fn retain_hosts_of(&mut self, cluster: &Cluster) {
         self.cancel_pending();
         self.unconfirmed.clear();
         self.attempts.retain(|name, attempt| cluster.host(name).is_some_and(|host| host.address == attempt.address));
@@ -175,11 +175,11 @@ impl Connections {
     }
 
     /// The error that the operator must resolve before the cluster can be observed, as in `status`.
-    pub fn obstacle(&self, has_state: bool) -> Option<Failure> {
+    pub fn blocking_error(&self, has_state: bool) -> Option<Failure> {
         let unknown = self.attempts.iter().filter(|(_, attempt)| attempt.has_unknown_key).map(|(host, _)| host);
         let hosts: Vec<_> = unknown.chain(self.unconfirmed.iter().filter(|_| !has_state)).cloned().collect();
         if !hosts.is_empty() {
-            return Some(unconfirmed(&hosts));
+            return Some(unconfirmed_keys_error(&hosts));
         }
         let refusing = self.fleet.absent.iter().filter(|(_, why)| why.code == code::HOST_REFUSES);
         let refusing: Vec<_> = refusing.map(|(host, why)| (host.to_string(), why.clone())).collect();
@@ -189,7 +189,7 @@ impl Connections {
 }
 
 fn retry_delay(refusals: usize) -> Duration {
-    REFUSED_RETRY_S.iter().take(refusals).next_back().map_or(RETRY, |seconds| Duration::from_secs(*seconds))
+    REFUSED_RETRY_S.iter().take(refusals).next_back().map_or(RETRY_INTERVAL, |seconds| Duration::from_secs(*seconds))
 }
 
 /// A watcher never prompts, so the advice to run in a terminal does not apply.
@@ -203,6 +203,6 @@ fn without_terminal_advice(failure: Failure) -> Failure {
     failure
 }
 
-fn unconfirmed(hosts: &[HostName]) -> Failure {
+fn unconfirmed_keys_error(hosts: &[HostName]) -> Failure {
     Failure::failed(Note::new("watch-keys-unconfirmed").with("hosts", comma_separated(hosts)))
 }

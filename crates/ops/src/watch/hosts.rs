@@ -10,7 +10,7 @@ use runner::connection::call;
 use wire::AGENT_PORT;
 use wire::backup::BackupRequest;
 
-use crate::backup::{self, Client, Listing};
+use crate::backup::{self, BackupClient, Listing};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::history::{Filter, Report, Timeline};
@@ -55,7 +55,7 @@ impl Hosts {
     /// Every kind of backup that the cluster is configured to take.
     pub async fn backups(self) -> Result<Listing, Failure> {
         let (cluster, mut listing) = (&self.applied.cluster, Listing::default());
-        let mut client = Client { session: &self.session, file: &self.applied, fleet: self.fleet };
+        let mut client = BackupClient { session: &self.session, file: &self.applied, fleet: self.fleet };
         if !components::backup_access_hosts(cluster).is_empty() {
             listing = client.list().await?;
         }

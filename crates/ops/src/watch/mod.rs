@@ -21,7 +21,7 @@ use wire::{ClusterState, Note, ProbeReport};
 use self::connections::Connections;
 pub use self::hosts::Hosts;
 use crate::cluster_file::ClusterFile;
-use crate::connect::{difference, with_logins_of};
+use crate::connect::{difference_note, with_logins_of};
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::status::PROBE_TIMEOUT;
@@ -60,21 +60,21 @@ pub struct Watcher {
     file: ClusterFile,
     known_hosts: Option<Vec<u8>>,
     /// The revision that the hosts store.
-    applied: Option<Applied>,
+    applied: Option<AppliedRevision>,
     connections: Connections,
-    platform: Platform,
+    platform: PlatformChecks,
     round: Option<runner::observe::health::Round>,
     clock_offset_ms: i64,
 }
 
-struct Applied {
+struct AppliedRevision {
     text: String,
     file: ClusterFile,
     difference: Option<Note>,
 }
 
 #[derive(Default)]
-struct Platform {
+struct PlatformChecks {
     /// `None` until the first checks have finished.
     latest: Option<Vec<Check>>,
     started: Option<Instant>,
@@ -85,13 +85,14 @@ struct Platform {
 impl Watcher {
     /// Contacts no host yet.
     pub fn new(session: Session, file: ClusterFile) -> Self {
-        let (known_hosts, connections, platform) = (known_hosts(&file), Connections::default(), Platform::default());
+        let (known_hosts, connections, platform) =
+            (known_hosts(&file), Connections::default(), PlatformChecks::default());
         Self { session, file, known_hosts, applied: None, connections, platform, round: None, clock_offset_ms: 0 }
     }
 
     /// Whether the cluster file or the pinned keys have changed.
     pub fn is_outdated(&self) -> bool {
-        crate::files::cluster(&self.file.path).ok().as_ref() != Some(&self.file.text)
+        crate::files::read_cluster_file(&self.file.path).ok().as_ref() != Some(&self.file.text)
             || known_hosts(&self.file) != self.known_hosts
     }
 
@@ -103,7 +104,7 @@ impl Watcher {
     /// Closes the connections until the next call. Refused logins are not retried any sooner.
     pub fn disconnect(&mut self) {
         self.connections.close();
-        self.platform = Platform::default();
+        self.platform = PlatformChecks::default();
     }
 
     /// The hosts that are reachable now.
@@ -146,7 +147,7 @@ impl Watcher {
         if !is_settled {
             records = self.read_state().await?.0;
         }
-        if let Some(failure) = self.connections.obstacle(records.state.is_some()) {
+        if let Some(failure) = self.connections.blocking_error(records.state.is_some()) {
             return Err(WatchError::NotConnected(failure));
         }
         if records.state.is_none() && self.connections.fleet.absent.is_empty() {
@@ -164,29 +165,29 @@ impl Watcher {
         let records = stored_records(&mut self.connections.fleet, PROBE_TIMEOUT).await;
         let is_known = |state: &&ClusterState| self.applied.as_ref().is_some_and(|applied| applied.text == state.file);
         let revision = records.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
-        let is_settled = revision.is_none() && !self.connections.has_broken();
+        let is_settled = revision.is_none() && !self.connections.has_lost_connection();
         if let Some(revision) = revision {
-            self.connections.revise(&revision.file.cluster);
-            (self.applied, self.platform, self.round) = (Some(revision), Platform::default(), None);
+            self.connections.retain_hosts_of(&revision.file.cluster);
+            (self.applied, self.platform, self.round) = (Some(revision), PlatformChecks::default(), None);
         }
         Ok((records, is_settled))
     }
 
-    fn revision(&self, state: &ClusterState) -> Applied {
+    fn revision(&self, state: &ClusterState) -> AppliedRevision {
         let file = match model::parse(&state.file) {
-            Ok(cluster) => self.file.version(with_logins_of(cluster, &self.file.cluster), state.file.clone()),
+            Ok(cluster) => self.file.with_version(with_logins_of(cluster, &self.file.cluster), state.file.clone()),
             Err(_) => self.file.clone(),
         };
         let base = runner::base_generation(&self.file.directory);
-        Applied {
+        AppliedRevision {
             text: state.file.clone(),
             file,
-            difference: difference(&self.file.text, base, &state.file, state.generation),
+            difference: difference_note(&self.file.text, base, &state.file, state.generation),
         }
     }
 }
 
-impl Platform {
+impl PlatformChecks {
     /// The latest results. Starts the next checks in the background if they are due.
     async fn checks(&mut self, hosts: &Hosts) -> Option<Vec<Check>> {
         let is_failing = self.latest.iter().flatten().any(|check| !check.notes.is_empty());

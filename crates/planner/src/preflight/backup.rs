@@ -31,7 +31,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 }
 
 /// A note for the first reachable host that lacks the backup directory.
-pub fn no_backups(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
+pub fn missing_backup_directory(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     cluster.hosts.iter().find_map(|host| {
         let path = local_backup_directory(cluster, host)?;
         let missing = !facts.get(&host.name)?.get(&query::directory(path))?.exists;

@@ -7,7 +7,7 @@ use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
 use wire::{ExternalError, ExternalFacts, Grant, Note, SchemaFacts};
 
 use super::{Check, Severity};
-use components::external_version::{Family, Server, Support, verdict};
+use components::external_version::{Family, Server, Support, platform_support};
 
 /// The round trip of a trivial statement in microseconds: a warning above the first value, an error above the second. A
 /// console page or a controller's change runs tens of statements in sequence, and a hundred take 0.5 s and 2 s at these
@@ -93,21 +93,21 @@ fn check_version(check: &mut Check<'_>, seen: &ExternalFacts) {
     let cluster = check.cluster;
     let platform = cluster.platform;
     let note = |code: &str| {
-        let kind = platform.map_or("none", |p| p.kind.word());
+        let kind = platform.map_or("none", |p| p.kind.as_str());
         let version = platform.and_then(|p| p.version).map(|(major, minor)| format!("{major}.{minor}"));
         let note = server_note(cluster, code).with("version", &seen.version).with("platform", kind);
         note.with("platform-version", version.unwrap_or_default())
     };
-    let support = Server::of(&seen.version, &seen.comment).map(|server| verdict(platform, server));
+    let support = Server::parse(&seen.version, &seen.comment).map(|server| platform_support(platform, server));
     match support {
         Some(Support::Allowed) => {}
         Some(Support::Refused(supported)) => {
             check.add_once(Severity::Error, note("preflight-external-version").with("named", supported));
         }
-        Some(Support::Unnamed(supported)) => {
+        Some(Support::Undocumented(supported)) => {
             check.add_once(Severity::Warning, note("preflight-external-unnamed").with("named", supported));
         }
-        Some(Support::Depends) => check.add_once(Severity::Warning, note("preflight-external-depends")),
+        Some(Support::DependsOnVersion) => check.add_once(Severity::Warning, note("preflight-external-depends")),
         None => check.add_once(Severity::Warning, note("preflight-external-unknown")),
     }
 }
@@ -115,7 +115,7 @@ fn check_version(check: &mut Check<'_>, seen: &ExternalFacts) {
 fn check_schema(check: &mut Check<'_>, seen: &ExternalFacts, desired: &Schema) {
     let cluster = check.cluster;
     let note = |code: &str| {
-        let note = server_note(cluster, code).with("schema", &desired.name).with("charset", desired.charset.word());
+        let note = server_note(cluster, code).with("schema", &desired.name).with("charset", desired.charset.as_str());
         note.with("collate", desired.collation.as_ref().map(|c| format!(" COLLATE {c}")).unwrap_or_default())
     };
     match seen.schemas.get(&desired.name) {
@@ -141,10 +141,12 @@ fn check_schema(check: &mut Check<'_>, seen: &ExternalFacts, desired: &Schema) {
 
 fn check_migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &str) {
     // MariaDB creates foreign keys without REFERENCES.
-    let is_mysql = Server::of(&seen.version, &seen.comment).is_some_and(|server| server.family == Family::MySql);
+    let is_mysql = Server::parse(&seen.version, &seen.comment).is_some_and(|server| server.family == Family::MySql);
     let needed = MIGRATION_PRIVILEGES.into_iter().filter(|privilege| is_mysql || *privilege != "REFERENCES");
     let missing: Vec<_> = needed
-        .filter(|privilege| !includes(&seen.grants, schema, privilege) || includes(&seen.revokes, schema, privilege))
+        .filter(|privilege| {
+            !grants_include(&seen.grants, schema, privilege) || grants_include(&seen.revokes, schema, privilege)
+        })
         .collect();
     if missing.is_empty() {
         return;
@@ -163,16 +165,16 @@ fn check_migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schem
 fn charset_matches(found: &SchemaFacts, desired: &Schema) -> bool {
     // `utf8` and `utf8mb3` are two names for the same character set.
     let normalize = |text: &str| text.strip_prefix("utf8mb3").map_or_else(|| text.to_owned(), |r| format!("utf8{r}"));
-    normalize(&found.charset) == desired.charset.word()
+    normalize(&found.charset) == desired.charset.as_str()
         && desired.collation.as_ref().is_none_or(|c| normalize(c) == normalize(&found.collation))
 }
 
 /// Whether the account has this privilege on the whole schema. Roles are not inspected, and are assumed to grant it.
 fn has_privilege(seen: &ExternalFacts, schema: &str, privilege: &str) -> bool {
-    seen.roles || includes(&seen.grants, schema, privilege)
+    seen.roles || grants_include(&seen.grants, schema, privilege)
 }
 
-fn includes(grants: &[Grant], schema: &str, privilege: &str) -> bool {
+fn grants_include(grants: &[Grant], schema: &str, privilege: &str) -> bool {
     let allows = |grant: &Grant| {
         grant.privileges.split(',').map(str::trim).any(|p| p == privilege || p == "ALL PRIVILEGES" || p == "ALL")
     };

@@ -65,7 +65,7 @@ pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Ve
 }
 
 fn builds_on_snapshot(id: &str) -> bool {
-    let mut earlier = components::after(id).into_iter().chain(components::after_everywhere(id));
+    let mut earlier = components::predecessors(id).into_iter().chain(components::global_predecessors(id));
     earlier.any(|other| {
         other != id
             && (components::by_id(other).is_some_and(|c| c.membership().snapshots().is_some())

@@ -58,12 +58,13 @@ pub fn incompatible_images(cluster: &Cluster, images: &ImageSet) -> Option<Note>
 #[cfg(test)]
 mod tests {
     use wire::Architecture::{self, Aarch64, X86_64};
-    use wire::engines::Packaged;
+    use wire::engines::ImagePackage;
 
     use super::*;
 
     fn image(architecture: Architecture, etcd: &str) -> Image {
-        let packages = [("etcd-server".to_owned(), Packaged { version: etcd.to_owned(), ..Packaged::default() })];
+        let packages =
+            [("etcd-server".to_owned(), ImagePackage { version: etcd.to_owned(), ..ImagePackage::default() })];
         Image { architecture, packages: packages.into(), signer: Some("ours".to_owned()), ..Image::default() }
     }
 

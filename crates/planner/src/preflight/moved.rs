@@ -12,12 +12,12 @@ use super::{Check, Finding, Severity, ports, vips};
 use crate::relocation::{component_refusal, moves};
 
 /// The agent's configuration records the name under which a machine was deployed.
-fn identity() -> Query<Option<String>> {
+fn agent_config_query() -> Query<Option<String>> {
     query::file(components::AGENT_CONFIGURATION)
 }
 
 fn deployed_name(facts: &Facts) -> Option<String> {
-    let configuration: serde_json::Value = serde_json::from_str(facts.get(&identity())?.as_ref()?).ok()?;
+    let configuration: serde_json::Value = serde_json::from_str(facts.get(&agent_config_query())?.as_ref()?).ok()?;
     configuration["host"].as_str().map(str::to_owned)
 }
 
@@ -26,7 +26,7 @@ pub fn relocation_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vips::queries(cluster, host);
     queries.retain(|query| matches!(query, FactQuery::Answers(_)));
     queries.extend(components::external_query(cluster, host));
-    queries.extend([ports::query(cluster, host).into(), identity().into()]);
+    queries.extend([ports::query(cluster, host).into(), agent_config_query().into()]);
     queries
 }
 
@@ -40,7 +40,7 @@ pub fn relocation_refusals(
     let mut check = Check { cluster, facts, findings: Vec::new() };
     ports::check(&mut check);
     check.findings.retain(|finding| finding.note.code.starts_with("preflight-firewall"));
-    vips::addresses(&mut check);
+    vips::check_addresses(&mut check);
     for host in &cluster.hosts {
         let change = moves.iter().find(|change| change.name == host.name.as_str());
         let may_skip = change.is_none_or(|change| skipped.contains(&host.name) && !change.is_renamed());
@@ -105,11 +105,11 @@ pub(super) fn needs_relocation(check: &Check<'_>, state: &ClusterState, applied:
     if moved.is_empty() || applied?.hosts.iter().any(is_dropped) {
         return None;
     }
-    Some(component_refusal(applied?, check.cluster, &moved).unwrap_or_else(|| advice(&moved)))
+    Some(component_refusal(applied?, check.cluster, &moved).unwrap_or_else(|| command_hint(&moved)))
 }
 
 /// Suggests the command for these moves. Either command performs all moves in an edited file.
-fn advice(moved: &[HostMove]) -> Note {
+fn command_hint(moved: &[HostMove]) -> Note {
     if let Some(first) = moved.first().filter(|_| moved.iter().all(HostMove::is_renamed)) {
         return Note::new("relocation-rename-needed").with("former", &first.former_name).with("host", &first.name);
     }
@@ -134,7 +134,7 @@ mod tests {
             (vec![host("node1", 2)], "relocation-needed"),
             (vec![host("db1", 1), host("node1", 2)], "relocation-needed"),
         ] {
-            assert_eq!(advice(&moved).code, expected, "{moved:?}");
+            assert_eq!(command_hint(&moved).code, expected, "{moved:?}");
         }
     }
 }

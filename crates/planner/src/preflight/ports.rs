@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use components::Port;
 use model::{Cluster, Host};
-use wire::facts::Listening;
+use wire::facts::ListeningSocket;
 use wire::query::{self, Query};
 use wire::{BlockedTraffic, Facts, Note};
 
@@ -47,7 +47,7 @@ pub(super) fn check_new_ports(check: &mut Check<'_>) {
 /// Maps each port of the host's components to the processes that are expected on it.
 fn needed_ports(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let mut ports: BTreeMap<u16, BTreeSet<&'static str>> = BTreeMap::new();
-    for component in components::on(cluster, host) {
+    for component in components::components_on_host(cluster, host) {
         for port in component.ports(cluster, host) {
             if let Port::Tcp(port, _) = port {
                 ports.entry(port).or_default().extend(component.descriptor().processes);
@@ -62,13 +62,13 @@ fn needed_ports(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'stat
 fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16, BTreeSet<&'static str>>) {
     let mut conflicts: BTreeSet<(u16, &str)> = BTreeSet::new();
     let mut engines: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
-    for listening in facts.listening.iter().filter(|l| in_the_way(check.cluster, host, l)) {
+    for listening in facts.listening.iter().filter(|l| has_conflicting_address(check.cluster, host, l)) {
         let Some(expected) = ports.get(&listening.port) else { continue };
         let process = listening.process.as_str();
         // The process names of a service are unknown, so match its unit.
         let is_own_service = || {
             components::service_runs(check.cluster, host, &listening.unit)
-                || wire::service::of_unit(&listening.unit).is_some_and(|name| {
+                || wire::service::name_from_unit(&listening.unit).is_some_and(|name| {
                     facts.owned.contains(&format!("unit:{}", wire::singleton::lease_controller_unit(name)))
                 })
         };
@@ -77,7 +77,7 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
         }
         if expected.contains(process) {
             engines.entry(process).or_default().insert(listening.port);
-        } else if facts.root && !(process.is_empty() && check.is_ours(facts)) {
+        } else if facts.root && !(process.is_empty() && check.is_cluster_member(facts)) {
             // Without root, process names are unavailable. Missing root is reported separately.
             conflicts.insert((listening.port, process));
         }
@@ -90,16 +90,16 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
             Note::new("preflight-port-taken").with("port", port).with("process", process),
         );
     }
-    if !check.is_ours(facts) {
+    if !check.is_cluster_member(facts) {
         for (process, ports) in engines {
-            let note = Note::new("preflight-engine-runs").with("process", process).with("ports", list(ports));
+            let note = Note::new("preflight-engine-runs").with("process", process).with("ports", join_ports(ports));
             check.add_for_host(Severity::Info, host, note);
         }
     }
 }
 
 /// Whether a listener uses an address that components bind.
-fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
+fn has_conflicting_address(cluster: &Cluster, host: &Host, listening: &ListeningSocket) -> bool {
     let address = listening.address;
     let bound = |address: IpAddr| host.own_addresses().any(|own| own == address) || cluster.is_vip(address);
     // systemd-resolved has a loopback address of its own.
@@ -136,6 +136,6 @@ fn check_firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     check.add_for_host(severity, host, finding.with("lines", blocked.lines.join("\n")));
 }
 
-fn list(ports: impl IntoIterator<Item = impl ToString>) -> String {
+fn join_ports(ports: impl IntoIterator<Item = impl ToString>) -> String {
     ports.into_iter().map(|p| p.to_string()).collect::<Vec<_>>().join(", ")
 }

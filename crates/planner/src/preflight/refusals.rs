@@ -12,22 +12,22 @@ use crate::{desired, leave, leftovers, select::Selection};
 
 /// The last applied cluster: the newest file that any host stores.
 pub fn applied<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
-    model::parse(&newest(facts)?.file).ok()
+    model::parse(&newest_state(facts)?.file).ok()
 }
 
 /// The cluster that was applied before [`applied`].
 pub fn applied_before<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
-    model::parse(newest(facts)?.previous.as_ref()?).ok()
+    model::parse(newest_state(facts)?.previous.as_ref()?).ok()
 }
 
-fn newest<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::ClusterState> {
+fn newest_state<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::ClusterState> {
     facts.filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
 }
 
 pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, selection: &Selection) {
     let applied = applied(check.facts.values());
     // A recovery may give the names of lost hosts to other machines.
-    let state = newest(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
+    let state = newest_state(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
     if let Some(note) = state.and_then(|state| super::moved::needs_relocation(check, state, applied.as_ref())) {
         return check.add_for_cluster(Severity::Error, note);
     }
@@ -37,7 +37,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     }
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
     let switched = engine_switches(check, view, applied.as_ref());
-    let mut omitted_hosts = hosts_that_left(check, applied.as_ref());
+    let mut omitted_hosts = hosts_missing_from_file(check, applied.as_ref());
     // The omitted hosts were not queried, so their groups seem unable to accept new members.
     let partly_queried = applied.as_ref().filter(|_| !omitted_hosts.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
@@ -119,7 +119,8 @@ fn check_obstacles(check: &mut Check<'_>, selection: &Selection) {
 fn check_settings(check: &mut Check<'_>, selection: &Selection) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
-        let selected = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
+        let selected = components::components_on_host(cluster, host)
+            .filter(|component| selection.covers(component.id(), &host.name));
         for query in selected.flat_map(|component| component.queries(cluster, host)) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // A server rejects a setting on all hosts alike, but directories and disk space differ between hosts.
@@ -179,11 +180,11 @@ fn refuse_member(check: &mut Check<'_>, host: &HostName, note: Note) {
 
 /// The cluster's hosts that the file has neither by name nor by address. They would keep running unmanaged, and their
 /// keepalived would take the virtual IPs.
-fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<String> {
+fn hosts_missing_from_file(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<String> {
     if check.facts.values().all(|f| f.came_up.is_empty()) {
         return BTreeSet::new();
     }
-    let removed = newest(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
+    let removed = newest_state(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
     let dropped = applied.into_iter().flat_map(|applied| leave::dropped(applied, check.cluster));
     dropped.map(|host| host.name.to_string()).filter(|name| !removed.contains(name)).collect()
 }
@@ -224,9 +225,9 @@ fn check_unwanted_data(
     recover_with: Option<&HostName>,
     applied: Option<&Cluster>,
 ) {
-    let parts = desired::parts(check.cluster, check.facts, recover_with, desired::Supply::Packages);
+    let parts = desired::parts(check.cluster, check.facts, recover_with, desired::EngineSource::Packages);
     for (host, keys) in leftovers::leftovers(&parts, check.facts) {
-        let engines = keys.iter().filter_map(|k| leftovers::serving_data(k)).filter(|c| !switched.contains(c.id()));
+        let engines = keys.iter().filter_map(|k| leftovers::data_owner(k)).filter(|c| !switched.contains(c.id()));
         for engine in engines.collect::<Vec<_>>() {
             if let Some(host) = check.cluster.host(&host) {
                 // A host that was removed as lost, and has returned.

@@ -18,7 +18,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
         check_membership(check, host, facts);
         check_system(check, host, facts);
-        if keeps_data(check.cluster, host) {
+        if stores_data(check.cluster, host) {
             let note = |code: &str| Note::new(code).with("free", facts.disk_free_mib);
             match facts.disk_free_mib {
                 free if free < DISK_MIB.0 => {
@@ -54,7 +54,8 @@ pub(super) fn check(check: &mut Check<'_>) {
 
 /// A server reserves its buffer pool at startup, and is killed when an oversized pool fills up.
 fn check_buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
-    let pool = components::on(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));
+    let pool =
+        components::components_on_host(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));
     let Some(pool) = pool else { return };
     let severity = match u64::from(pool) {
         // The host is too small for any pool, which is already reported.
@@ -112,6 +113,6 @@ fn check_system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     }
 }
 
-fn keeps_data(cluster: &Cluster, host: &Host) -> bool {
-    components::on(cluster, host).any(|c| c.data_unit().is_some())
+fn stores_data(cluster: &Cluster, host: &Host) -> bool {
+    components::components_on_host(cluster, host).any(|c| c.data_unit().is_some())
 }

@@ -9,9 +9,12 @@ use wire::{Facts, Note};
 use super::{Check, Severity};
 
 /// Reports hosts of the file that are the same machine, and machines that share a value that must be unique.
-pub(super) fn identities(check: &mut Check<'_>) {
-    let machines =
-        groups(check, |f| vec![(&f.machine_id, &f.boot_id)], |(machine, boot)| !machine.is_empty() && !boot.is_empty());
+pub(super) fn check_unique_hosts(check: &mut Check<'_>) {
+    let machines = shared_values(
+        check,
+        |f| vec![(&f.machine_id, &f.boot_id)],
+        |(machine, boot)| !machine.is_empty() && !boot.is_empty(),
+    );
     // All other values of one machine are equal too, and reporting them would hide the cause.
     let explained: BTreeSet<&HostName> = machines.values().flatten().copied().collect();
     for hosts in machines.values() {
@@ -19,9 +22,9 @@ pub(super) fn identities(check: &mut Check<'_>) {
     }
 
     let duplicates = [
-        ("preflight-same-hostname", groups(check, |f| vec![f.hostname.to_ascii_lowercase()], |n| !n.is_empty())),
-        ("preflight-same-machine-id", groups(check, |f| vec![f.machine_id.clone()], |n| !n.is_empty())),
-        ("preflight-same-address", groups(check, |f| addresses(check, f), |_| true)),
+        ("preflight-same-hostname", shared_values(check, |f| vec![f.hostname.to_ascii_lowercase()], |n| !n.is_empty())),
+        ("preflight-same-machine-id", shared_values(check, |f| vec![f.machine_id.clone()], |n| !n.is_empty())),
+        ("preflight-same-address", shared_values(check, |f| addresses(check, f), |_| true)),
     ];
     for (code, groups) in duplicates {
         for (value, hosts) in groups {
@@ -36,7 +39,7 @@ pub(super) fn identities(check: &mut Check<'_>) {
 }
 
 /// The values that several hosts share, with these hosts.
-fn groups<'a, T: Ord>(
+fn shared_values<'a, T: Ord>(
     check: &Check<'a>,
     values: impl Fn(&'a Facts) -> Vec<T>,
     is_relevant: impl Fn(&T) -> bool,

@@ -22,10 +22,10 @@ pub fn check_upgrade(cluster: &Cluster, old: Versions<'_>, new: Versions<'_>) ->
             continue;
         };
         let note = |code| Note::new(code).with("package", engine.package).with("was", &old).with("now", &new);
-        match engine.steps {
+        match engine.upgrade_path {
             _ if to < from => return Err(note("engines-older")),
             UpgradePath::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
-            UpgradePath::WithoutCopies => notes.push(note("engines-no-copies")),
+            UpgradePath::NoStateTransfer => notes.push(note("engines-no-copies")),
             UpgradePath::OneMinor { as_of } => {
                 let is_too_old =
                     |(major, minor, min_patch): &&(u32, u32, u32)| (*major, *minor) == from && patch(&old) < *min_patch;
@@ -45,7 +45,7 @@ pub fn check_upgrade(cluster: &Cluster, old: Versions<'_>, new: Versions<'_>) ->
 /// A refusal if the host's data, from any installation, was written by a newer engine than `version` returns.
 pub fn newer_data_refusal(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
     components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
-        let recorded = engine.noted.iter().filter_map(|file| {
+        let recorded = engine.version_files.iter().filter_map(|file| {
             let text = facts.get(&query::file(file))?.as_ref()?;
             Some((major_minor(text)?, text.trim().to_owned()))
         });

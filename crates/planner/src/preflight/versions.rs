@@ -16,9 +16,9 @@ use crate::plan::Plan;
 
 /// The engines that Quorate deploys to a host.
 fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
-    let host_components = components::on(cluster, host);
+    let host_components = components::components_on_host(cluster, host);
     host_components
-        .filter(|c| c.deployable(cluster, host) == Deployable::Now)
+        .filter(|c| c.deployable(cluster, host) == Deployable::Supported)
         .filter_map(|c| c.descriptor().engine)
         .collect()
 }
@@ -44,7 +44,7 @@ pub fn first_image_refusal(
         installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
     cluster.hosts.iter().find_map(|host| {
         let host_facts = HostFacts { cluster, host, facts: facts.get(&host.name)? };
-        let image = images.nearest(host_facts.facts.architecture);
+        let image = images.get_or_first(host_facts.facts.architecture);
         let missing_package = |resource| match resource {
             Resource::Package { name, image: from, .. } if !image.has(&name) => {
                 let expected = from.is_some() || installed::is_from_image(&name, &host_facts.facts.owned);
@@ -54,8 +54,13 @@ pub fn first_image_refusal(
         };
         // Rendering all of a host's resources is slow, so skip it where possible.
         let may_lack = !are_complete
-            || host_facts.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
-        let note = components::on(cluster, host).find_map(|component| {
+            || host_facts
+                .facts
+                .owned
+                .iter()
+                .filter_map(|key| installed::package_of_tmpfiles_key(key))
+                .any(|name| !image.has(name));
+        let note = components::components_on_host(cluster, host).find_map(|component| {
             let wanted = if may_lack { installed::desired(component, host_facts, image) } else { vec![] };
             wanted
                 .into_iter()
@@ -71,8 +76,9 @@ pub fn image_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, imag
     let host_refusal = |host: &Host| {
         let host_facts =
             HostFacts { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
-        let image = images.nearest(host_facts.facts.architecture);
-        let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, host_facts, image));
+        let image = images.get_or_first(host_facts.facts.architecture);
+        let mut wanted =
+            components::components_on_host(cluster, host).flat_map(|c| installed::desired(c, host_facts, image));
         wanted.find_map(|resource| match resource {
             Resource::Package { name, image: None, .. } => Some((host.name.clone(), not_in_image(&name))),
             _ => None,
@@ -94,16 +100,16 @@ fn error((host, note): (HostName, Note)) -> Finding {
 pub(super) fn check(check: &mut Check<'_>) {
     let uses_image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
     for (host, facts) in check.hosts().filter(|_| uses_image) {
-        image_requirements::obstacles(facts).for_each(|note| check.add_for_host(Severity::Error, host, note));
+        image_requirements::incompatibilities(facts).for_each(|note| check.add_for_host(Severity::Error, host, note));
         if let Some(note) = image_requirements::fapolicyd_warning(check.cluster, facts) {
             check.add_for_host(Severity::Warning, host, note);
         }
     }
     if !uses_image {
-        outdated_joiners(check);
+        check_joiner_versions(check);
     }
     for (host, facts) in check.hosts().filter(|_| !uses_image) {
-        let Some(available) = offered(check.cluster, host, facts) else { continue };
+        let Some(available) = available_versions(check.cluster, host, facts) else { continue };
         if let Some(note) = upgrade::newer_data_refusal(facts, |package| available.get(package).cloned()) {
             check.add_for_host(Severity::Error, host, note);
         }
@@ -118,8 +124,8 @@ pub(super) fn check(check: &mut Check<'_>) {
             if numbers < engine.oldest {
                 let oldest = format!("{}.{}", engine.oldest.0, engine.oldest.1);
                 check.add_for_host(Severity::Error, host, note("preflight-engine-old").with("oldest", oldest));
-            } else if !engine.run.contains(&numbers) {
-                let tested: Vec<_> = engine.run.iter().map(|(major, minor)| format!("{major}.{minor}")).collect();
+            } else if !engine.tested.contains(&numbers) {
+                let tested: Vec<_> = engine.tested.iter().map(|(major, minor)| format!("{major}.{minor}")).collect();
                 check.add_for_host(
                     Severity::Warning,
                     host,
@@ -146,19 +152,19 @@ fn known_bugs(cluster: &Cluster, host: &Host, available: &Versions) -> Vec<Note>
         let note = component.preflight().version_warning(cluster, (major, minor, patch(version)))?;
         Some(note.with("package", package).with("version", version))
     };
-    components::on(cluster, host).filter_map(warning).collect()
+    components::components_on_host(cluster, host).filter_map(warning).collect()
 }
 
 /// Reports joining hosts whose engine is older than the members'. etcd rejects them, and a database cannot read a newer
 /// version's data.
-fn outdated_joiners(check: &mut Check<'_>) {
+fn check_joiner_versions(check: &mut Check<'_>) {
     for component in components::all().iter().filter(|c| c.data_unit().is_some()) {
         let (Some(engine), hosts) = (component.descriptor().engine, component.hosts(check.cluster)) else { continue };
         let is_member = |host: &Host| hosts.iter().any(|h| h.name == host.name);
-        let version = |host: &Host, facts| offered(check.cluster, host, facts)?.get(engine.package).cloned();
+        let version = |host: &Host, facts| available_versions(check.cluster, host, facts)?.get(engine.package).cloned();
         let versions = check.hosts().filter(|(host, _)| is_member(host)).filter_map(|(host, facts)| {
             let version = version(host, facts)?;
-            Some((major_minor(&version)?, version, host, check.is_ours(facts)))
+            Some((major_minor(&version)?, version, host, check.is_cluster_member(facts)))
         });
         let (members, joiners): (Vec<_>, Vec<_>) = versions.partition(|(.., is_ours)| *is_ours);
         let Some((newest, running, member, _)) = members.into_iter().max_by_key(|(numbers, ..)| *numbers) else {
@@ -182,7 +188,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
         let note = step.resources.iter().find_map(|resource| match resource {
-            Resource::Package { image: Some(_), .. } => image_requirements::obstacles(facts).next(),
+            Resource::Package { image: Some(_), .. } => image_requirements::incompatibilities(facts).next(),
             Resource::Package { name, .. } if lacks_package_manager(facts) => {
                 Some(match installed::in_every_image(name) {
                     true => Note::new("preflight-installs-nothing"),
@@ -197,6 +203,10 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
 }
 
 /// A host's answer to [`queries`]: the available version of each package.
-pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&'f BTreeMap<String, String>> {
+pub fn available_versions<'f>(
+    cluster: &Cluster,
+    host: &Host,
+    facts: &'f Facts,
+) -> Option<&'f BTreeMap<String, String>> {
     facts.get(&query(cluster, host)?)
 }

@@ -29,7 +29,7 @@ fn vrids_query(cluster: &Cluster, host: &Host, vip: &Vip) -> Query<Vec<u8>> {
 
 /// Whether a candidate already belongs to this cluster, so that a reply may come from the cluster itself.
 fn may_be_ours(check: &Check<'_>, candidates: &[HostName]) -> bool {
-    candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_ours(f))
+    candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_cluster_member(f))
 }
 
 /// A virtual IP of an endpoint or of a service.
@@ -37,7 +37,7 @@ pub(super) struct VirtualIp<'c> {
     name: &'c str,
     address: IpAddr,
     candidates: &'c [HostName],
-    by: Owner,
+    owner: Owner,
 }
 
 fn virtual_ips(cluster: &Cluster) -> impl Iterator<Item = VirtualIp<'_>> {
@@ -45,13 +45,13 @@ fn virtual_ips(cluster: &Cluster) -> impl Iterator<Item = VirtualIp<'_>> {
         name: &e.name,
         address: v.address,
         candidates: &v.candidates,
-        by: e.address_by,
+        owner: e.address_by,
     });
     let service_vips = cluster.service_vips().map(|(s, address)| VirtualIp {
         name: &s.name,
         address,
         candidates: s.hosts(),
-        by: Owner::Quorate,
+        owner: Owner::Quorate,
     });
     endpoint_vips.chain(service_vips)
 }
@@ -62,13 +62,13 @@ pub(super) fn new_addresses<'c>(cluster: &'c Cluster, recent_clusters: &[Cluster
     let is_known = |vip: &VirtualIp<'_>| {
         let last = recent_clusters.iter().flat_map(virtual_ips).find(|before| before.address == vip.address);
         // An address that Quorate takes over from the platform counts as new: the platform must have released it.
-        last.is_some_and(|old| old.by == Owner::Quorate || vip.by == Owner::Platform)
+        last.is_some_and(|old| old.owner == Owner::Quorate || vip.owner == Owner::Platform)
     };
     virtual_ips(cluster).filter(|vip| !is_known(vip)).collect()
 }
 
 /// Reports virtual IPs that are already in use (CP-7).
-pub(super) fn addresses(check: &mut Check<'_>) {
+pub(super) fn check_addresses(check: &mut Check<'_>) {
     let recent_clusters = super::recent_clusters(check.facts);
     for vip in new_addresses(check.cluster, &recent_clusters) {
         if recent_clusters.is_empty() && may_be_ours(check, vip.candidates) {
@@ -83,7 +83,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
         });
         if let Some((host, interface)) = assigned {
             // The platform may have been installed before Quorate.
-            if vip.by == Owner::Quorate {
+            if vip.owner == Owner::Quorate {
                 check.add_for_host(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
             }
             continue;
@@ -96,7 +96,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
 }
 
 /// Reports VRIDs that are already used on the segment. Two groups with one VRID accept each other's elections.
-pub(super) fn vrids(check: &mut Check<'_>) {
+pub(super) fn check_vrids(check: &mut Check<'_>) {
     let mut taken: BTreeSet<u8> = check.cluster.vips().map(|(_, v)| v.vrid).collect();
     for (host, facts) in check.hosts() {
         let heard = check.cluster.vips().filter_map(|(_, vip)| facts.get(&vrids_query(check.cluster, host, vip)));

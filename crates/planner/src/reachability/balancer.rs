@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
-use components::{Published, external_balancer};
+use components::{PublishedPort, external_balancer};
 use model::{Endpoint, Host, HostName};
 use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 use wire::{Note, ProbeReport};
@@ -15,7 +15,7 @@ use crate::reports::ClusterReports;
 struct Reports<'a>(Vec<(Option<&'a HostName>, &'a ProbeReport)>);
 
 impl<'a> Reports<'a> {
-    fn of(seen: ClusterReports<'a>, from_operator: &'a [ProbeReport], probe: &str) -> Self {
+    fn for_probe(seen: ClusterReports<'a>, from_operator: &'a [ProbeReport], probe: &str) -> Self {
         let from_hosts = seen.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |r| (Some(host), r)));
         Self(
             from_operator
@@ -28,7 +28,7 @@ impl<'a> Reports<'a> {
     }
 
     /// The space-separated values of a reading, from the reporters that `include` selects.
-    fn words(&self, reading: &str, include: impl Fn(Option<&HostName>) -> bool) -> BTreeSet<&'a str> {
+    fn values(&self, reading: &str, include: impl Fn(Option<&HostName>) -> bool) -> BTreeSet<&'a str> {
         let readings = self.0.iter().filter(|(host, _)| include(*host)).filter_map(|(_, r)| r.readings.get(reading));
         readings.flat_map(|text| text.split(' ')).collect()
     }
@@ -38,15 +38,15 @@ pub(super) fn findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     endpoint: &Endpoint,
-    all: &[Published<'_>],
+    all: &[PublishedPort<'_>],
 ) -> Vec<Finding> {
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     let hosts = external_balancer::hosts(seen.cluster, endpoint);
     let backends = external_balancer::backend_probe(seen.cluster, endpoint).map(|probe| probe.name);
-    let backends = Reports::of(seen, from_operator, &backends.unwrap_or_default());
+    let backends = Reports::for_probe(seen, from_operator, &backends.unwrap_or_default());
     let mut found = BTreeSet::new();
-    for Published { address, probe, .. } in all.iter().filter(|port| port.endpoint.name == endpoint.name) {
-        let via_balancer = Reports::of(seen, from_operator, &probe.name);
+    for PublishedPort { address, probe, .. } in all.iter().filter(|port| port.endpoint.name == endpoint.name) {
+        let via_balancer = Reports::for_probe(seen, from_operator, &probe.name);
         let reports = via_balancer.0.iter().map(|(_, report)| report);
         let resolved: Vec<_> = reports.filter(|r| r.note.as_ref().is_none_or(|note| note.code != UNRESOLVED)).collect();
         if resolved.is_empty() && !via_balancer.0.is_empty() {
@@ -65,11 +65,11 @@ pub(super) fn findings(
 
         let is_open = |host: &Host, to_itself: bool| {
             let backend = SocketAddr::new(host.address, address.port).to_string();
-            backends.words(OPEN, |reporter| (reporter == Some(&host.name)) == to_itself).contains(backend.as_str())
+            backends.values(OPEN, |reporter| (reporter == Some(&host.name)) == to_itself).contains(backend.as_str())
         };
         // A host that does not listen is reported by its own probes.
         let listening: Vec<_> = hosts.iter().copied().filter(|host| is_open(host, true)).collect();
-        let answered = via_balancer.words(ANSWERED, |_| true);
+        let answered = via_balancer.values(ANSWERED, |_| true);
         // A firewall that admits only the balancer is not a fault, and is then the same on all backends.
         let admitted = listening.iter().any(|host| is_open(host, false));
         let not_seen = listening.iter().copied().filter(|host| !answered.contains(host.name.as_str()));

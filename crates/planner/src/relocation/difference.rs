@@ -28,7 +28,7 @@ fn difference(before: &Value, after: &Value, changes: &AddressChanges) -> Option
             let mut pairs = old.iter().zip(new).enumerate();
             pairs.find_map(|(index, (old, new))| Some(format!("[{index}]{}", difference(old, new, changes)?)))
         }
-        (Value::String(old), Value::String(new)) => (!changes.explain(old, new)).then(String::new),
+        (Value::String(old), Value::String(new)) => (!changes.are_equivalent(old, new)).then(String::new),
         _ => (before != after).then(String::new),
     }
 }

@@ -9,14 +9,14 @@ use model::HostName;
 use wire::relocation::HostMove;
 use wire::{Note, Resource};
 
-use crate::desired::{Part, Supply, parts};
+use crate::desired::{DesiredPart, EngineSource, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 
 /// Long enough for a database to flush its buffer pool, or for etcd to replay its log.
 const STEP_TIMEOUT_S: u64 = 900;
 
 /// `full` is the ordinary plan for the new file. Only its configure steps are used; the next run starts the units.
-pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: Supply<'_>, full: Plan) -> Result<Plan, Note> {
+pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: EngineSource<'_>, full: Plan) -> Result<Plan, Note> {
     let mut relocations = BTreeMap::new();
     for component in components::all() {
         relocations.insert(component.id(), component.membership().relocation(view, moves)?);
@@ -26,7 +26,7 @@ pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: Supply<'_>, full
         view.moved(&hosts, moves).into_iter().map(|(host_facts, _)| &host_facts.host.name).collect();
 
     let mut parts = parts(view.cluster, view.facts, None, supply);
-    parts.retain(|part| !part.once && moved.contains(&part.host) && !prepares_host(part.component.id()));
+    parts.retain(|part| !part.is_cluster_wide && moved.contains(&part.host) && !prepares_host(part.component.id()));
     let (mut steps, stopped) = stop(view, parts, &relocations);
 
     // The other hosts' firewalls must admit the new addresses.
@@ -61,7 +61,7 @@ fn depth(id: &'static str, cache: &mut BTreeMap<&'static str, usize>) -> usize {
         return *found;
     }
     cache.insert(id, 0);
-    let earlier = components::after(id).into_iter().chain(components::after_everywhere(id));
+    let earlier = components::predecessors(id).into_iter().chain(components::global_predecessors(id));
     let found = earlier.map(|other| depth(other, cache) + 1).max().unwrap_or(0);
     cache.insert(id, found);
     found
@@ -70,7 +70,7 @@ fn depth(id: &'static str, cache: &mut BTreeMap<&'static str, usize>) -> usize {
 /// Stops each host's components in the reverse of their start order. Also returns each host's last step.
 fn stop(
     view: ClusterFacts<'_>,
-    mut parts: Vec<Part>,
+    mut parts: Vec<DesiredPart>,
     relocations: &BTreeMap<&'static str, Relocation>,
 ) -> (Vec<Step>, BTreeMap<HostName, String>) {
     // Engines with data stop last, because the agent would start a database again.
@@ -80,7 +80,7 @@ fn stop(
     parts.sort_by_cached_key(|part| rank(part.component));
 
     let (mut steps, mut last) = (Vec::new(), BTreeMap::new());
-    for Part { component, host, resources, .. } in parts {
+    for DesiredPart { component, host, resources, .. } in parts {
         let is_owned = |unit: &&Resource| view.facts.get(&host).is_some_and(|facts| facts.owned.contains(&unit.key()));
         let stopped = |unit: &Resource| {
             let enabled = matches!(unit, Resource::Unit { enabled: true, .. });
@@ -126,7 +126,7 @@ fn step(component: &str, host: &HostName, phase: &str, resources: Vec<Resource>)
     };
     Step {
         id: format!("{component}/{host}/{phase}"),
-        number: components::number(component),
+        number: components::component_number(component),
         component: component.to_owned(),
         host: host.clone(),
         stage: Stage::Configure,

@@ -46,16 +46,16 @@ impl fmt::Debug for World {
 impl World {
     /// Newly installed hosts without any of Quorate's packages.
     pub fn fresh(preset: Preset) -> Self {
-        Self::of(cluster(preset), false)
+        Self::new(cluster(preset), false)
     }
 
     /// Hosts that match the desired state.
     pub fn settled(preset: Preset) -> Self {
-        Self::of(cluster(preset), true)
+        Self::new(cluster(preset), true)
     }
 
     /// The hosts of this cluster, in the desired state if `settled`, and otherwise fresh.
-    pub fn of(cluster: Cluster, settled: bool) -> Self {
+    pub fn new(cluster: Cluster, settled: bool) -> Self {
         let facts: BTreeMap<_, _> =
             cluster.hosts.iter().map(|h| (h.name.clone(), facts(&cluster, h, settled))).collect();
         let observed = observed(&cluster, &facts, settled);
@@ -82,7 +82,7 @@ impl World {
     }
 
     /// Sets the difference of one resource.
-    pub fn with(mut self, host: &str, key: &str, difference: Difference) -> Self {
+    pub fn with_difference(mut self, host: &str, key: &str, difference: Difference) -> Self {
         let list = self.observed.get_mut(&HostName::from(host)).unwrap();
         list.iter_mut().find(|o| o.key == key).unwrap_or_else(|| panic!("{host} has no {key}")).difference = difference;
         self
@@ -101,7 +101,7 @@ impl World {
             observed: &self.observed,
             absent: &self.absent,
             recover_with: self.recover_with.as_ref(),
-            supply: desired::Supply::Packages,
+            supply: desired::EngineSource::Packages,
         };
         let plan = plan(&self.cluster, seen);
         assert_eq!(check::check(&plan), []);
@@ -146,7 +146,7 @@ fn observed(
         difference: if settled { Difference::None } else { fresh_difference(resource) },
         drift: settled,
     };
-    let wanted = desired::per_host(&desired::parts(cluster, facts, None, desired::Supply::Packages));
+    let wanted = desired::per_host(&desired::parts(cluster, facts, None, desired::EngineSource::Packages));
     wanted.into_iter().map(|(host, list)| (host, list.iter().map(observe).collect())).collect()
 }
 
@@ -227,7 +227,7 @@ pub fn follower(host: &Host, primary: &str) -> ReplicaFacts {
 }
 
 /// A stopped member of Galera at this position.
-pub fn was_at(seqno: i64) -> Fact {
+pub fn stopped_at_seqno(seqno: i64) -> Fact {
     let stopped = GaleraPosition { running: false, unit_active: false, primary: false, ..primary() };
     Fact::Galera(GaleraPosition { seqno: Some(seqno), cluster_size: 0, ..stopped })
 }

@@ -13,13 +13,13 @@ fn a_failed_backup_is_reported_but_not_waited_for() {
     let healthy = || Probed { cluster: cluster.clone(), reports: healthy_reports(&cluster), absent: BTreeMap::new() };
     let state = |probed: Probed| {
         let health = probed.health();
-        (health.state, health.settled(&cluster))
+        (health.state, health.is_settled(&cluster))
     };
     assert_eq!(state(healthy()), (State::Healthy, true));
     assert_eq!(state(healthy().failing("backup", "node3")), (State::Degraded, true));
     assert_eq!(state(healthy().failing("backup", "node3").failing("gateway", "node2")), (State::Degraded, false));
     assert_eq!(state(healthy().failing("backup", "node3").without("node2")), (State::Degraded, false));
-    assert_eq!(state(healthy().noted("replication", "node2", "replication-behind")), (State::Degraded, false));
+    assert_eq!(state(healthy().with_note("replication", "node2", "replication-behind")), (State::Degraded, false));
 }
 
 /// The leftovers of an interrupted restore are reported once, however many hosts see them, and the cluster stays

@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn no_cause_is_guessed_if_all_hosts_are_unreachable() {
     let seen = Probed::healthy(Preset::ThreeNode).without("node1").without("node2").without("node3");
-    for capability in health(seen.seen()).capabilities {
+    for capability in health(seen.cluster_reports()).capabilities {
         assert_eq!((capability.state, capability.notes), (State::Lost, vec![Note::new("no-host-reached")]));
     }
 }
@@ -17,18 +17,18 @@ fn capability_states_and_margins_follow_from_probe_results() {
         ("healthy", three(), "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2"),
         (
             "a host that the operator cannot reach, and which serves clients",
-            three().held("database", &[]).held("platform", &["node2"]).without("node1"),
+            three().with_holders("database", &[]).with_holders("platform", &["node2"]).without("node1"),
             "Degraded: coordination Degraded 0/1; database Degraded 0/1 \
              vip-holder-unasked endpoint=database hosts=node1; ingress Degraded 1/2",
         ),
         (
             "one host unreachable, and its addresses have moved",
-            three().without("node1").held("platform", &["node2"]).held("database", &["node3"]),
+            three().without("node1").with_holders("platform", &["node2"]).with_holders("database", &["node3"]),
             "Degraded: coordination Degraded 0/1; database Degraded 0/1; ingress Degraded 1/2",
         ),
         (
             "one host unreachable, and its addresses have not moved yet",
-            three().without("node1").silent("platform", &[]).silent("database", &[]),
+            three().without("node1").unresponsive("platform", &[]).unresponsive("database", &[]),
             "Lost: coordination Degraded 0/1; database Lost -/1 vip-no-holder endpoint=database; \
              ingress Lost -/2 vip-no-holder endpoint=platform",
         ),
@@ -45,37 +45,37 @@ fn capability_states_and_margins_follow_from_probe_results() {
         ),
         (
             "no host holds an address",
-            three().held("database", &[]),
+            three().with_holders("database", &[]),
             "Lost: coordination Healthy 1/1; database Lost -/1 vip-no-holder endpoint=database; \
              ingress Healthy 2/2",
         ),
         (
             "two hold an address",
-            three().held("platform", &["node1", "node3"]),
+            three().with_holders("platform", &["node1", "node3"]),
             "Degraded: coordination Healthy 1/1; database Healthy 1/1; \
              ingress Degraded 2/2 vip-several-holders endpoint=platform hosts=node1, node3",
         ),
         (
             "an address is held and does not answer",
-            three().silent("platform", &[]),
+            three().unresponsive("platform", &[]),
             "Lost: coordination Healthy 1/1; database Healthy 1/1; \
              ingress Lost -/2 endpoint-silent endpoint=platform holder=node1",
         ),
         (
             "an address that one of the others got an answer from",
-            three().silent("platform", &["node1", "node2"]),
+            three().unresponsive("platform", &["node1", "node2"]),
             "Degraded: coordination Healthy 1/1; database Healthy 1/1; \
              ingress Degraded 2/2 endpoint-missed endpoint=platform holder=node1 hosts=node3 ports=80",
         ),
         (
             "an address that only its holder gets an answer from",
-            three().silent("database", &["node1"]),
+            three().unresponsive("database", &["node1"]),
             "Lost: coordination Healthy 1/1; database Lost -/1 \
              endpoint-unreached endpoint=database holder=node1 hosts=node2, node3 ports=3306; ingress Healthy 2/2",
         ),
         (
             "an address whose holder is the last host that is seen",
-            three().without("node2").without("node3").silent("platform", &["node1"]),
+            three().without("node2").without("node3").unresponsive("platform", &["node1"]),
             "Lost: coordination Lost -/1; database Lost -/1; ingress Degraded 0/2",
         ),
         (
@@ -110,7 +110,7 @@ fn capability_states_and_margins_follow_from_probe_results() {
         ),
         (
             "a warning on a working host",
-            three().noted("galera", "node2", "galera-donor"),
+            three().with_note("galera", "node2", "galera-donor"),
             "Degraded: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2",
         ),
         (
@@ -130,7 +130,7 @@ fn capability_states_and_margins_follow_from_probe_results() {
         ),
     ];
     for (case, probed, expected) in cases {
-        assert_eq!(probed.line(), *expected, "{case}");
+        assert_eq!(probed.summary(), *expected, "{case}");
     }
 }
 
@@ -183,7 +183,7 @@ fn a_component_without_probes_is_up_while_its_host_is_reachable() {
     assert_eq!(state(healthy().failing("mariadb", "node4"), "control"), (State::Lost, None));
     assert_eq!(state(healthy().failing("mariadb", "node4"), "workloads"), (State::Healthy, Some(2)));
     assert_eq!(
-        state(healthy().held("platform", &[]), "control"),
+        state(healthy().with_holders("platform", &[]), "control"),
         (State::Lost, None),
         "users connect through this endpoint"
     );
@@ -229,5 +229,5 @@ fn members_that_have_not_joined_do_not_count_against_the_quorum() {
             member.readings.insert(wire::NOT_JOINED.to_owned(), "node2 node3".to_owned());
         }
     }
-    assert!(probed.line().contains("coordination Degraded 0/1"), "{}", probed.line());
+    assert!(probed.summary().contains("coordination Degraded 0/1"), "{}", probed.summary());
 }

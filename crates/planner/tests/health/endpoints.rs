@@ -16,13 +16,13 @@ fn the_operators_machine_counts_as_a_client() {
             took_ms: 1,
         };
         let from_operator: Vec<_> = probes.map(report).collect();
-        let health = planner::health::health_from(probed.seen(), &from_operator);
+        let health = planner::health::health_with_operator_probes(probed.cluster_reports(), &from_operator);
         let ingress = health.capabilities.iter().find(|c| c.capability.id() == "ingress").unwrap();
         let codes = |notes: &[Note]| notes.iter().map(|n| n.code.clone()).collect::<Vec<_>>().join(" ");
         (ingress.state, codes(&ingress.notes), codes(&health.remarks))
     };
     let three = || Probed::healthy(Preset::ThreeNode);
-    let firewalled = || three().silent("platform", &["node1"]);
+    let firewalled = || three().unresponsive("platform", &["node1"]);
     let expected = |state, notes: &str, remarks: &str| (state, notes.to_owned(), remarks.to_owned());
     let two_remarks = "endpoint-not-from-here endpoint-not-from-here";
     assert_eq!(line(three(), true), expected(State::Healthy, "", ""));
@@ -42,9 +42,10 @@ fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
         let firewall =
             probed.reports.get_mut(&filtering.into()).unwrap().iter_mut().find(|r| r.name == "lets-in").unwrap();
         firewall.readings.extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY), "nft …".to_owned())));
-        let refused = |p: components::Published<'_>| ProbeReport { name: p.probe.name, ok: false, ..firewall.clone() };
+        let refused =
+            |p: components::PublishedPort<'_>| ProbeReport { name: p.probe.name, ok: false, ..firewall.clone() };
         let from_operator: Vec<_> = components::published(&probed.cluster).into_iter().map(refused).collect();
-        let health = planner::health::health_from(probed.seen(), &from_operator);
+        let health = planner::health::health_with_operator_probes(probed.cluster_reports(), &from_operator);
         ["ingress", "database"].map(|capability| state_of(&health, capability))
     };
     let (lost, healthy) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
@@ -95,7 +96,7 @@ fn a_changing_vip_is_lost_only_if_the_old_address_fails_too() {
                 _ => {}
             }
         }
-        let seen = ClusterReports { cluster: &after, reports, absent: &BTreeMap::new(), moving: Some(&overlap) };
+        let seen = ClusterReports { cluster: &after, reports, absent: &BTreeMap::new(), overlap: Some(&overlap) };
         let health = health(seen);
         let found = health.capabilities.into_iter().find(|c| c.capability.id() == "database").unwrap();
         (found.state, found.notes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
@@ -108,15 +109,15 @@ fn a_changing_vip_is_lost_only_if_the_old_address_fails_too() {
 /// If firewalls also block VRRP, every host holds the address and reaches itself.
 #[test]
 fn a_vip_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
-    let mut probed = Probed::healthy(Preset::ThreeNode).held("database", &["node1", "node2", "node3"]);
+    let mut probed = Probed::healthy(Preset::ThreeNode).with_holders("database", &["node1", "node2", "node3"]);
     let several = "vip-several-holders endpoint=database hosts=node1, node2, node3";
-    assert!(probed.line().contains(&format!("database Degraded 1/1 {several}")), "{}", probed.line());
+    assert!(probed.summary().contains(&format!("database Degraded 1/1 {several}")), "{}", probed.summary());
     for reports in probed.reports.values_mut() {
         let reached = reports.iter_mut().find(|r| r.name == "reached").unwrap();
         reached.readings.insert("shut".to_owned(), "reach-database-3306 reach-platform-80".to_owned());
     }
     let blocked = "endpoint-shut endpoint=database holder=node1, node2, node3 ports=3306";
-    assert!(probed.line().contains(&format!("database Lost -/1 {several} {blocked}")), "{}", probed.line());
+    assert!(probed.summary().contains(&format!("database Lost -/1 {several} {blocked}")), "{}", probed.summary());
 }
 
 /// An unreachable candidate cannot take over from the holder, even if everything on it works.
@@ -130,7 +131,7 @@ fn a_firewalled_vip_candidate_adds_no_failure_tolerance() {
     let refused = "guard-refused capability=database component=vip down=node2, node3 host=node1";
     assert_eq!(probed.guard("vip", "node1"), refused);
     let margin = "Degraded: coordination Healthy 1/1; database Degraded 0/1; ingress Degraded 0/2";
-    assert_eq!(probed.line(), margin);
+    assert_eq!(probed.summary(), margin);
 }
 
 #[test]
@@ -143,7 +144,7 @@ fn a_firewall_is_reported_only_if_no_other_cause_is_known() {
         (&["node1", "node2"], true, "node3", State::Degraded, "endpoint-network"),
         (&["node1", "node2"], false, "node2", State::Degraded, "endpoint-missed"),
     ] {
-        let mut probed = Probed::healthy(Preset::ThreeNode).silent("database", answered);
+        let mut probed = Probed::healthy(Preset::ThreeNode).unresponsive("database", answered);
         for (host, reports) in &mut probed.reports {
             for report in reports {
                 if connected && !report.ok {

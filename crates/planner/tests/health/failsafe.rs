@@ -18,7 +18,7 @@ fn without_etcd(confirmed: bool) -> Probed {
 fn failsafe_mode_keeps_the_database_degraded_instead_of_lost() {
     assert_eq!(state_of(&without_etcd(false).health(), "database").0, State::Lost);
     let probed = without_etcd(true);
-    assert_eq!(state_of(&probed.health(), "database").0, State::Degraded, "{}", probed.line());
+    assert_eq!(state_of(&probed.health(), "database").0, State::Degraded, "{}", probed.summary());
     assert_eq!(state_of(&probed.health(), "coordination").0, State::Lost);
 }
 

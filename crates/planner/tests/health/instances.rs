@@ -1,7 +1,7 @@
 //! The state of service instances, and the plan of their restart.
 
-use planner::instances::{Instance, InstanceHealth, SingletonRole, UnitState, UnitStatus, holds_lease, instances};
-use planner::restart::{self, Restart, explain};
+use planner::instances::{Instance, InstanceHealth, SingletonRole, UnitState, UnitStatus, instances, lease_query};
+use planner::restart::{self, Restart, reword_for_restart};
 use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::{Fact, FactQuery, Facts};
 
@@ -39,15 +39,15 @@ fn healthy() -> Probed {
 }
 
 /// All units run, and `store` is active on node1.
-fn listed(probed: &Probed, in_maintenance: &str) -> Vec<Instance> {
-    listed_with_active(probed, in_maintenance, "node1")
+fn list_instances(probed: &Probed, in_maintenance: &str) -> Vec<Instance> {
+    list_instances_with_active(probed, in_maintenance, "node1")
 }
 
-fn listed_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Vec<Instance> {
+fn list_instances_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Vec<Instance> {
     let store = probed.cluster.services.iter().find(|service| service.name == "store").unwrap();
     let entry = MaintenanceEntry { host: in_maintenance.to_owned(), since_ms: 0, by: String::new(), quiet: true };
     let facts = |host: &HostName| Facts {
-        answers: [(FactQuery::from(holds_lease(store)).key(), Fact::Exists(host.as_str() == active))].into(),
+        answers: [(FactQuery::from(lease_query(store)).key(), Fact::Exists(host.as_str() == active))].into(),
         maintenance: Maintenance { changed_ms: 1, hosts: vec![entry.clone()] },
         ..Facts::default()
     };
@@ -56,19 +56,19 @@ fn listed_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Ve
         let since_ms = Some(if wire::singleton::service_of_lease_controller(unit).is_some() { 1 } else { 2 });
         Some(UnitStatus { state: UnitState::Running, since_ms, restarts: Some(3) })
     };
-    instances(probed.seen(), &facts, &status)
+    instances(probed.cluster_reports(), &facts, &status)
 }
 
 fn plan(probed: &Probed, name: &str, selected: &str, in_maintenance: &str) -> Result<Restart, Note> {
     let service = probed.cluster.services.iter().find(|service| service.name == name).unwrap();
     let selected: Vec<_> = selected.split_whitespace().map(HostName::from).collect();
-    restart::plan(probed.seen(), service, &listed(probed, in_maintenance), &selected)
+    restart::plan(probed.cluster_reports(), service, &list_instances(probed, in_maintenance), &selected)
 }
 
 #[test]
 fn each_instance_has_a_state_a_health_and_a_role() {
     use InstanceHealth::{Healthy, Unhealthy};
-    let all = listed(&healthy().failing("service/store", "node1").without("node3"), "");
+    let all = list_instances(&healthy().failing("service/store", "node1").without("node3"), "");
     let summary = |service: &str, host: &str| {
         let it = all.iter().find(|it| it.service == service && it.host.as_str() == host).unwrap();
         (it.state, it.health, it.role, it.since_ms, it.restarts)
@@ -86,7 +86,7 @@ fn a_standby_reports_that_no_instance_is_active() {
         (healthy(), "", Some("instance-none-active")),
         (healthy().without("node1"), "node1", Some("instance-none-known-active hosts=node1")),
     ] {
-        let all = listed_with_active(&probed, "", active);
+        let all = list_instances_with_active(&probed, "", active);
         let note = |service: &str| {
             let it = all.iter().find(|it| it.service == service && it.host.as_str() == "node2").unwrap();
             it.note.as_ref().map(ToString::to_string)
@@ -135,7 +135,7 @@ fn a_restart_step_disrupts_and_awaits_only_its_own_service() {
     for service in ["web", "store"] {
         let step = plan(&probed, service, "", "").unwrap().plan.steps.remove(0);
         let leaf = [format!("service/{service}")];
-        assert_eq!(step.disturbed_parts(&probed.cluster), leaf);
+        assert_eq!(step.disrupted_parts(&probed.cluster), leaf);
         assert_eq!(step.awaits.iter().map(|probe| probe.component.clone()).collect::<Vec<_>>(), leaf);
         assert!(step.rolls_back(), "only such a step uses the spare port");
     }
@@ -144,7 +144,7 @@ fn a_restart_step_disrupts_and_awaits_only_its_own_service() {
 #[test]
 fn restart_failures_are_reworded_and_terminal_escapes_are_sanitized() {
     let failed = Note::new("rollback-nothing").with_note("why", &Note::new("unit-failed").with("log", "\u{1b}[2J"));
-    let outer = explain(&Note::new("rollback-stands-in").with("unit", "spare").with_note("why", &failed));
+    let outer = reword_for_restart(&Note::new("rollback-stands-in").with("unit", "spare").with_note("why", &failed));
     let inner = outer.inner("why").unwrap();
     assert_eq!([outer.code.as_str(), inner.code.as_str()], ["restart-spare-serves", "restart-unhealthy"]);
     assert_eq!(inner.inner("why").unwrap().args["log"], "\\u{1b}[2J");

@@ -25,7 +25,7 @@ spec:
     install: {}
 ";
 
-fn of(file: &str) -> Probed {
+fn from_file(file: &str) -> Probed {
     let cluster = model::parse(file).unwrap();
     Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
@@ -36,16 +36,16 @@ fn logins(results: &str) -> Probed {
     let host = |probed: Probed, (result, host): (char, &str)| {
         let code = match result {
             '.' => return probed,
-            'u' => return probed.noted(RELEASE, host, login::UNSTEADY),
-            'r' => return probed.noted(RELEASE, host, login::STARTING),
+            'u' => return probed.with_note(RELEASE, host, login::UNSTEADY),
+            'r' => return probed.with_note(RELEASE, host, login::STARTING),
             'f' => login::FAILED,
             'd' => login::DOWN,
             'n' => login::NOT_INSTALLED,
             _ => login::UNCHECKED,
         };
-        probed.failing(RELEASE, host).noted(RELEASE, host, code)
+        probed.failing(RELEASE, host).with_note(RELEASE, host, code)
     };
-    results.chars().zip(["node1", "node2", "node3"]).fold(of(RANCHER), host)
+    results.chars().zip(["node1", "node2", "node3"]).fold(from_file(RANCHER), host)
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn the_platform_is_up_while_the_vip_holders_login_probe_passes() {
             (state, wait),
             "{results}"
         );
-        assert_eq!(health.settled(&probed.cluster), state == State::Healthy, "{results}");
+        assert_eq!(health.is_settled(&probed.cluster), state == State::Healthy, "{results}");
         assert_eq!(state_of(&health, "control").0, State::Healthy, "{results}");
     }
     let unfinished = logins("nnn").failing("kubelet", "node1");
@@ -83,13 +83,13 @@ fn a_platform_that_is_down_or_missing_blocks_no_repair() {
         for component in ["kubelet", "kubernetes", "vip"] {
             assert_eq!(probed.guard(component, "node1"), "go on", "{results} {component}");
         }
-        assert_eq!(planner::guard::refuse_outage(probed.seen(), &["node1".into()]), Ok(()), "{results}");
+        assert_eq!(planner::guard::refuse_outage(probed.cluster_reports(), &["node1".into()]), Ok(()), "{results}");
     }
 }
 
 #[test]
 fn the_guard_protects_the_last_host_with_a_working_login() {
-    let refusal = planner::guard::refuse_outage(logins(".dd").seen(), &["node1".into()]).unwrap_err();
+    let refusal = planner::guard::refuse_outage(logins(".dd").cluster_reports(), &["node1".into()]).unwrap_err();
     assert_eq!(refusal.args["capabilities"], "platform");
 }
 
@@ -100,7 +100,7 @@ fn the_login_needs_kubernetes_but_no_service() {
     for (component, expected) in
         [("service/job", State::Healthy), ("kubelet", State::Lost), ("kubernetes", State::Lost)]
     {
-        let probed = hosts.iter().fold(of(&file), |probed, host| probed.failing(component, host));
+        let probed = hosts.iter().fold(from_file(&file), |probed, host| probed.failing(component, host));
         assert_eq!(state_of(&probed.health(), "platform").0, expected, "{component}");
     }
 }

@@ -57,7 +57,7 @@ impl Probed {
     }
 
     /// Sets the holders of an endpoint's address.
-    fn held(mut self, endpoint: &str, holders: &[&str]) -> Self {
+    fn with_holders(mut self, endpoint: &str, holders: &[&str]) -> Self {
         for (host, reports) in &mut self.reports {
             for report in reports.iter_mut().filter(|r| r.name == format!("holds-{endpoint}")) {
                 let holds = if holders.contains(&host.as_str()) { "yes" } else { "no" };
@@ -68,7 +68,7 @@ impl Probed {
     }
 
     /// Fails the probes of an endpoint's address on all hosts except those in `except`.
-    fn silent(mut self, endpoint: &str, except: &[&str]) -> Self {
+    fn unresponsive(mut self, endpoint: &str, except: &[&str]) -> Self {
         for (host, reports) in &mut self.reports {
             for report in reports.iter_mut().filter(|r| r.name.starts_with(&format!("reach-{endpoint}-"))) {
                 report.ok = except.contains(&host.as_str());
@@ -77,22 +77,22 @@ impl Probed {
         self
     }
 
-    fn noted(mut self, component: &str, host: &str, code: &str) -> Self {
+    fn with_note(mut self, component: &str, host: &str, code: &str) -> Self {
         let reports = self.reports.get_mut(&HostName::from(host)).unwrap();
         reports.iter_mut().find(|r| r.component == component).unwrap().note = Some(Note::new(code));
         self
     }
 
-    fn seen(&self) -> ClusterReports<'_> {
-        ClusterReports { cluster: &self.cluster, reports: &self.reports, absent: &self.absent, moving: None }
+    fn cluster_reports(&self) -> ClusterReports<'_> {
+        ClusterReports { cluster: &self.cluster, reports: &self.reports, absent: &self.absent, overlap: None }
     }
 
     fn health(&self) -> Health {
-        health(self.seen())
+        health(self.cluster_reports())
     }
 
     /// One line: the cluster's state, then each capability with its state, current/full tolerance and notes.
-    fn line(&self) -> String {
+    fn summary(&self) -> String {
         let health = self.health();
         let capability = |c: &planner::health::CapabilityHealth| {
             let margin = c.margin.map_or("-".to_owned(), |m| m.to_string());
@@ -105,7 +105,8 @@ impl Probed {
     }
 
     fn guard(&self, component: &str, host: &str) -> String {
-        guard(self.seen(), component, &host.into()).map_or_else(|note| note.to_string(), |()| "go on".to_owned())
+        guard(self.cluster_reports(), component, &host.into())
+            .map_or_else(|note| note.to_string(), |()| "go on".to_owned())
     }
 }
 

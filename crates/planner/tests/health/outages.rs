@@ -14,14 +14,14 @@ fn probed(file: &str) -> Probed {
     Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
-fn with_solo() -> Probed {
+fn with_solo_service() -> Probed {
     let services = "  services: [{ name: solo, hosts: [node3], run: { unit: solo } }]\n";
     probed(&format!("{}{services}", model::preset(Preset::ThreeNode)))
 }
 
 fn cause(probed: &Probed, hosts: &[&str], in_maintenance: &[&str]) -> Option<Cause> {
     let names = |hosts: &[&str]| hosts.iter().map(|host| HostName::from(*host)).collect::<Vec<_>>();
-    check(probed.seen(), &names(hosts), &names(in_maintenance)).err().map(|refusal| refusal.cause)
+    check(probed.cluster_reports(), &names(hosts), &names(in_maintenance)).err().map(|refusal| refusal.cause)
 }
 
 fn ids(subjects: &BTreeSet<Subject>) -> String {
@@ -46,25 +46,25 @@ fn outage(probed: &Probed, host: &str) -> Outage {
 fn an_outage_is_acceptable_unless_replicated_data_loses_its_quorum() {
     let replicated = || probed(include_str!("../../../../examples/replication.yaml"));
     let last_copy = replicated().failing("replication", "node2").failing("replication", "node3");
-    let last_balancer = with_solo().failing("balancer", "node2").failing("balancer", "node3");
+    let last_balancer = with_solo_service().failing("balancer", "node2").failing("balancer", "node3");
     for (probed, host, expected) in [
-        (with_solo(), "node1", "no outage"),
-        (with_solo(), "node3", "acceptable: service/solo"),
+        (with_solo_service(), "node1", "no outage"),
+        (with_solo_service(), "node3", "acceptable: service/solo"),
         (last_balancer, "node1", "acceptable: database"),
-        (with_solo().failing("etcd", "node1"), "node3", "refused: coordination"),
-        (with_solo().failing("galera", "node1"), "node3", "refused: database"),
+        (with_solo_service().failing("etcd", "node1"), "node3", "refused: coordination"),
+        (with_solo_service().failing("galera", "node1"), "node3", "refused: database"),
         (last_copy, "node1", "refused: database"),
     ] {
         assert_eq!(verdict(&probed, &[host], &[]), expected);
     }
     for (hosts, in_maintenance) in [(&["node2", "node3"][..], &[][..]), (&["node3"], &["node2"])] {
-        assert_eq!(verdict(&with_solo(), hosts, in_maintenance), "refused: coordination database");
+        assert_eq!(verdict(&with_solo_service(), hosts, in_maintenance), "refused: coordination database");
     }
 }
 
 #[test]
 fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
-    let mut cluster = with_solo().cluster;
+    let mut cluster = with_solo_service().cluster;
     let mut spare = cluster.hosts[0].clone();
     (spare.name, spare.address) = ("node4".into(), "10.88.0.14".parse().unwrap());
     spare.roles.clear();
@@ -76,16 +76,19 @@ fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
 #[test]
 fn an_outage_strands_only_the_roles_of_the_lost_capabilities() {
     let roles = ["etcd", "writer", "vip-database", "service-solo"];
-    let (three, single) = (with_solo(), Probed::healthy(Preset::Single));
+    let (three, single) = (with_solo_service(), Probed::healthy(Preset::Single));
     let partial = outage(&three, "node3");
-    assert_eq!(roles.map(|role| partial.strands(&three.cluster, role)), [false, false, false, true]);
-    assert_eq!(ids(&partial.only_copies()), "");
+    assert_eq!(roles.map(|role| partial.has_no_failover_target(&three.cluster, role)), [false, false, false, true]);
+    assert_eq!(ids(&partial.unreplicated_subjects()), "");
 
     let total = outage(&single, "node1");
-    assert_eq!(ids(&total.only_copies()), "coordination database");
-    assert!(total.strands(&single.cluster, "etcd") && total.strands(&single.cluster, "writer"));
+    assert_eq!(ids(&total.unreplicated_subjects()), "coordination database");
+    assert!(
+        total.has_no_failover_target(&single.cluster, "etcd")
+            && total.has_no_failover_target(&single.cluster, "writer")
+    );
     for (endpoint, _) in single.cluster.vips() {
-        assert!(total.strands(&single.cluster, &format!("vip-{}", endpoint.name)), "{}", endpoint.name);
+        assert!(total.has_no_failover_target(&single.cluster, &format!("vip-{}", endpoint.name)), "{}", endpoint.name);
     }
 }
 
@@ -96,10 +99,11 @@ fn timing_out(probed: Probed, component: &str, host: &str) -> Probed {
 }
 
 /// Whether node3 may stop after these rounds; `None` if another round is needed.
-fn confirmed(rounds: &[(Duration, Probed)]) -> Option<bool> {
+fn confirmed_decision(rounds: &[(Duration, Probed)]) -> Option<bool> {
     let mut confirmation = Confirmation::default();
     let guard = |seen: ClusterReports<'_>| check(seen, &["node3".into()], &[]);
-    let verdict = rounds.iter().find_map(|(elapsed, probed)| confirmation.decide(*elapsed, probed.seen(), guard));
+    let verdict =
+        rounds.iter().find_map(|(elapsed, probed)| confirmation.decide(*elapsed, probed.cluster_reports(), guard));
     verdict.map(|verdict| verdict.is_ok())
 }
 
@@ -107,14 +111,14 @@ fn confirmed(rounds: &[(Duration, Probed)]) -> Option<bool> {
 fn a_probe_that_times_out_does_not_allow_a_stop() {
     let (start, later) = (Duration::ZERO, Duration::from_secs(3));
     let healthy = || Probed::healthy(Preset::ThreeNode);
-    let slow_service = || timing_out(with_solo(), "service/solo", "node3");
+    let slow_service = || timing_out(with_solo_service(), "service/solo", "node3");
     let slow_member = |probed| timing_out(probed, "galera", "node3");
     let last_two = || healthy().failing("galera", "node1");
     for (case, rounds, expected) in [
         ("a slow service", vec![(start, slow_service()), (later, slow_service())], None),
-        ("it passes later", vec![(start, slow_service()), (later, with_solo())], Some(false)),
+        ("it passes later", vec![(start, slow_service()), (later, with_solo_service())], Some(false)),
         ("it hangs", vec![(start, slow_service()), (CONFIRMATION_TIMEOUT, slow_service())], Some(true)),
-        ("it is stopped", vec![(start, with_solo().failing("service/solo", "node3"))], Some(true)),
+        ("it is stopped", vec![(start, with_solo_service().failing("service/solo", "node3"))], Some(true)),
         ("a slow member that the quorum needs", vec![(start, slow_member(last_two()))], None),
         ("either of two may work", vec![(start, slow_member(timing_out(healthy(), "galera", "node1")))], None),
         ("both may work", vec![(start, slow_member(timing_out(last_two(), "galera", "node2")))], None),
@@ -123,6 +127,6 @@ fn a_probe_that_times_out_does_not_allow_a_stop() {
         ("a failure that ends", vec![(start, last_two()), (later, healthy())], Some(true)),
         ("a failure that lasts", vec![(start, last_two()), (later, last_two())], Some(false)),
     ] {
-        assert_eq!(confirmed(&rounds), expected, "{case}");
+        assert_eq!(confirmed_decision(&rounds), expected, "{case}");
     }
 }

@@ -17,7 +17,7 @@ fn probed(file: &str) -> Probed {
 #[test]
 fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
     let broken = with_services().failing("service/u", "node3");
-    let stop = |probed: &Probed, host: &str| planner::guard::refuse_outage(probed.seen(), &[host.into()]);
+    let stop = |probed: &Probed, host: &str| planner::guard::refuse_outage(probed.cluster_reports(), &[host.into()]);
     assert_eq!(
         stop(&broken, "node2").unwrap_err().to_string(),
         "stop-loses affected=service/t capabilities=control down=none"
@@ -31,8 +31,11 @@ fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
     assert!(broken.guard("service/web", "node2").starts_with("guard-refused affected=service/web"));
     assert_eq!(broken.guard("service/t", "node2"), "go on");
     let mut after = broken.cluster.clone();
-    after.services[2].place = model::ServicePlace::Hosts { hosts: vec!["node1".into()], needs: 1 };
-    assert_eq!(planner::guard::check_shrink(broken.seen(), &after).unwrap_err().args["affected"], "service/web");
+    after.services[2].place = model::ServicePlacement::Hosts { hosts: vec!["node1".into()], needs: 1 };
+    assert_eq!(
+        planner::guard::check_shrink(broken.cluster_reports(), &after).unwrap_err().args["affected"],
+        "service/web"
+    );
 }
 
 #[test]
@@ -54,7 +57,7 @@ fn an_endpoint_that_is_down_does_not_disable_the_guard_for_another() {
     let last = all.failing("vip", "node3").failing("gateway", "node2");
     assert!(last.guard("gateway", "node1").starts_with("guard-refused capability=ingress"));
     assert_eq!(
-        planner::guard::refuse_outage(last.seen(), &["node1".into()]).unwrap_err().args["capabilities"],
+        planner::guard::refuse_outage(last.cluster_reports(), &["node1".into()]).unwrap_err().args["capabilities"],
         "ingress"
     );
 }
@@ -72,8 +75,8 @@ fn galera_size(mut probed: Probed, size: usize) -> Probed {
 fn the_last_galera_member_serves_and_is_guarded() {
     let alone =
         galera_size(Probed::healthy(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
-    assert!(alone.line().contains("database Degraded 0/1"), "{}", alone.line());
-    assert!(planner::guard::refuse_outage(alone.seen(), &["node1".into()]).is_err());
+    assert!(alone.summary().contains("database Degraded 0/1"), "{}", alone.summary());
+    assert!(planner::guard::refuse_outage(alone.cluster_reports(), &["node1".into()]).is_err());
 }
 
 #[test]
@@ -100,8 +103,8 @@ fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
     let (host, expected) = (HostName::from("node1"), "service/web, coordination, database");
     for broken in [probed(&file).without("node3"), probed(&file).failing("etcd", "node3")] {
         let refusals = [
-            planner::guard::refuse_outage(broken.seen(), std::slice::from_ref(&host)),
-            guard(broken.seen(), "etcd", &host),
+            planner::guard::refuse_outage(broken.cluster_reports(), std::slice::from_ref(&host)),
+            guard(broken.cluster_reports(), "etcd", &host),
             check_maintenance_reliance(&broken.cluster, &["node3".into()], "etcd", &host),
         ];
         for refusal in refusals {
@@ -118,7 +121,7 @@ fn a_stopped_watchdog_degrades_its_host_and_nothing_else() {
         (Probed::healthy(Preset::ThreeNode), Probed::healthy(Preset::ThreeNode).failing("watchdog", "node2"));
     let health = stopped.health();
     assert_eq!((health.state, &health.capabilities), (State::Degraded, &healthy.health().capabilities));
-    assert!(health.settled(&stopped.cluster), "no run waits for it");
+    assert!(health.is_settled(&stopped.cluster), "no run waits for it");
     for component in ["agent", "galera", "vip", "gateway"] {
         assert_eq!(stopped.guard(component, "node1"), "go on", "{component}");
     }

@@ -26,11 +26,14 @@ fn a_paused_database_needs_its_writer_but_no_agents() {
     let replication = include_str!("../../../../examples/replication.yaml");
     for (file, component) in [(model::preset(Preset::ThreeNode), "galera"), (replication, "replication")] {
         let mut probed = paused(file);
-        let line = probed.line();
+        let line = probed.summary();
         assert!(line.contains("database Degraded 0/1 failover-paused host=node1"), "{line}");
         assert!(line.contains("coordination Healthy"), "{line}");
         assert_eq!(probed.guard(component, "node2"), "pause-refuses");
-        assert_eq!(planner::guard::refuse_outage(probed.seen(), &["node3".into()]).unwrap_err().code, "pause-refuses");
+        assert_eq!(
+            planner::guard::refuse_outage(probed.cluster_reports(), &["node3".into()]).unwrap_err().code,
+            "pause-refuses"
+        );
 
         for (failed, state) in [("node1", State::Lost), ("node3", State::Degraded)] {
             assert_eq!(state_of(&paused(file).failing(component, failed).health(), "database").0, state, "{failed}");

@@ -2,7 +2,7 @@
 
 use components::Capability;
 use components::placement::Placement;
-use wire::placement::{Basis, Inventory, Pod, Quorum, Workload};
+use wire::placement::{Inventory, Pod, Quorum, QuorumBasis, Workload};
 
 use super::*;
 
@@ -14,7 +14,7 @@ fn with_minio(hosts: &[&str]) -> (Health, Health) {
         name: "minio".to_owned(),
         kind: "StatefulSet".to_owned(),
         pods: hosts.iter().map(|host| Pod { node: Some((*host).to_owned()), ready: true, constraint: None }).collect(),
-        quorum: Some(Quorum { basis: Basis::Minio, members: 4, needs: 3, needs_for_reads: 2 }),
+        quorum: Some(Quorum { basis: QuorumBasis::Minio, members: 4, needs: 3, needs_for_reads: 2 }),
     };
     let placement = Placement::assess(&cluster, Inventory { workloads: vec![minio], ..Inventory::default() }, &[]);
     let before = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }.health();

@@ -18,7 +18,7 @@ fn health_with(faults: &str) -> Health {
     let mut pending = Vec::new();
     for fault in faults.split_whitespace() {
         probed = match (fault, fault.split(['@', ':', '?']).collect::<Vec<_>>().as_slice()) {
-            ("split", _) => probed.held("platform", &["node1", "node2"]),
+            ("split", _) => probed.with_holders("platform", &["node1", "node2"]),
             ("owes", _) => {
                 pending.push(Note::new("host-older"));
                 probed
@@ -31,21 +31,21 @@ fn health_with(faults: &str) -> Health {
                 probed
             }
             (_, [component, host]) => probed.failing(component, host),
-            (_, [component, host, code]) if fault.contains('?') => probed.noted(component, host, code),
-            (_, [component, host, code]) => probed.failing(component, host).noted(component, host, code),
+            (_, [component, host, code]) if fault.contains('?') => probed.with_note(component, host, code),
+            (_, [component, host, code]) => probed.failing(component, host).with_note(component, host, code),
             _ => probed.without(fault.strip_prefix('-').unwrap()),
         };
     }
     probed.health().with_pending_changes(pending)
 }
 
-fn worse(before: &str, now: &str) -> Vec<String> {
+fn regressions(before: &str, now: &str) -> Vec<String> {
     planner::regression::after_reboot(&health_with(before), &health_with(now), &"node1".into())
 }
 
 #[test]
 fn faults_from_before_the_reboot_are_not_waited_for() {
-    assert_eq!((health_with("").state, worse("", "")), (State::Healthy, vec![]));
+    assert_eq!((health_with("").state, regressions("", "")), (State::Healthy, vec![]));
     for fault in [
         "backup@node1",
         "service/job@node3",
@@ -59,7 +59,7 @@ fn faults_from_before_the_reboot_are_not_waited_for() {
         "owes",
     ] {
         assert_ne!(health_with(fault).state, State::Healthy, "{fault}");
-        assert_eq!([worse(fault, fault), worse(fault, "")], [[""; 0]; 2], "{fault}");
+        assert_eq!([regressions(fault, fault), regressions(fault, "")], [[""; 0]; 2], "{fault}");
     }
     for (before, now) in [
         // A warning moves with the active role.
@@ -68,7 +68,7 @@ fn faults_from_before_the_reboot_are_not_waited_for() {
         ("-node3", "etcd@node3 galera@node3?slow"),
         ("galera@node1", "galera@node1?slow"),
     ] {
-        assert_eq!(worse(before, now), [""; 0], "{before} -> {now}");
+        assert_eq!(regressions(before, now), [""; 0], "{before} -> {now}");
     }
 }
 
@@ -98,7 +98,7 @@ fn regressions_after_a_reboot_are_waited_for() {
         ("behind@node1", "glusterfs@node1:brick-starting", "glusterfs"),
         ("agent@node1?maintenance-yields", "agent@node1?maintenance-yields", "agent"),
     ] {
-        let found = worse(before, now);
+        let found = regressions(before, now);
         assert!(found.iter().any(|name| name == expected), "{before} -> {now}: {found:?}");
     }
 }

@@ -86,8 +86,12 @@ fn probing_only_the_relevant_hosts_gives_the_same_decision() {
                 let evaluate = |is_probed: &dyn Fn(&HostName) -> bool| {
                     let mut reports = healthy.clone();
                     reports.retain(|name, _| *name != absent_host.name && is_probed(name));
-                    let seen =
-                        ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+                    let seen = ClusterReports {
+                        cluster: &cluster,
+                        reports: &reports,
+                        absent: &BTreeMap::new(),
+                        overlap: None,
+                    };
                     (guard(seen, component.id(), host), inconclusive_probes(seen, component.id(), host))
                 };
                 let full_result = evaluate(&|_| true);
@@ -126,9 +130,9 @@ fn a_server_does_not_restart_during_a_restore() {
     let mut probed = Probed::healthy(Preset::ThreeNode);
     let reports = probed.reports.get_mut(&HostName::from("node2")).unwrap();
     let galera = reports.iter_mut().find(|r| r.component == "galera").unwrap();
-    galera.readings.insert(wire::backup::RESTORE_UNDER_WAY.to_owned(), "shop".to_owned());
+    galera.readings.insert(wire::backup::RESTORE_IN_PROGRESS.to_owned(), "shop".to_owned());
     assert_eq!(probed.guard("galera", "node2"), "guard-restoring component=galera host=node2 what=shop");
-    let seen = probed.seen();
+    let seen = probed.cluster_reports();
     assert_eq!(
         ["node1", "node2"].map(|host| planner::guard::check_no_restore(seen, &[host.into()]).is_ok()),
         [true, false]
@@ -156,7 +160,7 @@ fn one_missed_probe_does_not_prove_a_quorum_lost() {
     for component in ["etcd", "galera"] {
         let two = || Probed::healthy(Preset::ThreeNode).without("node3");
         let is_inconclusive =
-            |probed: &Probed| inconclusive_probes(probed.seen(), component, &"node1".into()).is_some();
+            |probed: &Probed| inconclusive_probes(probed.cluster_reports(), component, &"node1".into()).is_some();
         assert!(!is_inconclusive(&Probed::healthy(Preset::ThreeNode)) && !is_inconclusive(&two()));
         assert!(is_inconclusive(&two().failing(component, "node2")) && is_inconclusive(&two().without("node2")));
         // The probes of stopped members fail immediately.
@@ -175,14 +179,14 @@ fn a_full_etcd_leaves_a_replicated_database_without_failover() {
         report.ok = false;
         report.readings.insert(wire::READ_ONLY.to_owned(), "yes".to_owned());
     }
-    let line = full.line();
+    let line = full.summary();
     assert!(line.contains("database Degraded 0/1 no-failover") && line.contains("coordination Lost"), "{line}");
     assert_eq!(full.guard("replication", "node1"), "guard-no-failover capability=database");
-    assert!(planner::guard::refuse_outage(full.seen(), &["node1".into()]).is_err());
+    assert!(planner::guard::refuse_outage(full.cluster_reports(), &["node1".into()]).is_err());
     assert_eq!(full.guard("etcd", "node1"), "go on");
     let copy = Probed { cluster: full.cluster.clone(), reports: full.reports.clone(), absent: BTreeMap::new() };
     assert!(copy.without("node3").guard("etcd", "node1").starts_with("guard-refused"));
-    assert!(full.held("database", &[]).line().contains("database Lost"));
+    assert!(full.with_holders("database", &[]).summary().contains("database Lost"));
 }
 
 #[test]

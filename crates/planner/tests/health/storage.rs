@@ -35,14 +35,14 @@ fn a_stale_brick_cannot_substitute_for_another() {
         let health = probed.health();
         let storage = health.capabilities.iter().find(|c| c.capability.id() == "storage").unwrap();
         let restarts = ["storage1", "storage2"].map(|host| probed.guard("glusterfs", host) == "go on");
-        let stops =
-            ["storage2", "gateway1"].map(|host| planner::guard::refuse_outage(probed.seen(), &[host.into()]).is_ok());
+        let stops = ["storage2", "gateway1"]
+            .map(|host| planner::guard::refuse_outage(probed.cluster_reports(), &[host.into()]).is_ok());
         (storage.state, storage.margin, restarts, stops)
     };
     assert_eq!(evaluate(probed(&[])), (State::Healthy, Some(1), [true, true], [true, true]));
     let one = [("storage2", "storage1"), ("manage1", "storage1")];
     assert_eq!(evaluate(probed(&one)), (State::Degraded, Some(0), [true, false], [false, true]));
-    assert_eq!(probed(&one).health().unsettled().unwrap().1.to_string(), "brick-behind files=3");
+    assert_eq!(probed(&one).health().first_fault().unwrap().1.to_string(), "brick-behind files=3");
     assert_eq!(
         evaluate(probed(&one).without("storage2")).0,
         State::Lost,

@@ -39,20 +39,20 @@ pub struct Server {
     pub writes: Option<usize>,
     /// Its data belongs to a Galera cluster or a replicated database.
     pub formed: bool,
-    pub given_up: bool,
+    pub data_discarded: bool,
     /// The members of its last primary component, as it has saved them.
     pub view: Option<BTreeSet<HostName>>,
     /// Its next start bootstraps a cluster.
-    pub flag: bool,
+    pub bootstrap_flag: bool,
     pub restart_pending: bool,
     /// Its agent's configuration has changed since the agent started.
     pub agent_restart_pending: bool,
     /// It has waited for longer than a group needs to form.
-    pub lasting: bool,
+    pub has_waited_long: bool,
 }
 
 impl Server {
-    pub fn runs(&self) -> bool {
+    pub fn is_running(&self) -> bool {
         matches!(self.state, State::Alone | State::Member | State::Outside)
     }
 
@@ -89,9 +89,9 @@ impl Database {
         if !matches!(server.state, State::Stopped | State::Held) {
             return;
         }
-        (server.restart_pending, server.lasting) = (false, false);
+        (server.restart_pending, server.has_waited_long) = (false, false);
         server.state = if server.mode == Mode::Single { State::Alone } else { State::Waiting };
-        if server.mode == Mode::Galera && std::mem::take(&mut server.flag) {
+        if server.mode == Mode::Galera && std::mem::take(&mut server.bootstrap_flag) {
             self.make_primary(host);
         }
     }
@@ -99,13 +99,13 @@ impl Database {
     pub fn stop(&mut self, host: &HostName, graceful: bool) {
         let server = self.server(host);
         // The flag of a replicated database belongs to the agent, and outlasts the server.
-        server.flag &= server.mode == Mode::Replicated && graceful;
+        server.bootstrap_flag &= server.mode == Mode::Replicated && graceful;
         server.state = State::Stopped;
         self.leave(host, graceful);
     }
 
     /// Creates the application's schema through this server.
-    pub fn make_schema(&mut self, host: &HostName) -> Result<(), String> {
+    pub fn create_schema(&mut self, host: &HostName) -> Result<(), String> {
         let hosts = match self.server(host).state {
             State::Alone => vec![host.clone()],
             State::Member => self.hosts_in(State::Member),
@@ -122,16 +122,16 @@ impl Database {
         let donor = self.hosts_in(State::Member).first().map(|host| self.servers[host].writes);
         if let Some((joiner, writes)) = self.hosts_in(State::Joining).first().zip(donor) {
             let server = self.server(joiner);
-            (server.state, server.writes, server.formed, server.given_up) = (State::Member, writes, true, false);
+            (server.state, server.writes, server.formed, server.data_discarded) = (State::Member, writes, true, false);
         }
-        self.gather();
+        self.advance_galera();
         self.replicate(has_etcd_quorum);
         self.write();
     }
 
     pub fn begin_copy(&mut self, host: &HostName) {
         let server = self.server(host);
-        (server.state, server.writes, server.formed, server.given_up) = (State::Joining, None, false, true);
+        (server.state, server.writes, server.formed, server.data_discarded) = (State::Joining, None, false, true);
     }
 
     fn write(&mut self) {

@@ -33,11 +33,11 @@ pub struct Machine {
     pub restart_pending: bool,
     pub data: Option<Data>,
     /// One-time options for the next start.
-    pub flag: Option<String>,
+    pub start_options: Option<String>,
     /// The units that were seen to work.
     pub came_up: BTreeSet<&'static str>,
     /// The resources created on it, by key.
-    pub made: BTreeMap<String, String>,
+    pub resources: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -47,38 +47,38 @@ pub struct World {
     pub clusters: Vec<(String, Vec<Peer>)>,
     /// The clusters that have accepted a write. There must be at most one.
     pub formed: BTreeSet<usize>,
-    next: u64,
+    last_id: u64,
 }
 
 /// The error is that of etcd or systemd.
-pub type Refused = Result<(), String>;
+pub type Outcome = Result<(), String>;
 
 impl World {
-    pub fn alive(&self, cluster: usize, peer: &Peer) -> bool {
+    pub fn is_alive(&self, cluster: usize, peer: &Peer) -> bool {
         let hosts_peer = |m: &Machine| !m.off && m.running && m.data == Some(Data { cluster, id: peer.id });
         self.machines.values().any(hosts_peer)
     }
 
-    pub fn quorum(&self, cluster: usize) -> bool {
+    pub fn has_quorum(&self, cluster: usize) -> bool {
         let voters: Vec<_> = self.clusters[cluster].1.iter().filter(|p| !p.learner).collect();
-        voters.iter().filter(|p| self.alive(cluster, p)).count() * 2 > voters.len()
+        voters.iter().filter(|p| self.is_alive(cluster, p)).count() * 2 > voters.len()
     }
 
     /// The cluster of a running member, if it has a quorum.
-    pub fn answers(&self, host: &HostName) -> Option<usize> {
+    pub fn serving_cluster(&self, host: &HostName) -> Option<usize> {
         let machine = self.machines.get(host).filter(|m| !m.off && m.running)?;
-        machine.data.map(|data| data.cluster).filter(|cluster| self.quorum(*cluster))
+        machine.data.map(|data| data.cluster).filter(|cluster| self.has_quorum(*cluster))
     }
 
     pub fn stop(&mut self, host: &HostName) {
         let machine = self.machines.get_mut(host).unwrap();
-        (machine.running, machine.flag) = (false, None);
+        (machine.running, machine.start_options) = (false, None);
     }
 
     /// `members` is the initial cluster from the host's configuration file.
-    pub fn start(&mut self, host: &HostName, url: &str, members: &str) -> Refused {
+    pub fn start(&mut self, host: &HostName, url: &str, members: &str) -> Outcome {
         let machine = self.machines.get_mut(host).unwrap();
-        let flag = machine.flag.take();
+        let flag = machine.start_options.take();
         let data = match (machine.data, flag) {
             (Some(data), _) => {
                 if !self.clusters[data.cluster].1.iter().any(|p| p.id == data.id) {
@@ -99,7 +99,7 @@ impl World {
         let (machine, peers) = (self.machines.get_mut(host).unwrap(), &mut self.clusters[data.cluster].1);
         (machine.data, machine.running, machine.restart_pending) = (Some(data), true, false);
         peers.iter_mut().filter(|p| p.id == data.id).for_each(|p| (p.name, p.started) = (host.to_string(), true));
-        if self.quorum(data.cluster) {
+        if self.has_quorum(data.cluster) {
             self.formed.insert(data.cluster);
         }
         Ok(())
@@ -112,9 +112,9 @@ impl World {
             let mut peers = Vec::new();
             for member in members.split(',') {
                 let (name, url) = member.split_once('=').unwrap();
-                self.next += 1;
+                self.last_id += 1;
                 peers.push(Peer {
-                    id: self.next,
+                    id: self.last_id,
                     name: name.to_owned(),
                     started: false,
                     url: url.to_owned(),
@@ -132,12 +132,12 @@ impl World {
     }
 
     /// Applies a membership change through any host in `endpoints`.
-    pub fn change(&mut self, member: &HostName, endpoints: &[HostName], change: &EtcdChange) -> Refused {
-        let cluster = endpoints.iter().find_map(|host| self.answers(host)).ok_or("no quorum answers")?;
+    pub fn change(&mut self, member: &HostName, endpoints: &[HostName], change: &EtcdChange) -> Outcome {
+        let cluster = endpoints.iter().find_map(|host| self.serving_cluster(host)).ok_or("no quorum answers")?;
         match change {
             EtcdChange::Join { peer_url, .. } => self.join(cluster, member, peer_url)?,
             EtcdChange::Vote => {
-                let ready = |p: &Peer| p.name == member.as_str() && self.alive(cluster, p);
+                let ready = |p: &Peer| p.name == member.as_str() && self.is_alive(cluster, p);
                 let index = self.clusters[cluster].1.iter().position(ready).ok_or("the learner has not caught up")?;
                 self.clusters[cluster].1[index].learner = false;
             }
@@ -160,7 +160,7 @@ impl World {
         Ok(())
     }
 
-    fn join(&mut self, cluster: usize, member: &HostName, url: &str) -> Refused {
+    fn join(&mut self, cluster: usize, member: &HostName, url: &str) -> Outcome {
         let is_same_member = |p: &&Peer| p.name == member.as_str() || p.url == url;
         let former: Vec<u64> = self.clusters[cluster]
             .1
@@ -175,21 +175,22 @@ impl World {
             if peers.iter().any(|p| p.learner) {
                 return Err("too many learners".to_owned());
             }
-            if !peers.iter().all(|p| self.alive(cluster, p)) {
+            if !peers.iter().all(|p| self.is_alive(cluster, p)) {
                 return Err("unhealthy cluster: not all members are connected".to_owned());
             }
-            self.next += 1;
-            let peer = Peer { id: self.next, name: String::new(), started: false, url: url.to_owned(), learner: true };
+            self.last_id += 1;
+            let peer =
+                Peer { id: self.last_id, name: String::new(), started: false, url: url.to_owned(), learner: true };
             self.clusters[cluster].1.push(peer);
         }
         let machine = self.machines.get_mut(member).unwrap();
-        (machine.data, machine.flag) = (None, Some("ETCD_INITIAL_CLUSTER_STATE=existing\n".to_owned()));
+        (machine.data, machine.start_options) = (None, Some("ETCD_INITIAL_CLUSTER_STATE=existing\n".to_owned()));
         Ok(())
     }
 
-    fn remove(&mut self, cluster: usize, id: u64) -> Refused {
+    fn remove(&mut self, cluster: usize, id: u64) -> Outcome {
         let remaining: Vec<&Peer> = self.clusters[cluster].1.iter().filter(|p| p.id != id && !p.learner).collect();
-        if remaining.iter().filter(|p| self.alive(cluster, p)).count() * 2 <= remaining.len() {
+        if remaining.iter().filter(|p| self.is_alive(cluster, p)).count() * 2 <= remaining.len() {
             return Err("the members that are left would have no quorum".to_owned());
         }
         self.clusters[cluster].1.retain(|p| p.id != id);

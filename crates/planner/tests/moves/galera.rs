@@ -14,19 +14,19 @@ impl Database {
     pub fn position(&self, host: &HostName) -> GaleraPosition {
         let server = self.servers.get(host).cloned().unwrap_or_default();
         let is_galera = server.mode == Mode::Galera;
-        let has_position = is_galera && server.formed && !server.given_up;
+        let has_position = is_galera && server.formed && !server.data_discarded;
         let waits = matches!(server.state, State::Waiting | State::Joining);
         GaleraPosition {
-            running: server.runs(),
-            unit_active: server.runs() || waits,
+            running: server.is_running(),
+            unit_active: server.is_running() || waits,
             primary: is_galera && server.state == State::Member,
             uuid: has_position.then(|| UUID.to_owned()),
             seqno: (has_position && !waits).then(|| i64::try_from(server.writes.unwrap_or_default()).unwrap()),
-            given_up: server.given_up,
+            given_up: server.data_discarded,
             initialised: true,
             formed: is_galera && server.formed,
             foreign_schemas: server.schemas(),
-            waiting_ms: if waits && server.lasting { 60_000 } else { 0 },
+            waiting_ms: if waits && server.has_waited_long { 60_000 } else { 0 },
             ..GaleraPosition::default()
         }
     }
@@ -46,10 +46,10 @@ impl Database {
         assert!(self.group.is_empty(), "{host} begins a second cluster: {self:#?}");
         let server = self.server(host);
         (server.state, server.formed) = (State::Member, true);
-        self.install(BTreeSet::from([host.clone()]));
+        self.install_view(BTreeSet::from([host.clone()]));
     }
 
-    fn install(&mut self, view: BTreeSet<HostName>) {
+    fn install_view(&mut self, view: BTreeSet<HostName>) {
         for host in &view {
             self.server(host).view = Some(view.clone());
         }
@@ -67,7 +67,7 @@ impl Database {
         let remaining = std::mem::take(&mut self.group);
         let has_data = remaining.iter().any(|host| self.servers[host].state == State::Member);
         if has_data && (graceful || remaining.len() * 2 > size) {
-            return self.install(remaining);
+            return self.install_view(remaining);
         }
         for host in &remaining {
             let server = self.server(host);
@@ -77,31 +77,31 @@ impl Database {
 
     /// One more server joins the primary component. If there is none, it forms again when all members of a saved view
     /// are present with that view.
-    pub fn gather(&mut self) {
+    pub fn advance_galera(&mut self) {
         let mut seeking = [self.hosts_in(State::Waiting), self.hosts_in(State::Outside)].concat();
         seeking.retain(|host| self.servers[host].mode == Mode::Galera);
         if !self.group.is_empty() {
             if let Some(host) = seeking.first() {
                 self.begin_copy(host);
-                self.install(self.group.iter().chain([host]).cloned().collect());
+                self.install_view(self.group.iter().chain([host]).cloned().collect());
             }
             return;
         }
         let agree = |view: &&BTreeSet<HostName>| {
             view.iter().all(|host| seeking.contains(host) && self.servers[host].view.as_ref() == Some(view))
-                && view.iter().any(|host| !self.servers[host].given_up)
+                && view.iter().any(|host| !self.servers[host].data_discarded)
         };
         let Some(view) = seeking.iter().filter_map(|host| self.servers[host].view.as_ref()).find(agree) else { return };
         let view = view.clone();
         for host in &view {
             let server = self.server(host);
-            if server.given_up {
+            if server.data_discarded {
                 self.begin_copy(host);
             } else {
                 (server.state, server.formed) = (State::Member, true);
             }
         }
-        self.install(view);
+        self.install_view(view);
     }
 
     /// Runs one round of the recovery daemon on each of these hosts, with the real decision logic.
@@ -116,7 +116,7 @@ impl Database {
                     (server.state, server.view) = (State::Held, None);
                 }
                 RecoveryAction::Lead => {
-                    self.server(host).flag = true;
+                    self.server(host).bootstrap_flag = true;
                     self.start(host);
                 }
                 RecoveryAction::Join => self.start(host),
@@ -139,7 +139,11 @@ impl Database {
             State::Alone | State::Outside => galera::State::Outside,
         };
         // The daemon treats any server that replies as a member, and does not query a running server's position.
-        let (formed, seqno) = (formed || server.runs(), seqno.filter(|_| !server.runs()));
-        Report { state, lasting: server.lasting, position: Position { uuid, seqno, formed, given_up, known: true } }
+        let (formed, seqno) = (formed || server.is_running(), seqno.filter(|_| !server.is_running()));
+        Report {
+            state,
+            lasting: server.has_waited_long,
+            position: Position { uuid, seqno, formed, given_up, known: true },
+        }
     }
 }

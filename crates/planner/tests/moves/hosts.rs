@@ -9,7 +9,7 @@ use wire::state::ClusterSecrets;
 use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
 
 use crate::moves::database::{Mode, State};
-use crate::moves::etcd::{Refused, UNIT};
+use crate::moves::etcd::{Outcome, UNIT};
 use crate::moves::site::Site;
 
 const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
@@ -25,7 +25,7 @@ impl Site {
             FactQuery::Exists(path) if path.ends_with("member") => Fact::Exists(machine.data.is_some()),
             FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
             FactQuery::Exists(_) => Fact::Exists(true),
-            FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match self.world.answers(&host.name) {
+            FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match self.world.serving_cluster(&host.name) {
                 Some(cluster) => Ok(self.world.clusters[cluster].1.iter().map(member).collect()),
                 None => Err("nobody answers".to_owned()),
             }),
@@ -34,17 +34,17 @@ impl Site {
             FactQuery::Packages(_) => Fact::Packages(wire::query::Versions::new()),
             FactQuery::Galera => Fact::Galera(self.database.position(&host.name)),
             FactQuery::Replication => {
-                Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
+                Fact::Replication(Box::new(self.database.replica(&host.name, self.has_etcd_quorum())))
             }
             FactQuery::TimeZone => Fact::TimeZone(wire::database::time_zone::ZoneFacts::default()),
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
             other => panic!("what does a host answer to {other:?}?"),
         };
-        let state = self.applied.as_ref().filter(|_| !machine.made.is_empty());
+        let state = self.applied.as_ref().filter(|_| !machine.resources.is_empty());
         Facts {
             answers: desired::queries(cluster, host).iter().map(|q| (q.key(), answer(q))).collect(),
             came_up: machine.came_up.iter().map(|unit| (*unit).to_owned()).collect(),
-            owned: machine.made.keys().cloned().collect(),
+            owned: machine.resources.keys().cloned().collect(),
             state: state.map(|(text, left)| cluster_state(text, left)),
             ..Facts::default()
         }
@@ -57,9 +57,9 @@ impl Site {
             Difference::Differs(vec![change])
         };
         let server = self.database.servers.get(host).cloned().unwrap_or_default();
-        let difference = match (resource, machine.made.get(&key)) {
+        let difference = match (resource, machine.resources.get(&key)) {
             (Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. }, _) if name == server::UNIT => {
-                match (server.runs(), server.restart_pending) {
+                match (server.is_running(), server.restart_pending) {
                     (false, _) => differs("active", "inactive", "active"),
                     (true, true) => differs("owes", "restart", ""),
                     (true, false) => Difference::None,
@@ -75,8 +75,8 @@ impl Site {
                 differs("owes", "restart", "")
             }
             (_, None) => Difference::Missing,
-            (Resource::Package { newest: true, .. }, Some(stored)) if *stored != self.offered.to_string() => {
-                differs("version", stored, &self.offered.to_string())
+            (Resource::Package { newest: true, .. }, Some(stored)) if *stored != self.available_version.to_string() => {
+                differs("version", stored, &self.available_version.to_string())
             }
             (Resource::Package { .. }, Some(_)) => Difference::None,
             (_, Some(stored)) if *stored == content(resource) => Difference::None,
@@ -85,26 +85,26 @@ impl Site {
         Comparison { key, difference, drift: false }
     }
 
-    pub fn effect(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Refused {
+    pub fn apply_resource(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Outcome {
         // Every tick visits all simulated servers, so compute hosts get none.
         if !host.as_str().starts_with(crate::moves::large::COMPUTE) {
-            self.on_database(host, resource)?;
+            self.apply_to_database(host, resource)?;
         }
         match resource {
-            Resource::TakeBack { key } => drop(self.world.machines.get_mut(host).unwrap().made.remove(key)),
+            Resource::TakeBack { key } => drop(self.world.machines.get_mut(host).unwrap().resources.remove(key)),
             Resource::Flag { path, content } if path.ends_with("etcd-bootstrap.env") => {
-                self.world.machines.get_mut(host).unwrap().flag = Some(content.clone());
+                self.world.machines.get_mut(host).unwrap().start_options = Some(content.clone());
             }
             Resource::Unit { name, active: false, .. } if name == UNIT => self.world.stop(host),
             Resource::Unit { name, .. } if name == UNIT => {
-                let created = &self.world.machines[host].made;
+                let created = &self.world.machines[host].resources;
                 let value = |name: &str| {
                     let text = created.get(ENVIRONMENT).map_or("", String::as_str);
                     text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default().to_owned()
                 };
                 let (url, members) = (value("ETCD_INITIAL_ADVERTISE_PEER_URLS"), value("ETCD_INITIAL_CLUSTER"));
                 if self.world.machines[host].running && self.world.machines[host].restart_pending {
-                    self.restarts(|site| site.world.stop(host));
+                    self.count_outage_of(|site| site.world.stop(host));
                 }
                 if !self.world.machines[host].running {
                     self.world.start(host, &url, &members)?;
@@ -120,8 +120,8 @@ impl Site {
             _ => {}
         }
         if !resource.is_action() {
-            let package = matches!(resource, Resource::Package { .. }).then(|| self.offered.to_string());
-            let created = &mut self.world.machines.get_mut(host).unwrap().made;
+            let package = matches!(resource, Resource::Package { .. }).then(|| self.available_version.to_string());
+            let created = &mut self.world.machines.get_mut(host).unwrap().resources;
             created.insert(resource.key(), package.unwrap_or_else(|| content(resource)));
         }
         Ok(())
@@ -130,7 +130,7 @@ impl Site {
     /// The host records pending restarts before the change, so that they survive a kill.
     fn record_pending_restarts(&mut self, host: &HostName, resource: &Resource) {
         let Some(machine) = self.world.machines.get_mut(host) else { return };
-        let before = machine.made.get(&resource.key()).cloned();
+        let before = machine.resources.get(&resource.key()).cloned();
         let change = |before| Change { aspect: "content".to_owned(), before, after: content(resource) };
         let changes: Vec<_> = before.map(change).into_iter().collect();
         for trigger in resource.triggered_by(&changes).iter().filter(|trigger| trigger.effect == UnitEffect::Restart) {
@@ -141,7 +141,7 @@ impl Site {
         }
     }
 
-    fn on_database(&mut self, host: &HostName, resource: &Resource) -> Refused {
+    fn apply_to_database(&mut self, host: &HostName, resource: &Resource) -> Outcome {
         self.record_pending_restarts(host, resource);
         let database = &mut self.database;
         match resource {
@@ -153,12 +153,14 @@ impl Site {
                     database.server(host).mode = Mode::Replicated;
                 }
             }
-            Resource::Flag { path, .. } if !path.ends_with("etcd-bootstrap.env") => database.server(host).flag = true,
+            Resource::Flag { path, .. } if !path.ends_with("etcd-bootstrap.env") => {
+                database.server(host).bootstrap_flag = true
+            }
             Resource::Unit { name, active: false, .. } if name == server::UNIT => database.stop(host, true),
             Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } if name == server::UNIT => {
                 let server = database.server(host);
-                if server.runs() && server.restart_pending {
-                    self.restarts(|site| site.database.stop(host, true));
+                if server.is_running() && server.restart_pending {
+                    self.count_outage_of(|site| site.database.stop(host, true));
                 }
                 self.database.start(host);
             }
@@ -175,7 +177,7 @@ impl Site {
             }
             Resource::Kill { .. } => database.stop(host, false),
             Resource::GaleraSeed { members, .. } => database.seed(host, members)?,
-            Resource::SqlSchema { name, .. } if name == "platform" => database.make_schema(host)?,
+            Resource::SqlSchema { name, .. } if name == "platform" => database.create_schema(host)?,
             _ => {}
         }
         Ok(())

@@ -32,7 +32,7 @@ fn first_plan(hosts: usize) -> Plan {
         .machines
         .extend(cluster.hosts.iter().map(|host| (host.name.clone(), crate::moves::etcd::Machine::default())));
     let (plan, refused) = site.plan(&cluster, &cluster);
-    assert_eq!((plan.hosts().len(), refused), (hosts, vec![]));
+    assert_eq!((plan.steps_per_host().len(), refused), (hosts, vec![]));
     plan
 }
 
@@ -48,6 +48,7 @@ fn a_thousand_hosts_are_deployed() {
     let mut site = Site::default();
     site.converge(&with_compute(1000), &[]);
     assert_eq!(voters(&site), names(&CONTROL));
-    let has_agent = |machine: &&crate::moves::etcd::Machine| machine.made.contains_key("unit:quorate-agent.service");
+    let has_agent =
+        |machine: &&crate::moves::etcd::Machine| machine.resources.contains_key("unit:quorate-agent.service");
     assert_eq!(site.world.machines.values().filter(has_agent).count(), 1000);
 }

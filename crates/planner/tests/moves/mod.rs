@@ -17,22 +17,22 @@ use site::{Fault, Site};
 /// The database that the hosts run alongside etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
-    EtcdAlone,
+    EtcdOnly,
     Galera,
     Replication,
 }
 
 /// The database hosts. A replicated database has at most three.
-fn with_data(kind: Kind, hosts: &[u8]) -> Vec<u8> {
+fn database_hosts(kind: Kind, hosts: &[u8]) -> Vec<u8> {
     match kind {
-        Kind::EtcdAlone => vec![],
+        Kind::EtcdOnly => vec![],
         Kind::Galera => hosts.to_vec(),
         Kind::Replication => hosts.iter().copied().filter(|n| [1, 3, 4].contains(n)).collect(),
     }
 }
 
 fn file(kind: Kind, hosts: &[u8]) -> String {
-    let data = with_data(kind, hosts);
+    let data = database_hosts(kind, hosts);
     let roles = |n: &u8| if data.contains(n) { "control, database" } else { "control" };
     let host = |n: &u8| format!("    - {{ name: n{n}, address: 10.0.0.{n}, roles: [{}] }}\n", roles(n));
     let hosts: String = hosts.iter().map(host).collect();
@@ -42,7 +42,7 @@ fn file(kind: Kind, hosts: &[u8]) -> String {
         )
     };
     let database = match (kind, data.len()) {
-        (Kind::EtcdAlone, _) => String::new(),
+        (Kind::EtcdOnly, _) => String::new(),
         (_, 1) => database("single"),
         (Kind::Galera, _) => database("galera"),
         (Kind::Replication, _) => database("replication"),
@@ -56,7 +56,7 @@ fn file(kind: Kind, hosts: &[u8]) -> String {
 /// The names of etcd's voting members.
 fn voters(site: &Site) -> Vec<String> {
     let cluster = *site.world.formed.first().unwrap();
-    assert!(site.world.quorum(cluster), "etcd has its quorum");
+    assert!(site.world.has_quorum(cluster), "etcd has its quorum");
     let peers = &site.world.clusters[cluster].1;
     let mut names: Vec<_> = peers.iter().filter(|p| !p.learner).map(|p| p.name.clone()).collect();
     assert_eq!(names.len(), peers.len(), "no learner remains: {peers:?}");
@@ -73,9 +73,9 @@ const STAGES: [&[u8]; 5] = [&[1], &[1, 2, 3], &[1, 2, 3, 4, 5], &[3, 4, 5], &[3,
 
 const LEAVING: [&str; 2] = ["n1", "n2"];
 /// The number of actions in the removal of one host.
-const MOVES: usize = 3;
+const REMOVAL_ACTIONS: usize = 3;
 
-fn next(mut site: Site, kind: Kind, stage: usize, faults: &[Fault]) -> Site {
+fn run_stage(mut site: Site, kind: Kind, stage: usize, faults: &[Fault]) -> Site {
     match stage {
         3 => site.remove(&file(kind, STAGES[2]), &LEAVING, Fault::Nothing),
         4 => site.wipe("n4"),
@@ -90,11 +90,11 @@ fn converge(site: Site, kind: Kind, stage: usize, faults: &[Fault]) -> Site {
 
 fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), faults: &[Fault]) -> Site {
     site.log = vec![format!("{kind:?}, {hosts:?}, {faults:?}")];
-    site.longest = 0;
+    site.max_moment = 0;
     site.converge(text, faults);
     assert_eq!(voters(&site), names(hosts), "{}", site.log.join("\n"));
-    let all = vec![Some(site.database.acknowledged); with_data(kind, hosts).len()];
-    assert_eq!(site.copies(), all, "{}", site.log.join("\n"));
+    let all = vec![Some(site.database.acknowledged); database_hosts(kind, hosts).len()];
+    assert_eq!(site.writes_per_server(), all, "{}", site.log.join("\n"));
     site
 }
 
@@ -105,16 +105,16 @@ fn faults(moments: usize, hosts: usize, stride: usize) -> impl Iterator<Item = F
     let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { stride };
     let first = 1 + number("QUORATE_SEED").unwrap_or_default() % step;
     let faults_at =
-        move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]);
+        move |moment| (0..hosts).map(move |host| Fault::PowerLoss(host, moment)).chain([Fault::CliKilled(moment)]);
     (first..=moments).step_by(step).flat_map(faults_at)
 }
 
 /// Injects faults into the first run of each of these stages.
-fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, stride: usize) {
+fn inject_faults_per_stage(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, stride: usize) {
     for stage in stages {
-        let faultless = next(site.clone(), kind, stage, &[]);
-        for fault in faults(faultless.longest, STAGES[stage].len(), stride) {
-            next(site.clone(), kind, stage, &[fault]);
+        let faultless = run_stage(site.clone(), kind, stage, &[]);
+        for fault in faults(faultless.max_moment, STAGES[stage].len(), stride) {
+            run_stage(site.clone(), kind, stage, &[fault]);
         }
         site = faultless;
     }
@@ -122,35 +122,37 @@ fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, stride: usiz
 
 #[test]
 fn later_runs_repair_any_single_fault() {
-    walk(Site::default(), Kind::EtcdAlone, 0..STAGES.len(), 5);
+    inject_faults_per_stage(Site::default(), Kind::EtcdOnly, 0..STAGES.len(), 5);
 }
 
 #[test]
 fn conversion_to_galera_keeps_all_writes_despite_any_single_fault() {
-    walk(Site::with_faults_in(&["mariadb", "galera"]), Kind::Galera, 0..STAGES.len(), 5);
+    inject_faults_per_stage(Site::with_faults_in(&["mariadb", "galera"]), Kind::Galera, 0..STAGES.len(), 5);
 }
 
 #[test]
 fn galera_is_bootstrapped_once_despite_any_single_fault() {
-    walk(Site::with_faults_in(&["galera"]), Kind::Galera, 1..2, 5);
+    inject_faults_per_stage(Site::with_faults_in(&["galera"]), Kind::Galera, 1..2, 5);
 }
 
 #[test]
 fn conversion_to_replication_keeps_all_writes_despite_any_single_fault() {
-    walk(Site::with_faults_in(&["mariadb", "replication"]), Kind::Replication, 0..STAGES.len(), 5);
+    inject_faults_per_stage(Site::with_faults_in(&["mariadb", "replication"]), Kind::Replication, 0..STAGES.len(), 5);
 }
 
 #[test]
 fn a_replicated_database_is_bootstrapped_once_despite_any_single_fault() {
-    walk(Site::with_faults_in(&["replication"]), Kind::Replication, 1..2, 5);
+    inject_faults_per_stage(Site::with_faults_in(&["replication"]), Kind::Replication, 1..2, 5);
 }
 
 #[test]
 fn a_removal_completes_despite_any_single_fault() {
-    for kind in [Kind::EtcdAlone, Kind::Galera, Kind::Replication] {
-        let grown = (0..3).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
-        for moment in 1..=MOVES * LEAVING.len() {
-            for fault in (0..STAGES[2].len()).map(|host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]) {
+    for kind in [Kind::EtcdOnly, Kind::Galera, Kind::Replication] {
+        let grown = (0..3).fold(Site::default(), |site, stage| run_stage(site, kind, stage, &[]));
+        for moment in 1..=REMOVAL_ACTIONS * LEAVING.len() {
+            for fault in
+                (0..STAGES[2].len()).map(|host| Fault::PowerLoss(host, moment)).chain([Fault::CliKilled(moment)])
+            {
                 let mut site = grown.clone();
                 site.log = vec![format!("{kind:?}, {fault:?}")];
                 site.remove(&file(kind, STAGES[2]), &LEAVING, fault);
@@ -160,34 +162,35 @@ fn a_removal_completes_despite_any_single_fault() {
     }
 }
 
-fn three(kind: Kind, faulty_components: &'static [&'static str]) -> Site {
-    (0..2).fold(Site::with_faults_in(faulty_components), |site, stage| next(site, kind, stage, &[]))
+fn three_node_site(kind: Kind, faulty_components: &'static [&'static str]) -> Site {
+    (0..2).fold(Site::with_faults_in(faulty_components), |site, stage| run_stage(site, kind, stage, &[]))
 }
 
 /// n4 replaces n1, which bootstrapped everything.
-const SUCCEEDED: &[u8] = &[2, 3, 4];
-const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
+const AFTER_REPLACEMENT: &[u8] = &[2, 3, 4];
+const STATEFUL_COMPONENTS: &[&str] = &["etcd", "galera", "replication"];
 
 /// Faults at every moment of one host's removal, regardless of the seed.
 fn removal_faults(hosts: usize) -> impl Iterator<Item = Fault> {
-    (1..=MOVES)
-        .flat_map(move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]))
+    (1..=REMOVAL_ACTIONS).flat_map(move |moment| {
+        (0..hosts).map(move |host| Fault::PowerLoss(host, moment)).chain([Fault::CliKilled(moment)])
+    })
 }
 
 #[test]
 fn a_successor_joins_before_its_host_leaves_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
-        let (site, after) = (three(kind, WITH_DATA), file(kind, SUCCEEDED));
+        let (site, after) = (three_node_site(kind, STATEFUL_COMPONENTS), file(kind, AFTER_REPLACEMENT));
         let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();
         let join = |faults: &[Fault]| converge_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), faults);
         let joined = join(&[]);
-        for fault in faults(joined.longest, 4, 5) {
+        for fault in faults(joined.max_moment, 4, 5) {
             join(&[fault]);
         }
         for fault in removal_faults(4) {
             let mut site = joined.clone();
             site.remove(&both, &["n1"], fault);
-            converge_to(site, kind, (&after, SUCCEEDED), &[]);
+            converge_to(site, kind, (&after, AFTER_REPLACEMENT), &[]);
         }
     }
 }
@@ -195,17 +198,18 @@ fn a_successor_joins_before_its_host_leaves_despite_any_single_fault() {
 #[test]
 fn a_lost_host_is_replaced_despite_any_additional_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
-        let (mut site, before, after) = (three(kind, WITH_DATA), file(kind, STAGES[1]), file(kind, SUCCEEDED));
+        let (mut site, before, after) =
+            (three_node_site(kind, STATEFUL_COMPONENTS), file(kind, STAGES[1]), file(kind, AFTER_REPLACEMENT));
         site.lose(&before, "n1");
         let replace = |removal: Fault, join: &[Fault]| {
             let mut site = site.clone();
             site.remove(&before, &["n1"], removal);
-            converge_to(site, kind, (&after, SUCCEEDED), join)
+            converge_to(site, kind, (&after, AFTER_REPLACEMENT), join)
         };
         for fault in removal_faults(STAGES[1].len()) {
             replace(fault, &[]);
         }
-        for fault in faults(replace(Fault::Nothing, &[]).longest, SUCCEEDED.len(), 5) {
+        for fault in faults(replace(Fault::Nothing, &[]).max_moment, AFTER_REPLACEMENT.len(), 5) {
             replace(Fault::Nothing, &[fault]);
         }
     }
@@ -214,14 +218,14 @@ fn a_lost_host_is_replaced_despite_any_additional_fault() {
 #[test]
 fn names_never_resolve_to_an_unassigned_address_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
-        let (site, moved) = (three(kind, &[]), file(kind, STAGES[1]).replace("10.0.0.101", "10.0.0.111"));
+        let (site, moved) = (three_node_site(kind, &[]), file(kind, STAGES[1]).replace("10.0.0.101", "10.0.0.111"));
         let moves = |site: &Site, faults: &[Fault]| converge_to(site.clone(), kind, (&moved, STAGES[1]), faults);
-        for fault in faults(moves(&site, &[]).longest, STAGES[1].len(), 5) {
+        for fault in faults(moves(&site, &[]).max_moment, STAGES[1].len(), 5) {
             let site = moves(&site, &[fault]);
             assert_eq!(site.dangling_names, 0, "{}", site.log.join("\n"));
         }
         let mut without_overlap = site;
-        without_overlap.at_once = true;
+        without_overlap.skips_overlap = true;
         assert_ne!(
             moves(&without_overlap, &[]).dangling_names,
             0,
@@ -232,9 +236,9 @@ fn names_never_resolve_to_an_unassigned_address_despite_any_single_fault() {
 
 /// Three hosts whose package source has newer engines.
 fn before_an_upgrade(kind: Kind) -> Site {
-    let mut site = three(kind, &[]);
+    let mut site = three_node_site(kind, &[]);
     // Reset the outages that were counted while the cluster had a single host.
-    (site.offered, site.guard.outages) = (1, 0);
+    (site.available_version, site.guard.outages) = (1, 0);
     site
 }
 
@@ -242,15 +246,15 @@ fn before_an_upgrade(kind: Kind) -> Site {
 fn an_upgrade_completes_and_keeps_quorum_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let site = before_an_upgrade(kind);
-        let moments = converge(site.clone(), kind, 1, &[]).longest;
+        let moments = converge(site.clone(), kind, 1, &[]).max_moment;
         for fault in faults(moments, STAGES[1].len(), 2) {
             let upgraded = converge(site.clone(), kind, 1, &[fault]);
             let log = upgraded.log.join("\n");
             assert_eq!(upgraded.guard.outages, 0, "{log}");
             for (host, machine) in &upgraded.world.machines {
-                let server = upgraded.database.servers.get(host).filter(|server| server.runs());
-                assert_eq!(machine.made["package:etcd-server"], "1", "{log}");
-                assert!(server.is_none() || machine.made["package:mariadb-server"] == "1", "{log}");
+                let server = upgraded.database.servers.get(host).filter(|server| server.is_running());
+                assert_eq!(machine.resources["package:etcd-server"], "1", "{log}");
+                assert!(server.is_none() || machine.resources["package:mariadb-server"] == "1", "{log}");
                 assert!(!machine.restart_pending && server.is_none_or(|server| !server.restart_pending), "{log}");
             }
         }
@@ -259,17 +263,17 @@ fn an_upgrade_completes_and_keeps_quorum_despite_any_single_fault() {
 
 #[test]
 fn an_upgrade_without_the_guard_loses_quorum() {
-    let mut site = before_an_upgrade(Kind::EtcdAlone);
+    let mut site = before_an_upgrade(Kind::EtcdOnly);
     site.guard.off = true;
-    let lost = |host| converge(site.clone(), Kind::EtcdAlone, 1, &[Fault::Host(host, 1)]).guard.outages;
+    let lost = |host| converge(site.clone(), Kind::EtcdOnly, 1, &[Fault::PowerLoss(host, 1)]).guard.outages;
     assert_ne!((0..STAGES[1].len()).map(lost).sum::<usize>(), 0);
 }
 
 fn fault() -> impl Strategy<Value = Fault> {
     prop_oneof![
         Just(Fault::Nothing),
-        (0..5_usize, 1..60_usize).prop_map(|(host, moment)| Fault::Host(host, moment)),
-        (1..60_usize).prop_map(Fault::Operator),
+        (0..5_usize, 1..60_usize).prop_map(|(host, moment)| Fault::PowerLoss(host, moment)),
+        (1..60_usize).prop_map(Fault::CliKilled),
     ]
 }
 
@@ -278,6 +282,6 @@ proptest! {
 
     #[test]
     fn later_runs_repair_several_faults(faults in prop::collection::vec(prop::array::uniform2(fault()), 5)) {
-        faults.iter().enumerate().fold(Site::default(), |site, (stage, faults)| next(site, Kind::EtcdAlone, stage, faults));
+        faults.iter().enumerate().fold(Site::default(), |site, (stage, faults)| run_stage(site, Kind::EtcdOnly, stage, faults));
     }
 }

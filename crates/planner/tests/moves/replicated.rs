@@ -51,10 +51,11 @@ impl Database {
             }
             return;
         }
-        let may_lead = |host: &&HostName| self.record.as_ref().map_or(self.servers[*host].flag, |last| last == *host);
+        let may_lead =
+            |host: &&HostName| self.record.as_ref().map_or(self.servers[*host].bootstrap_flag, |last| last == *host);
         if let Some(host) = waiting.iter().find(may_lead) {
             let server = self.server(host);
-            (server.state, server.formed, server.flag) = (State::Member, true, false);
+            (server.state, server.formed, server.bootstrap_flag) = (State::Member, true, false);
             self.record = Some(host.clone());
         }
     }

@@ -11,7 +11,7 @@ use planner::vip_change::{overlap_cluster, overlap_steps, redirect_steps};
 use planner::{Plan, Step, check, desired};
 
 use crate::moves::database::{Database, State};
-use crate::moves::etcd::{Refused, UNIT, World};
+use crate::moves::etcd::{Outcome, UNIT, World};
 use crate::moves::guard::Guard;
 
 const RECOVERY: &str = "unit:quorate-galera-recover.service";
@@ -25,9 +25,9 @@ const ROUNDS: usize = 12;
 pub enum Fault {
     Nothing,
     /// The host with this index loses power before the resource with this number.
-    Host(usize, usize),
+    PowerLoss(usize, usize),
     /// The CLI is killed before the resource with this number.
-    Operator(usize),
+    CliKilled(usize),
 }
 
 #[derive(Clone, Default)]
@@ -39,14 +39,14 @@ pub struct Site {
     /// The last applied file, and the hosts that were removed since.
     pub applied: Option<(String, Vec<String>)>,
     /// The version of every package in the hosts' package source. Above 0, runs are upgrades.
-    pub offered: usize,
+    pub available_version: usize,
     pub guard: Guard,
     /// Changes addresses without the overlap in which both serve, to verify that the tests would notice.
-    pub at_once: bool,
+    pub skips_overlap: bool,
     /// How often a name resolved to an unassigned address.
     pub dangling_names: usize,
     /// The cluster with both addresses, until a run completes the change.
-    former: Option<Cluster>,
+    overlap: Option<Cluster>,
     /// Hosts that have lost their power at some time.
     powered_off: Vec<HostName>,
     /// The current run's count of points at which a fault can be injected.
@@ -54,7 +54,7 @@ pub struct Site {
     fault: Option<Fault>,
     pub log: Vec<String>,
     /// The highest `moment` of any run.
-    pub longest: usize,
+    pub max_moment: usize,
 }
 
 impl Site {
@@ -71,7 +71,7 @@ impl Site {
         for round in 0..ROUNDS {
             let (plan, refused) = self.plan(&cluster, &cluster);
             if plan.is_empty() && plan.absent.is_empty() && refused.is_empty() {
-                self.former = None;
+                self.overlap = None;
                 return;
             }
             let absent = plan.absent.keys();
@@ -79,7 +79,7 @@ impl Site {
             if refused.is_empty() {
                 let before = self.applied.replace((text.to_owned(), vec![])).filter(|(before, _)| before != text);
                 let before = before.map(|(before, _)| model::parse(&before).unwrap());
-                self.former = before.and_then(|before| overlap_cluster(&before, &cluster)).or(self.former.take());
+                self.overlap = before.and_then(|before| overlap_cluster(&before, &cluster)).or(self.overlap.take());
                 self.moment = 0;
                 self.fault = faults.get(round).copied();
                 self.run(&cluster, plan);
@@ -101,9 +101,10 @@ impl Site {
         let absent = cluster.hosts.iter().filter(|h| !facts.contains_key(&h.name));
         let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
         let refused = refusals(cluster, &facts, None, &Selection::default());
-        let supply = if self.offered > 0 { desired::Supply::Newest } else { desired::Supply::Packages };
+        let supply =
+            if self.available_version > 0 { desired::EngineSource::Newest } else { desired::EngineSource::Packages };
         let parts = desired::parts(target, &facts, None, supply);
-        self.guard.learn(&parts);
+        self.guard.record_units(&parts);
         let wanted = desired::per_host(&parts);
         let observed =
             wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
@@ -116,7 +117,7 @@ impl Site {
 
     /// A changing virtual IP first serves at both addresses, and then the names follow. `None` if the run ended early.
     fn run(&mut self, cluster: &Cluster, mut plan: Plan) -> Option<()> {
-        if let Some(overlap) = self.former.clone().filter(|_| !self.at_once) {
+        if let Some(overlap) = self.overlap.clone().filter(|_| !self.skips_overlap) {
             let to_both = select(self.plan(cluster, &overlap).0, &overlap_steps(&overlap));
             self.execute(cluster, &to_both)?.then_some(())?;
             let names = select(self.plan(cluster, cluster).0, &redirect_steps(&overlap));
@@ -124,16 +125,16 @@ impl Site {
             plan = self.plan(cluster, cluster).0;
         }
         self.execute(cluster, &plan)?.then_some(())?;
-        self.former = None;
+        self.overlap = None;
         Some(())
     }
 
     /// Counts the moments at which a host resolves the database's name to an address that no host is configured to
     /// hold.
     fn count_dangling_names(&mut self) {
-        let Some(overlap) = &self.former else { return };
+        let Some(overlap) = &self.overlap else { return };
         let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
-            machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
+            machine.resources.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
         let never_off =
             || self.world.machines.iter().filter(|(host, _)| !self.powered_off.contains(host)).map(|(_, m)| m);
@@ -151,29 +152,29 @@ impl Site {
             // A member that has no data, or was removed, does not start.
             let _ = self.world.start(&host, "", "");
             // Debian enables the server with its package.
-            if self.world.machines[&host].made.contains_key("package:mariadb-server") {
+            if self.world.machines[&host].resources.contains_key("package:mariadb-server") {
                 self.database.start(&host);
             }
         }
     }
 
-    pub fn coordinated(&self) -> bool {
-        self.world.formed.iter().any(|cluster| self.world.quorum(*cluster))
+    pub fn has_etcd_quorum(&self) -> bool {
+        self.world.formed.iter().any(|cluster| self.world.has_quorum(*cluster))
     }
 
     fn tick(&mut self, moments: usize) {
-        let coordinated = self.coordinated();
+        let coordinated = self.has_etcd_quorum();
         (0..moments).for_each(|_| self.database.tick(coordinated));
     }
 
     /// Simulates the minutes between two runs, in which the hosts recover by themselves.
     fn wait(&mut self, cluster: &Cluster) {
         let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.to_string()).collect();
-        let recovering = self.world.machines.iter().filter(|(_, m)| !m.off && m.made.contains_key(RECOVERY));
-        let recovering: Vec<_> = recovering.map(|(host, _)| host.clone()).filter(|_| self.coordinated()).collect();
+        let recovering = self.world.machines.iter().filter(|(_, m)| !m.off && m.resources.contains_key(RECOVERY));
+        let recovering: Vec<_> = recovering.map(|(host, _)| host.clone()).filter(|_| self.has_etcd_quorum()).collect();
         for _ in 0..members.len() + 2 {
             self.tick(SETTLE_TICKS);
-            self.database.servers.values_mut().for_each(|server| server.lasting = true);
+            self.database.servers.values_mut().for_each(|server| server.has_waited_long = true);
             self.database.recover(&recovering, &members);
         }
         self.tick(SETTLE_TICKS);
@@ -220,17 +221,17 @@ impl Site {
                 self.inject_fault(cluster, &format!("{step:?} of {host}"))?;
                 match step {
                     RemovalAction::RemoveMember { resources, .. } => {
-                        resources.iter().try_for_each(|resource| self.effect(cluster, &host, resource)).ok()?;
+                        resources.iter().try_for_each(|resource| self.apply_resource(cluster, &host, resource)).ok()?;
                     }
                     RemovalAction::HandOver if self.database.record.as_ref() == Some(&host) => {
                         let mut members = self.database.hosts_in(State::Member).into_iter();
                         self.database.record = Some(members.find(|other| !leaving.contains(&other.as_str()))?);
                     }
                     RemovalAction::HandOver => {}
-                    RemovalAction::Withdraw if self.world.machines.get(&host).is_some_and(|machine| machine.off) => {
+                    RemovalAction::Uninstall if self.world.machines.get(&host).is_some_and(|machine| machine.off) => {
                         return None;
                     }
-                    RemovalAction::Withdraw => {
+                    RemovalAction::Uninstall => {
                         self.database.stop(&host, true);
                         self.database.servers.remove(&host);
                         self.world.machines.remove(&host);
@@ -246,16 +247,16 @@ impl Site {
     /// Injects the fault if this is its moment. `None` if the CLI was killed.
     fn inject_fault(&mut self, cluster: &Cluster, before: &str) -> Option<()> {
         self.moment += 1;
-        self.longest = self.longest.max(self.moment);
+        self.max_moment = self.max_moment.max(self.moment);
         match self.fault {
-            Some(Fault::Operator(moment)) if moment == self.moment => return None,
-            Some(Fault::Host(index, moment)) if moment == self.moment => {
+            Some(Fault::CliKilled(moment)) if moment == self.moment => return None,
+            Some(Fault::PowerLoss(index, moment)) if moment == self.moment => {
                 let powered_off = cluster.hosts[index % cluster.hosts.len()].name.clone();
                 self.log.push(format!("  {powered_off} loses its power before {before}"));
                 self.guard.outdated = true;
                 self.powered_off.push(powered_off.clone());
                 if let Some(machine) = self.world.machines.get_mut(&powered_off) {
-                    (machine.off, machine.running, machine.flag) = (true, false, None);
+                    (machine.off, machine.running, machine.start_options) = (true, false, None);
                     self.database.stop(&powered_off, false);
                 }
             }
@@ -279,7 +280,7 @@ impl Site {
                 {
                     pending.push(step);
                 } else {
-                    match self.act(cluster, step)? {
+                    match self.run_step(cluster, step)? {
                         Ok(()) => awaited.push(step),
                         Err(why) => {
                             self.log.push(format!("  {} fails: {why}", step.id));
@@ -292,7 +293,7 @@ impl Site {
             let unit =
                 |step: &Step| components::by_id(&step.component)?.data_unit().filter(|_| !step.awaits.is_empty());
             let works = |step: &&Step| match unit(step) {
-                Some(UNIT) => self.world.answers(&step.host).is_some(),
+                Some(UNIT) => self.world.serving_cluster(&step.host).is_some(),
                 Some(_) => self.database.serves(&step.host),
                 None => true,
             };
@@ -309,7 +310,7 @@ impl Site {
     }
 
     /// `None` if the CLI was killed.
-    fn act(&mut self, cluster: &Cluster, step: &Step) -> Option<Refused> {
+    fn run_step(&mut self, cluster: &Cluster, step: &Step) -> Option<Outcome> {
         for resource in &step.resources {
             if self.faulty_components.is_empty() || self.faulty_components.contains(&step.component.as_str()) {
                 self.inject_fault(cluster, &format!("{} of {}", resource.key(), step.id))?;
@@ -317,7 +318,7 @@ impl Site {
             if self.world.machines[&step.host].off {
                 return Some(Err("the host is away".to_owned()));
             }
-            if let Err(why) = self.effect(cluster, &step.host, resource) {
+            if let Err(why) = self.apply_resource(cluster, &step.host, resource) {
                 return Some(Err(format!("{}: {why}", resource.key())));
             }
             self.world.assert_invariants();
@@ -328,7 +329,7 @@ impl Site {
     }
 
     /// The number of writes on each serving server.
-    pub fn copies(&self) -> Vec<Option<usize>> {
+    pub fn writes_per_server(&self) -> Vec<Option<usize>> {
         let serving = [self.database.hosts_in(State::Alone), self.database.hosts_in(State::Member)].concat();
         serving.iter().map(|host| self.database.servers[host].writes).collect()
     }

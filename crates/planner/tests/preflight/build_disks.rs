@@ -21,7 +21,7 @@ fn a_rotational_disk_for_images_is_a_warning_on_build_hosts() {
         let mut facts = healthy_facts(&cluster);
         for &(path, rotational) in disks {
             let disk = wire::Disk { mount: path.into(), rotational, ..wire::Disk::default() };
-            at(&mut facts, "node1").answers.insert(format!("disk:{path}"), Fact::Disk(Some(disk)));
+            facts_of(&mut facts, "node1").answers.insert(format!("disk:{path}"), Fact::Disk(Some(disk)));
         }
         let findings = preflight(&cluster, &facts, &BTreeMap::new(), &BTreeMap::new());
         let found: Vec<_> = findings.iter().map(line).filter(|text| text.contains("build-disk")).collect();

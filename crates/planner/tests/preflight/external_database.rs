@@ -2,15 +2,17 @@
 
 use super::*;
 
-type Answered = Result<Box<ExternalFacts>, ExternalError>;
+type ExternalResult = Result<Box<ExternalFacts>, ExternalError>;
 
 /// The findings, and the refusals for a deployed cluster, after `mutate` has changed these hosts' facts.
-fn check_external(hosts: &[&str], mutate: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
+fn check_external(hosts: &[&str], mutate: impl Fn(&mut ExternalResult)) -> (Vec<String>, Vec<String>) {
     let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
     let mut facts = healthy_facts(&cluster);
     for host in hosts {
         let query = components::external_query(&cluster, cluster.host(&HostName::from(*host)).unwrap()).unwrap();
-        let Some(Fact::External(seen)) = at(&mut facts, host).answers.get_mut(&query.key()) else { panic!("no fact") };
+        let Some(Fact::External(seen)) = facts_of(&mut facts, host).answers.get_mut(&query.key()) else {
+            panic!("no fact")
+        };
         mutate(seen);
     }
     let found = preflight(&cluster, &facts, &BTreeMap::new(), &BTreeMap::new());
@@ -24,7 +26,7 @@ const ALL: [&str; 3] = ["node1", "node2", "node3"];
 #[test]
 fn a_valid_external_database_has_no_findings() {
     assert_eq!(check_external(&[], |_| ()), (vec![], vec![]));
-    let pattern = |seen: &mut Answered| {
+    let pattern = |seen: &mut ExternalResult| {
         let seen = seen.as_mut().unwrap();
         seen.grants =
             vec![Grant { privileges: format!("{WITHOUT_REFERENCES}, REFERENCES"), on: "%".to_owned() + ".*" }];

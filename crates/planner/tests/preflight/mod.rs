@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, HostName, Preset};
 use planner::preflight::{Finding, Severity, external_refusals, preflight, queries};
-use wire::facts::Listening;
+use wire::facts::ListeningSocket;
 use wire::{ExternalError, ExternalFacts, Fact, FactQuery, Facts, Grant, Interface, Note, SchemaFacts};
 
 fn cluster() -> Cluster {
@@ -67,7 +67,7 @@ fn debian_12(package: &str) -> String {
 }
 
 /// Sets the version of a package that the host has or would install; `None` if it is unavailable.
-fn offer(facts: &mut Facts, package: &str, version: Option<&str>) {
+fn set_available_version(facts: &mut Facts, package: &str, version: Option<&str>) {
     let offered = facts.answers.iter_mut().find(|(key, _)| key.starts_with("offered:")).unwrap().1;
     let Fact::Packages(packages) = offered else { panic!("no packages: {offered:?}") };
     packages.remove(package).unwrap();
@@ -92,8 +92,8 @@ fn external() -> ExternalFacts {
     }
 }
 
-fn listening(address: &str, port: u16, process: &str) -> Listening {
-    Listening { address: address.parse().unwrap(), port, process: process.to_owned(), unit: String::new() }
+fn listening(address: &str, port: u16, process: &str) -> ListeningSocket {
+    ListeningSocket { address: address.parse().unwrap(), port, process: process.to_owned(), unit: String::new() }
 }
 
 fn line(finding: &Finding) -> String {
@@ -104,7 +104,7 @@ fn line(finding: &Finding) -> String {
 type FactsByHost = BTreeMap<HostName, Facts>;
 
 /// The findings, one per line, after `mutate` has changed the facts of healthy hosts.
-fn found(mutate: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
+fn findings_after(mutate: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
     let cluster = cluster();
     let mut facts = healthy_facts(&cluster);
     mutate(&mut facts);
@@ -113,54 +113,54 @@ fn found(mutate: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
 }
 
 /// Makes the host's firewall block these ports for the addresses in `from`.
-fn refuse(facts: &mut FactsByHost, host: &str, ports: &[u16], from: &[&str]) {
+fn block_ports(facts: &mut FactsByHost, host: &str, ports: &[u16], from: &[&str]) {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
     let refused = vec![wire::FirewallRule::required(wire::Traffic::Tcp(ports.iter().copied().collect()), from)];
     let lines = vec!["open it".to_owned()];
     let refusal = wire::BlockedTraffic { by: "nftables".to_owned(), refused, lines, manageable: true };
-    at(facts, host).answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
+    facts_of(facts, host).answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
 }
 
-fn at<'f>(facts: &'f mut FactsByHost, host: &str) -> &'f mut Facts {
+fn facts_of<'f>(facts: &'f mut FactsByHost, host: &str) -> &'f mut Facts {
     facts.get_mut(&HostName::from(host)).unwrap()
 }
 
 #[test]
 fn healthy_hosts_have_no_findings() {
-    assert_eq!(found(&|_| ()), Vec::<String>::new());
+    assert_eq!(findings_after(&|_| ()), Vec::<String>::new());
 }
 
 #[test]
 fn each_host_problem_has_its_own_finding() {
     type Case = (&'static str, fn(&mut FactsByHost), &'static [&'static str]);
     let cases: &[Case] = &[
-        ("no root", |f| at(f, "node2").root = false, &["Error node2 preflight-not-root user=root"]),
-        ("another init", |f| at(f, "node2").systemd = false, &["Error node2 preflight-no-systemd"]),
+        ("no root", |f| facts_of(f, "node2").root = false, &["Error node2 preflight-not-root user=root"]),
+        ("another init", |f| facts_of(f, "node2").systemd = false, &["Error node2 preflight-no-systemd"]),
         (
             "an older Debian",
-            |f| at(f, "node1").os_version = "11".to_owned(),
+            |f| facts_of(f, "node1").os_version = "11".to_owned(),
             &["Warning node1 preflight-os-untested os=debian version=11"],
         ),
         (
             "the next Debian",
             |f| {
-                let n = at(f, "node1");
+                let n = facts_of(f, "node1");
                 n.os_version = "13".to_owned();
-                offer(n, "etcd-server", Some("3.5.16-4"));
-                offer(n, "mariadb-server", Some("1:11.8.9+ds-0+deb13u1"));
-                offer(n, "haproxy", Some("3.0.11-1+deb13u5"));
-                offer(n, "keepalived", Some("1:2.3.3-1"));
+                set_available_version(n, "etcd-server", Some("3.5.16-4"));
+                set_available_version(n, "mariadb-server", Some("1:11.8.9+ds-0+deb13u1"));
+                set_available_version(n, "haproxy", Some("3.0.11-1+deb13u5"));
+                set_available_version(n, "keepalived", Some("1:2.3.3-1"));
             },
             &[],
         ),
         (
             "an Ubuntu whose etcd is too old",
             |f| {
-                let n = at(f, "node1");
+                let n = facts_of(f, "node1");
                 n.os = "ubuntu".to_owned();
                 n.os_version = "22.04".to_owned();
-                offer(n, "etcd-server", Some("3.3.25+dfsg-7ubuntu0.22.04.2"));
-                offer(n, "mariadb-server", Some("1:10.6.22-0ubuntu0.22.04.1"));
+                set_available_version(n, "etcd-server", Some("3.3.25+dfsg-7ubuntu0.22.04.2"));
+                set_available_version(n, "mariadb-server", Some("1:10.6.22-0ubuntu0.22.04.1"));
             },
             &[
                 "Error node1 preflight-engine-old oldest=3.4 package=etcd-server version=3.3.25+dfsg-7ubuntu0.22.04.2",
@@ -172,10 +172,10 @@ fn each_host_problem_has_its_own_finding() {
             "a newcomer whose release is older than the members'",
             |f| {
                 for member in ["node1", "node3"] {
-                    let n = at(f, member);
+                    let n = facts_of(f, member);
                     n.cluster = Some("demo".to_owned());
-                    offer(n, "etcd-server", Some("3.5.16-4"));
-                    offer(n, "mariadb-server", Some("1:11.8.9+ds-0+deb13u1"));
+                    set_available_version(n, "etcd-server", Some("3.5.16-4"));
+                    set_available_version(n, "mariadb-server", Some("1:11.8.9+ds-0+deb13u1"));
                 }
             },
             &[
@@ -187,51 +187,51 @@ fn each_host_problem_has_its_own_finding() {
             "data that a newer server has opened",
             |f| {
                 let version_file = FactQuery::File("/var/lib/mysql/mariadb_upgrade_info".into()).key();
-                at(f, "node2").answers.insert(version_file, Fact::File(Some("11.8.9-MariaDB".to_owned())));
+                facts_of(f, "node2").answers.insert(version_file, Fact::File(Some("11.8.9-MariaDB".to_owned())));
             },
             &["Error node2 preflight-data-newer now=1:10.11.19-0+deb12u1 package=mariadb-server was=11.8.9-MariaDB"],
         ),
         (
             "no package source",
-            |f| offer(at(f, "node2"), "haproxy", None),
+            |f| set_available_version(facts_of(f, "node2"), "haproxy", None),
             &["Warning node2 preflight-packages-unknown packages=haproxy"],
         ),
         (
             "a system without a number",
-            |f| at(f, "node1").os_version = String::new(),
+            |f| facts_of(f, "node1").os_version = String::new(),
             &["Warning node1 preflight-os-untested os=debian version="],
         ),
         (
             "a full disk",
-            |f| at(f, "node3").disk_free_mib = 2047,
+            |f| facts_of(f, "node3").disk_free_mib = 2047,
             &["Error node3 preflight-disk-full free=2047 need=2048"],
         ),
         (
             "a disk that will do",
-            |f| at(f, "node3").disk_free_mib = 2048,
+            |f| facts_of(f, "node3").disk_free_mib = 2048,
             &["Warning node3 preflight-disk-tight free=2048 want=10240"],
         ),
         (
             "little memory",
-            |f| at(f, "node3").memory_mib = 511,
+            |f| facts_of(f, "node3").memory_mib = 511,
             &["Error node3 preflight-memory-short memory=511 need=512"],
         ),
         (
             "memory that will do",
-            |f| at(f, "node3").memory_mib = 512,
+            |f| facts_of(f, "node3").memory_mib = 512,
             &["Warning node3 preflight-memory-tight memory=512 want=2048"],
         ),
         (
             "another name",
-            |f| at(f, "node2").hostname = "debian".to_owned(),
+            |f| facts_of(f, "node2").hostname = "debian".to_owned(),
             &["Warning node2 preflight-hostname hostname=debian"],
         ),
-        ("a full name", |f| at(f, "node2").hostname = "Node2.example.com".to_owned(), &[]),
+        ("a full name", |f| facts_of(f, "node2").hostname = "Node2.example.com".to_owned(), &[]),
         (
             "one name for two",
             |f| {
-                at(f, "node2").hostname = "debian".to_owned();
-                at(f, "node3").hostname = "debian".to_owned();
+                facts_of(f, "node2").hostname = "debian".to_owned();
+                facts_of(f, "node3").hostname = "debian".to_owned();
             },
             &[
                 "Error - preflight-same-hostname hosts=node2, node3 value=debian",
@@ -243,7 +243,7 @@ fn each_host_problem_has_its_own_finding() {
             "cloned disks",
             |f| {
                 for n in ["node1", "node2", "node3"] {
-                    at(f, n).machine_id = "m".to_owned()
+                    facts_of(f, n).machine_id = "m".to_owned()
                 }
             },
             &["Error - preflight-same-machine-id hosts=node1, node2, node3 value=m"],
@@ -251,8 +251,8 @@ fn each_host_problem_has_its_own_finding() {
         (
             "one machine twice",
             |f| {
-                let one = at(f, "node1").clone();
-                let two = at(f, "node2");
+                let one = facts_of(f, "node1").clone();
+                let two = facts_of(f, "node2");
                 two.machine_id = one.machine_id;
                 two.boot_id = one.boot_id;
                 two.hostname = one.hostname;
@@ -262,29 +262,29 @@ fn each_host_problem_has_its_own_finding() {
         ),
         (
             "one address on two hosts",
-            |f| at(f, "node2").interfaces[1].addresses.push(("10.88.0.11".parse().unwrap(), 24)),
+            |f| facts_of(f, "node2").interfaces[1].addresses.push(("10.88.0.11".parse().unwrap(), 24)),
             &["Error - preflight-same-address hosts=node1, node2 value=10.88.0.11"],
         ),
         (
             "an address that the host does not have",
-            |f| at(f, "node1").interfaces[1].addresses[0].0 = "10.88.0.77".parse().unwrap(),
+            |f| facts_of(f, "node1").interfaces[1].addresses[0].0 = "10.88.0.77".parse().unwrap(),
             &["Error node1 preflight-no-interface address=10.88.0.11 found=10.88.0.77 (host0), 172.17.0.1 (docker0)"],
         ),
         (
             "another cluster's host",
-            |f| at(f, "node1").cluster = Some("prod".to_owned()),
+            |f| facts_of(f, "node1").cluster = Some("prod".to_owned()),
             &["Error node1 preflight-other-cluster cluster=prod"],
         ),
-        ("SELinux", |f| at(f, "node1").selinux = "enforcing".to_owned(), &[SELINUX]),
-        ("permissive SELinux", |f| at(f, "node1").selinux = "permissive".to_owned(), &[]),
+        ("SELinux", |f| facts_of(f, "node1").selinux = "enforcing".to_owned(), &[SELINUX]),
+        ("permissive SELinux", |f| facts_of(f, "node1").selinux = "permissive".to_owned(), &[]),
         (
             "a firewall that parts the hosts",
-            |f| refuse(f, "node1", &[2379, 4567], &["10.88.0.12"]),
+            |f| block_ports(f, "node1", &[2379, 4567], &["10.88.0.12"]),
             &["Error node1 preflight-firewall by=nftables lines=open it what=2379, 4567"],
         ),
         (
             "a firewall that shuts clients out",
-            |f| refuse(f, "node1", &[80], &[]),
+            |f| block_ports(f, "node1", &[80], &[]),
             &["Warning node1 preflight-firewall by=nftables lines=open it what=80"],
         ),
         (
@@ -296,7 +296,7 @@ fn each_host_problem_has_its_own_finding() {
                 ];
                 let lines = vec!["open it".to_owned()];
                 let refusal = wire::BlockedTraffic { by: "nftables".to_owned(), refused, lines, manageable: true };
-                at(f, "node1").answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
+                facts_of(f, "node1").answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
             },
             &["Warning node1 preflight-firewall-plugin by=nftables lines=open it traffic=8472/udp what=80, 8472/udp"],
         ),
@@ -312,41 +312,49 @@ fn each_host_problem_has_its_own_finding() {
                         logs: 919 << 20,
                         rotational: false,
                     };
-                    at(f, "node2").answers.insert(format!("disk:{directory}"), Fact::Disk(Some(disk)));
+                    facts_of(f, "node2").answers.insert(format!("disk:{directory}"), Fact::Disk(Some(disk)));
                 }
             },
             &["Warning node2 preflight-disk-filling free=11264 logs=919 mount=/var used=89"],
         ),
         (
             "a web server that is none of ours",
-            |f| at(f, "node1").listening.push(listening("::", 80, "apache2")),
+            |f| facts_of(f, "node1").listening.push(listening("::", 80, "apache2")),
             &["Error node1 preflight-port-taken port=80 process=apache2"],
         ),
         (
             "on both families",
-            |f| at(f, "node1").listening.extend([listening("::", 80, "apache2"), listening("0.0.0.0", 80, "apache2")]),
+            |f| {
+                facts_of(f, "node1")
+                    .listening
+                    .extend([listening("::", 80, "apache2"), listening("0.0.0.0", 80, "apache2")])
+            },
             &["Error node1 preflight-port-taken port=80 process=apache2"],
         ),
         (
             "an engine on another's port",
-            |f| at(f, "node1").listening.push(listening("0.0.0.0", 2379, "nginx")),
+            |f| facts_of(f, "node1").listening.push(listening("0.0.0.0", 2379, "nginx")),
             &["Error node1 preflight-port-taken port=2379 process=nginx"],
         ),
         (
             "a listener of the kernel",
-            |f| at(f, "node1").listening.push(listening("0.0.0.0", 4444, "")),
+            |f| facts_of(f, "node1").listening.push(listening("0.0.0.0", 4444, "")),
             &["Error node1 preflight-port-taken port=4444 process=?"],
         ),
         (
             "on an address that is not needed",
-            |f| at(f, "node1").listening.push(listening("172.17.0.1", 80, "apache2")),
+            |f| facts_of(f, "node1").listening.push(listening("172.17.0.1", 80, "apache2")),
             &[],
         ),
-        ("on a port that is not needed", |f| at(f, "node1").listening.push(listening("0.0.0.0", 22, "sshd")), &[]),
+        (
+            "on a port that is not needed",
+            |f| facts_of(f, "node1").listening.push(listening("0.0.0.0", 22, "sshd")),
+            &[],
+        ),
         (
             "the distribution's own start",
             |f| {
-                at(f, "node1")
+                facts_of(f, "node1")
                     .listening
                     .extend([listening("127.0.0.1", 3306, "mariadbd"), listening("0.0.0.0", 80, "nginx")])
             },
@@ -359,7 +367,7 @@ fn each_host_problem_has_its_own_finding() {
             "a VIP that answers",
             |f| {
                 drop(
-                    at(f, "node1")
+                    facts_of(f, "node1")
                         .answers
                         .insert("answers:10.88.0.100".to_owned(), Fact::Answers(Some("52:54:00:00:00:01".to_owned()))),
                 )
@@ -368,12 +376,12 @@ fn each_host_problem_has_its_own_finding() {
         ),
         (
             "a VIP that a host has",
-            |f| at(f, "node3").interfaces[1].addresses.push(("10.88.0.101".parse().unwrap(), 24)),
+            |f| facts_of(f, "node3").interfaces[1].addresses.push(("10.88.0.101".parse().unwrap(), 24)),
             &["Error node3 preflight-vip-on-host endpoint=database interface=host0 vip=10.88.0.101"],
         ),
         (
             "VRIDs of others",
-            |f| drop(at(f, "node1").answers.insert("vrids".to_owned(), Fact::Vrids(vec![51, 100, 101, 102]))),
+            |f| drop(facts_of(f, "node1").answers.insert("vrids".to_owned(), Fact::Vrids(vec![51, 100, 101, 102]))),
             &[
                 "Error - preflight-vrid-taken endpoint=platform free=103 network=lan vrid=100",
                 "Error - preflight-vrid-taken endpoint=database free=104 network=lan vrid=101",
@@ -381,7 +389,7 @@ fn each_host_problem_has_its_own_finding() {
         ),
     ];
     for (case, mutate, expected) in cases {
-        assert_eq!(found(mutate), *expected, "{case}");
+        assert_eq!(findings_after(mutate), *expected, "{case}");
     }
 }
 
@@ -400,7 +408,7 @@ fn a_mariadb_release_with_a_known_bug_is_warned_of() {
     ] {
         let cluster = model::parse(file).unwrap();
         let mut facts = healthy_facts(&cluster);
-        facts.values_mut().for_each(|host| offer(host, "mariadb-server", Some(version)));
+        facts.values_mut().for_each(|host| set_available_version(host, "mariadb-server", Some(version)));
         let clocks = facts.keys().map(|host| (host.clone(), 0)).collect();
         let mut codes =
             preflight(&cluster, &facts, &BTreeMap::new(), &clocks).into_iter().map(|finding| finding.note.code);
@@ -413,18 +421,22 @@ fn a_managed_firewall_is_an_error_only_if_quorate_cannot_open_it() {
     let mut cluster = cluster();
     cluster.firewall = model::Firewall::Managed;
     let mut facts = healthy_facts(&cluster);
-    refuse(&mut facts, "node1", &[2379], &["10.88.0.12"]);
+    block_ports(&mut facts, "node1", &[2379], &["10.88.0.12"]);
     let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
     let found = || preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect::<Vec<_>>();
     assert_eq!(found(), ["Info node1 preflight-firewall-managed by=nftables what=2379"]);
-    let Some(Fact::Firewall(Some(refusal))) = at(&mut facts, "node1").answers.get_mut("firewall") else { panic!() };
+    let Some(Fact::Firewall(Some(refusal))) = facts_of(&mut facts, "node1").answers.get_mut("firewall") else {
+        panic!()
+    };
     refusal.manageable = false;
     let found = || preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect::<Vec<_>>();
     assert_eq!(found(), ["Error node1 preflight-firewall-unmanaged by=nftables lines=open it what=2379"]);
 
     // Also if only clients are blocked: the step that opens the firewall would fail.
-    refuse(&mut facts, "node1", &[80], &[]);
-    let Some(Fact::Firewall(Some(refusal))) = at(&mut facts, "node1").answers.get_mut("firewall") else { panic!() };
+    block_ports(&mut facts, "node1", &[80], &[]);
+    let Some(Fact::Firewall(Some(refusal))) = facts_of(&mut facts, "node1").answers.get_mut("firewall") else {
+        panic!()
+    };
     refusal.manageable = false;
     let found: Vec<_> = preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect();
     assert_eq!(found, ["Error node1 preflight-firewall-unmanaged by=nftables lines=open it what=80"]);
@@ -434,8 +446,8 @@ fn a_managed_firewall_is_an_error_only_if_quorate_cannot_open_it() {
 fn a_running_cluster_does_not_conflict_with_itself() {
     let running = |facts: &mut FactsByHost| {
         for host in ["node1", "node2", "node3"] {
-            at(facts, host).cluster = Some("demo".to_owned());
-            at(facts, host).listening = vec![
+            facts_of(facts, host).cluster = Some("demo".to_owned());
+            facts_of(facts, host).listening = vec![
                 listening("10.88.0.11", 2379, "etcd"),
                 listening("10.88.0.11", 3306, "mariadbd"),
                 listening("10.88.0.101", 3306, "haproxy"),
@@ -444,22 +456,22 @@ fn a_running_cluster_does_not_conflict_with_itself() {
                 listening("0.0.0.0", 4444, ""),
             ];
         }
-        at(facts, "node2").interfaces[1].addresses.push(("10.88.0.100".parse().unwrap(), 24));
-        let queries = &mut at(facts, "node1").answers;
+        facts_of(facts, "node2").interfaces[1].addresses.push(("10.88.0.100".parse().unwrap(), 24));
+        let queries = &mut facts_of(facts, "node1").answers;
         queries.insert("answers:10.88.0.100".to_owned(), Fact::Answers(Some("52:54:00:00:00:02".to_owned())));
         queries.insert("vrids".to_owned(), Fact::Vrids(vec![100, 101]));
     };
-    assert_eq!(found(&running), Vec::<String>::new());
+    assert_eq!(findings_after(&running), Vec::<String>::new());
 }
 
 #[test]
 fn a_vip_reply_is_no_conflict_if_a_candidate_belongs_to_the_cluster() {
     let replaced = |facts: &mut FactsByHost| {
-        at(facts, "node3").cluster = Some("demo".to_owned());
+        facts_of(facts, "node3").cluster = Some("demo".to_owned());
         let mac = Some("52:54:00:00:00:02".to_owned());
-        at(facts, "node1").answers.insert("answers:10.88.0.100".to_owned(), Fact::Answers(mac));
+        facts_of(facts, "node1").answers.insert("answers:10.88.0.100".to_owned(), Fact::Answers(mac));
     };
-    assert_eq!(found(&replaced), Vec::<String>::new());
+    assert_eq!(findings_after(&replaced), Vec::<String>::new());
 }
 
 #[test]
@@ -467,8 +479,8 @@ fn all_findings_are_reported_in_order_of_severity() {
     let cluster = cluster();
     let mut facts = healthy_facts(&cluster);
     facts.remove(&HostName::from("node2"));
-    at(&mut facts, "node1").selinux = "enforcing".to_owned();
-    at(&mut facts, "node3").root = false;
+    facts_of(&mut facts, "node1").selinux = "enforcing".to_owned();
+    facts_of(&mut facts, "node3").root = false;
     let unreachable = BTreeMap::from([(HostName::from("node2"), Note::new("ssh-timeout").with("seconds", 10))]);
     let findings = preflight(&cluster, &facts, &unreachable, &BTreeMap::new());
     let lines: Vec<_> = findings.iter().map(line).collect();
@@ -522,8 +534,8 @@ fn foreign_data_and_port_conflicts_block_a_replicated_database() {
     let clocks: BTreeMap<_, _> = facts.keys().map(|h| (h.clone(), 0)).collect();
     assert_eq!(preflight(&cluster, &facts, &BTreeMap::new(), &clocks), []);
     let shop = wire::facts::ReplicaFacts { foreign_schemas: vec!["shop".to_owned()], ..Default::default() };
-    at(&mut facts, "node2").answers.insert(FactQuery::Replication.key(), Fact::Replication(Box::new(shop)));
-    at(&mut facts, "node3").listening.push(listening("0.0.0.0", 9347, "python3"));
+    facts_of(&mut facts, "node2").answers.insert(FactQuery::Replication.key(), Fact::Replication(Box::new(shop)));
+    facts_of(&mut facts, "node3").listening.push(listening("0.0.0.0", 9347, "python3"));
     let lines: Vec<_> = preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect();
     assert_eq!(
         lines,
@@ -542,7 +554,7 @@ fn a_local_missing_or_temporary_backup_directory_is_a_warning() {
         let cluster = model::parse(&example.replacen("    galera: {}", &backup(path), 1)).unwrap();
         let mut facts = healthy_facts(&cluster);
         let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
-        at(&mut facts, "node3")
+        facts_of(&mut facts, "node3")
             .answers
             .insert(format!("directory:{path}"), Fact::Directory(wire::DirectoryFacts { exists, own_disk }));
         preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect()

@@ -7,16 +7,16 @@ use model::{Cluster, Host, PlatformKind, Role};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, is_platform, reachable_hosts, run};
+use super::check::{Check, command_query, is_platform, reachable_hosts};
 use super::{coredns, single_host};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {
-    coredns::name(cluster).filter(|_| is_platform(cluster, PlatformKind::Dce))
+    coredns::bootstrap_name(cluster).filter(|_| is_platform(cluster, PlatformKind::Dce))
 }
 
 fn query(name: &str) -> Query<Output> {
-    run(&["getent", "ahosts", name])
+    command_query(&["getent", "ahosts", name])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, _host: &Host) -> Vec<FactQuery> {
@@ -40,5 +40,5 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         };
         Some(Some((host.name.clone(), note.with("name", name).with("address", primary.address))))
     };
-    Check::of("name", reachable_hosts(view).filter_map(problem))
+    Check::from_items("name", reachable_hosts(view).filter_map(problem))
 }

@@ -60,7 +60,7 @@ impl Impairment {
 impl Check {
     /// Builds a check from each item's problem, which is `None` for a healthy item. Returns `None` if there are no
     /// items.
-    pub fn of(check: &'static str, items: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
+    pub fn from_items(check: &'static str, items: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
         let items: Vec<_> = items.into_iter().collect();
         let (total, notes): (_, Vec<_>) = (items.len(), items.into_iter().flatten().collect());
         (total > 0).then(|| Self {
@@ -85,10 +85,10 @@ pub(super) fn reachable_hosts<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item 
 
 /// The host that runs the checks that need only one host.
 pub(super) fn checking_host<'c>(view: ClusterFacts<'c>) -> Option<&'c Host> {
-    reachable_hosts(view).min_by_key(|host| !is_manager(host))
+    reachable_hosts(view).min_by_key(|host| !is_control_host(host))
 }
 
-pub(super) fn is_manager(host: &Host) -> bool {
+pub(super) fn is_control_host(host: &Host) -> bool {
     host.roles.contains(&Role::Control)
 }
 
@@ -101,7 +101,7 @@ pub(super) fn has_path(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool 
 }
 
 /// Runs a command with a three-second timeout, so that a hung platform does not block `status`.
-pub(super) fn run(args: &[&str]) -> Query<Output> {
+pub(super) fn command_query(args: &[&str]) -> Query<Output> {
     query::printed(["timeout", "3"].iter().chain(args).map(|arg| (*arg).to_owned()).collect(), None)
 }
 
@@ -143,14 +143,18 @@ pub(super) fn cluster_host<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Ho
 }
 
 /// Formats a name or address for use in a URL.
-pub(super) fn in_url(host: impl ToString) -> String {
+pub(super) fn bracket_ipv6(host: impl ToString) -> String {
     let host = host.to_string();
     if host.contains(':') { format!("[{host}]") } else { host }
 }
 
 /// The same URL, or bare address, with another host.
 pub(super) fn with_host(url: &str, host: &str) -> String {
-    if url.contains("://") { url.replacen(&in_url(host_of(url)), &in_url(host), 1) } else { host.to_owned() }
+    if url.contains("://") {
+        url.replacen(&bracket_ipv6(host_of(url)), &bracket_ipv6(host), 1)
+    } else {
+        host.to_owned()
+    }
 }
 
 /// The client addresses of the control hosts and of the gateways.

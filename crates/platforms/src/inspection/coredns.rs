@@ -12,25 +12,29 @@ use super::check::{Check, reachable_hosts};
 use super::kubernetes;
 use crate::component::ClusterFacts;
 
-const SETTINGS: &str = "/api/v1/namespaces/kube-system/configmaps/coredns";
+const CONFIG_MAP_PATH: &str = "/api/v1/namespaces/kube-system/configmaps/coredns";
 
 #[derive(Deserialize)]
 struct ConfigMap {
     data: BTreeMap<String, String>,
 }
 
-pub(super) fn name(cluster: &Cluster) -> Option<&str> {
+pub(super) fn bootstrap_name(cluster: &Cluster) -> Option<&str> {
     let EndpointKind::Dns { name } = &cluster.endpoint(model::BOOTSTRAP)?.kind else { return None };
     Some(name)
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    name(view.cluster).and_then(|_| kubernetes::get(view, host, SETTINGS)).map(Into::into).into_iter().collect()
+    bootstrap_name(view.cluster)
+        .and_then(|_| kubernetes::get(view, host, CONFIG_MAP_PATH))
+        .map(Into::into)
+        .into_iter()
+        .collect()
 }
 
 /// Matches a `hosts` plugin entry, a zone record or a template answer for `name`. A forwarded zone is not a static
 /// record.
-fn pins(line: &str, name: &str) -> bool {
+fn is_static_record(line: &str, name: &str) -> bool {
     let words: Vec<_> = line.split('#').next().unwrap_or_default().split([' ', '\t', '"']).collect();
     let is_address = |word: &&str| word.parse::<IpAddr>().is_ok();
     !words.contains(&"forward")
@@ -39,12 +43,12 @@ fn pins(line: &str, name: &str) -> bool {
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
-    let name = name(view.cluster)?;
+    let name = bootstrap_name(view.cluster)?;
     let settings = |host: &Host| {
-        let text = view.fact(&host.name, &kubernetes::get(view, host, SETTINGS)?)?.as_ref().ok()?;
+        let text = view.fact(&host.name, &kubernetes::get(view, host, CONFIG_MAP_PATH)?)?.as_ref().ok()?;
         Some((host.name.clone(), serde_json::from_str::<ConfigMap>(text).ok()?))
     };
     let (host, settings) = reachable_hosts(view).find_map(settings)?;
-    let pinned = settings.data.values().flat_map(|text| text.lines()).any(|line| pins(line, name));
-    Check::of("coredns", [pinned.then(|| (host, Note::new("platform-name-in-coredns").with("name", name)))])
+    let pinned = settings.data.values().flat_map(|text| text.lines()).any(|line| is_static_record(line, name));
+    Check::from_items("coredns", [pinned.then(|| (host, Note::new("platform-name-in-coredns").with("name", name)))])
 }

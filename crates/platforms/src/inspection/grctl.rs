@@ -4,28 +4,27 @@ use model::{Cluster, Host, HostName, Platform};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, cluster_host, command_error, exists, has_path, is_manager, reachable_hosts, run, sanitize};
+use super::check::{
+    Check, cluster_host, command_error, command_query, exists, has_path, is_control_host, reachable_hosts, sanitize,
+};
 use crate::component::ClusterFacts;
 
-const PROGRAM: &str = "/usr/local/bin/grctl";
+const GRCTL: &str = "/usr/local/bin/grctl";
 
 pub(super) fn is_used(cluster: &Cluster) -> bool {
-    cluster.platform.is_some_and(Platform::by_grctl)
+    cluster.platform.is_some_and(Platform::is_installed_by_grctl)
 }
 
 pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    (is_used(cluster) && is_manager(host)).then(|| exists(PROGRAM)).into_iter().collect()
+    (is_used(cluster) && is_control_host(host)).then(|| exists(GRCTL)).into_iter().collect()
 }
 
 fn query() -> Query<Output> {
-    run(&[PROGRAM, "cluster"])
+    command_query(&[GRCTL, "cluster"])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    (has_path(view, host, PROGRAM) && super::kubernetes::is_installed(view))
-        .then(|| query().into())
-        .into_iter()
-        .collect()
+    (has_path(view, host, GRCTL) && super::kubernetes::is_installed(view)).then(|| query().into()).into_iter().collect()
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
@@ -39,7 +38,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     };
     let (tables, failures): (Vec<_>, Vec<_>) = reachable_hosts(view).filter_map(parse).partition(Result::is_ok);
     let table = tables.into_iter().flatten().next().unwrap_or_default();
-    Check::of("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
+    Check::from_items("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
 }
 
 /// The problem, if any, in each row of the two tables.

@@ -5,10 +5,10 @@ use serde::Deserialize;
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, command_error, exists, has_path, is_manager, reachable_hosts, run, sanitize};
+use super::check::{Check, command_error, command_query, exists, has_path, is_control_host, reachable_hosts, sanitize};
 use crate::cloudpods_chart::{NAMESPACE, WEB_SERVICE};
 use crate::component::ClusterFacts;
-use crate::installer::{RAINBOND_CONSOLE_PORT, is_node, on_our_kubernetes, platform};
+use crate::installer::{RAINBOND_CONSOLE_PORT, is_node, on_managed_kubernetes, platform};
 use crate::rancher2;
 
 /// The kubeconfigs of kubeadm and kubespray, k3s, Rainbond 5.1, and RKE.
@@ -65,13 +65,13 @@ struct Condition {
 }
 
 impl Node {
-    fn is(&self, host: &Host) -> bool {
+    fn is_host(&self, host: &Host) -> bool {
         let address = host.address.to_string();
         [host.name.as_str(), &address].contains(&self.metadata.name.as_str())
             || self.status.addresses.iter().any(|own| own.address == address)
     }
 
-    fn unready(&self) -> Option<Note> {
+    fn not_ready_note(&self) -> Option<Note> {
         let ready = self.status.conditions.iter().find(|condition| condition.r#type == "Ready");
         let message = ready.map_or_else(|| "-".to_owned(), |ready| sanitize(&ready.message));
         ready
@@ -93,20 +93,20 @@ fn web_service_query(cluster: &Cluster) -> Option<Query<Output>> {
         PlatformKind::Rainbond | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
     };
     let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
-    Some(run(&[KUBECTL[0], "--kubeconfig", KUBECONFIGS[0], "get", "--raw", &path]))
+    Some(command_query(&[KUBECTL[0], "--kubeconfig", KUBECONFIGS[0], "get", "--raw", &path]))
 }
 
 pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     // Quorate's own Kubernetes is covered by its components' probes.
-    if on_our_kubernetes(cluster) {
-        let web = web_service_query(cluster).map(|web| is_manager(host).then(|| web.into()));
+    if on_managed_kubernetes(cluster) {
+        let web = web_service_query(cluster).map(|web| is_control_host(host).then(|| web.into()));
         return web.unwrap_or_else(|| Some(exists(&console_marker()))).into_iter().collect();
     }
     let has_own_kubernetes = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
     KUBECONFIGS
         .iter()
         .chain(&KUBECTL)
-        .filter(|_| has_own_kubernetes && is_manager(host))
+        .filter(|_| has_own_kubernetes && is_control_host(host))
         .map(|path| exists(path))
         .collect()
 }
@@ -121,10 +121,10 @@ pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
 /// An API request that uses the host's own kubectl and kubeconfig.
 pub(super) fn get(view: ClusterFacts<'_>, host: &Host, api_path: &str) -> Option<Query<Output>> {
     let first = |paths: &[&'static str]| match view.cluster.kubernetes {
-        Some(_) => is_manager(host).then_some(paths[0]),
+        Some(_) => is_control_host(host).then_some(paths[0]),
         None => paths.iter().copied().find(|path| has_path(view, host, path)),
     };
-    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", api_path]))
+    Some(command_query(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", api_path]))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
@@ -149,7 +149,7 @@ fn node_lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nod
 
 pub(super) fn check_api(view: ClusterFacts<'_>) -> Option<Check> {
     let not_queried = || {
-        (is_installed(view) && !on_our_kubernetes(view.cluster)).then(|| Check {
+        (is_installed(view) && !on_managed_kubernetes(view.cluster)).then(|| Check {
             check: "api",
             healthy: 0,
             total: 0,
@@ -159,7 +159,8 @@ pub(super) fn check_api(view: ClusterFacts<'_>) -> Option<Check> {
             impairment: None,
         })
     };
-    let Some(check) = Check::of("api", node_lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?))))
+    let Some(check) =
+        Check::from_items("api", node_lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?))))
     else {
         return not_queried();
     };
@@ -171,11 +172,11 @@ pub(super) fn check_api(view: ClusterFacts<'_>) -> Option<Check> {
 pub(super) fn check_nodes(view: ClusterFacts<'_>) -> Option<Check> {
     let nodes = node_lists(view).find_map(|(_, list)| list.ok())?;
     let problem = |host: &Host| {
-        let note = match nodes.items.iter().find(|node| node.is(host)) {
-            Some(node) => node.unready(),
+        let note = match nodes.items.iter().find(|node| node.is_host(host)) {
+            Some(node) => node.not_ready_note(),
             None => nodes.metadata.r#continue.is_empty().then(|| Note::new("platform-node-missing")),
         };
         Some((host.name.clone(), note?))
     };
-    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(problem))
+    Check::from_items("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(problem))
 }

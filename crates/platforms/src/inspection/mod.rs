@@ -23,7 +23,7 @@ pub(super) use kubernetes::{KUBECONFIGS, KUBECTL};
 
 /// Whether the cluster may have anything to inspect.
 pub fn applies_to(cluster: &Cluster) -> bool {
-    platform(cluster).is_some() || (cluster.kubernetes.is_some() && coredns::name(cluster).is_some())
+    platform(cluster).is_some() || (cluster.kubernetes.is_some() && coredns::bootstrap_name(cluster).is_some())
 }
 
 /// The first round of queries: what is installed.

@@ -3,7 +3,7 @@
 use model::{Capability, Cluster, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
 use wire::{FactQuery, Note, query};
 
-use super::check::{Check, checking_host, endpoints, host_of, in_url, is_platform};
+use super::check::{Check, bracket_ipv6, checking_host, endpoints, host_of, is_platform};
 use super::grctl;
 use crate::component::ClusterFacts;
 use crate::dce;
@@ -19,24 +19,24 @@ struct Page {
 
 fn platform_pages(cluster: &Cluster) -> Vec<Page> {
     // The login probe reports the same faults.
-    if crate::release::of(cluster).is_some() {
+    if crate::release::definition_of(cluster).is_some() {
         return vec![];
     }
     let (managers, gateways) = endpoints(cluster);
     let root_page = |address: Option<String>, scheme: &str, port: &str| {
         let page =
-            |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), host: None, body_prefix: "" };
+            |address| Page { url: format!("{scheme}://{}{port}/", bracket_ipv6(address)), host: None, body_prefix: "" };
         address.map(page).into_iter().collect()
     };
     let ping = |host: &Host| Page {
-        url: format!("http://{}:{}/ping", in_url(host.address), RANCHER_PORTS[0]),
+        url: format!("http://{}:{}/ping", bracket_ipv6(host.address), RANCHER_PORTS[0]),
         host: Some(host.name.clone()),
         body_prefix: "pong",
     };
     match platform(cluster).map(|platform| platform.kind) {
         // nginx serves `/` from files. The API gateway answers this path only if keystone can read its database.
         Some(PlatformKind::Cloudpods) => {
-            let url = |address| format!("https://{}/api/v1/auth/regions", in_url(address));
+            let url = |address| format!("https://{}/api/v1/auth/regions", bracket_ipv6(address));
             managers.map(|address| Page { url: url(address), host: None, body_prefix: "{" }).into_iter().collect()
         }
         // DCE's node ports are not known in advance.
@@ -46,8 +46,11 @@ fn platform_pages(cluster: &Cluster) -> Vec<Page> {
         // In 5.1, the console runs on the first manager, and the grctl check covers it.
         Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => rainbond_pages(cluster, gateways),
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
-            let page =
-                |address| Page { url: format!("https://{}/ping", in_url(address)), host: None, body_prefix: "pong" };
+            let page = |address| Page {
+                url: format!("https://{}/ping", bracket_ipv6(address)),
+                host: None,
+                body_prefix: "pong",
+            };
             managers.map(page).into_iter().collect()
         }
         Some(PlatformKind::Rancher) => cluster.with_role(Role::Control).into_iter().map(ping).collect(),
@@ -58,7 +61,7 @@ fn platform_pages(cluster: &Cluster) -> Vec<Page> {
 /// The console's page, which reads its database, and the region API's health page.
 fn rainbond_pages(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
     const REGION_HEALTH_PORT: u16 = 8889;
-    let Some(address) = gateways.map(in_url) else { return vec![] };
+    let Some(address) = gateways.map(bracket_ipv6) else { return vec![] };
     let page =
         |port, path, body_prefix| Page { url: format!("http://{address}:{port}{path}"), host: None, body_prefix };
     // An external load balancer forwards only the endpoint's ports.
@@ -72,7 +75,7 @@ fn rainbond_pages(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
 }
 
 /// The image, chart and file servers, on each bootstrap host and under the endpoint's name.
-fn source_pages(cluster: &Cluster) -> Vec<Page> {
+fn bootstrap_pages(cluster: &Cluster) -> Vec<Page> {
     let Some(endpoint) = cluster.endpoint(model::BOOTSTRAP).filter(|_| is_platform(cluster, PlatformKind::Dce)) else {
         return vec![];
     };
@@ -85,9 +88,11 @@ fn source_pages(cluster: &Cluster) -> Vec<Page> {
         ]
         .map(|url| Page { url, host: host.clone(), body_prefix: "" })
     };
-    let hosts =
-        cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
-    hosts.chain([(addresses::known_as(cluster, endpoint), None)]).flat_map(pages).collect()
+    let hosts = cluster
+        .with_role(Role::Bootstrap)
+        .into_iter()
+        .map(|host| (bracket_ipv6(host.address), Some(host.name.clone())));
+    hosts.chain([(addresses::preferred_name(cluster, endpoint), None)]).flat_map(pages).collect()
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
@@ -96,7 +101,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
     }
     platform_pages(view.cluster)
         .into_iter()
-        .chain(source_pages(view.cluster))
+        .chain(bootstrap_pages(view.cluster))
         .map(|page| FactQuery::Page(page.url))
         .collect()
 }
@@ -114,7 +119,7 @@ fn check_pages(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Op
         };
         Some(Some((host.unwrap_or_else(|| checker.clone()), note.with("url", url))))
     };
-    Check::of(id, pages.into_iter().filter_map(problem))
+    Check::from_items(id, pages.into_iter().filter_map(problem))
 }
 
 pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
@@ -124,8 +129,8 @@ pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
 }
 
 pub(super) fn check_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
-    let check = check_pages(view, "sources", source_pages(view.cluster))?;
-    let name = addresses::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
+    let check = check_pages(view, "sources", bootstrap_pages(view.cluster))?;
+    let name = addresses::preferred_name(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
     // A 4xx response still shows that the server is up.

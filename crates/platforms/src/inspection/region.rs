@@ -23,14 +23,14 @@ pub struct SingleHostRegion {
 }
 
 /// The statement that lists the records; `None` if the platform has none, or keeps them in its own database.
-pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<Statement> {
+pub fn list_statement(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<Statement> {
     let facts = BTreeMap::new();
     let site = Site { cluster, passwords, facts: &facts };
-    let login = site.login_to("console").ok().filter(|_| is_platform(cluster, PlatformKind::Rainbond))?;
+    let login = site.login_for_schema("console").ok().filter(|_| is_platform(cluster, PlatformKind::Rainbond))?;
     let (tls, verify) = mode::external(cluster).map_or((None, None), |server| (server.tls, server.verify));
     let user = login.user.to_owned();
     let mut server = ExternalServer { host: login.host, port: login.port, user, tls, verify, password: None };
-    mode::fill_server(&mut server, passwords);
+    mode::add_server_secrets(&mut server, passwords);
     Some(Statement {
         server,
         text: format!("SELECT region_name, {} FROM console.region_info ORDER BY region_name", COLUMNS.join(", ")),
@@ -60,11 +60,11 @@ pub fn single_host_regions(cluster: &Cluster, listed: &Rows) -> Vec<SingleHostRe
 impl SingleHostRegion {
     /// The statement that updates only this record, and only if it is unchanged since it was read.
     pub fn update(&self, server: ExternalServer) -> Statement {
-        let (text, values) = self.parts();
+        let (text, values) = self.sql_and_values();
         Statement { server, text, values }
     }
 
-    fn parts(&self) -> (String, Vec<String>) {
+    fn sql_and_values(&self) -> (String, Vec<String>) {
         let assignments: Vec<_> = self.changes.iter().map(|(column, ..)| format!("{column} = ?")).collect();
         let text = format!(
             "UPDATE console.region_info SET {} WHERE region_name = ? AND {}",
@@ -77,7 +77,7 @@ impl SingleHostRegion {
 
     /// A note with the region and the SQL statement to run manually.
     pub fn note(&self, code: &str) -> Note {
-        let (text, values) = self.parts();
+        let (text, values) = self.sql_and_values();
         let quoted = values.iter().map(|value| wire::sql::quoted_string(&sanitize(value)));
         let statement: String =
             text.split('?').zip(quoted.chain([";".to_owned()])).map(|(text, value)| text.to_owned() + &value).collect();
@@ -90,7 +90,7 @@ pub fn check(cluster: &Cluster, queried: &HostName, listed: Result<&Rows, &Note>
     let listed = match listed {
         Ok(listed) => listed,
         Err(why) => {
-            return Check::of(
+            return Check::from_items(
                 "regions",
                 [Some((queried.clone(), Note::new("platform-regions-unread").with_note("why", why)))],
             );
@@ -99,5 +99,5 @@ pub fn check(cluster: &Cluster, queried: &HostName, listed: Result<&Rows, &Note>
     let notes = single_host_regions(cluster, listed)
         .into_iter()
         .map(|region| Some((queried.clone(), region.note("platform-region-tied"))));
-    Check::of("regions", notes.chain(std::iter::repeat(None)).take(listed.rows.len()))
+    Check::from_items("regions", notes.chain(std::iter::repeat(None)).take(listed.rows.len()))
 }

@@ -8,14 +8,14 @@ use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
 use super::check::{
-    Check, cluster_host, endpoints, exists, has_path, host_of, is_manager, is_platform, reachable_hosts, run, sanitize,
-    with_host,
+    Check, cluster_host, command_query, endpoints, exists, has_path, host_of, is_control_host, is_platform,
+    reachable_hosts, sanitize, with_host,
 };
 use super::grctl;
 use crate::component::ClusterFacts;
 use crate::shared::addresses::HOSTS_FILE;
 
-const KUBELET: &str = wire::kubernetes::KUBELET_CONFIG;
+const KUBELET_CONFIG: &str = wire::kubernetes::KUBELET_CONFIG;
 /// The host names of Rainbond's API, image registry and build sources.
 const NAMES: [&str; 6] = [
     "goodrain.me",
@@ -35,25 +35,25 @@ const ETCD_LISTS: [(&str, &str); 3] = [
 
 pub(super) fn discovery_queries(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
     let lists = ETCD_LISTS.iter().filter(|_| grctl::is_used(cluster)).map(|(path, _)| FactQuery::File(path.into()));
-    lists.chain([exists(KUBELET), FactQuery::File(HOSTS_FILE.into())]).collect()
+    lists.chain([exists(KUBELET_CONFIG), FactQuery::File(HOSTS_FILE.into())]).collect()
 }
 
 /// Reads only the server URL, because the file may contain a private key.
 fn api_server() -> Query<Output> {
-    run(&["sed", "-n", "s/^ *server: *//p", KUBELET])
+    command_query(&["sed", "-n", "s/^ *server: *//p", KUBELET_CONFIG])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    has_path(view, host, KUBELET).then(|| api_server().into()).into_iter().collect()
+    has_path(view, host, KUBELET_CONFIG).then(|| api_server().into()).into_iter().collect()
 }
 
-fn text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> {
+fn file_text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> {
     view.fact(&host.name, &query::file(path))?.as_deref()
 }
 
 /// The address of `name` in the host's /etc/hosts.
 pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str) -> Option<&'f str> {
-    text(view, host, HOSTS_FILE)?.lines().find_map(|line| {
+    file_text(view, host, HOSTS_FILE)?.lines().find_map(|line| {
         let mut words = line.split('#').next()?.split_whitespace();
         words.next().filter(|_| words.any(|word| word.eq_ignore_ascii_case(name)))
     })
@@ -66,7 +66,7 @@ fn other_host<'c>(view: ClusterFacts<'c>, host: &Host, url: &str) -> Option<&'c 
 }
 
 /// The entries of the list after `key`, in a script or in JSON.
-fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
+fn parse_list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
     let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
     let mut after = lines.flat_map(|line| line.split(key).skip(1));
     let rest =
@@ -106,10 +106,9 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
     if let Some(Ok(url)) = view.fact(&host.name, &api_server()) {
         let url = sanitize(url).replace('"', "");
         let replacement = managers.as_ref().map(|managers| with_host(&url, managers));
-        found.push(
-            other_host(view, host, &url)
-                .map(|target| single_host_note("platform-kubelet-tied", target, &replacement).with("path", KUBELET)),
-        );
+        found.push(other_host(view, host, &url).map(|target| {
+            single_host_note("platform-kubelet-tied", target, &replacement).with("path", KUBELET_CONFIG)
+        }));
     }
     if is_platform(cluster, PlatformKind::Rainbond) {
         let replacement = if grctl::is_used(cluster) { &managers } else { &gateways };
@@ -123,7 +122,7 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
         found.extend((!listed.is_empty()).then_some(note));
     }
     for (path, key) in ETCD_LISTS {
-        let entries = text(view, host, path).and_then(|text| list(text, key));
+        let entries = file_text(view, host, path).and_then(|text| parse_list(text, key));
         found.extend(entries.map(|entries| check_etcd_list(cluster, (path, key), &entries)));
     }
     found
@@ -131,10 +130,10 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     // With a single manager there is no alternative address.
-    view.cluster.hosts.iter().filter(|host| is_manager(host)).nth(1)?;
+    view.cluster.hosts.iter().filter(|host| is_control_host(host)).nth(1)?;
     let problems = |host: &Host| {
         let name = host.name.clone();
         check_host(view, host).into_iter().map(move |note| Some((name.clone(), note?)))
     };
-    Check::of("addresses", reachable_hosts(view).flat_map(problems).collect::<Vec<_>>())
+    Check::from_items("addresses", reachable_hosts(view).flat_map(problems).collect::<Vec<_>>())
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Capability, Cluster, HostName};
 use serde::Serialize;
 use wire::Note;
-use wire::placement::{self, Basis, Constraint, Inventory, Node, Pod, Quorum};
+use wire::placement::{self, Constraint, Inventory, Node, Pod, Quorum, QuorumBasis};
 
 use super::collector::DEPLOYMENT;
 use super::scope::{self, Scope};
@@ -125,9 +125,9 @@ impl Workload {
     /// Whether `node ok-to-stop` refuses a stop that would break its quorum.
     pub fn is_protected(&self) -> bool {
         self.quorum.is_some_and(|quorum| match quorum.basis {
-            Basis::Annotation => true,
+            QuorumBasis::Annotation => true,
             // The budget of a stateless service protects its capacity.
-            Basis::DisruptionBudget if self.kind == DEPLOYMENT => false,
+            QuorumBasis::DisruptionBudget if self.kind == DEPLOYMENT => false,
             _ => self.scope != Scope::Other,
         })
     }
@@ -138,7 +138,7 @@ impl Workload {
     }
 
     /// Whether it is unavailable, or the loss of one host affects it.
-    pub fn is_exposed(&self) -> bool {
+    pub fn is_at_risk(&self) -> bool {
         self.margin.is_none_or(|margin| margin == 0)
     }
 
@@ -156,7 +156,7 @@ impl Workload {
             self.movable.iter().filter(|(host, _)| stopped.contains(&host.as_str())).map(|it| it.1).sum();
         let recovers = remaining + moving >= needs;
         Some(match self.quorum.map(|quorum| quorum.basis) {
-            None | Some(Basis::DisruptionBudget) if recovers => Effect::Interrupted,
+            None | Some(QuorumBasis::DisruptionBudget) if recovers => Effect::Interrupted,
             None => Effect::Down,
             // A group without a quorum cannot admit a replacement.
             Some(_) => Effect::QuorumLost,
@@ -169,10 +169,10 @@ impl Workload {
         let shape = match self.quorum {
             Some(Quorum { basis, needs, needs_for_reads, .. }) => Some(
                 match basis {
-                    Basis::Minio => Note::new("placement-minio").with("reads", needs_for_reads),
-                    Basis::Etcd => Note::new("placement-etcd"),
-                    Basis::Annotation => Note::new("placement-declared"),
-                    Basis::DisruptionBudget => Note::new("placement-budget"),
+                    QuorumBasis::Minio => Note::new("placement-minio").with("reads", needs_for_reads),
+                    QuorumBasis::Etcd => Note::new("placement-etcd"),
+                    QuorumBasis::Annotation => Note::new("placement-declared"),
+                    QuorumBasis::DisruptionBudget => Note::new("placement-budget"),
                 }
                 .with("needs", needs),
             ),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 use wire::Note;
-use wire::placement::{self, Basis, Constraint, Inventory, Pod, Quorum, Source, Workload};
+use wire::placement::{self, Constraint, Inventory, Pod, Quorum, QuorumBasis, Source, Workload};
 
 use super::minio;
 use super::object::{count, has_labels, items, meets, text};
@@ -25,7 +25,7 @@ const BARE_POD: &str = "Pod";
 #[derive(Clone, Copy)]
 enum QuorumRule {
     Fixed(Quorum),
-    Majority(Basis),
+    Majority(QuorumBasis),
     AtLeast(usize),
     /// A PodDisruptionBudget lets this many pods be unavailable.
     AllBut(usize),
@@ -36,17 +36,22 @@ impl QuorumRule {
         let (basis, needs) = match self {
             Self::Fixed(quorum) => return Some(quorum),
             Self::Majority(basis) => (basis, members / 2 + 1),
-            Self::AtLeast(needs) => (Basis::Annotation, needs),
-            Self::AllBut(spare) => (Basis::DisruptionBudget, members.saturating_sub(spare)),
+            Self::AtLeast(needs) => (QuorumBasis::Annotation, needs),
+            Self::AllBut(spare) => (QuorumBasis::DisruptionBudget, members.saturating_sub(spare)),
         };
         // Any workload needs one pod. That counts as a protected quorum only with an annotation.
-        (needs > 1 || basis == Basis::Annotation).then_some(Quorum { basis, members, needs, needs_for_reads: needs })
+        (needs > 1 || basis == QuorumBasis::Annotation).then_some(Quorum {
+            basis,
+            members,
+            needs,
+            needs_for_reads: needs,
+        })
     }
 }
 
 struct Budget {
     selector: Value,
-    spare: usize,
+    max_unavailable: usize,
 }
 
 #[derive(Default)]
@@ -92,8 +97,10 @@ impl Collector {
         // The disruption controller has already resolved percentages and `maxUnavailable`.
         let [expected, desired] = ["expectedPods", "desiredHealthy"].map(|key| count(&budget["status"][key]));
         if expected > 0 {
-            let entry =
-                Budget { selector: budget["spec"]["selector"].clone(), spare: expected.saturating_sub(desired) };
+            let entry = Budget {
+                selector: budget["spec"]["selector"].clone(),
+                max_unavailable: expected.saturating_sub(desired),
+            };
             self.budgets.entry(text(&budget["metadata"]["namespace"]).to_owned()).or_default().push(entry);
         }
     }
@@ -133,21 +140,21 @@ impl Collector {
         let (metadata, containers) = (&pod["metadata"], &pod["spec"]["containers"]);
         if let Some(declared) = metadata["annotations"][QUORUM_ANNOTATION].as_str() {
             let needs = declared.parse::<usize>().ok().filter(|needs| *needs > 0);
-            return Some(needs.map_or(QuorumRule::Majority(Basis::Annotation), QuorumRule::AtLeast));
+            return Some(needs.map_or(QuorumRule::Majority(QuorumBasis::Annotation), QuorumRule::AtLeast));
         }
         if let Some(quorum) = items(containers).find_map(minio::quorum) {
             return Some(QuorumRule::Fixed(quorum));
         }
         let image = text(&containers[0]["image"]).rsplit('/').next().and_then(|last| last.split([':', '@']).next());
         if metadata["labels"][ETCD_LABEL].is_string() || (kind == STATEFUL_SET && image == Some("etcd")) {
-            return Some(QuorumRule::Majority(Basis::Etcd));
+            return Some(QuorumRule::Majority(QuorumBasis::Etcd));
         }
         let selects = |budget: &&Budget| {
             has_labels(&metadata["labels"], &budget.selector["matchLabels"])
                 && meets(&metadata["labels"], &budget.selector["matchExpressions"])
         };
         let budgets = self.budgets.get(text(&metadata["namespace"]))?;
-        budgets.iter().filter(selects).map(|budget| budget.spare).min().map(QuorumRule::AllBut)
+        budgets.iter().filter(selects).map(|budget| budget.max_unavailable).min().map(QuorumRule::AllBut)
     }
 
     pub fn finish(self) -> Inventory {

@@ -79,7 +79,7 @@ impl Placement {
         *margin = lower.iter().map(|it| or_zero(it.margin)).fold(*margin, usize::min);
         *full_margin = self.limiting(capability).map(|it| or_zero(it.full_margin)).fold(*full_margin, usize::min);
         let is_interrupted = |it: &&Workload| {
-            it.capability == Some(capability) && it.is_exposed() && it.effect == Some(Effect::Interrupted)
+            it.capability == Some(capability) && it.is_at_risk() && it.effect == Some(Effect::Interrupted)
         };
         let interrupted: Vec<_> = self.workloads.iter().filter(is_interrupted).collect();
         listing(Note::new("placement-limits"), &lower, MAX_LISTED_BRIEFLY)

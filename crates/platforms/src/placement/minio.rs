@@ -4,7 +4,7 @@
 //! has data blocks. A write needs one more if data and parity blocks are equal in number (`cmd/erasure.go`).
 
 use serde_json::Value;
-use wire::placement::{Basis, Quorum};
+use wire::placement::{Quorum, QuorumBasis};
 
 use super::object::{items, text};
 
@@ -74,7 +74,7 @@ pub(super) fn quorum(container: &Value) -> Option<Quorum> {
     let spare: Vec<_> = pools.iter().map(|pool| pool.tolerated_failures(parity)).collect::<Option<_>>()?;
     let (writes, reads) = (spare.iter().map(|it| it.0).min()?, spare.iter().map(|it| it.1).min()?);
     (members > 1).then(|| Quorum {
-        basis: Basis::Minio,
+        basis: QuorumBasis::Minio,
         members,
         needs: members - writes,
         needs_for_reads: members - reads,

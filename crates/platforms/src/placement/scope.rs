@@ -39,7 +39,8 @@ pub(super) fn classify(cluster: &Cluster, namespace: &str, workload: &str) -> (S
         _ => return (Scope::Other, None),
     };
     // A platform that `apply` installs has a capability of its own.
-    let Some((definition, version)) = crate::release::of(cluster).filter(|_| capability == Some(Capability::Control))
+    let Some((definition, version)) =
+        crate::release::definition_of(cluster).filter(|_| capability == Some(Capability::Control))
     else {
         return (Scope::Platform, capability);
     };

@@ -69,7 +69,7 @@ impl Volumes {
                 self.local_claims.get(&(text(&pod["metadata"]["namespace"]).to_owned(), claim.to_owned())).copied()
             }
             None => {
-                let is_local = self.holds_data(&volume["hostPath"]) && !self.leads_to_shared(pod, volume);
+                let is_local = self.holds_data(&volume["hostPath"]) && !self.propagates_shared_mounts(pod, volume);
                 (is_local && mounts(pod, volume).any(|mount| mount["readOnly"] != true)).then_some(Constraint::HostPath)
             }
         };
@@ -82,7 +82,7 @@ impl Volumes {
 
     /// With mount propagation, a pod sees the shared mounts below its directory and stores its data there, as
     /// Cloudpods' image service does.
-    fn leads_to_shared(&self, pod: &Value, volume: &Value) -> bool {
+    fn propagates_shared_mounts(&self, pod: &Value, volume: &Value) -> bool {
         let follows = |mount: &Value| ["HostToContainer", "Bidirectional"].contains(&text(&mount["mountPropagation"]));
         self.shared_paths.iter().any(|shared| Path::new(shared).starts_with(text(&volume["hostPath"]["path"])))
             && mounts(pod, volume).all(follows)

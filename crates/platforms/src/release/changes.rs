@@ -12,12 +12,12 @@ pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
     let mut changed = placeholders(cluster);
     changed.insert(name.to_owned(), Secret::new("changed".to_owned()));
     let differs = || release(cluster, &changed, &[]) != release(cluster, &placeholders(cluster), &[]);
-    super::of(cluster).is_some() && (name == MONITOR_SECRET || differs())
+    super::definition_of(cluster).is_some() && (name == MONITOR_SECRET || differs())
 }
 
 /// Whether this is the administrator's initial password. The platform would ignore a change to it.
 pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
-    super::of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
+    super::definition_of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
 }
 
 /// Refuses to point the platform to another database or storage class as a side effect of another key.
@@ -25,7 +25,7 @@ pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
 /// It compares only Quorate's generated values. A value that the previous file set may never have been released, so the
 /// job checks those.
 pub(super) fn data_move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let (profile, confirmed) = (super::of(after)?.0.profile(), confirmed_data_values(after));
+    let (profile, confirmed) = (super::definition_of(after)?.0.profile(), confirmed_data_values(after));
     let mut before = before.clone();
     let install = before.kubernetes.as_mut()?.install.as_mut()?;
     let mut values = json!(install.values);
@@ -78,7 +78,7 @@ mod tests {
     #[test]
     fn only_changes_to_platform_passwords_need_a_release() {
         let cluster = cloudpods(&[]);
-        let names = [crate::installers_login(&cluster).unwrap(), MONITOR_SECRET, "console/password"];
+        let names = [crate::installer_account(&cluster).unwrap(), MONITOR_SECRET, "console/password"];
         assert_eq!(names.map(|name| uses_secret(&cluster, name)), [true, true, false]);
         assert!(is_administrator_secret(&cluster, "platform/admin-password"));
     }

@@ -38,7 +38,7 @@ pub fn helm_install(cluster: &Cluster) -> Option<Install> {
 }
 
 /// Adds the job to the platform's resource before it is sent to a host.
-pub fn attach(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Resource {
+pub fn attach_job(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Resource {
     if let Resource::Platform(update) = &mut resource {
         update.job = job(cluster, passwords).ok().and_then(|job| serde_json::to_string(&job).ok()).map(Secret::new);
     }
@@ -47,7 +47,7 @@ pub fn attach(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<St
 
 impl Component for Release {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if super::of(cluster).is_some() { cluster.control_plane_nodes() } else { vec![] }
+        if super::definition_of(cluster).is_some() { cluster.control_plane_nodes() } else { vec![] }
     }
 
     fn desired(&self, host_facts: HostFacts<'_>) -> Vec<Resource> {
@@ -56,11 +56,11 @@ impl Component for Release {
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         let install = view.cluster.install().filter(|install| install.inputs.is_some())?;
-        let (definition, version) = super::of(view.cluster)?;
+        let (definition, version) = super::definition_of(view.cluster)?;
         let executor = self.hosts(view.cluster).into_iter().find(|host| view.facts.contains_key(&host.name))?;
         let platform = definition.profile().id.to_owned();
         let update = Update { platform, version: version.to_string(), timeout_s: install.timeout_s, job: None };
-        Some(ClusterResources { through: executor.name.clone(), resources: vec![Resource::Platform(update)] })
+        Some(ClusterResources { via_host: executor.name.clone(), resources: vec![Resource::Platform(update)] })
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
@@ -74,7 +74,7 @@ impl Preflight for Release {
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        let why = super::of(cluster).and_then(|_| preview(cluster).err());
+        let why = super::definition_of(cluster).and_then(|_| preview(cluster).err());
         why.map(|why| (Severity::Error, Note::new("platform-install-lacks").with_note("why", &why)))
             .into_iter()
             .collect()

@@ -10,12 +10,12 @@ use wire::platform::{Release, Source, VERSION};
 
 /// A release, and its [public form](wire::platform::Job::public).
 #[derive(Clone, Copy)]
-pub struct Side<'a> {
+pub struct ReleaseView<'a> {
     pub release: &'a Release,
     pub public: &'a Release,
 }
 
-fn leaves(release: &Release) -> BTreeMap<String, Value> {
+fn flatten_release(release: &Release) -> BTreeMap<String, Value> {
     let mut patches = BTreeMap::<String, Value>::new();
     for patch in &release.patches {
         let name = patch.name.as_ref().map_or_else(|| patch.kind.clone(), |name| format!("{}/{name}", patch.kind));
@@ -32,15 +32,15 @@ fn leaves(release: &Release) -> BTreeMap<String, Value> {
     leaves.into_iter().map(|(path, value)| (path, value.clone())).collect()
 }
 
-impl Side<'_> {
+impl ReleaseView<'_> {
     /// Each setting, and whether it may be shown.
     fn settings(self) -> BTreeMap<String, (Value, bool)> {
-        let public = leaves(self.public);
+        let public = flatten_release(self.public);
         let classify = |(path, value): (String, Value)| {
             let is_public = public.get(&path) == Some(&value);
             (path, (value, is_public))
         };
-        leaves(self.release).into_iter().map(classify).collect()
+        flatten_release(self.release).into_iter().map(classify).collect()
     }
 
     /// The settings that must not appear in messages, by their paths.
@@ -60,7 +60,7 @@ fn chart(release: &Release) -> String {
 }
 
 /// Empty if the second release would change nothing.
-pub fn changes(before: Side<'_>, after: Side<'_>) -> Vec<Change> {
+pub fn changes(before: ReleaseView<'_>, after: ReleaseView<'_>) -> Vec<Change> {
     let (old, new) = (before.settings(), after.settings());
     let (mut removed, mut added) = (Vec::new(), Vec::new());
     for path in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
@@ -111,7 +111,8 @@ mod tests {
         let public = |replicas| release(json!({ "password": "hidden", "replicas": replicas, "same": 1 }));
         let old = release(json!({ "password": "hunter2", "replicas": 2, "same": 1 }));
         let new = release(json!({ "password": "hunter3", "replicas": 3, "same": 1, "env": [{ "value": 4711 }] }));
-        let (before, after) = (Side { release: &old, public: &public(2) }, Side { release: &new, public: &public(3) });
+        let (before, after) =
+            (ReleaseView { release: &old, public: &public(2) }, ReleaseView { release: &new, public: &public(3) });
         assert_eq!(changes(before, before), []);
         let [change] = &changes(before, after)[..] else { panic!() };
         assert_eq!(change.before, format!("values.password: {REDACTED}\nvalues.replicas: 2\n"));

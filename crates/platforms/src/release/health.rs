@@ -24,7 +24,7 @@ pub fn url_host(url: &str) -> &str {
 
 /// The endpoint at which users log in.
 pub fn login_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
-    let url = super::of(cluster)?.0.url(cluster).ok()?;
+    let url = super::definition_of(cluster)?.0.url(cluster).ok()?;
     let host = url_host(&url);
     let matches_host =
         |it: &&Endpoint| it.names.iter().any(|name| name == host) || addresses::address(cluster, it) == host;
@@ -32,8 +32,8 @@ pub fn login_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
     candidates().find(matches_host).or_else(|| candidates().next())
 }
 
-fn login(cluster: &Cluster) -> Option<ProbeKind> {
-    let (definition, _) = super::of(cluster)?;
+fn login_probe_kind(cluster: &Cluster) -> Option<ProbeKind> {
+    let (definition, _) = super::definition_of(cluster)?;
     // A file without a URL fails preflight. The probe must still exist, or the member would count as healthy.
     let (platform, url) = (definition.profile().id.to_owned(), definition.url(cluster).unwrap_or_default());
     Some(ProbeKind::Platform(Check::Login { platform, url, password_file: PASSWORD_FILE.into() }))
@@ -41,7 +41,7 @@ fn login(cluster: &Cluster) -> Option<ProbeKind> {
 
 impl Monitoring for Release {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        login(cluster).map(|kind| probe(ID, "login", kind)).into_iter().collect()
+        login_probe_kind(cluster).map(|kind| probe(ID, "login", kind)).into_iter().collect()
     }
 
     /// The job ends with a login of its own. This probe only reports the job's stage while the step waits.
@@ -51,7 +51,7 @@ impl Monitoring for Release {
 
     fn agent_probes(&self, cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let delegated = |kind| ProbeKind::Delegated { path: LOGIN_RESULT.into(), kind: Box::new(kind) };
-        login(cluster).map(|kind| (None, probe(ID, "login", delegated(kind)))).into_iter().collect()
+        login_probe_kind(cluster).map(|kind| (None, probe(ID, "login", delegated(kind)))).into_iter().collect()
     }
 }
 
@@ -62,7 +62,7 @@ impl FailureModel for Release {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        let Some(platform) = super::of(cluster).and(cluster.platform) else { return vec![] };
+        let Some(platform) = super::definition_of(cluster).and(cluster.platform) else { return vec![] };
         let entry_point = match login_endpoint(cluster) {
             Some(endpoint) if endpoint.name == model::PLATFORM => Capability::Ingress,
             _ => Capability::Control,
@@ -73,7 +73,7 @@ impl FailureModel for Release {
     }
 
     fn single_parts(&self, cluster: &Cluster) -> Vec<Note> {
-        let Some((definition, _)) = super::of(cluster) else { return vec![] };
+        let Some((definition, _)) = super::definition_of(cluster) else { return vec![] };
         let parts = definition.single_parts(cluster);
         let note = Note::new("platform-single-parts").with("title", definition.profile().title);
         if parts.is_empty() { vec![] } else { vec![note.with("parts", parts.join(", "))] }

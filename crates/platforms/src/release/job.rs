@@ -61,7 +61,8 @@ pub(super) fn release(
     passwords: &BTreeMap<String, Secret>,
     files: &[BTreeMap<String, Value>],
 ) -> Result<Release, Note> {
-    let ((definition, version), install) = super::of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
+    let ((definition, version), install) =
+        super::definition_of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
     let defaults = definition.configure(Site { cluster, passwords, facts: &BTreeMap::new() }, version)?;
     let mut values = defaults.values;
     overlay(&mut values, &json!(install.values));
@@ -90,14 +91,14 @@ fn not_installed() -> Note {
 
 pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
     let names = |(definition, _): (&dyn Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
-    super::of(cluster).map(names).unwrap_or_default()
+    super::definition_of(cluster).map(names).unwrap_or_default()
 }
 
 pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
     let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
-    let platform_secrets = secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
+    let platform_secrets = secrets(cluster).into_iter().chain(crate::installer_account(cluster)).map(str::to_owned);
     let service_secrets = cluster.service_secrets().map(|(name, _)| name);
-    let registry_secrets = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets);
+    let registry_secrets = cluster.image_registries().iter().flat_map(model::ImageRegistry::secret_names);
     let names = users.chain(platform_secrets).chain(service_secrets).chain(registry_secrets);
     names.map(|name| (name, Secret::new(PLACEHOLDER.to_owned()))).collect()
 }
@@ -111,12 +112,13 @@ pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
 /// The pointers of [`Profile::data_values`](super::Profile::data_values) that the cluster file sets explicitly.
 pub(super) fn confirmed_data_values(cluster: &Cluster) -> Vec<String> {
     let explicit = json!(cluster.install().map(|install| &install.values));
-    let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
+    let pointers =
+        super::definition_of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
     pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
 }
 
 pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Job, Note> {
-    let ((definition, _), install) = super::of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
+    let ((definition, _), install) = super::definition_of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
     let InstallInputs { values, chart, upgrade_from } = install.inputs.as_ref().ok_or_else(not_installed)?;
     let account = |user: &str, secret: &str| {
         let password = passwords.get(secret).ok_or_else(|| Note::new("handover-no-password").with("user", user))?;

@@ -19,7 +19,7 @@ use model::{Cluster, Version};
 use serde_json::Value;
 
 pub use self::changes::{is_administrator_secret, uses_secret};
-pub use self::component::{Release, attach, helm_install};
+pub use self::component::{Release, attach_job, helm_install};
 pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile, Session};
 pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
@@ -40,7 +40,7 @@ pub fn by_id(id: &str) -> Option<&'static dyn Definition> {
 }
 
 /// The platform's definition and version, if `apply` installs it.
-pub fn of(cluster: &Cluster) -> Option<(&'static dyn Definition, Version)> {
+pub fn definition_of(cluster: &Cluster) -> Option<(&'static dyn Definition, Version)> {
     let platform = cluster.install().and(cluster.platform)?;
     let ((major, minor), patch) = platform.version.zip(platform.patch)?;
     let definition = ALL.iter().copied().find(|definition| definition.matches(platform))?;

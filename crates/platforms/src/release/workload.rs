@@ -7,21 +7,21 @@ use wire::Note;
 pub struct WorkloadKind {
     pub name: &'static str,
     /// JSON pointers to the numbers of wanted, ready, updated and all pods.
-    counts: [&'static str; 4],
+    count_pointers: [&'static str; 4],
 }
 
 impl WorkloadKind {
     pub(super) const DEPLOYMENT: Self = Self {
         name: "deployment",
-        counts: ["/spec/replicas", "/status/availableReplicas", "/status/updatedReplicas", "/status/replicas"],
+        count_pointers: ["/spec/replicas", "/status/availableReplicas", "/status/updatedReplicas", "/status/replicas"],
     };
     const STATEFUL_SET: Self = Self {
         name: "statefulset",
-        counts: ["/spec/replicas", "/status/readyReplicas", "/status/updatedReplicas", "/status/replicas"],
+        count_pointers: ["/spec/replicas", "/status/readyReplicas", "/status/updatedReplicas", "/status/replicas"],
     };
     const DAEMON_SET: Self = Self {
         name: "daemonset",
-        counts: [
+        count_pointers: [
             "/status/desiredNumberScheduled",
             "/status/numberAvailable",
             "/status/updatedNumberScheduled",
@@ -31,9 +31,9 @@ impl WorkloadKind {
     pub const ALL: [Self; 3] = [Self::DEPLOYMENT, Self::STATEFUL_SET, Self::DAEMON_SET];
 
     /// The progress of a rollout, unless it is complete.
-    pub fn unfinished(self, workload: &Value) -> Option<Note> {
+    pub fn pending_rollout(self, workload: &Value) -> Option<Note> {
         let number = |pointer: &str| workload.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
-        let [wanted, ready, updated, all] = self.counts.map(number);
+        let [wanted, ready, updated, all] = self.count_pointers.map(number);
         let updated = if workload["spec"]["updateStrategy"]["type"] == "OnDelete" { all } else { updated };
         let is_observed = number("/status/observedGeneration") >= number("/metadata/generation");
         // The ready pods may be the old ones.
@@ -48,7 +48,7 @@ impl WorkloadKind {
 /// False during a scale-down: the controller may then delete one pod while an eviction removes another.
 pub(super) fn is_rolled_out(deployment: &Value) -> bool {
     let is_shrinking = deployment["status"]["replicas"].as_u64() > deployment["spec"]["replicas"].as_u64();
-    !is_shrinking && WorkloadKind::DEPLOYMENT.unfinished(deployment).is_none()
+    !is_shrinking && WorkloadKind::DEPLOYMENT.pending_rollout(deployment).is_none()
 }
 
 #[cfg(test)]
@@ -70,7 +70,7 @@ mod tests {
                 "observedGeneration": observed, "availableReplicas": available, "updatedReplicas": updated, "replicas": all,
             });
             let deployment = json!({ "metadata": { "generation": 2 }, "spec": { "replicas": 2 }, "status": status });
-            let note = WorkloadKind::DEPLOYMENT.unfinished(&deployment);
+            let note = WorkloadKind::DEPLOYMENT.pending_rollout(&deployment);
             assert_eq!(note.as_ref().map(|note| note.args["ready"].as_str()), expected, "{status}");
         }
     }

@@ -24,7 +24,7 @@ pub fn services() -> Vec<CompletionCandidate> {
 }
 
 /// The values of `--only`: the cluster's components and hosts.
-pub fn parts() -> Vec<CompletionCandidate> {
+pub fn components_and_hosts() -> Vec<CompletionCandidate> {
     let cluster = cluster();
     let is_deployed = |c: &&dyn components::Component| cluster.as_ref().is_none_or(|file| !c.hosts(file).is_empty());
     components::all()

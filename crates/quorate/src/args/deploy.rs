@@ -67,10 +67,10 @@ pub struct CheckArgs {
 #[derive(Clone, Debug, Args)]
 pub struct SelectArgs {
     /// Limit the run to this component, host or step; may be repeated
-    #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::parts))]
+    #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::components_and_hosts))]
     pub only: Vec<String>,
     /// Skip this component, host or step, such as etcd/node3; may be repeated
-    #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::parts))]
+    #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::components_and_hosts))]
     pub except: Vec<String>,
     /// Limit the run to these step numbers from `plan`, such as 1,2 or 3+
     #[arg(short = 'j', value_name = "NUMBERS")]

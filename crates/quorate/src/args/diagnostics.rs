@@ -8,7 +8,7 @@ use clap_complete::engine::{ArgValueCandidates, CompletionCandidate};
 
 use super::complete;
 use super::time::parse_time;
-use super::{FileArgs, Listed};
+use super::{CommaList, FileArgs};
 
 pub const LOGS_EXAMPLES: &str = "Examples:
   # Show what all units logged in the last ten minutes
@@ -37,7 +37,7 @@ pub struct LogsArgs {
     pub until: Option<i64>,
     /// Read only these hosts, such as node1,node2; may be repeated
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-    pub host: Vec<Listed>,
+    pub host: Vec<CommaList>,
     /// Print new entries until interrupted
     #[arg(long, short, conflicts_with = "until")]
     pub follow: bool,

@@ -22,9 +22,9 @@ pub struct ExecArgs {
 
 /// A comma-separated list.
 #[derive(Clone, Debug)]
-pub struct Listed(pub Vec<String>);
+pub struct CommaList(pub Vec<String>);
 
-impl std::str::FromStr for Listed {
+impl std::str::FromStr for CommaList {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -46,10 +46,10 @@ pub enum NodeAction {
     Add {
         /// Host names and addresses, such as node4=10.88.0.14,node5=10.88.0.15; append +ADDRESS for a service address and @ADDRESS for SSH
         #[arg(value_name = "NAME=ADDRESS")]
-        hosts: Listed,
+        hosts: CommaList,
         /// Roles, such as control,gateway,database
         #[arg(long, value_name = "ROLE")]
-        roles: Listed,
+        roles: CommaList,
         #[command(flatten)]
         file: FileArgs,
     },
@@ -69,7 +69,7 @@ pub enum NodeAction {
     Drain {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         #[command(flatten)]
         lock: LockArgs,
         #[command(flatten)]
@@ -79,7 +79,7 @@ pub enum NodeAction {
     Reboot {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
@@ -90,7 +90,7 @@ pub enum NodeAction {
     Undrain {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
     },
@@ -109,7 +109,7 @@ pub enum NodeAction {
     OkToStop {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
     },
@@ -153,11 +153,11 @@ pub struct UpgradeArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Upgrade only this engine or component, such as etcd or mariadb; may be repeated
-    #[arg(long, visible_alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
+    #[arg(long, visible_alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::components_and_hosts))]
     pub only: Vec<String>,
     /// Upgrade and reboot only these hosts, such as node1,node2
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-    pub hosts: Option<Listed>,
+    pub hosts: Option<CommaList>,
     /// Upgrade to this engine image instead of the one in the cluster file; repeat it for each architecture
     #[arg(long, value_name = "IMAGE")]
     pub engines: Vec<std::path::PathBuf>,
@@ -185,7 +185,7 @@ pub enum MaintenanceAction {
     Enter {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         /// List the services and capabilities that will go down, and proceed after confirmation. Does not apply if
         /// replicated data would lose its quorum
         #[arg(long)]
@@ -202,7 +202,7 @@ pub enum MaintenanceAction {
     Exit {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-        hosts: Listed,
+        hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
     },
@@ -275,7 +275,7 @@ pub enum SnapshotAction {
 pub struct RemoveArgs {
     /// Host names, such as node4,node5
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-    pub hosts: Listed,
+    pub hosts: CommaList,
     #[command(flatten)]
     pub removal: RemovalArgs,
 }

@@ -1,14 +1,14 @@
 //! Times on the command line, as `journalctl` and `db restore --until` accept them. They are UTC unless they have an offset.
 
 use messages::Texts;
-use wire::backup::Until;
+use wire::backup::RecoveryTarget;
 
 const SECOND: i64 = 1000;
 const MINUTE: i64 = 60 * SECOND;
 const HOUR: i64 = 60 * MINUTE;
 const DAY: i64 = 24 * HOUR;
 /// The first millisecond of the year 10000.
-const END: i64 = 253_402_300_800_000;
+const MAX_TIME_MS: i64 = 253_402_300_800_000;
 
 /// As in systemd.time(7), where `m` is a minute and `M` is a month.
 const UNITS: [(&[&str], i64); 8] = [
@@ -44,7 +44,7 @@ fn parse_at(text: &str, now_ms: i64) -> Option<i64> {
             None => relative(text, now_ms).or_else(|| timestamp(text, midnight))?,
         },
     };
-    (at_ms < END).then_some(at_ms.max(0))
+    (at_ms < MAX_TIME_MS).then_some(at_ms.max(0))
 }
 
 /// `1h`, `-1h 30m` and `2 hours ago` are in the past, and `+5m` is in the future.
@@ -102,7 +102,7 @@ fn timestamp(text: &str, midnight: i64) -> Option<i64> {
         zone if zone.len() == 5 => format!("{}:{}", zone.get(..3)?, zone.get(3..)?),
         zone => zone.to_owned(),
     };
-    let Until::Time(seconds) = backup::parse_until(&format!("{date}T{clock}{zone}"))? else { return None };
+    let RecoveryTarget::Time(seconds) = backup::parse_until(&format!("{date}T{clock}{zone}"))? else { return None };
     Some(seconds * SECOND + scaled(&format!("0.{fraction}"), SECOND)?)
 }
 

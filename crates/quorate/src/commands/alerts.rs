@@ -13,18 +13,18 @@ use crate::{render, terminal};
 
 pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let cluster = terminal::load(&args.file, texts)?.cluster;
-    render::json(&document(&cluster, texts));
+    render::json(&rules_file(&cluster, texts));
     Ok(ExitCode::SUCCESS)
 }
 
 /// JSON is valid YAML, so Prometheus and its linters read it unchanged.
-fn document(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
-    let mut rules: Vec<_> = alerts(cluster).iter().map(|a| rule(a, &cluster.name, texts)).collect();
-    rules.extend(reading_alerts(cluster).iter().map(|alert| watch(alert, &cluster.name, texts)));
+fn rules_file(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
+    let mut rules: Vec<_> = alerts(cluster).iter().map(|a| capability_rule(a, &cluster.name, texts)).collect();
+    rules.extend(reading_alerts(cluster).iter().map(|alert| reading_rule(alert, &cluster.name, texts)));
     json!({ "groups": [{ "name": format!("quorate-{}", cluster.name), "rules": rules }] })
 }
 
-fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
+fn capability_rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
     let severity = match alert.level {
         Level::Reduced => "info",
         Level::NoMargin => "warning",
@@ -33,20 +33,20 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
     json!({
         "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", alert.hold_s),
         "labels": { "cluster": cluster, "severity": severity },
-        "annotations": { "summary": texts.note(&alert.note()), "runbook": runbook(&alert.name()) },
+        "annotations": { "summary": texts.note(&alert.note()), "runbook": runbook_link(&alert.name()) },
     })
 }
 
-fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
-    let watch = &alert.watch;
+fn reading_rule(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
+    let watch = &alert.rule;
     json!({
         "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
-        "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook(&alert.name()) },
+        "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook_link(&alert.name()) },
     })
 }
 
-fn runbook(alert: &str) -> String {
+fn runbook_link(alert: &str) -> String {
     format!("docs/runbook.md#{}", report::runbook::anchor(alert))
 }
 
@@ -61,7 +61,7 @@ mod tests {
         for language in ["en", "zh-CN"] {
             let texts = Texts::choose(Some(language));
             for reading in reading_alerts(&cluster) {
-                let rule = watch(&reading, "demo", &texts);
+                let rule = reading_rule(&reading, "demo", &texts);
                 assert!(!rule["annotations"]["summary"].as_str().unwrap().starts_with("watch-"), "{rule}");
                 names.push(format!("{language} {}", rule["alert"]));
             }
@@ -94,7 +94,7 @@ mod tests {
         let mut files = Vec::new();
         for entry in std::fs::read_dir(examples).unwrap().flatten().filter(|e| e.path().extension().is_some()) {
             let cluster = model::parse(&std::fs::read_to_string(entry.path()).unwrap()).unwrap();
-            files.push((entry.file_name().into_string().unwrap(), document(&cluster, &texts)));
+            files.push((entry.file_name().into_string().unwrap(), rules_file(&cluster, &texts)));
         }
         assert!(files.len() > 5, "{files:?}");
         let files: Vec<_> = files.iter().map(|(name, rules)| (name.as_str(), rules.clone())).collect();
@@ -112,7 +112,7 @@ mod tests {
         let preset = model::preset(model::Preset::ThreeNode);
         let rules = |name: &str| {
             let text = preset.replacen("name: demo", &format!("name: {name}"), 1);
-            document(&model::parse(&text).unwrap(), &texts)
+            rules_file(&model::parse(&text).unwrap(), &texts)
         };
         let mut series = Vec::new();
         for (cluster, up, paused) in [("well", 3, 0), ("ill", 0, 30_000_000_000_u64)] {
@@ -148,7 +148,7 @@ mod tests {
             ] }],
         });
         let files = [("well.json", rules("well")), ("ill.json", rules("ill")), ("tests.json", tests)];
-        assert_fire(&files);
+        assert_rule_tests_pass(&files);
     }
 
     #[test]
@@ -163,11 +163,14 @@ mod tests {
             "rule_files": ["rules.json"],
             "tests": [{ "interval": "1m", "input_series": [series], "alert_rule_test": cases }],
         });
-        assert_fire(&[("rules.json", document(&cluster, &Texts::choose(Some("en")))), ("tests.json", tests)]);
+        assert_rule_tests_pass(&[
+            ("rules.json", rules_file(&cluster, &Texts::choose(Some("en")))),
+            ("tests.json", tests),
+        ]);
     }
 
     /// Runs the rule tests without annotations, so that only the firing alerts and their labels are compared.
-    fn assert_fire(files: &[(&str, serde_json::Value)]) {
+    fn assert_rule_tests_pass(files: &[(&str, serde_json::Value)]) {
         let mut files = files.to_vec();
         for (_, content) in &mut files {
             for rule in content.pointer_mut("/groups/0/rules").and_then(|r| r.as_array_mut()).into_iter().flatten() {

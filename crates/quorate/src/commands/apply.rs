@@ -9,7 +9,7 @@ use ops::apply::Outcome;
 use ops::node::RemoveOptions;
 use ops::run::Report;
 use ops::run::RunOptions;
-use ops::run::{HoldAt, HoldPoint};
+use ops::run::{PauseLocation, PausePoint};
 use ops::{ClusterFile, Failure, files};
 use wire::code;
 use wire::message::Breakpoint;
@@ -23,12 +23,12 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         terminal::open(&args.file, View { yes: args.yes, json: args.json, details: args.details }, texts)?;
     let run = RunOptions {
         steps: args.select.filter(),
-        saved_plan: args.plan.as_deref().map(|path| files::json(path, "plan-unreadable")).transpose()?,
+        saved_plan: args.plan.as_deref().map(|path| files::read_json(path, "plan-unreadable")).transpose()?,
         from_generation: args.from_generation,
         recover_with: args.recover_with.map(HostName),
         engines: args.engines,
         no_backup: args.no_backup,
-        hold: args.hold_at.as_deref().map(hold).transpose()?,
+        hold: args.hold_at.as_deref().map(parse_hold_at).transpose()?,
     };
     let outcome = if let Some(bundle) = &args.from {
         ops::apply::apply_from_bundle(&session, &file, bundle, &run).await?
@@ -41,10 +41,10 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     };
     Ok(match outcome {
         Outcome::Applied(report) => {
-            if !args.json && report.complete() && !report.outcomes.is_empty() {
+            if !args.json && report.is_complete() && !report.outcomes.is_empty() {
                 suggest_next(&report, &file.path, texts);
             }
-            if !args.json && report.complete() {
+            if !args.json && report.is_complete() {
                 describe_console(&file, texts);
             }
             exit::of_run(&report)
@@ -81,13 +81,13 @@ fn describe_console(file: &ClusterFile, texts: &Texts) {
     }
 }
 
-pub(super) fn hold(text: &str) -> Result<HoldAt, Failure> {
+pub(super) fn parse_hold_at(text: &str) -> Result<PausePoint, Failure> {
     let (step, point) = text.rsplit_once(':').unwrap_or((text, ""));
     let point = match point {
-        "operator" => HoldPoint::Operator,
-        "before-action" => HoldPoint::Helper(Breakpoint::BeforeAction),
-        "before-result" => HoldPoint::Helper(Breakpoint::BeforeResult),
+        "operator" => PauseLocation::Operator,
+        "before-action" => PauseLocation::Helper(Breakpoint::BeforeAction),
+        "before-result" => PauseLocation::Helper(Breakpoint::BeforeResult),
         _ => return Err(Failure::input(format!("`{text}` is not STEP:POINT"))),
     };
-    Ok(HoldAt { step: step.to_owned(), point })
+    Ok(PausePoint { step: step.to_owned(), point })
 }

@@ -7,13 +7,13 @@ use builder::bundles::CreateOptions;
 use bundle::{Bundle, Difference};
 use clap::Subcommand;
 use engine_image::Key;
-use messages::{Texts, clock};
+use messages::{Texts, format_utc};
 use ops::Failure;
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
 use wire::{Architecture, Note, code};
 
 use super::bundle_input;
-use crate::render::backup::size;
+use crate::render::backup::format_size;
 use crate::render::{self, DIM, GOOD};
 
 #[derive(Debug, Subcommand)]
@@ -90,7 +90,7 @@ pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
             let (created, is_trusted) = create(recipe, arch, (output, *part_size), base.as_ref(), &key, texts)?;
             created.files().iter().for_each(|path| println!("{}", path.display()));
-            summary(&created, texts);
+            print_summary(&created, texts);
             show_signer(&created, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
         }
         Action::Verify { bundle, signer } => {
@@ -100,8 +100,8 @@ pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
             let opened = open(bundle, signer.as_deref())?;
             let refused = |why| Note::new("bundle-refused").with("path", bundle.display()).with_note("why", &why);
             let bytes = opened.verify().map_err(|why| Failure::input(refused(why)))?;
-            println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", size(bytes))]));
-            summary(&opened, texts);
+            println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", format_size(bytes))]));
+            print_summary(&opened, texts);
             if signer.is_some() {
                 println!("{GOOD}✔{GOOD:#} {}", texts.plain("bundle-signer-matches"));
             } else {
@@ -186,27 +186,27 @@ fn create(
     })
 }
 
-fn summary(bundle: &Bundle, texts: &Texts) {
+fn print_summary(bundle: &Bundle, texts: &Texts) {
     let Catalogue { images, files, .. } = &bundle.catalogue;
     let count =
         |kind: &str, suffix: &str| files.keys().filter(|path| path.starts_with(kind) && path.ends_with(suffix)).count();
     let arguments = [
         ("name", bundle.name.clone()),
-        ("made", clock(bundle.created_s.saturating_mul(1000))),
+        ("made", format_utc(bundle.created_s.saturating_mul(1000))),
         ("images", images.keys().filter(|name| !name.starts_with(CHARTS)).count().to_string()),
         ("charts", count(CHARTS, ".tgz").to_string()),
         ("files", count(FILES, "").to_string()),
         ("packages", count(PACKAGES, ".deb").to_string()),
-        ("size", size(bundle.bytes())),
+        ("size", format_size(bundle.bytes())),
     ];
     println!("{}", texts.get("bundle-summary", &arguments));
-    if !bundle.left_out.is_empty() {
+    if !bundle.omitted.is_empty() {
         let bytes = bundle
-            .left_out
+            .omitted
             .iter()
             .filter_map(|digest| bundle.catalogue.sizes.get(digest))
             .fold(0, |sum: u64, size| sum.saturating_add(*size));
-        println!("{}", texts.get("bundle-partial", &[("size", size(bytes))]));
+        println!("{}", texts.get("bundle-partial", &[("size", format_size(bytes))]));
     }
 }
 
@@ -215,7 +215,7 @@ fn show_signer(bundle: &Bundle, message: &str, texts: &Texts) {
 }
 
 fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
-    let Bundle { name, created_s, signer, catalogue, platforms, left_out, .. } = bundle;
+    let Bundle { name, created_s, signer, catalogue, platforms, omitted: left_out, .. } = bundle;
     if json {
         let document = serde_json::json!({
             "name": name, "createdS": created_s, "signer": signer, "platforms": platforms,
@@ -227,8 +227,8 @@ fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
     let images =
         catalogue.images.iter().map(|(name, image)| (name, image.blobs().map(bytes).fold(0, u64::saturating_add)));
     let files = catalogue.files.iter().map(|(path, digest)| (path, bytes(digest)));
-    images.chain(files).for_each(|(name, bytes)| println!("{:>10}  {name}", size(bytes)));
-    summary(bundle, texts);
+    images.chain(files).for_each(|(name, bytes)| println!("{:>10}  {name}", format_size(bytes)));
+    print_summary(bundle, texts);
     show_signer(bundle, "bundle-signer", texts);
 }
 

@@ -20,11 +20,11 @@ fn is_cluster_file(text: &str) -> bool {
 /// The complete recipe, and its cluster file with the platform's inputs.
 pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>), Failure> {
     let session = terminal::session(false, View::default(), texts);
-    let text = files::recipe(path)?;
+    let text = files::read_recipe(path)?;
     let (parsed_recipe, path) = if is_cluster_file(&text) {
         (None, path.to_owned())
     } else {
-        let recipe = recipe(path, text, texts)?;
+        let recipe = parse_recipe(path, text, texts)?;
         let Some(cluster_path) = &recipe.cluster else { return Ok((recipe, None)) };
         let cluster_path = ops::files::expand_home(cluster_path, &session.settings.home);
         (Some(recipe), path.parent().unwrap_or(Path::new("")).join(cluster_path))
@@ -42,13 +42,13 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>),
     Ok((recipe, Some(file)))
 }
 
-fn recipe(path: &Path, text: String, texts: &Texts) -> Result<Recipe, Failure> {
-    let empty_keys = model::without_value(&text);
+fn parse_recipe(path: &Path, text: String, texts: &Texts) -> Result<Recipe, Failure> {
+    let empty_keys = model::empty_key_warnings(&text);
     let recipe = model::read(&text).map_err(|problems| {
         let file = InvalidFile { path: path.to_owned(), text, problems, edited: false };
         Failure::input(Reason::InvalidFile(Box::new(file)))
     })?;
-    render::file::show_warnings(&report::warnings::doubts(&empty_keys, texts), texts);
+    render::file::show_warnings(&report::warnings::first_of_each_kind(&empty_keys, texts), texts);
     Ok(recipe)
 }
 

@@ -33,7 +33,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     let (missing_values, release_notes) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
-    for note in engines::missing(source.as_ref()) {
+    for note in engines::missing_files(source.as_ref()) {
         render::warning(note, texts);
     }
     let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
@@ -88,7 +88,7 @@ async fn check_hosts(
 fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
     let conflict = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
     let conflict = conflict.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
-    let certificates = read_local(session, cluster, model::SiteCertificate::SECRETS);
+    let certificates = read_local(session, cluster, model::SiteCertificate::SECRET_PREFIX);
     let provided = certificates.as_ref().cloned().unwrap_or_default();
     let certificate_notes = ops::secrets::certificate_warnings(cluster, &provided);
     let certificate_error = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));

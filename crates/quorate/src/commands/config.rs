@@ -34,7 +34,7 @@ async fn read(source: &ConfigSource, texts: &Texts) -> Result<(Session, Revision
         Some(destination) => {
             let login = login(destination, source, texts)?;
             let session = terminal::session(source.file.accept_new_host_keys, view, texts);
-            let revisions = ops::config::read_through(&session, &login).await?;
+            let revisions = ops::config::read_via_host(&session, &login).await?;
             (session, revisions, None)
         }
         None => {
@@ -103,13 +103,13 @@ async fn show(generation: Option<u64>, source: &ConfigSource, texts: &Texts) -> 
     } else {
         print!("{}", revision.file);
     }
-    ops::config::missing_key(&session, revision).iter().for_each(|note| render::warning(note, texts));
+    ops::config::missing_ssh_key_warning(&session, revision).iter().for_each(|note| render::warning(note, texts));
     Ok(())
 }
 
 async fn diff(from: Option<u64>, to: Option<u64>, source: &ConfigSource, texts: &Texts) -> Result<(), Failure> {
     let path = &source.file.file;
-    let local = (to.is_none() && source.ssh.is_some()).then(|| ops::files::cluster(path)).transpose()?;
+    let local = (to.is_none() && source.ssh.is_some()).then(|| ops::files::read_cluster_file(path)).transpose()?;
     let (_, revisions, loaded) = read(source, texts).await?;
     let label = |generation: u64| texts.get("config-revision", &[("generation", generation.to_string())]);
     let old = revisions.get(from)?;
@@ -117,7 +117,7 @@ async fn diff(from: Option<u64>, to: Option<u64>, source: &ConfigSource, texts: 
         Some(generation) => (label(generation), revisions.get(to)?.file.clone()),
         None => (path.display().to_string(), local.or(loaded).unwrap_or_default()),
     };
-    let difference = unified(&old.file, &new, &label(old.generation), &new_label);
+    let difference = unified_diff(&old.file, &new, &label(old.generation), &new_label);
     if source.json {
         print_json(&json!({
             "from": old.generation, "to": to, "identical": difference.is_empty(), "diff": difference,
@@ -142,7 +142,7 @@ async fn diff(from: Option<u64>, to: Option<u64>, source: &ConfigSource, texts: 
 }
 
 /// Empty if the texts differ only in line endings.
-fn unified(old: &str, new: &str, old_label: &str, new_label: &str) -> String {
+fn unified_diff(old: &str, new: &str, old_label: &str, new_label: &str) -> String {
     let (old, new) = (old.replace("\r\n", "\n"), new.replace("\r\n", "\n"));
     similar::TextDiff::from_lines(&old, &new).unified_diff().header(old_label, new_label).to_string()
 }
@@ -175,7 +175,10 @@ mod tests {
 
     #[test]
     fn the_diff_ignores_crlf_line_endings() {
-        assert_eq!(unified("a\nb\n", "a\r\nb\r\n", "old", "new"), "");
-        assert_eq!(unified("a\nb\n", "a\r\nc\r\n", "old", "new"), "--- old\n+++ new\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
+        assert_eq!(unified_diff("a\nb\n", "a\r\nb\r\n", "old", "new"), "");
+        assert_eq!(
+            unified_diff("a\nb\n", "a\r\nc\r\n", "old", "new"),
+            "--- old\n+++ new\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n"
+        );
     }
 }

@@ -37,7 +37,7 @@ pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn trials(args: &DrillArgs) -> Result<Trials, Failure> {
     Ok(match (&args.predictions, args.soak) {
-        (Some(path), _) => Trials::Saved(files::json(path, "predictions-unreadable")?),
+        (Some(path), _) => Trials::Saved(files::read_json(path, "predictions-unreadable")?),
         (None, Some(minutes)) => {
             let seed = args.seed.unwrap_or_else(|| render::now_s().unsigned_abs());
             eprintln!("--soak {minutes} --seed {seed}");

@@ -17,7 +17,7 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             if *json {
                 render::json(&found.image);
             } else if *all {
-                print!("{}", found.contents().map_err(|e| Failure::input(e.note()))?);
+                print!("{}", found.package_list().map_err(|e| Failure::input(e.note()))?);
             } else {
                 show(&found, texts);
             }

@@ -32,7 +32,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let operator_name = &operator.settings.operator;
     let result = async {
         let session = Connector::new(Arc::new(trust), Limits::default()).connect(&target).await?;
-        let terminal = Terminal::open();
+        let terminal = RawModeGuard::open();
         let mut exec = match &terminal {
             Some(_) => {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
@@ -40,7 +40,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                     .exec_at_terminal(
                         &command(&file.cluster, session.target().sudo.as_ref(), operator_name, &args.command),
                         &kind,
-                        size(),
+                        terminal_size(),
                     )
                     .await?
             }
@@ -81,7 +81,7 @@ fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, args: 
     };
     let settings: Vec<_> =
         components::etcdctl_environment(cluster).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
-    let path = format!("PATH=\"{}:$PATH:/usr/sbin:/sbin\"", wire::engines::PROGRAMS);
+    let path = format!("PATH=\"{}:$PATH:/usr/sbin:/sbin\"", wire::engines::BIN_DIR);
     // Database clients take their input encoding from the locale.
     let inner =
         format!("{record}; export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), args.join(" "));
@@ -125,7 +125,7 @@ async fn forward_io(exec: &mut Exec) -> bool {
                     let _ = exec.stdin.shutdown().await;
                 }
             },
-            _ = size_changes => exec.resize(size()).await,
+            _ = size_changes => exec.resize(terminal_size()).await,
         }
     }
 }
@@ -144,15 +144,15 @@ fn read_stdin() -> mpsc::Receiver<Vec<u8>> {
     receiver
 }
 
-fn size() -> (u32, u32) {
+fn terminal_size() -> (u32, u32) {
     let known = tcgetwinsize(std::io::stdout()).ok().filter(|size| size.ws_col > 0);
     known.map_or((80, 24), |size| (size.ws_col.into(), size.ws_row.into()))
 }
 
 /// Keeps the operator's terminal in raw mode until it is dropped.
-struct Terminal(Termios);
+struct RawModeGuard(Termios);
 
-impl Terminal {
+impl RawModeGuard {
     fn open() -> Option<Self> {
         if !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal() {
             return None;
@@ -165,7 +165,7 @@ impl Terminal {
     }
 }
 
-impl Drop for Terminal {
+impl Drop for RawModeGuard {
     fn drop(&mut self) {
         let _ = tcsetattr(std::io::stdin(), OptionalActions::Now, &self.0);
     }

@@ -69,7 +69,7 @@ pub async fn run(args: &HistoryArgs, texts: &Texts) -> Result<ExitCode, Failure>
             } else {
                 printer.lines(entries, false)
             }
-            !output::closed()
+            !output::is_closed()
         };
         ops::history::follow(&session, &file, &filter, print).await?;
     } else {

@@ -8,7 +8,7 @@ use wire::Note;
 
 /// Rejects a cluster file given as a host, and a second host given as the file. Several hosts must be separated by
 /// commas.
-pub fn names(hosts: &[String], path: &Path) -> Result<Vec<HostName>, Failure> {
+pub fn parse_names(hosts: &[String], path: &Path) -> Result<Vec<HostName>, Failure> {
     if let Some(file) = hosts.iter().find(|host| Path::new(host).extension().is_some() && Path::new(host).exists()) {
         return Err(Failure::input(Note::new("node-not-named").with("file", file)));
     }

@@ -6,7 +6,7 @@ use clap::Args;
 use messages::Texts;
 use ops::Failure;
 use ops::kubeconfig::{self, Access};
-use pki::kubernetes::DAYS;
+use pki::kubernetes::LEAF_DAYS;
 use wire::Note;
 use wire::kubernetes::AccessGrant;
 use wire::text::printable;
@@ -20,7 +20,7 @@ pub struct KubeconfigArgs {
     #[command(flatten)]
     file: FileArgs,
     /// Validity in days
-    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(i64).range(1..=DAYS))]
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(i64).range(1..=LEAF_DAYS))]
     days: i64,
     /// Create a revocable kubeconfig for this user, instead of an administrator kubeconfig
     #[arg(long, value_name = "NAME", requires = "role")]
@@ -57,7 +57,7 @@ fn show(grants: Vec<AccessGrant>, texts: &Texts) {
         "kubeconfig-column-expires",
     ];
     let row = |AccessGrant { id, user, role, namespace, expires_ms }| {
-        let cells = [id, user, role, namespace.unwrap_or_else(|| "*".to_owned()), messages::clock(expires_ms)];
+        let cells = [id, user, role, namespace.unwrap_or_else(|| "*".to_owned()), messages::format_utc(expires_ms)];
         cells.map(|cell| printable(&cell).into_owned()).to_vec()
     };
     let rows: Vec<_> =

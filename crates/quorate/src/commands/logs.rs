@@ -27,7 +27,7 @@ pub async fn run(args: LogsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if args.follow {
         let print = |update| {
             render::update(&update, args.json, texts);
-            if output::closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            if output::is_closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
         ops::logs::follow(&session, &file, &filter, print).await?;
         return Ok(ExitCode::SUCCESS);

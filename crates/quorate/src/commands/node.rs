@@ -22,7 +22,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         NodeAction::Rename(args) => return super::relocate::rename(args, texts).await,
         NodeAction::Clean(args) => return destroy::clean(&args, texts).await,
         NodeAction::Remove(args) => {
-            let hosts = hosts::names(&args.hosts.0, &args.removal.file.file)?;
+            let hosts = hosts::parse_names(&args.hosts.0, &args.removal.file.file)?;
             let (session, file) = terminal::open(&args.removal.file, View::yes(args.removal.yes), texts)?;
             return Ok(exit::of_removal(
                 &ops::node::remove(&session, &file, &hosts, options(&args.removal, vec![])).await?,
@@ -52,12 +52,12 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             ops::node::fence(&session, &file, &model::HostName(host)).await?;
         }
         NodeAction::Reboot { hosts, yes, file } => {
-            let hosts = hosts::names(&hosts.0, &file.file)?;
+            let hosts = hosts::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
             ops::reboot::reboot(&session, &file, &hosts).await?;
         }
         NodeAction::OkToStop { hosts, file } => {
-            let hosts = hosts::names(&hosts.0, &file.file)?;
+            let hosts = hosts::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::default(), texts)?;
             let impact = ops::maintenance::ok_to_stop(&session, &file, &hosts).await?;
             let verdict = if impact.notes.is_empty() { "node-ok-to-stop" } else { "node-ok-to-stop-with-impact" };

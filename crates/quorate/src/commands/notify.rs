@@ -17,7 +17,7 @@ pub fn notification_texts(cluster: &Cluster) -> Texts {
 pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {
     let args = FileArgs { file: file.to_owned(), accept_new_host_keys: false };
     let (session, file) = terminal::open(&args, View::default(), texts)?;
-    let secrets = ops::secrets::read_local(&session, &file.cluster, model::Channel::SECRETS)?;
+    let secrets = ops::secrets::read_local(&session, &file.cluster, model::Channel::SECRET_PREFIX)?;
     let (messages, holder) = (notification_texts(&file.cluster), session.settings.lock_holder());
     let machine = holder.rsplit('@').next().unwrap_or_default();
     let on_start = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));

@@ -71,7 +71,7 @@ pub async fn run(action: Action, texts: &Texts) -> Result<ExitCode, Failure> {
             } else if json {
                 render::json(&json!({ "sets": sets::list(&session, &file).await? }));
             } else {
-                render::backup::sets(&sets::list(&session, &file).await?, render::now_s(), texts);
+                render::backup::platform_sets(&sets::list(&session, &file).await?, render::now_s(), texts);
             }
         }
         Action::Restore(mut args) => {

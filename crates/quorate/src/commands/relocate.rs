@@ -14,7 +14,7 @@ use crate::terminal::{self, View};
 
 impl RelocateArgs {
     fn options(&self) -> Result<RelocateOptions, Failure> {
-        let hold = self.hold_at.as_deref().map(super::apply::hold).transpose()?;
+        let hold = self.hold_at.as_deref().map(super::apply::parse_hold_at).transpose()?;
         let run = RunOptions { from_generation: self.from_generation, hold, ..RunOptions::default() };
         Ok(RelocateOptions { without: vec![], force: self.force, run })
     }

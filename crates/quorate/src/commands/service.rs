@@ -11,7 +11,7 @@ use planner::instances::InstanceHealth;
 use wire::text::printable;
 
 use crate::args::complete;
-use crate::args::{FileArgs, Listed};
+use crate::args::{CommaList, FileArgs};
 use crate::terminal::{self, View, block_on};
 use crate::{exit, linux, render};
 
@@ -41,7 +41,7 @@ pub struct RestartArgs {
     name: String,
     /// Restart only the instances on these hosts, such as node1,node2
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
-    host: Option<Listed>,
+    host: Option<CommaList>,
     /// Skip the confirmation prompt, even if the restart causes an outage
     #[arg(long, short)]
     yes: bool,

@@ -18,7 +18,7 @@ pub async fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Fail
             if json {
                 render::json(&snapshots)
             } else {
-                render::backup::every_snapshot(&snapshots, render::now_s(), texts)
+                render::backup::snapshot_table(&snapshots, render::now_s(), texts)
             }
         }
         SnapshotAction::Take { file, kubernetes } => {

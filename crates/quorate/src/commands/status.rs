@@ -26,7 +26,7 @@ pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> 
             let detail = render::status::Detail { all_workloads: args.workloads, all_hosts: args.all_hosts };
             render::status::show_with(&health, detail, texts);
         }
-        if !args.watch || output::closed() {
+        if !args.watch || output::is_closed() {
             return Ok(exit::of_state(health.state));
         }
         tokio::time::sleep(REFRESH_INTERVAL).await;

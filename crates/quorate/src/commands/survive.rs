@@ -27,7 +27,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return open_psa(&models, args, texts);
     }
     let cluster = terminal::load(&args.file, texts)?.cluster;
-    let without = hosts(&cluster, &args.without)?;
+    let without = parse_hosts(&cluster, &args.without)?;
     if !args.open_psa.is_empty() {
         let trees = trees(&cluster, &without)?;
         let trees: Vec<_> = trees.iter().map(|(_, t)| &t.tree).collect();
@@ -35,7 +35,8 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);
-    let options = SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
+    let options =
+        SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), max_cut_sets: MAX_CUT_SETS, without: without.clone() };
     let survey = survey(&cluster, &options).map_err(failed)?;
     if let Some(path) = &args.html {
         let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
@@ -57,7 +58,7 @@ fn failed(error: impl std::fmt::Display) -> Failure {
     Failure::failed(error.to_string())
 }
 
-fn hosts(cluster: &Cluster, lists: &[String]) -> Result<Vec<HostName>, Failure> {
+fn parse_hosts(cluster: &Cluster, lists: &[String]) -> Result<Vec<HostName>, Failure> {
     let names = lists.iter().flat_map(|list| list.split([',', '，', '、'])).map(str::trim);
     let mut names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() && !lists.is_empty() {
@@ -110,7 +111,7 @@ struct TopReport {
 }
 
 fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let read = |path: &&Path| Ok((path.display().to_string(), files::open_psa(path)?));
+    let read = |path: &&Path| Ok((path.display().to_string(), files::read_open_psa(path)?));
     let contents = models.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
     let sources: Vec<Source<'_>> = contents.iter().map(|(name, text)| Source { name, text }).collect();
     let model =
@@ -165,14 +166,14 @@ fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitC
 
 #[cfg(test)]
 mod tests {
-    use super::hosts;
+    use super::parse_hosts;
 
     #[test]
     fn host_lists_accept_common_separators() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let parse = |lists: &[&str]| {
             let lists: Vec<String> = lists.iter().map(|list| (*list).to_owned()).collect();
-            hosts(&cluster, &lists).ok().map(|found| found.into_iter().map(|h| h.0).collect::<Vec<_>>())
+            parse_hosts(&cluster, &lists).ok().map(|found| found.into_iter().map(|h| h.0).collect::<Vec<_>>())
         };
         let both = Some(vec!["node1".to_owned(), "node2".to_owned()]);
         for lists in

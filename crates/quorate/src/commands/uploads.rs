@@ -3,19 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
-use messages::{Texts, clock};
+use messages::{Texts, format_utc};
 use ops::Failure;
 use serde::Serialize;
 use wire::registry::{Image, Uploads};
 
 use crate::args::FileArgs;
 use crate::render;
-use crate::render::backup::size;
+use crate::render::backup::format_size;
 use crate::terminal::{self, View};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Listed<'u> {
+struct UploadedImage<'u> {
     /// `repository@digest`.
     name: &'u str,
     tags: Vec<&'u str>,
@@ -25,7 +25,7 @@ struct Listed<'u> {
 }
 
 /// Omits the per-platform manifests of an index, unless they are tagged.
-fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
+fn uploaded_images(uploads: &Uploads) -> Vec<UploadedImage<'_>> {
     let (mut tags, mut platform_manifests) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
     for (name, upload) in uploads.live() {
         let (repository, tag) = Image::split(name);
@@ -38,7 +38,7 @@ fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
         let key = (Image::split(name).0, &upload.image.manifest);
         if upload.tagged || !platform_manifests.contains(&key) {
             let tags = tags.remove(&key).unwrap_or_default();
-            images.push(Listed { name, tags, bytes: upload.sizes.values().sum(), uploaded_ms });
+            images.push(UploadedImage { name, tags, bytes: upload.sizes.values().sum(), uploaded_ms });
         }
     }
     images.sort_by_key(|image| (Image::split(image.name).0, image.uploaded_ms));
@@ -48,10 +48,10 @@ fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
 pub async fn list(args: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(args, View::json(json), texts)?;
     let (cluster, uploads) = ops::registry::uploads(&session, &file).await?;
-    let images = listed(&uploads);
-    let row = |image: &Listed<'_>| {
+    let images = uploaded_images(&uploads);
+    let row = |image: &UploadedImage<'_>| {
         let tags = if image.tags.is_empty() { "-".to_owned() } else { image.tags.join(", ") };
-        vec![image.name.to_owned(), tags, size(image.bytes), clock(image.uploaded_ms)]
+        vec![image.name.to_owned(), tags, format_size(image.bytes), format_utc(image.uploaded_ms)]
     };
     if json {
         render::json(&images);

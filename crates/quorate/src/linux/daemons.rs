@@ -8,7 +8,7 @@ use ops::Failure;
 use wire::history::{Action, Event};
 
 use crate::commands::notify::notification_texts;
-use crate::output::log;
+use crate::output::init_logging;
 
 #[derive(Debug, Subcommand)]
 pub enum HostCommand {
@@ -93,19 +93,19 @@ pub enum BackupWork {
 pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
     match command {
         HostCommand::KubeKeeper => {
-            log();
+            init_logging();
             host_kubernetes::run_daemon(host::delegated::run);
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::PlatformRelease => {
-            log();
+            init_logging();
             host_platform::run().map(|()| ExitCode::SUCCESS).map_err(Failure::failed)
         }
         HostCommand::PlatformPostRender => {
             host_platform::post_render().map(|()| ExitCode::SUCCESS).map_err(Failure::failed)
         }
         HostCommand::Watchdog => {
-            log();
+            init_logging();
             host::watchdog::run()
         }
         HostCommand::DatabaseHandover => {
@@ -114,13 +114,13 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         }
         HostCommand::Helper => Ok(host::helper::serve()),
         HostCommand::Checksum => {
-            let program = std::fs::read("/proc/self/exe").map(ssh::Program::new);
+            let program = std::fs::read("/proc/self/exe").map(ssh::Binary::new);
             println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::UndoFault { id } => Ok(host::faults::run_undo_command(&id)),
         HostCommand::Agent { config } => {
-            log();
+            init_logging();
             agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
@@ -131,21 +131,21 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::run_snapshot_timer()),
         HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::run_archive_timer()),
         HostCommand::ImportWorker => {
-            log();
+            init_logging();
             host_import::run_worker().map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::GaleraRecover { config } => {
-            log();
+            init_logging();
             agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::Notify { config } => {
-            log();
-            notifier(&config)
+            init_logging();
+            run_notifier(&config)
         }
         HostCommand::ConsoleServer { config } => {
-            log();
+            init_logging();
             web_console::cluster::run(&config).map(|()| ExitCode::SUCCESS)
         }
         HostCommand::Verdict { name } => Ok(agent::query_verdict(&name)),
@@ -159,7 +159,7 @@ fn record_exec(operator: String, program: String) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn notifier(configuration: &Path) -> Result<ExitCode, Failure> {
+fn run_notifier(configuration: &Path) -> Result<ExitCode, Failure> {
     let failed = |error: notify::Error| Failure::failed(error.to_string());
     let config = notify::read_config(configuration).map_err(failed)?;
     let texts = notification_texts(&config.cluster);

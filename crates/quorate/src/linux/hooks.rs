@@ -13,7 +13,7 @@ use host_storage::{mount_point, mount_watcher, nfs};
 use ipnet::IpNet;
 use ops::Failure;
 
-use crate::output::log;
+use crate::output::init_logging;
 
 #[derive(Debug, Subcommand)]
 pub enum ServiceHook {
@@ -46,7 +46,7 @@ pub enum ServiceHook {
 }
 
 pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
-    log();
+    init_logging();
     let result = match hook {
         ServiceHook::Starting { name } => hooks::starting(name),
         ServiceHook::Started { name } => hooks::started(name),
@@ -57,12 +57,12 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::KeeperStarted { name } => state::started(name),
         ServiceHook::KeeperStopping { name } => state::stopping(name),
         ServiceHook::KeeperStopped { name, server, vip } => state::stopped(name, server, *vip),
-        ServiceHook::FenceStarting => fence::starting(),
+        ServiceHook::FenceStarting => fence::restore_rules(),
         ServiceHook::Fence => fence::watch(),
-        ServiceHook::EtcdStarting { unit } => integrity::starting(unit),
-        ServiceHook::EtcdStopped { unit } => integrity::stopped(unit),
+        ServiceHook::EtcdStarting { unit } => integrity::pre_start(unit),
+        ServiceHook::EtcdStopped { unit } => integrity::post_stop(unit),
         ServiceHook::EtcdMonitor { unit } => integrity::monitor(unit),
-        ServiceHook::GaleraStarting => host_database::galera::starting(),
+        ServiceHook::GaleraStarting => host_database::galera::pre_start(),
     };
     result.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::failed(error.note()))
 }
@@ -131,7 +131,9 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
         StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,
         StorageHook::ExportTried => nfs::mount::await_first_attempt(),
-        StorageHook::WatchMount => mount_watcher::watch(host_service::singleton::release::abandoned).map_err(failed)?,
+        StorageHook::WatchMount => {
+            mount_watcher::watch(host_service::singleton::release::try_release_abandoned).map_err(failed)?
+        }
         StorageHook::ServeExport { configuration, mount } => {
             host_storage::ganesha::serve(configuration, mount).map_err(failed)?
         }
@@ -149,7 +151,7 @@ pub enum BootstrapHook {
 }
 
 pub fn run_bootstrap_hook(BootstrapHook::Keep: &BootstrapHook) -> Result<ExitCode, Failure> {
-    log();
+    init_logging();
     host_registry::daemon::run_daemon(agent::uploads::serve).map_err(|error| error.note())?;
     Ok(ExitCode::SUCCESS)
 }

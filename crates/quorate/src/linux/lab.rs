@@ -56,7 +56,7 @@ enum Action {
         #[arg(long, default_value = "debian")]
         profile: Profile,
         /// Debian release: bookworm (12), trixie (13), or bullseye (11) with --bare
-        #[arg(value_parser = Release::of_hosts, long, default_value = "bookworm")]
+        #[arg(value_parser = Release::parse_any, long, default_value = "bookworm")]
         release: Release,
         /// Create hosts with only systemd and sshd: no engines or package manager
         #[arg(long)]
@@ -190,8 +190,8 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
                 Some(cluster) => hosts_of(cluster)?,
                 None => Hosts::Count(count.unwrap_or_default(), *subnet),
             };
-            options.networks = cluster.map_or_else(|| Ok(networks.clone()), lab_networks::of_cluster)?;
-            options.authorized = cluster.map(public_keys).unwrap_or_default();
+            options.networks = cluster.map_or_else(|| Ok(networks.clone()), lab_networks::from_cluster)?;
+            options.authorized_keys = cluster.map(public_keys).unwrap_or_default();
             options.filesystems.clone_from(filesystems);
             options.vms.clone_from(vms);
             options.vm_architecture = *vm_architecture;
@@ -203,7 +203,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
                 eprintln!("building the lab's root filesystem from Debian packages (about a minute, first use only)");
             }
             let lab = Lab::up(options)?;
-            if *json { render::json(&description(&lab)) } else { print_lab(&lab) }
+            if *json { render::json(&lab_json(&lab)) } else { print_lab(&lab) }
         }
         Action::Exec { host, command } => {
             let argv: Vec<&str> = command.iter().map(String::as_str).collect();
@@ -303,7 +303,7 @@ fn cuts(side: &str, from: Option<&str>) -> Vec<Cut> {
     }
 }
 
-fn description(lab: &Lab) -> serde_json::Value {
+fn lab_json(lab: &Lab) -> serde_json::Value {
     serde_json::json!({
         "name": lab.name(),
         "subnet": lab.subnet(),

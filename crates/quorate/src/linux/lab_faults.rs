@@ -37,7 +37,7 @@ impl drill::Lab for LocalLab {
     }
 
     fn scheduled_undos(&self) -> Vec<String> {
-        self.0.undo_orders()
+        self.0.pending_undo_jobs()
     }
 }
 

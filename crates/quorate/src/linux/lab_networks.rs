@@ -9,19 +9,19 @@ fn v4(address: IpAddr) -> Option<Ipv4Addr> {
     if let IpAddr::V4(address) = address { Some(address) } else { None }
 }
 
-fn other_addresses(host: &Host) -> impl Iterator<Item = IpAddr> {
+fn additional_addresses(host: &Host) -> impl Iterator<Item = IpAddr> {
     let external = host.external_address.filter(|external| host.own_addresses().all(|own| own != *external));
     host.service_addresses.iter().copied().chain(external)
 }
 
 /// The networks of a cluster file that have service addresses or external addresses.
-pub fn of_cluster(cluster: &Cluster) -> Result<Vec<NetworkSpec>, Error> {
+pub fn from_cluster(cluster: &Cluster) -> Result<Vec<NetworkSpec>, Error> {
     let mut specs: Vec<NetworkSpec> = Vec::new();
-    for (host, address) in cluster.hosts.iter().flat_map(|host| other_addresses(host).map(move |it| (host, it))) {
+    for (host, address) in cluster.hosts.iter().flat_map(|host| additional_addresses(host).map(move |it| (host, it))) {
         let network = cluster.network_of(address).filter(|network| !network.cidr.contains(&host.address));
         let (Some(model::Network { name, cidr: IpNet::V4(subnet) }), Some(address)) = (network, v4(address)) else {
             let why = format!("the address {address} of {} is in no separate IPv4 network of the file", host.name);
-            return Err(Error::NotForLab(why));
+            return Err(Error::UnsupportedCluster(why));
         };
         let attached = HostSpec { name: host.name.to_string(), address };
         if let Some(spec) = specs.iter_mut().find(|spec| spec.name == *name) {
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn lab_networks_are_derived_from_the_cluster_file() {
         let example = model::preset(model::Preset::Networks);
-        let networks = |text: &str| of_cluster(&model::parse(text).unwrap());
+        let networks = |text: &str| from_cluster(&model::parse(text).unwrap());
         let summary = |spec: &NetworkSpec| format!("{} {}", spec.name, spec.hosts.as_ref().unwrap()[2].address);
         let found: Vec<_> = networks(example).unwrap().iter().map(summary).collect();
         assert_eq!(found, ["service 10.88.1.13", "management 10.88.2.13"]);

@@ -26,7 +26,7 @@ pub use self::lab::LabArgs;
 use crate::terminal;
 
 /// Runs `quorate verdict NAME`, keepalived's health check, without clap. `None` for any other command line.
-pub fn answer_verdict(args: &[OsString]) -> Option<ExitCode> {
+pub fn try_run_verdict(args: &[OsString]) -> Option<ExitCode> {
     let [_, command, name] = args else { return None };
     (command == "verdict").then(|| agent::query_verdict(&name.to_string_lossy()))
 }

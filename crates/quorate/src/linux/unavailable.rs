@@ -42,7 +42,7 @@ pub fn build_engines(_: &EnginesBuildArgs, _: &Texts) -> Result<(), Failure> {
     Err(refusal("engines build"))
 }
 
-pub fn answer_verdict(_: &[OsString]) -> Option<ExitCode> {
+pub fn try_run_verdict(_: &[OsString]) -> Option<ExitCode> {
     None
 }
 

@@ -3,12 +3,13 @@
 use messages::Texts;
 use ops::history::{Availability, Period, Report, duration_text};
 
-use super::{BOLD, DIM, clock, history, table};
+use super::{BOLD, DIM, format_utc, history, table};
 
 pub fn show(report: &Report<Period>, texts: &Texts) {
-    history::unreachable(report, texts);
+    history::warn_unreachable(report, texts);
     let Period { since_ms, until_ms, capabilities } = &report.content;
-    let period = [("cluster", report.cluster.clone()), ("since", clock(*since_ms)), ("until", clock(*until_ms))];
+    let period =
+        [("cluster", report.cluster.clone()), ("since", format_utc(*since_ms)), ("until", format_utc(*until_ms))];
     println!("{BOLD}{}{BOLD:#}\n", texts.get("availability-title", &period));
     let header = texts.plain("availability-columns").split('|').map(str::to_owned).collect();
     let mut rows: Vec<Vec<String>> = [header].into_iter().chain(capabilities.iter().map(|it| row(it, texts))).collect();

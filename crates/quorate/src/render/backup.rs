@@ -7,14 +7,14 @@ use messages::Texts;
 use model::HostName;
 use report::Tone;
 use wire::backup::{BackupSet, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored, SetReason};
-use wire::transfer::bytes_of;
-pub use wire::transfer::size;
+use wire::transfer::bytes_note;
+pub use wire::transfer::format_size;
 
 use super::progress::LineTimer;
-use super::{BOLD, DIM, WARN, clock, table, with_symbol};
+use super::{BOLD, DIM, WARN, format_utc, table, with_symbol};
 
 fn time(at_s: i64) -> String {
-    clock(at_s.saturating_mul(1000))
+    format_utc(at_s.saturating_mul(1000))
 }
 
 /// Formats an age in the largest unit that gives a value of at least two.
@@ -36,7 +36,9 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
         vec![["name", "age", "size", "verified"].map(|c| texts.plain(&format!("backup-column-{c}"))).to_vec()];
     for backup in backups {
         let (bytes, verified) = match backup.verified {
-            Some(seen) => (size(seen.bytes), texts.get("files-verified", &[("entries", seen.entries.to_string())])),
+            Some(seen) => {
+                (format_size(seen.bytes), texts.get("files-verified", &[("entries", seen.entries.to_string())]))
+            }
             None => ("-".to_owned(), texts.plain("backup-verified-never")),
         };
         let missed = backup.verified.filter(|seen| seen.missed > 0);
@@ -59,7 +61,7 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
     }
 }
 
-pub fn sets(sets: &[BackupSet], now_s: i64, texts: &Texts) {
+pub fn platform_sets(sets: &[BackupSet], now_s: i64, texts: &Texts) {
     if sets.is_empty() {
         return println!("{}", texts.plain("platform-sets-empty"));
     }
@@ -109,7 +111,7 @@ pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts:
             let verified = verified.join(&texts.plain("page-semicolon"));
             let age = age(now_s - b.record.ended_s, texts);
             let reaches = b.reaches_s.map_or_else(|| "-".to_owned(), time);
-            rows.push(vec![b.record.name.clone(), age, size(b.record.stored_bytes), reaches, verified]);
+            rows.push(vec![b.record.name.clone(), age, format_size(b.record.stored_bytes), reaches, verified]);
         }
         for (index, line) in table(&rows).iter().enumerate() {
             let unverified = index > 0 && backups.get(index - 1).is_some_and(|b| b.verified.is_none());
@@ -132,7 +134,7 @@ pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts:
 }
 
 /// Prints the number of etcd snapshots, and the latest one.
-pub fn snapshots(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
+pub fn snapshot_summary(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     for of_another in [false, true] {
         let mut matching = snapshots.iter().filter(|s| s.of_another == of_another);
         let count = matching.clone().count().to_string();
@@ -145,7 +147,7 @@ pub fn snapshots(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     }
 }
 
-pub fn every_snapshot(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
+pub fn snapshot_table(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     if snapshots.is_empty() {
         return println!("{}", texts.plain("snapshot-list-empty"));
     }
@@ -205,7 +207,7 @@ impl BackupProgress {
 
     pub fn show(&mut self, host: &HostName, stage: &str, (bytes, total): (u64, Option<u64>), texts: &Texts) {
         let label = texts.plain(&format!("backup-stage-{stage}"));
-        let done = if bytes == 0 { String::new() } else { format!("  {}", texts.note(&bytes_of(bytes, total))) };
+        let done = if bytes == 0 { String::new() } else { format!("  {}", texts.note(&bytes_note(bytes, total))) };
         let line = format!("{host}: {label}{done}");
         if self.timer.is_due() {
             eprintln!("{line}");
@@ -229,7 +231,7 @@ mod tests {
     #[test]
     fn sizes_and_ages_use_the_largest_suitable_unit() {
         assert_eq!(
-            [0, 1023, 1024, 5 << 20, (3 << 30) / 2].map(size),
+            [0, 1023, 1024, 5 << 20, (3 << 30) / 2].map(format_size),
             ["0 B", "1023 B", "1.0 KiB", "5.0 MiB", "1.5 GiB"]
         );
         let texts = Texts::choose(Some("en"));

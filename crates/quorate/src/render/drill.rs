@@ -63,7 +63,7 @@ pub fn report(report: &Report, texts: &Texts) {
     println!("{style}{}{style:#}", summary::verdict(report, texts));
 }
 
-pub fn moment(event: &ProgressEvent, texts: &Texts) {
+pub fn trial_progress(event: &ProgressEvent, texts: &Texts) {
     let indent = if matches!(event, ProgressEvent::Begins { .. }) { "" } else { "  " };
     eprintln!("{indent}{}", with_symbol(&summary::progress_line(event, texts)));
 }

@@ -9,13 +9,13 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use messages::Texts;
 use model::{Cluster, Problem, Problems, Span};
-use report::warnings::{MAX_PER_KIND, listed};
+use report::warnings::{MAX_PER_KIND, join_abbreviated};
 
 use super::WARN;
 
 /// A longer line is cut to `CONTEXT_BYTES` on each side of the problem.
-const LONG: usize = 600;
-const NEAR: usize = 60;
+const MAX_LINE_BYTES: usize = 600;
+const CONTEXT_BYTES: usize = 60;
 
 /// A cluster file that failed validation.
 pub struct FileErrors<'a> {
@@ -42,7 +42,7 @@ impl<'a> FileErrors<'a> {
                 eprintln!("{}\n", self.report(problem, &masked, texts));
             }
             if !rest.is_empty() {
-                let arguments = [("count", rest.len().to_string()), ("lines", lines(&rest))];
+                let arguments = [("count", rest.len().to_string()), ("lines", line_numbers(&rest))];
                 eprintln!("{}\n", texts.get("file-problems-alike", &arguments));
             }
         }
@@ -51,9 +51,9 @@ impl<'a> FileErrors<'a> {
     }
 
     fn report(&self, problem: &Problem, masked: &str, texts: &Texts) -> String {
-        let (line, at) = around(masked, problem.span.offset);
-        if line.len() > LONG {
-            return self.of_long_line(problem, line, at, texts);
+        let (line, at) = line_at(masked, problem.span.offset);
+        if line.len() > MAX_LINE_BYTES {
+            return self.report_long_line(problem, line, at, texts);
         }
         let [title, why, help] = [None, Some("reason"), Some("hint")].map(|part| texts.problem(problem, part));
         let level =
@@ -61,10 +61,10 @@ impl<'a> FileErrors<'a> {
         let related = problem
             .related
             .iter()
-            .map(|(span, title)| AnnotationKind::Context.span(within(masked, *span)).label(title.as_str()));
+            .map(|(span, title)| AnnotationKind::Context.span(byte_range(masked, *span)).label(title.as_str()));
         let snippet = Snippet::source(masked)
             .path(self.path.display().to_string())
-            .annotation(AnnotationKind::Primary.span(within(masked, problem.span)).label(why))
+            .annotation(AnnotationKind::Primary.span(byte_range(masked, problem.span)).label(why))
             .annotations(related);
         let mut report = Group::with_title(level(Level::ERROR, "label-error").primary_title(title)).element(snippet);
         if !help.is_empty() {
@@ -74,11 +74,12 @@ impl<'a> FileErrors<'a> {
     }
 
     /// Shows only the text around the problem, for generated single-line files.
-    fn of_long_line(&self, problem: &Problem, line: &str, at: usize, texts: &Texts) -> String {
+    fn report_long_line(&self, problem: &Problem, line: &str, at: usize, texts: &Texts) -> String {
         let location = format!("{}:{}:{}", self.path.display(), problem.span.line, problem.span.column);
-        let from = line.floor_char_boundary(at.saturating_sub(NEAR));
-        let to = line.ceil_char_boundary((at + NEAR).min(line.len()));
-        let [title, why, help] = [None, Some("reason"), Some("hint")].map(|part| short(&texts.problem(problem, part)));
+        let from = line.floor_char_boundary(at.saturating_sub(CONTEXT_BYTES));
+        let to = line.ceil_char_boundary((at + CONTEXT_BYTES).min(line.len()));
+        let [title, why, help] =
+            [None, Some("reason"), Some("hint")].map(|part| shorten(&texts.problem(problem, part)));
         let [error, hint] = ["label-error", "label-help"].map(|name| texts.plain(name));
         format!("{error} {title}\n   ╭▸ {location}\n   │ … {} …\n   │ {why}\n   ╰ {hint} {help}", &line[from..to])
     }
@@ -97,13 +98,13 @@ impl<'a> FileErrors<'a> {
 }
 
 /// The byte range of a span. It is empty only at the end of the text.
-fn within(text: &str, span: Span) -> Range<usize> {
+fn byte_range(text: &str, span: Span) -> Range<usize> {
     let from = text.floor_char_boundary(span.offset);
     from..text.ceil_char_boundary((span.offset + span.len.max(1)).min(text.len())).max(from)
 }
 
 /// The line that contains `offset`, and the offset within that line.
-fn around(text: &str, offset: usize) -> (&str, usize) {
+fn line_at(text: &str, offset: usize) -> (&str, usize) {
     let offset = text.floor_char_boundary(offset);
     let begin = text[..offset].rfind('\n').map_or(0, |end| end + 1);
     let end = text[offset..].find('\n').map_or(text.len(), |end| offset + end);
@@ -111,11 +112,14 @@ fn around(text: &str, offset: usize) -> (&str, usize) {
 }
 
 /// Shortens a message, which may quote a value as long as the line.
-fn short(message: &str) -> String {
-    if message.len() <= LONG {
+fn shorten(message: &str) -> String {
+    if message.len() <= MAX_LINE_BYTES {
         return message.to_owned();
     }
-    let (from, to) = (message.floor_char_boundary(LONG / 2), message.ceil_char_boundary(message.len() - LONG / 4));
+    let (from, to) = (
+        message.floor_char_boundary(MAX_LINE_BYTES / 2),
+        message.ceil_char_boundary(message.len() - MAX_LINE_BYTES / 4),
+    );
     format!("{} … {}", &message[..from], &message[to..])
 }
 
@@ -134,10 +138,10 @@ fn by_kind(problems: &[Problem]) -> Vec<(Vec<&Problem>, Vec<&Problem>)> {
     kinds
 }
 
-fn lines(problems: &[&Problem]) -> String {
+fn line_numbers(problems: &[&Problem]) -> String {
     let mut lines: Vec<u32> = problems.iter().map(|problem| problem.span.line).collect();
     lines.dedup();
-    listed(lines.iter().map(ToString::to_string))
+    join_abbreviated(lines.iter().map(ToString::to_string))
 }
 
 /// The warnings about a valid file, including those that depend on this machine.

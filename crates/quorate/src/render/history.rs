@@ -17,9 +17,9 @@ use super::time::format_time;
 use super::{BAD, BOLD, DIM, GOOD, WARN, warning};
 
 /// Lines per write. A write for each line would dominate the run time.
-const BATCH: usize = 1000;
+const LINES_PER_WRITE: usize = 1000;
 
-pub fn unreachable<T>(report: &Report<T>, texts: &Texts) {
+pub fn warn_unreachable<T>(report: &Report<T>, texts: &Texts) {
     report.unreachable.iter().for_each(|(host, error)| warning(&ops::history::unreachable_warning(host, error), texts));
 }
 
@@ -45,7 +45,7 @@ impl<'a> Printer<'a> {
     }
 
     pub fn show(&mut self, report: &Report<Timeline>) {
-        unreachable(report, self.texts);
+        warn_unreachable(report, self.texts);
         let Timeline { events, incidents, truncated } = &report.content;
         if *truncated {
             eprintln!("{DIM}{}{DIM:#}", self.texts.get("history-truncated", &[("count", events.len().to_string())]));
@@ -62,11 +62,14 @@ impl<'a> Printer<'a> {
 
     pub fn lines(&mut self, entries: &[Entry], with_incidents: bool) {
         let mark_width = if with_incidents { "#HHMMSS  ".len() } else { 0 };
-        for batch in entries.chunks(BATCH) {
+        for batch in entries.chunks(LINES_PER_WRITE) {
             let mut text = String::new();
             for entry in batch {
-                let mark =
-                    entry.incident.filter(|_| with_incidents).map(|id| format!("#{}", number(id))).unwrap_or_default();
+                let mark = entry
+                    .incident
+                    .filter(|_| with_incidents)
+                    .map(|id| format!("#{}", incident_number(id)))
+                    .unwrap_or_default();
                 let (time, host) = (format_time(entry.at_ms), printable(entry.host.as_deref().unwrap_or("-")));
                 let (style, width, message) = (style(entry.kind), self.host_width, self.message(entry));
                 let _ = writeln!(text, "{time}  {mark:mark_width$}{host:width$}  {style}{message}{style:#}");
@@ -83,7 +86,8 @@ impl<'a> Printer<'a> {
             }
             None => texts.plain("incident-open"),
         };
-        let title = [("number", number(incident.id)), ("time", format_time(incident.started_ms)), ("state", state)];
+        let title =
+            [("number", incident_number(incident.id)), ("time", format_time(incident.started_ms)), ("state", state)];
         let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", texts.get("incident-title", &title));
         let cause = timeline::cause(incident, texts);
         let mut details = vec![texts.get("incident-cause", &[("cause", cause)])];
@@ -134,7 +138,7 @@ impl<'a> Printer<'a> {
 }
 
 /// The incident's start time as HHMMSS, so that its number does not depend on the filter.
-fn number(id: i64) -> String {
+fn incident_number(id: i64) -> String {
     let second = id.rem_euclid(DAY_MS) / 1000;
     format!("{:02}{:02}{:02}", second / 3600, second / 60 % 60, second % 60)
 }

@@ -6,7 +6,7 @@ use ops::import::{ImportCheck, Imported, deferred_tables, summary};
 use wire::Note;
 use wire::database::import::{Outcome, Phase, Severity, Status};
 use wire::text::printable;
-use wire::transfer::size;
+use wire::transfer::format_size;
 
 use super::{BAD, BOLD, DIM, GOOD, WARN};
 
@@ -39,7 +39,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
         None => Note::new("import-source"),
     };
     let mut lines = vec![format!("{BOLD}{}{BOLD:#}", sanitize(&title.with("source", source), texts).join(" "))];
-    let contents = Note::new("import-contents").with("tables", check.tables).with("size", size(check.bytes));
+    let contents = Note::new("import-contents").with("tables", check.tables).with("size", format_size(check.bytes));
     let mut facts =
         vec![schemas(&check.schemas), contents.with("objects", check.objects).with("accounts", check.accounts)];
     if check.downtime_seconds.is_some() {
@@ -94,7 +94,7 @@ pub fn status(status: Option<&Status>, texts: &Texts) {
         outcome(status, texts);
         rollback_advice(status, texts);
     } else if !status.phase.is_finished() && (status.has_failed || !ops::import::is_worker_alive(status)) {
-        print(&ops::import::resumption(status), texts);
+        print(&ops::import::resume_hint(status), texts);
     }
 }
 

@@ -4,7 +4,7 @@ use messages::Texts;
 use planner::instances::{Instance, InstanceHealth, SingletonRole, UnitState};
 use wire::text::printable;
 
-use super::{BAD, BOLD, WARN, clock, table};
+use super::{BAD, BOLD, WARN, format_utc, table};
 
 const COLUMNS: [&str; 8] = [
     "instance-column-service",
@@ -63,7 +63,7 @@ fn row(instance: &Instance, texts: &Texts) -> Vec<String> {
         texts.plain(state),
         texts.plain(health),
         or_dash(role),
-        or_dash(instance.since_ms.map(clock)),
+        or_dash(instance.since_ms.map(format_utc)),
         or_dash(instance.restarts.map(|count| count.to_string())),
         printable(&messages.join(&texts.plain("page-semicolon"))).into_owned(),
     ]

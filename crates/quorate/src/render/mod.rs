@@ -25,7 +25,7 @@ pub mod time;
 use anstyle::{AnsiColor, Style};
 pub use backup::BackupProgress;
 use messages::Texts;
-pub use messages::clock;
+pub use messages::format_utc;
 use model::Cluster;
 use planner::preflight::{Finding, Severity};
 use wire::Note;
@@ -69,7 +69,7 @@ pub fn file_difference(local: &str, deployed: &str, texts: &Texts) {
 }
 
 /// Prints a note's commands, one per line, ready to be copied.
-pub fn lines(note: &wire::Note) {
+pub fn print_commands(note: &wire::Note) {
     commands(note).for_each(|line| println!("{line}"));
 }
 
@@ -93,7 +93,7 @@ pub fn findings(cluster: &Cluster, findings: &[Finding], texts: &Texts) {
         };
         let host = finding.host.as_ref().map(|h| format!("{h}: ")).unwrap_or_default();
         println!("{style}{}{style:#} {BOLD}{host}{BOLD:#}{}", texts.plain(label), texts.note(&finding.note));
-        lines(&finding.note);
+        print_commands(&finding.note);
     }
     let count = |severity| findings.iter().filter(|f| f.severity == severity).count().to_string();
     let arguments = [

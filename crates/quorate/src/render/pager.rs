@@ -14,13 +14,13 @@ pub fn is_open() -> bool {
 
 pub fn show(text: &str) {
     let pager = std::env::var_os("PAGER").unwrap_or_else(|| "less".into());
-    if !std::io::stdout().is_terminal() || pager.is_empty() || pager == "cat" || !paged(text, &pager) {
+    if !std::io::stdout().is_terminal() || pager.is_empty() || pager == "cat" || !try_pager(text, &pager) {
         print!("{text}");
     }
 }
 
 /// Returns `false` if the pager cannot be started.
-fn paged(text: &str, pager: &std::ffi::OsStr) -> bool {
+fn try_pager(text: &str, pager: &std::ffi::OsStr) -> bool {
     // Ctrl-C cancels a search in the pager, and must not end this process.
     let _sigint_handler = tokio::runtime::Handle::try_current()
         .ok()

@@ -12,7 +12,7 @@ const COLUMNS: [&str; 5] =
 
 /// Without `all`, lists only the platform and system workloads that have no failure tolerance or need a quorum.
 pub fn show(placement: &Placement, all: bool, texts: &Texts) {
-    let is_notable = |it: &&Workload| it.is_prominent() && (it.is_exposed() || it.quorum.is_some());
+    let is_notable = |it: &&Workload| it.is_prominent() && (it.is_at_risk() || it.quorum.is_some());
     let shown: Vec<_> = match all {
         true => placement.workloads.iter().collect(),
         false => placement.workloads.iter().filter(is_notable).take(MAX_ROWS).collect(),

@@ -12,9 +12,9 @@ use similar::{ChangeTag, TextDiff};
 use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table, with_symbol};
 
 /// A plan with at most this many lines of details is shown in full, because a summary would be as long.
-const SHORT: usize = 30;
+const MAX_SHORT_PLAN_LINES: usize = 30;
 /// With more hosts than this, a component shows only their number.
-const NAMED: usize = 5;
+const MAX_NAMED_HOSTS: usize = 5;
 
 /// Prints the plan for a cluster of `hosts` hosts; with `details`, in the pager. Returns whether everything was shown.
 pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
@@ -22,7 +22,7 @@ pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
     let mut is_complete = true;
     if !plan.is_empty() {
         let full_text = detailed(plan, details, texts);
-        is_complete = details || full_text.lines().count() <= SHORT;
+        is_complete = details || full_text.lines().count() <= MAX_SHORT_PLAN_LINES;
         match (details, is_complete) {
             (true, _) => pager::show(&format!("{}{full_text}", summary(plan, texts))),
             (false, true) => print!("{full_text}{}", numbering_hint(plan, texts)),
@@ -76,15 +76,16 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
         std::iter::once(host.to_string()).chain(counts).collect()
     }));
     let mut out = String::new();
-    titled(&mut out, &rows);
+    write_table(&mut out, &rows);
     out.push('\n');
 
     let mut rows = vec![["column-number", "column-component", "column-hosts"].map(|c| texts.plain(c)).to_vec()];
     rows.extend(components.iter().map(|(number, (component, host_names))| {
-        let host_names = if host_names.len() > NAMED { host_names.len().to_string() } else { host_names.join(", ") };
+        let host_names =
+            if host_names.len() > MAX_NAMED_HOSTS { host_names.len().to_string() } else { host_names.join(", ") };
         vec![number.to_string(), texts.plain(&format!("component-{component}")), host_names]
     }));
-    titled(&mut out, &rows);
+    write_table(&mut out, &rows);
     out.push_str(&numbering_hint(plan, texts));
     out.push('\n');
 
@@ -106,7 +107,7 @@ fn numbering_hint(plan: &Plan, texts: &Texts) -> String {
     if has_gaps { format!("{DIM}{}{DIM:#}\n", texts.plain("plan-numbers")) } else { String::new() }
 }
 
-fn titled(out: &mut String, rows: &[Vec<String>]) {
+fn write_table(out: &mut String, rows: &[Vec<String>]) {
     for (index, line) in table(rows).into_iter().enumerate() {
         let _ = if index == 0 { writeln!(out, "{BOLD}{line}{BOLD:#}") } else { writeln!(out, "{line}") };
     }

@@ -40,5 +40,5 @@ pub fn message(Message { level, note }: &Message, json: bool, texts: &Texts) {
 pub fn tolerance(Tolerance { before, after }: &Tolerance, texts: &Texts) {
     println!("\n{}", texts.plain("plan-survives"));
     survive::capabilities(after, texts);
-    before.iter().for_each(|before| survive::change(before, after, texts));
+    before.iter().for_each(|before| survive::margin_changes(before, after, texts));
 }

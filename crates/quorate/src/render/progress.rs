@@ -42,10 +42,10 @@ pub struct Progress {
     /// Keyed by the step that waits for them.
     transfers: BTreeMap<Option<String>, Transfers>,
     /// The lines already printed. A later pass of the run may report the same outcome again.
-    said: BTreeSet<String>,
-    counted: BTreeSet<String>,
-    shown: bool,
-    terminal: bool,
+    printed: BTreeSet<String>,
+    ended_steps: BTreeSet<String>,
+    is_enabled: bool,
+    is_terminal: bool,
 }
 
 impl Progress {
@@ -61,10 +61,10 @@ impl Progress {
             total,
             active: BTreeMap::new(),
             transfers: BTreeMap::new(),
-            said: BTreeSet::new(),
-            counted: BTreeSet::new(),
-            shown,
-            terminal,
+            printed: BTreeSet::new(),
+            ended_steps: BTreeSet::new(),
+            is_enabled: shown,
+            is_terminal: terminal,
         }
     }
 
@@ -83,7 +83,7 @@ impl Progress {
     }
 
     pub fn is_drawn(&self) -> bool {
-        self.shown && self.total.length().is_some_and(|steps| steps > 0)
+        self.is_enabled && self.total.length().is_some_and(|steps| steps > 0)
     }
 
     /// Reports the number of steps that must finish after Ctrl-C.
@@ -97,7 +97,7 @@ impl Progress {
     }
 
     /// Sets the line of a running or waiting step.
-    fn line(&mut self, step: &str, message: String) {
+    fn set_line(&mut self, step: &str, message: String) {
         self.active.entry(step.to_owned()).or_insert_with(|| spinner(&self.bars)).set_message(message);
     }
 
@@ -118,23 +118,24 @@ impl Progress {
 
     pub fn show(&mut self, event: &Event, texts: &Texts) {
         match event {
-            Event::Started { step } => self.line(step, step.clone()),
+            Event::Started { step } => self.set_line(step, step.clone()),
             Event::Resumed { entry } => {
                 self.print_line(
-                    &texts.get("apply-resumed", &[("step", entry.step.clone()), ("at", super::clock(entry.at_ms))]),
+                    &texts
+                        .get("apply-resumed", &[("step", entry.step.clone()), ("at", super::format_utc(entry.at_ms))]),
                 );
             }
             Event::Noted { note } => self.print_line(&texts.note(note)),
             Event::Waiting { step, note } => {
                 let message = texts.get("step-waits", &[("step", step.clone()), ("what", texts.first_clause(note))]);
-                if self.terminal { self.line(step, message) } else { self.print_line(&format!("… {message}")) }
+                if self.is_terminal { self.set_line(step, message) } else { self.print_line(&format!("… {message}")) }
             }
             Event::Transfers { step, notes } => {
                 self.show_transfers(step.clone(), notes.iter().map(|note| texts.note(note)).collect());
             }
             Event::Ended { step, outcome } => {
-                if self.counted.insert(step.clone()) {
-                    self.count(self.counted.len() as u64);
+                if self.ended_steps.insert(step.clone()) {
+                    self.set_position(self.ended_steps.len() as u64);
                 }
                 self.ended(step, outcome, texts);
             }
@@ -142,7 +143,7 @@ impl Progress {
     }
 
     /// Sets the position, and extends the bar if a later pass of the run has added steps.
-    fn count(&self, steps: u64) {
+    fn set_position(&self, steps: u64) {
         if self.total.length().is_some_and(|known| known < steps) {
             self.total.set_length(steps);
         }
@@ -160,16 +161,16 @@ impl Progress {
             StepOutcome::Blocked(note) if !report::run::is_run_abort(note) => format!("■ {step}: {}", texts.note(note)),
             StepOutcome::Blocked(_) | StepOutcome::Skipped { .. } => return,
         };
-        if self.said.insert(line.clone()) {
+        if self.printed.insert(line.clone()) {
             self.print_line(&line);
         }
     }
 
     fn print_line(&self, line: &str) {
-        if !self.shown {
+        if !self.is_enabled {
             return;
         }
-        if self.terminal {
+        if self.is_terminal {
             let _ = self.bars.println(line);
         } else {
             eprintln!("{line}");

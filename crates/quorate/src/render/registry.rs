@@ -1,11 +1,11 @@
 //! The bootstrap pair, and the difference between two bundles.
 
 use bundle::Difference;
-use messages::{Texts, clock};
+use messages::{Texts, format_utc};
 use ops::registry::{Member, Survey};
 use wire::registry::abbreviated_list;
 
-use super::backup::size;
+use super::backup::format_size;
 use super::{BAD, GOOD, WARN, table};
 
 pub fn survey(survey: &Survey, texts: &Texts) {
@@ -20,10 +20,10 @@ pub fn survey(survey: &Survey, texts: &Texts) {
             let (number, bundle) = (generation.number.to_string(), generation.content.bundle.clone());
             texts.get(
                 "bootstrap-has",
-                &[("number", number), ("bundle", bundle), ("pushed", clock(generation.pushed_ms))],
+                &[("number", number), ("bundle", bundle), ("pushed", format_utc(generation.pushed_ms))],
             )
         });
-        let upload_counts = [("count", host.uploaded.to_string()), ("size", size(host.uploaded_bytes))];
+        let upload_counts = [("count", host.uploaded.to_string()), ("size", format_size(host.uploaded_bytes))];
         let uploaded = (host.uploaded > 0).then(|| texts.get("bootstrap-uploaded", &upload_counts));
         let role = if host.primary { "bootstrap-primary" } else { "bootstrap-standby" };
         [host.host.to_string(), texts.plain(role), texts.plain(state)]
@@ -54,6 +54,6 @@ pub fn difference(difference: &Difference, limit: usize, texts: &Texts) {
     }
     let counts = [("added", &difference.added), ("changed", &difference.changed), ("removed", &difference.removed)];
     let mut arguments = counts.map(|(kind, names)| (kind, names.len().to_string())).to_vec();
-    arguments.push(("size", size(difference.bytes)));
+    arguments.push(("size", format_size(difference.bytes)));
     println!("{}", texts.get("bundle-difference", &arguments));
 }

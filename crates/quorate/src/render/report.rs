@@ -14,7 +14,7 @@ pub struct AlreadyShown {
     /// Hosts that the plan reported as unreachable.
     pub absent: BTreeSet<HostName>,
     /// Components that are deferred to a later plan.
-    pub follow: Vec<&'static str>,
+    pub deferred: Vec<&'static str>,
     /// Whether failures were shown as they happened, which is the case if stdout and stderr have the same destination.
     pub failures: bool,
     /// Whether the run is part of a command other than `apply`, which prints its own advice on resuming.
@@ -52,8 +52,8 @@ pub fn show(report: &Report, already_shown: &AlreadyShown, texts: &Texts) {
     for line in incomplete_steps(&report.outcomes, already_shown.failures, texts) {
         println!("{line}");
     }
-    status::brief(&report.health, &run::explained(report, &already_shown.follow), texts);
-    let style = if report.complete() { GOOD } else { BAD };
+    status::brief(&report.health, &run::explained_components(report, &already_shown.deferred), texts);
+    let style = if report.is_complete() { GOOD } else { BAD };
     println!("{style}{}{style:#}", run::Conclusion::of(report, already_shown.explains_resumption).line(texts));
 }
 

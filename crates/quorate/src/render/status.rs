@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use messages::Texts;
 use planner::health::{ComponentHealth, Health, State};
-use report::status::{condition, distinct, is_unknown, maintenance, possibly_lost, unreachable_members};
+use report::status::{
+    component_state, is_unknown, maintenance_remarks, merge_similar, possibly_lost, unreachable_members,
+};
 use wire::{Note, code};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
@@ -17,7 +19,7 @@ fn style(state: State) -> anstyle::Style {
     }
 }
 
-fn word(state: State, texts: &Texts) -> String {
+fn state_label(state: State, texts: &Texts) -> String {
     texts.plain(match state {
         State::Healthy => "state-healthy",
         State::Degraded => "state-degraded",
@@ -26,12 +28,12 @@ fn word(state: State, texts: &Texts) -> String {
 }
 
 /// Like `state_label`, but "unknown" instead of "down" if no host could be queried.
-fn is_known(state: State, health: &Health, texts: &Texts) -> String {
-    if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { word(state, texts) }
+fn state_label_or_unknown(state: State, health: &Health, texts: &Texts) -> String {
+    if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { state_label(state, texts) }
 }
 
 /// Prints a table whose rows are coloured by their state; the first row is the heading.
-fn print(rows: Vec<(Option<State>, Vec<String>)>) {
+fn print_table(rows: Vec<(Option<State>, Vec<String>)>) {
     let (states, cells): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
     for (state, line) in states.into_iter().zip(table(&cells)) {
         match state {
@@ -46,7 +48,7 @@ fn print(rows: Vec<(Option<State>, Vec<String>)>) {
 }
 
 /// Prints the capabilities and their remaining failure tolerance.
-fn capabilities(health: &Health, texts: &Texts) {
+fn capability_table(health: &Health, texts: &Texts) {
     let mut rows = vec![(
         None,
         ["column-capability", "column-state", "column-margin", "column-message"].map(|c| texts.plain(c)).to_vec(),
@@ -64,34 +66,40 @@ fn capabilities(health: &Health, texts: &Texts) {
         let name = texts.subject(&components::Subject { capability: c.capability, service: c.service.clone() }.id());
         rows.push((
             Some(c.state),
-            vec![name, is_known(c.state, health, texts), margin, notes.join(&texts.plain("page-semicolon"))],
+            vec![
+                name,
+                state_label_or_unknown(c.state, health, texts),
+                margin,
+                notes.join(&texts.plain("page-semicolon")),
+            ],
         ));
     }
-    print(rows);
+    print_table(rows);
     // Several capabilities may depend on one address.
     let with_commands: BTreeSet<&Note> = health.capabilities.iter().flat_map(|c| &c.notes).collect();
     for note in with_commands.into_iter().filter(|note| note.args.contains_key("lines")) {
         let holder = note.args.get("holder").cloned().unwrap_or_default();
         println!("\n{}", texts.get("commands-for", &[("host", holder)]));
-        super::lines(note);
+        super::print_commands(note);
     }
 }
 
 /// Why a component is not healthy. Notes that differ only in their host are merged.
 fn reasons(component: &ComponentHealth, health: &Health, texts: &Texts) -> String {
-    let notes = distinct(&component.notes, health, texts).into_iter().map(|(host, _, text)| format!("{host}: {text}"));
+    let notes =
+        merge_similar(&component.notes, health, texts).into_iter().map(|(host, _, text)| format!("{host}: {text}"));
     let shown = unreachable_members(component, health, texts).into_iter().chain(notes);
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
-fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, health: &Health, texts: &Texts) {
+fn component_table<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, health: &Health, texts: &Texts) {
     let mut rows =
         vec![(None, ["column-service", "column-healthy", "column-message"].map(|c| texts.plain(c)).to_vec())];
     let mut commands = Vec::new();
     for c in components {
         commands.extend(c.notes.iter().filter(|(_, n)| n.args.contains_key("lines")));
         rows.push((
-            Some(condition(c)),
+            Some(component_state(c)),
             vec![
                 if c.component.contains('/') {
                     c.component.clone()
@@ -103,10 +111,10 @@ fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, healt
             ],
         ));
     }
-    print(rows);
+    print_table(rows);
     for (host, note) in commands {
         println!("\n{}", texts.get("commands-for", &[("host", host.to_string())]));
-        super::lines(note);
+        super::print_commands(note);
     }
 }
 
@@ -120,14 +128,14 @@ fn platform(health: &Health, texts: &Texts) {
             if check.total == 0 { texts.plain("check-unasked") } else { format!("{}/{}", check.healthy, check.total) };
         rows.push((Some(state), vec![name, count]));
     }
-    print(rows);
+    print_table(rows);
     let notes: Vec<_> = health.platform.iter().flat_map(|check| &check.notes).collect();
     for (index, (_, note)) in
         notes.iter().enumerate().filter(|(index, (_, note))| notes[..*index].iter().all(|(_, n)| n != note))
     {
         let hosts: Vec<_> = notes[index..].iter().filter(|(_, n)| n == note).map(|(host, _)| host.as_str()).collect();
         println!("{WARN}!{WARN:#} {}: {}", hosts.join(", "), texts.note(note));
-        super::lines(note);
+        super::print_commands(note);
     }
     println!();
 }
@@ -135,12 +143,12 @@ fn platform(health: &Health, texts: &Texts) {
 /// The status at the end of a run: the capabilities, and the unhealthy components with their causes. Those in
 /// `explained` were already reported.
 pub fn brief(health: &Health, explained: &BTreeSet<&str>, texts: &Texts) {
-    capabilities(health, texts);
-    let unhealthy = health.components.iter().filter(|c| condition(c) != State::Healthy);
+    capability_table(health, texts);
+    let unhealthy = health.components.iter().filter(|c| component_state(c) != State::Healthy);
     let unhealthy: Vec<_> = unhealthy.filter(|c| !explained.contains(c.component.as_str())).collect();
     if !unhealthy.is_empty() {
         println!();
-        services(unhealthy, health, texts);
+        component_table(unhealthy, health, texts);
     }
     remarks(health, texts);
 }
@@ -164,7 +172,7 @@ pub struct Detail {
 
 pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, texts: &Texts) {
     let s = style(health.state);
-    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, is_known(health.state, health, texts));
+    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, state_label_or_unknown(health.state, health, texts));
     for note in &health.owed {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }
@@ -178,9 +186,9 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
         return;
     }
     println!();
-    capabilities(health, texts);
+    capability_table(health, texts);
     println!();
-    services(&health.components, health, texts);
+    component_table(&health.components, health, texts);
     println!();
     if !health.platform.is_empty() {
         platform(health, texts);
@@ -195,16 +203,19 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
     )];
     let (listed, groups) = super::host_groups::split(&health.hosts, all_hosts);
     for h in listed {
-        let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
-        let state = if h.reached { word(h.state, texts) } else { texts.plain("state-unreachable") };
+        let roles: Vec<_> = h.roles.iter().map(|r| r.as_str()).collect();
+        let state = if h.reached { state_label(h.state, texts) } else { texts.plain("state-unreachable") };
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state]));
     }
     for (roles, count) in &groups {
-        let roles: Vec<_> = roles.iter().map(|r| r.word()).collect();
+        let roles: Vec<_> = roles.iter().map(|r| r.as_str()).collect();
         let hosts = texts.get("status-host-group", &[("count", count.to_string())]);
-        rows.push((Some(State::Healthy), vec![hosts, "-".to_owned(), roles.join(","), word(State::Healthy, texts)]));
+        rows.push((
+            Some(State::Healthy),
+            vec![hosts, "-".to_owned(), roles.join(","), state_label(State::Healthy, texts)],
+        ));
     }
-    print(rows);
+    print_table(rows);
     if !groups.is_empty() {
         println!("{DIM}{}{DIM:#}", texts.plain("status-hosts-summarised"));
     }
@@ -218,21 +229,21 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
-    let maintenance_notes = maintenance(health);
+    let maintenance_notes = maintenance_remarks(health);
     for h in &health.hosts {
-        let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
+        let roles: Vec<_> = h.roles.iter().map(|r| r.as_str()).collect();
         let state =
             match maintenance_notes.clone().find(|n| h.only_yields_roles() && n.args.get("host") == Some(&h.host.0)) {
                 Some(note) if note.code == code::HOST_DRAINED => texts.plain("state-drained"),
                 Some(_) => texts.plain("state-maintenance"),
-                None if h.reached => word(h.state, texts),
+                None if h.reached => state_label(h.state, texts),
                 None => texts.plain("state-unreachable"),
             };
         let active_roles: Vec<_> = h.leads.iter().map(|role| texts.role(role)).collect();
         let active_roles = if active_roles.is_empty() { "-".to_owned() } else { active_roles.join(", ") };
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state, active_roles]));
     }
-    print(rows);
+    print_table(rows);
     for note in maintenance_notes {
         println!("{DIM}{}{DIM:#}", texts.note(note));
     }

@@ -13,7 +13,7 @@ use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 
 /// The limit for each capability. The JSON lists more.
-const SHOWN: usize = 4;
+const MAX_SHOWN_CUT_SETS: usize = 4;
 
 pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     println!(
@@ -29,7 +29,7 @@ pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     capabilities(survey, texts);
     println!();
     for c in &survey.capabilities {
-        smallest(c, texts);
+        smallest_cut_sets(c, texts);
     }
     println!();
     single_points(survey, texts);
@@ -39,7 +39,7 @@ pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     for note in &survey.data_loss_risks {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }
-    cuts(survey, texts);
+    partitions(survey, texts);
 }
 
 /// Prints only the table of capabilities, as `plan` shows it.
@@ -75,7 +75,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
 }
 
 /// Prints one line for each capability whose failure tolerance differs between two files.
-pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
+pub fn margin_changes(before: &Survey, after: &Survey, texts: &Texts) {
     for change in tolerance::compare(before, after, texts).into_iter().filter(|it| it.trend.is_ne()) {
         let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));
         let capability = words::capability(texts, change.capability);
@@ -85,7 +85,7 @@ pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
     }
 }
 
-fn smallest(c: &CapabilitySurvey, texts: &Texts) {
+fn smallest_cut_sets(c: &CapabilitySurvey, texts: &Texts) {
     if !c.works {
         return;
     }
@@ -97,7 +97,7 @@ fn smallest(c: &CapabilitySurvey, texts: &Texts) {
         ("survive-no-set", [("capability", name), ("sets", String::new())])
     } else {
         let id = if min_order == Some(1) { "survive-ends" } else { "survive-ends-together" };
-        (id, [("capability", name), ("sets", words::list(texts, &sets, SHOWN))])
+        (id, [("capability", name), ("sets", words::list(texts, &sets, MAX_SHOWN_CUT_SETS))])
     };
     println!("{DIM}{}{DIM:#}", texts.get(id, &arguments));
 }
@@ -134,7 +134,7 @@ fn single_points(survey: &Survey, texts: &Texts) {
 }
 
 /// The capabilities that remain on each side of each network partition.
-fn cuts(survey: &Survey, texts: &Texts) {
+fn partitions(survey: &Survey, texts: &Texts) {
     if survey.cuts.is_empty() {
         return;
     }

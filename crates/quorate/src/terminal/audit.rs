@@ -26,10 +26,10 @@ pub fn begin(args: &[OsString]) {
 }
 
 pub(super) fn attach(session: Session) -> Session {
-    let session = session.tracking(CHANGES.clone());
+    let session = session.with_changes(CHANGES.clone());
     let Some(command) = COMMAND.get() else { return session };
     let action = ACTION.get_or_init(|| Action::new(&session.settings, command)).clone();
-    session.recording(action)
+    session.with_action(action)
 }
 
 pub fn attempted_change() -> bool {

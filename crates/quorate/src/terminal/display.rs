@@ -24,7 +24,7 @@ struct State {
     /// Outermost first.
     phases: Vec<Phase>,
     /// Whether any phase that [handles Ctrl-C](handles_ctrl_c) has begun.
-    needs_orderly_end: bool,
+    needs_graceful_stop: bool,
     steps: Option<Progress>,
     backup: Option<BackupProgress>,
     push: Option<(ProgressBar, LineTimer)>,
@@ -89,7 +89,7 @@ impl Display {
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
                 let already_shown =
-                    AlreadyShown { absent, follow, failures: outputs_are_merged(), explains_resumption };
+                    AlreadyShown { absent, deferred: follow, failures: outputs_are_merged(), explains_resumption };
                 render::report::show(report, &already_shown, texts);
             }
             Event::BackupProgress { host, stage, bytes, total } => {
@@ -102,14 +102,14 @@ impl Display {
             Event::FilesBackedUp(backups) if self.json => render::json(&serde_json::json!({ "backups": backups })),
             Event::FilesBackedUp(backups) => render::backup::files(backups, render::now_s(), texts),
             Event::SnapshotSelected(snapshot) => {
-                render::backup::every_snapshot(std::slice::from_ref(snapshot), render::now_s(), texts);
+                render::backup::snapshot_table(std::slice::from_ref(snapshot), render::now_s(), texts);
             }
             Event::PushProgress(step) => {
                 state.push.iter_mut().for_each(|(bar, timer)| show_push(bar, timer, step, texts))
             }
             Event::Pushed(survey) => render::registry::survey(survey, texts),
             Event::Drill(_) if self.json => {}
-            Event::Drill(progress) => render::drill::moment(progress, texts),
+            Event::Drill(progress) => render::drill::trial_progress(progress, texts),
         }
     }
 
@@ -131,8 +131,8 @@ impl Display {
         }
     }
 
-    pub fn needs_orderly_end(&self) -> bool {
-        self.state().needs_orderly_end
+    pub fn needs_graceful_stop(&self) -> bool {
+        self.state().needs_graceful_stop
     }
 
     /// The terminal echoes `^C` after the indicator's last line, which is full, and so scrolls by one line. This moves
@@ -159,7 +159,7 @@ impl Display {
 impl State {
     fn start(&mut self, phase: &Phase, json: bool) {
         self.phases.push(phase.clone());
-        self.needs_orderly_end |= handles_ctrl_c(phase);
+        self.needs_graceful_stop |= handles_ctrl_c(phase);
         match phase {
             Phase::Run => self.steps = Some(Progress::new(!json)),
             Phase::Execute { steps } => self.steps.iter().for_each(|progress| progress.begin(*steps)),
@@ -188,14 +188,14 @@ impl State {
 fn show_push(bar: &ProgressBar, timer: &mut LineTimer, step: Step<'_>, texts: &Texts) {
     match step {
         Step::Lacks { host, bytes } => {
-            let arguments = [("host", host.to_owned()), ("size", render::backup::size(bytes))];
+            let arguments = [("host", host.to_owned()), ("size", render::backup::format_size(bytes))];
             bar.suspend(|| println!("{}", texts.get("bootstrap-lacks", &arguments)));
             bar.inc_length(bytes);
         }
         Step::Sent(bytes) => {
             bar.inc(bytes);
             if timer.is_due() {
-                let amount = wire::transfer::bytes_of(bar.position(), bar.length());
+                let amount = wire::transfer::bytes_note(bar.position(), bar.length());
                 eprintln!("… {}", texts.get("push-progress", &[("amount", texts.note(&amount))]));
             }
         }

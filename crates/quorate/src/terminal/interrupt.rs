@@ -16,34 +16,34 @@ use crate::render::pager;
 pub const SIGNAL_DEBOUNCE: Duration = Duration::from_millis(500);
 
 /// Receives the answer to a question, or `None` for Ctrl-C.
-type Asker = mpsc::Sender<Option<String>>;
+type AnswerSender = mpsc::Sender<Option<String>>;
 
 pub struct Interrupt {
     pub cancellation: CancellationToken,
-    asker: Mutex<Option<Asker>>,
+    answer_sender: Mutex<Option<AnswerSender>>,
     listening: Once,
 }
 
 impl Default for Interrupt {
     fn default() -> Self {
-        Self { cancellation: CancellationToken::new(), asker: Mutex::default(), listening: Once::new() }
+        Self { cancellation: CancellationToken::new(), answer_sender: Mutex::default(), listening: Once::new() }
     }
 }
 
 impl Interrupt {
-    fn swap_asker(&self, sender: Option<Asker>) -> Option<Asker> {
-        std::mem::replace(&mut *self.asker.lock().unwrap_or_else(PoisonError::into_inner), sender)
+    fn swap_answer_sender(&self, sender: Option<AnswerSender>) -> Option<AnswerSender> {
+        std::mem::replace(&mut *self.answer_sender.lock().unwrap_or_else(PoisonError::into_inner), sender)
     }
 
     /// Asks for a line; `None` for Ctrl-C.
     pub fn ask(&self, question: String) -> Option<String> {
         let (sender, answer) = mpsc::channel();
-        self.swap_asker(Some(sender.clone()));
+        self.swap_answer_sender(Some(sender.clone()));
         // A read from a terminal cannot be interrupted, so after Ctrl-C this thread stays blocked until the process
         // ends.
         std::thread::spawn(move || sender.send(Some(prompt::ask(&question))));
         let answer = answer.recv().ok().flatten();
-        self.swap_asker(None);
+        self.swap_answer_sender(None);
         answer
     }
 
@@ -63,8 +63,8 @@ impl Interrupt {
                 continue;
             }
             display.after_ctrl_c();
-            let answer_sender = self.swap_asker(None);
-            if self.cancellation.is_cancelled() || (answer_sender.is_none() && !display.needs_orderly_end()) {
+            let answer_sender = self.swap_answer_sender(None);
+            if self.cancellation.is_cancelled() || (answer_sender.is_none() && !display.needs_graceful_stop()) {
                 display.clear();
                 std::process::exit(i32::from(exit::INTERRUPTED));
             }

@@ -52,7 +52,7 @@ pub fn block_on<T>(command: impl Future<Output = Result<T, Failure>>) -> Result<
 pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
     let file = ClusterFile::load(path, &Settings::from_environment())?;
     render::file::warn(&file.cluster, texts);
-    texts.name_services_of(&file.cluster);
+    texts.set_service_names(&file.cluster);
     Ok(file)
 }
 

@@ -10,7 +10,7 @@ use wire::{Architecture, ParseArchitectureError};
 
 use crate::render::BAD;
 
-pub fn words(error: &clap::Error, texts: &Texts) -> String {
+pub fn format_error(error: &clap::Error, texts: &Texts) -> String {
     let english = error.render().ansi().to_string();
     if texts.is_english() {
         return english;
@@ -105,7 +105,7 @@ mod tests {
         ] {
             let args = std::iter::once("quorate").chain(line.split(' '));
             let error = crate::usage::command(&texts).try_get_matches_from(args).unwrap_err();
-            let message = super::words(&error, &texts);
+            let message = super::format_error(&error, &texts);
             for part in expected {
                 assert!(message.contains(part), "{line}: {part} is not in {message}");
             }

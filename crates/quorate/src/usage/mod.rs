@@ -56,7 +56,7 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<(Cli, Option<PathBuf>),
     matches.and_then(to_cli).map_err(|error: clap::Error| {
         match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => print!("{}", error.render().ansi()),
-            _ => eprint!("{}", errors::words(&error, texts)),
+            _ => eprint!("{}", errors::format_error(&error, texts)),
         }
         ExitCode::from(if error.use_stderr() { exit::USAGE } else { exit::DONE })
     })
@@ -66,7 +66,7 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<(Cli, Option<PathBuf>),
 mod tests {
     use super::*;
 
-    fn words(line: &str) -> Vec<OsString> {
+    fn split_args(line: &str) -> Vec<OsString> {
         line.split(' ').map(OsString::from).collect()
     }
 
@@ -79,13 +79,14 @@ mod tests {
             ("quorate lab exec node1 -- locale --lang zh", None),
             ("quorate --lang", None),
         ] {
-            assert_eq!(crate::args::language(&words(line)).as_deref(), expected, "{line}");
+            assert_eq!(crate::args::language(&split_args(line)).as_deref(), expected, "{line}");
         }
     }
 
     #[test]
     fn unicode_dashes_before_an_option_become_hyphens() {
-        let shown = |line: &str| normalize_dashes(words(line).into_iter()).join(" ".as_ref()).into_string().unwrap();
+        let shown =
+            |line: &str| normalize_dashes(split_args(line).into_iter()).join(" ".as_ref()).into_string().unwrap();
         assert_eq!(
             shown("quorate status —json ––watch –f a ——lang=en"),
             "quorate status --json --watch -f a --lang=en"

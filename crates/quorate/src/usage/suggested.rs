@@ -9,24 +9,24 @@ use messages::Texts;
 use crate::cli::Cli;
 use crate::render::next::argument;
 
-const COMMAND: &str = "`quorate ";
+const COMMAND_PREFIX: &str = "`quorate ";
 /// A placeholder for the file, which matches no real argument.
 const PLACEHOLDER: &str = "\u{1}";
 
 /// Returns texts whose suggested commands name this cluster file.
 pub fn with_cluster_file(texts: Texts, file: Option<&Path>) -> Texts {
     match file.map(argument).filter(|file| !file.is_empty()) {
-        Some(file) => texts.revised(move |text| complete(text, &file)),
+        Some(file) => texts.with_rewrite(move |text| append_file(text, &file)),
         None => texts,
     }
 }
 
 /// The text with ` file` at the end of every command that takes a cluster file there and names none.
-fn complete(text: &str, file: &str) -> String {
-    let mut pieces = text.split(COMMAND);
+fn append_file(text: &str, file: &str) -> String {
+    let mut pieces = text.split(COMMAND_PREFIX);
     let mut result = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        result.push_str(COMMAND);
+        result.push_str(COMMAND_PREFIX);
         match piece.split_once('`') {
             Some((args, rest)) if takes_file(args) => result.extend([args, file, "`", rest]),
             _ => result.push_str(piece),
@@ -68,7 +68,7 @@ mod tests {
             ("`quorate schema` and `etcdctl`", "`quorate schema` and `etcdctl`"),
             ("`quorate apply", "`quorate apply"),
         ] {
-            assert_eq!(complete(text, " shop.yaml"), expected);
+            assert_eq!(append_file(text, " shop.yaml"), expected);
         }
     }
 }

@@ -7,10 +7,10 @@ use messages::Texts;
 pub fn translate(mut command: Command, texts: &Texts) -> Command {
     // Also generates clap's own items: `--help`, `--version` and the `help` command.
     command.build();
-    of_command(command, "help", texts)
+    translate_command(command, "help", texts)
 }
 
-fn of_command(command: Command, path: &str, texts: &Texts) -> Command {
+fn translate_command(command: Command, path: &str, texts: &Texts) -> Command {
     let template = format!(
         "{{before-help}}{{about-with-newline}}\n{}{{usage}}\n\n{{all-args}}{{after-help}}",
         texts.plain("usage-label")
@@ -23,7 +23,7 @@ fn of_command(command: Command, path: &str, texts: &Texts) -> Command {
         .after_help(Resettable::<StyledStr>::from(after))
         .help_template(template)
         .subcommand_help_heading(texts.plain("usage-commands"))
-        .mut_args(|argument| of_argument(argument, path, texts))
+        .mut_args(|argument| translate_argument(argument, path, texts))
         .mut_subcommands(|command| {
             let name = command.get_name().to_owned();
             // The subcommands of `help` mirror the real commands.
@@ -31,13 +31,13 @@ fn of_command(command: Command, path: &str, texts: &Texts) -> Command {
                 "help" => "help-help".to_owned(),
                 name => format!("{}-{name}", path.strip_suffix("-help").unwrap_or(path)),
             };
-            of_command(command, &path, texts)
+            translate_command(command, &path, texts)
         })
 }
 
-fn of_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
+fn translate_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
     let heading = if argument.is_positional() { "usage-arguments" } else { "usage-options" };
-    let mut help = text_of(&argument, path, texts).or_else(|| argument.get_help().map(ToString::to_string));
+    let mut help = find_translation(&argument, path, texts).or_else(|| argument.get_help().map(ToString::to_string));
     let shown = |values: Vec<String>| values.join(", ");
     let defaults: Vec<_> = argument.get_default_values().iter().map(|v| v.to_string_lossy().into_owned()).collect();
     let possible: Vec<_> =
@@ -58,7 +58,7 @@ fn of_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
 }
 
 /// The argument's own translation, or the one shared with a parent command.
-fn text_of(argument: &Arg, path: &str, texts: &Texts) -> Option<String> {
+fn find_translation(argument: &Arg, path: &str, texts: &Texts) -> Option<String> {
     let id = argument.get_id().as_str().replace('_', "-");
     std::iter::successors(Some(path), |path| path.rsplit_once('-').map(|(parent, _)| parent))
         .find_map(|path| texts.find(&format!("{path}--{id}"), &[]))
@@ -77,7 +77,7 @@ mod tests {
             found.push(path.to_owned());
         }
         for argument in command.get_arguments().filter(|a| !a.is_hide_set() && a.get_help().is_some()) {
-            if text_of(argument, path, texts).is_none() {
+            if find_translation(argument, path, texts).is_none() {
                 found.push(format!("{path}--{}", argument.get_id().as_str().replace('_', "-")));
             }
         }

@@ -23,7 +23,7 @@ impl<'c> Run<'c> {
 
     /// Polls the run's view until it satisfies the condition. Panics if the run prompts or ends first.
     #[track_caller]
-    pub fn until(&self, condition: impl Fn(&Value) -> bool) -> Value {
+    pub fn wait_until(&self, condition: impl Fn(&Value) -> bool) -> Value {
         let deadline = Instant::now() + LIMIT;
         loop {
             let view = self.console.get(&self.path).expect(200);
@@ -36,13 +36,13 @@ impl<'c> Run<'c> {
     }
 
     #[track_caller]
-    pub fn reaches(&self, state: &str) -> Value {
-        self.until(|view| view["summary"]["state"] == state)
+    pub fn wait_for_state(&self, state: &str) -> Value {
+        self.wait_until(|view| view["summary"]["state"] == state)
     }
 
     #[track_caller]
-    pub fn asks(&self, kind: &str) -> Value {
-        self.until(|view| view["question"]["kind"] == kind)
+    pub fn wait_for_question(&self, kind: &str) -> Value {
+        self.wait_until(|view| view["question"]["kind"] == kind)
     }
 
     pub fn post(&self, action: &str, body: Value) -> Reply {
@@ -56,7 +56,7 @@ impl<'c> Run<'c> {
 
     #[track_caller]
     pub fn confirm(&self, kind: &str) -> &Self {
-        self.answer(&self.asks(kind), true).expect(204);
+        self.answer(&self.wait_for_question(kind), true).expect(204);
         self
     }
 }

@@ -115,14 +115,14 @@ fn every_listed_drill_fault_is_accepted() {
 fn an_answer_applies_only_to_its_own_question() {
     let console = console_with(EXAMPLE);
     let first = Run::start(&console, drill());
-    let shown = first.asks("confirmDangerous");
+    let shown = first.wait_for_question("confirmDangerous");
     assert_eq!(blocks(&shown, "drill")[0]["trials"][0]["fault"], "stop etcd node1");
     assert_eq!(console.call("POST", "/api/runs", drill()).refusal(409), "console-run-busy");
     first.answer(&shown, false).expect(204);
-    assert_eq!(error_codes(&first.reaches("cancelled")), ["console-run-declined", "no-changes"]);
+    assert_eq!(error_codes(&first.wait_for_state("cancelled")), ["console-run-declined", "no-changes"]);
 
     let second = Run::start(&console, drill());
-    let pending = second.asks("confirmDangerous");
+    let pending = second.wait_for_question("confirmDangerous");
     for run in [&first, &second] {
         assert_eq!(run.answer(&shown, true).refusal(409), "console-run-not-asked");
     }
@@ -134,7 +134,7 @@ fn an_answer_applies_only_to_its_own_question() {
     // The stream ends by itself, with the final state.
     let events = console.get(&format!("{}/events", second.path)).text;
     let last = events.lines().filter_map(|line| line.strip_prefix("data:")).next_back().unwrap();
-    assert_eq!(serde_json::from_str::<Value>(last).unwrap(), second.reaches("cancelled"));
+    assert_eq!(serde_json::from_str::<Value>(last).unwrap(), second.wait_for_state("cancelled"));
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn a_failed_run_reports_no_changes_despite_an_earlier_save() {
     let console = console_with(EXAMPLE);
     let version = console.get("/api/file").expect(200)["version"].clone();
     console.call("PUT", "/api/file", json!({ "text": format!("# edited\n{EXAMPLE}"), "basedOn": version })).expect(200);
-    let failed = Run::start(&console, drill()).confirm("confirmDangerous").reaches("failed");
+    let failed = Run::start(&console, drill()).confirm("confirmDangerous").wait_for_state("failed");
     assert_eq!(error_codes(&failed).last(), Some(&"no-changes"));
 }
 
@@ -152,16 +152,16 @@ fn a_password_is_never_shown_and_is_not_reused_after_a_failure() {
     let login = "    user: deploy\n    sudo: { passwordFrom: { prompt: The sudo password } }\n";
     let console = console_with(&EXAMPLE.replace("    user: root\n", login));
     let run = Run::start(&console, json!({ "type": "apply" }));
-    let prompt = run.asks("secret");
+    let prompt = run.wait_for_question("secret");
     assert_eq!(prompt["question"]["text"], "The sudo password");
     assert_eq!(run.answer(&prompt, true).refusal(422), "console-run-needs-secret");
     run.post("answer", json!({ "question": prompt["question"]["id"], "confirmed": true, "secret": PASSWORD }))
         .expect(204);
-    assert!(!run.reaches("failed").to_string().contains(PASSWORD));
+    assert!(!run.wait_for_state("failed").to_string().contains(PASSWORD));
 
     let again = Run::start(&console, json!({ "type": "apply" }));
-    again.answer(&again.asks("secret"), false).expect(204);
-    assert_eq!(error_codes(&again.reaches("cancelled")), ["console-run-declined", "no-changes"]);
+    again.answer(&again.wait_for_question("secret"), false).expect(204);
+    assert_eq!(error_codes(&again.wait_for_state("cancelled")), ["console-run-declined", "no-changes"]);
 }
 
 #[test]
@@ -187,9 +187,9 @@ fn a_wrong_ssh_key_passphrase_prompts_again() {
     let login = format!("    keyFile: {}\n    passphraseFrom: {{ prompt: Passphrase }}", key.display());
     let console = console_with(&EXAMPLE.replace(old, &login));
     let run = Run::start(&console, json!({ "type": "connect" }));
-    let first = run.asks("secret")["question"]["id"].clone();
+    let first = run.wait_for_question("secret")["question"]["id"].clone();
     run.post("answer", json!({ "question": first, "confirmed": true, "secret": "wrong" })).expect(204);
-    assert_ne!(run.asks("secret")["question"]["id"], first);
+    assert_ne!(run.wait_for_question("secret")["question"]["id"], first);
 }
 
 #[test]

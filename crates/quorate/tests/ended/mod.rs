@@ -3,13 +3,13 @@
 use std::process::Output;
 
 #[derive(Debug)]
-pub struct Ended {
+pub struct CommandOutput {
     pub code: i32,
     pub stdout: String,
     pub stderr: String,
 }
 
-impl From<Output> for Ended {
+impl From<Output> for CommandOutput {
     #[track_caller]
     fn from(output: Output) -> Self {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
@@ -23,7 +23,7 @@ impl From<Output> for Ended {
     }
 }
 
-impl Ended {
+impl CommandOutput {
     /// Asserts the exit code, and shows all output on a mismatch.
     #[track_caller]
     pub fn expect(self, code: i32) -> Self {

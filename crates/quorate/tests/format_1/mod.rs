@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 /// The lines of one section of `offered.txt`.
-pub fn offered(section: &str) -> Vec<&'static str> {
+pub fn recorded_lines(section: &str) -> Vec<&'static str> {
     let heading = format!("[{section}]");
     let lines = include_str!("offered.txt").lines().skip_while(|line| *line != heading).skip(1);
     let lines: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
@@ -14,8 +14,8 @@ pub fn offered(section: &str) -> Vec<&'static str> {
 }
 
 #[track_caller]
-pub fn assert_still_offered(section: &str, current: &BTreeSet<String>) {
-    let missing: Vec<_> = offered(section).into_iter().filter(|line| !current.contains(*line)).collect();
+pub fn assert_still_present(section: &str, current: &BTreeSet<String>) {
+    let missing: Vec<_> = recorded_lines(section).into_iter().filter(|line| !current.contains(*line)).collect();
     assert!(missing.is_empty(), "{section} no longer has {missing:#?}");
 }
 
@@ -23,7 +23,7 @@ pub fn assert_still_offered(section: &str, current: &BTreeSet<String>) {
 #[track_caller]
 pub fn assert_json(section: &str, json: &Value) {
     let has = |line: &&str| line.split_once(' ').is_some_and(|(path, kind)| has(json, path, kind));
-    assert_still_offered(section, &offered(section).into_iter().filter(has).map(str::to_owned).collect());
+    assert_still_present(section, &recorded_lines(section).into_iter().filter(has).map(str::to_owned).collect());
 }
 
 fn has(json: &Value, path: &str, kind: &str) -> bool {

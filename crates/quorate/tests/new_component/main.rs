@@ -33,7 +33,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     let (facts, absent) = (facts(&cluster), BTreeMap::new());
 
     // The plan configures and starts it on each host, and waits for its probe.
-    let parts = desired::parts(&cluster, &facts, None, desired::Supply::Packages);
+    let parts = desired::parts(&cluster, &facts, None, desired::EngineSource::Packages);
     let missing = |r: &wire::Resource| Comparison { key: r.key(), difference: Difference::Missing, drift: false };
     let wanted = desired::per_host(&parts);
     let observed = wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(missing).collect())).collect();
@@ -44,7 +44,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
             observed: &observed,
             absent: &absent,
             recover_with: None,
-            supply: desired::Supply::Packages,
+            supply: desired::EngineSource::Packages,
         },
     );
     assert_eq!(check::check(&plan), []);
@@ -59,7 +59,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     assert_eq!((choices[0].name.as_str(), choices[0].verdict.as_str()), ("vip-cache", "cache"));
 
     // Services wait for it, and its package is on lab hosts and in images.
-    assert!(components::after_everywhere(components::SERVICE).contains(&"cache"));
+    assert!(components::global_predecessors(components::SERVICE).contains(&"cache"));
     assert!(lab::root::packages().contains(&"redis-server") && components::installed::in_every_image("redis-server"));
 
     // No service may use its unit.
@@ -95,7 +95,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
             .collect()
     };
     let reports = cluster.hosts.iter().map(|h| (h.name.clone(), reports(h))).collect();
-    let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None };
+    let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, overlap: None };
     let health = health(seen);
     let row = health.components.iter().find(|c| c.component == "cache").unwrap();
     assert_eq!((row.healthy, row.total), (1, 3));

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use serde_json::Value;
 
 use crate::messages::{Expected, Says, msg};
-use crate::run::{Ended, Place};
+use crate::run::{CommandOutput, TestDir};
 use crate::wares::{chart, image, noise};
 
 const RECIPE: &str = "name: site 1
@@ -18,8 +18,8 @@ charts: [{ from: web.tgz }]
 files: [{ from: big.iso }, { from: 文档, as: docs }]
 ";
 
-fn stocked() -> Place {
-    let place = Place::new();
+fn dir_with_bundle_sources() -> TestDir {
+    let place = TestDir::new();
     image(&place.path().join("image"), &noise(1, 300_000));
     chart(place.path(), "1.2.0+b");
     fs::create_dir(place.path().join("文档")).unwrap();
@@ -30,7 +30,7 @@ fn stocked() -> Place {
 }
 
 #[track_caller]
-fn ends(code: i32, ended: Ended, expected: &[Expected]) -> String {
+fn assert_output(code: i32, ended: CommandOutput, expected: &[Expected]) -> String {
     let all = format!("{}{}", ended.stdout, ended.stderr);
     assert!(ended.code == code && expected.iter().all(|text| all.says(text)), "{}: {all}", ended.code);
     ended.stdout
@@ -38,20 +38,25 @@ fn ends(code: i32, ended: Ended, expected: &[Expected]) -> String {
 
 #[test]
 fn a_split_bundle_is_an_oci_layout_with_a_signed_repository() {
-    let place = stocked();
+    let place = dir_with_bundle_sources();
     let saved = format!("\u{feff}{}", RECIPE.replace("name: ", "name：").replace('\n', "\r\n"));
     fs::write(place.path().join("bundle.yaml"), saved).unwrap();
-    let created = ends(
+    let created = assert_output(
         0,
         place.run(&["bundle", "create", "--part-size", "1M"]),
         &["bundle.tar.003".into(), "images 1, charts 1, files 2".into()],
     );
     let signer = created.rsplit("signer: ").next().unwrap().trim();
-    let verified = ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[msg!("bundle-signer-matches")]);
+    let verified =
+        assert_output(0, place.run(&["bundle", "verify", "--signer", signer]), &[msg!("bundle-signer-matches")]);
     assert!(!verified.says(msg!("bundle-signer")), "{verified}");
-    ends(0, place.run(&["bundle", "verify"]), &[msg!("bundle-signer-unchecked"), signer.into()]);
-    ends(2, place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]), &[msg!("note-bundle-other-signer")]);
-    ends(2, place.run(&["bundle", "create"]), &[msg!("note-bundle-exists")]);
+    assert_output(0, place.run(&["bundle", "verify"]), &[msg!("bundle-signer-unchecked"), signer.into()]);
+    assert_output(
+        2,
+        place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]),
+        &[msg!("note-bundle-other-signer")],
+    );
+    assert_output(2, place.run(&["bundle", "create"]), &[msg!("note-bundle-exists")]);
     let listed: Value =
         serde_json::from_str(&place.run(&["bundle", "inspect", "bundle.tar.001", "--json"]).stdout).unwrap();
     let names = |kind: &str| listed[kind].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(", ");
@@ -68,39 +73,43 @@ fn a_split_bundle_is_an_oci_layout_with_a_signed_repository() {
         blob("files/big.iso")
     );
     if without_lab::has_tool("gpgv") {
-        ends(
+        assert_output(
             0,
             place.shell(&script),
             &["Good signature".into(), r#""appVersion": "1.10""#.into(), r#""hidden": "true""#.into()],
         );
     }
 
-    ends(
+    assert_output(
         2,
         place.shell("printf x | dd of=bundle.tar.002 bs=1 seek=9 conv=notrunc; $quorate bundle verify"),
         &["files/big.iso".into()],
     );
     for part in ["bundle.tar.001", "bundle.tar.002"] {
-        ends(
+        assert_output(
             2,
             place.shell(&format!("mv {part} away; $quorate bundle inspect; code=$?; mv away {part}; exit $code")),
             &[part.into()],
         );
     }
-    ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003".into(), "missing".into()]);
-    ends(2, place.run(&["bundle", "verify", "web.tgz"]), &[msg!("note-bundle-none")]);
+    assert_output(
+        2,
+        place.shell("rm bundle.tar.003; $quorate bundle verify"),
+        &["bundle.tar.003".into(), "missing".into()],
+    );
+    assert_output(2, place.run(&["bundle", "verify", "web.tgz"]), &[msg!("note-bundle-none")]);
 }
 
 #[test]
 fn an_empty_checksum_in_a_recipe_causes_a_warning() {
-    let place = Place::new();
+    let place = TestDir::new();
     fs::write(place.path().join("bundle.yaml"), "name: site\nfiles:\n  - from: cluster.yaml\n    sha256:\n").unwrap();
-    ends(0, place.run(&["bundle", "create"]), &[msg!("no-value", key = "sha256", line = 4)]);
+    assert_output(0, place.run(&["bundle", "create"]), &[msg!("no-value", key = "sha256", line = 4)]);
 }
 
 #[test]
 fn a_new_engine_signing_key_is_reported_once() {
-    let place = Place::new();
+    let place = TestDir::new();
     // An existing output stops the build before it downloads anything.
     fs::write(place.path().join("existing.img"), "").unwrap();
     for is_new in [true, false] {
@@ -112,13 +121,13 @@ fn a_new_engine_signing_key_is_reported_once() {
 
 #[test]
 fn an_incremental_bundle_contains_only_the_difference() {
-    let place = stocked();
-    ends(0, place.run(&["bundle", "create"]), &[]);
+    let place = dir_with_bundle_sources();
+    assert_output(0, place.run(&["bundle", "create"]), &[]);
     let change = "sed -i 's/, { from: 文档, as: docs }/, { from: bundle.yaml }/' bundle.yaml; $quorate bundle create --from bundle.tar -o next.tar";
-    ends(0, place.shell(change), &[msg!("bundle-partial", size = "2.3 MiB")]);
+    assert_output(0, place.shell(change), &[msg!("bundle-partial", size = "2.3 MiB")]);
     assert!(fs::metadata(place.path().join("next.tar")).unwrap().len() < 20_000);
-    ends(0, place.run(&["bundle", "verify", "next.tar"]), &[]);
-    ends(
+    assert_output(0, place.run(&["bundle", "verify", "next.tar"]), &[]);
+    assert_output(
         0,
         place.run(&["bundle", "diff", "bundle.tar", "next.tar"]),
         &["+ files/bundle.yaml\n- files/docs/a b.txt\n1 new, 0 changed".into()],
@@ -127,7 +136,7 @@ fn an_incremental_bundle_contains_only_the_difference() {
 
 /// A registry that requires a token, redirects blob requests, and cuts off every full download halfway. It also serves
 /// a chart repository, and logs all requests.
-fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
+fn flaky_registry(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
     let (listener, directory) = (TcpListener::bind("127.0.0.1:0").unwrap(), directory.to_owned());
     let (address, requests) = (listener.local_addr().unwrap().to_string(), Arc::<Mutex<Vec<String>>>::default());
     let (server_address, log) = (address.clone(), Arc::clone(&requests));
@@ -177,8 +186,8 @@ fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
 
 #[test]
 fn all_download_failures_are_listed_and_the_next_run_resumes() {
-    let place = stocked();
-    let (server, requests) = awkward_server(place.path());
+    let place = dir_with_bundle_sources();
+    let (server, requests) = flaky_registry(place.path());
     let create = |tags: &str, version: &str, files: &str| {
         let images: Vec<_> = tags.split(' ').map(|tag| format!("'{server}/web:{tag}'")).collect();
         let chart = format!("{{ from: 'http://{server}/charts', name: web, version: {version} }}");
@@ -189,13 +198,13 @@ fn all_download_failures_are_listed_and_the_next_run_resumes() {
         fs::write(place.path().join("bundle.yaml"), recipe).unwrap();
         place.run(&["bundle", "create"])
     };
-    ends(1, create("1", "1.2.0+b", ""), &["docker login".into()]);
+    assert_output(1, create("1", "1.2.0+b", ""), &["docker login".into()]);
     fs::create_dir(place.path().join(".docker")).unwrap();
     let login = serde_json::json!({ "auths": { &server: { "auth": "bWU6aHVudGVyMg==" } } });
     fs::write(place.path().join(".docker/config.json"), login.to_string()).unwrap();
     let failed = create("2 1", "9", &format!("{{ from: absent }}, {{ from: 'http://me:hunter2@{server}/a' }}"));
     assert!(!failed.stderr.contains("hunter2"), "{failed:?}");
-    ends(
+    assert_output(
         1,
         failed,
         &[
@@ -218,28 +227,28 @@ fn all_download_failures_are_listed_and_the_next_run_resumes() {
         "each download resumes at its offset: {first:?}"
     );
     assert!(first.iter().all(|line| !line.contains("Bearer")), "no token follows a redirect: {first:?}");
-    ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1".into()]);
+    assert_output(0, create("1", "1.2.0+b", ""), &["images 1, charts 1".into()]);
     assert_eq!(stored(), [""; 0]);
-    ends(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
+    assert_output(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
 }
 
 #[test]
 fn a_recipe_accepts_a_plain_path_for_a_file_or_chart() {
-    let place = stocked();
+    let place = dir_with_bundle_sources();
     fs::write(
         place.path().join("bundle.yaml"),
         "name: a\ncharts: [web.tgz]\nfiles:\n- big.iso\n- { from: web.tgz, as: 1.10 }",
     )
     .unwrap();
-    ends(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
-    ends(0, place.run(&["bundle", "inspect"]), &["files/big.iso".into(), "files/1.10".into()]);
+    assert_output(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
+    assert_output(0, place.run(&["bundle", "inspect"]), &["files/big.iso".into(), "files/1.10".into()]);
     fs::write(place.path().join("bundle.yaml"), "name: a\nfiles: [{ form: a }]").unwrap();
-    ends(2, place.run(&["bundle", "create", "-o", "next.tar"]), &["form".into(), "from".into()]);
+    assert_output(2, place.run(&["bundle", "create", "-o", "next.tar"]), &["form".into(), "from".into()]);
 }
 
 #[test]
 fn a_chart_is_pulled_from_an_oci_registry() {
-    let place = stocked();
+    let place = dir_with_bundle_sources();
     let (packed, blobs) = (fs::read(place.path().join("web.tgz")).unwrap(), place.path().join("image/blobs/sha256"));
     let digest = net::hash::digest_bytes(&packed);
     fs::write(blobs.join(digest.hex()), &packed).unwrap();
@@ -248,25 +257,29 @@ fn a_chart_is_pulled_from_an_oci_registry() {
     let config = serde_json::json!({ "digest": digest, "size": 0 });
     let manifest = serde_json::json!({ "schemaVersion": 2, "config": config, "layers": [layer] });
     fs::write(place.path().join("chart.json"), manifest.to_string()).unwrap();
-    let (server, _) = awkward_server(place.path());
+    let (server, _) = flaky_registry(place.path());
     fs::create_dir(place.path().join(".docker")).unwrap();
     let login = serde_json::json!({ "auths": { &server: { "auth": "bWU6aHVudGVyMg==" } } });
     fs::write(place.path().join(".docker/config.json"), login.to_string()).unwrap();
     let chart = format!("{{ from: 'oci://{server}/charts', name: web, version: 1.2.0+b }}");
     fs::write(place.path().join("bundle.yaml"), format!("name: a\nplainHttp: ['{server}']\ncharts: [{chart}]"))
         .unwrap();
-    ends(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
-    ends(0, place.run(&["bundle", "inspect", "--json"]), &["charts/web-1.2.0+b.tgz".into(), digest.hex().into()]);
+    assert_output(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
+    assert_output(
+        0,
+        place.run(&["bundle", "inspect", "--json"]),
+        &["charts/web-1.2.0+b.tgz".into(), digest.hex().into()],
+    );
 }
 
 #[test]
 fn likely_recipe_and_option_mistakes_are_reported() {
-    let place = stocked();
+    let place = dir_with_bundle_sources();
     fs::create_dir(place.path().join("disk")).unwrap();
     let files = RECIPE.replace("{ from: big.iso }", "{ from: web.tgz, as: bin/ }, { from: disk }");
     fs::write(place.path().join("bundle.yaml"), format!("{files}platforms: [x86_64, linux/aarch64, s390x]")).unwrap();
-    ends(2, place.run(&["bundle", "create", "-o", "new/"]), &["--output".into()]);
-    ends(
+    assert_output(2, place.run(&["bundle", "create", "-o", "new/"]), &["--output".into()]);
+    assert_output(
         0,
         place.run(&["bundle", "create"]),
         &[
@@ -274,8 +287,8 @@ fn likely_recipe_and_option_mistakes_are_reported() {
             msg!("note-bundle-empty-directory", path = "*disk"),
         ],
     );
-    ends(0, place.run(&["bundle", "inspect"]), &["files/bin/web.tgz".into()]);
-    ends(
+    assert_output(0, place.run(&["bundle", "inspect"]), &["files/bin/web.tgz".into()]);
+    assert_output(
         2,
         place.run(&["bundle", "create", "-o", "next.tar", "--from", "bundle.tar", "--key", "typo"]),
         &[msg!("note-bundle-former-signer")],

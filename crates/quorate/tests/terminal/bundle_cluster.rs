@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::messages::{Expected, Says, msg};
-use crate::run::Place;
+use crate::run::TestDir;
 use crate::wares::{image, noise};
 
 /// The fake Helm prints the chart's pod, and a second pod if the values contain `extraPod`.
@@ -50,11 +50,11 @@ spec:
     install: { values: { quorateImages: ['team/hidden:1'] } }
 ";
 
-struct Site(Place);
+struct Site(TestDir);
 
 impl Site {
     fn new() -> Self {
-        let site = Self(Place::new());
+        let site = Self(TestDir::new());
         let arch = wire::Architecture::NATIVE.debian();
         assert_eq!(site.0.shell(&format!("arch={arch}; system=linux-{arch}; {SOURCES}")).code, 0);
         fs::write(site.0.path().join("cluster.yaml"), CLUSTER).unwrap();
@@ -86,7 +86,7 @@ impl Site {
 
     /// Any download fails at a closed local port.
     #[track_caller]
-    fn ends(&self, code: i32, args: &str, expected: &[Expected]) -> String {
+    fn assert_output(&self, code: i32, args: &str, expected: &[Expected]) -> String {
         let ended = self.0.shell(&format!("all_proxy=http://127.0.0.1:1 $quorate {args}"));
         let all = format!("{}{}", ended.stdout, ended.stderr);
         assert!(ended.code == code && expected.iter().all(|text| all.says(text)), "{}: {all}", ended.code);
@@ -102,7 +102,7 @@ impl Site {
 #[test]
 fn a_bundle_has_helm_the_chart_and_the_platforms_images() {
     let site = Site::new();
-    site.ends(0, "bundle create", &[msg!("note-bundle-without-engines")]);
+    site.assert_output(0, "bundle create", &[msg!("note-bundle-without-engines")]);
     let images = ["docker.io/team/hidden:1", "docker.io/team/web:2.14.4", "registry.k8s.io/pause:3.9"];
     assert_eq!(site.listed("bundle.tar", "images"), images);
     let helm = format!("helm-v4.2.0-linux-{}.tar.gz", wire::Architecture::NATIVE.debian());
@@ -116,20 +116,24 @@ fn a_bundle_has_helm_the_chart_and_the_platforms_images() {
 #[test]
 fn the_first_bundle_sets_the_signer_and_another_key_is_refused() {
     let site = Site::new();
-    site.ends(1, "apply --yes", &[msg!("note-bootstrap-signer-pending")]);
-    site.ends(0, "bundle create", &[msg!("note-bundle-signer-written"), msg!("bundle-signer-trusted")]);
+    site.assert_output(1, "apply --yes", &[msg!("note-bootstrap-signer-pending")]);
+    site.assert_output(0, "bundle create", &[msg!("note-bundle-signer-written"), msg!("bundle-signer-trusted")]);
     let signer = model::parse(&site.file()).unwrap().bootstrap.unwrap().signer;
     assert_eq!(site.file(), CLUSTER.replace("pending", &signer));
-    site.ends(0, &format!("bundle verify --signer {signer}"), &[]);
-    site.ends(2, "bundle create cluster.yaml -o other.tar --key other.key", &[msg!("note-bundle-cluster-signer")]);
+    site.assert_output(0, &format!("bundle verify --signer {signer}"), &[]);
+    site.assert_output(
+        2,
+        "bundle create cluster.yaml -o other.tar --key other.key",
+        &[msg!("note-bundle-cluster-signer")],
+    );
 }
 
 #[test]
 fn apply_lists_all_content_missing_from_the_bundle_before_it_connects() {
     let site = Site::new();
-    site.ends(0, "bundle create", &[]);
+    site.assert_output(0, "bundle create", &[]);
     let lacks = |names: &str| {
-        site.ends(2, "apply --yes --from bundle.tar", &[msg!("note-bundle-lacks-platform", names = names)]);
+        site.assert_output(2, "apply --yes --from bundle.tar", &[msg!("note-bundle-lacks-platform", names = names)]);
     };
     site.edit("['team/hidden:1']", "['team/hidden:2'], extraPod: true");
     lacks("docker.io/team/extra:2.14.4, docker.io/team/hidden:2");
@@ -145,20 +149,20 @@ fn images_from_an_unmirrored_registry_are_refused() {
     site.edit("team/hidden", "hub.example.com/hidden");
     assert_eq!(site.0.shell("sed -i 's|team/hidden|hub.example.com/hidden|' bundle.yaml").code, 0);
     let unmirrored = [msg!("note-bundle-platform-unmirrored", registries = "hub.example.com")];
-    site.ends(0, "bundle create", &unmirrored);
-    site.ends(2, "apply --yes --from bundle.tar", &unmirrored);
+    site.assert_output(0, "bundle create", &unmirrored);
+    site.assert_output(2, "apply --yes --from bundle.tar", &unmirrored);
 }
 
 #[test]
 fn an_incremental_bundle_keeps_the_previous_version() {
     let site = Site::new();
-    site.ends(0, "bundle create", &[]);
+    site.assert_output(0, "bundle create", &[]);
     site.edit("2.14.4", "2.15.0");
     site.recipe("2.15.0", 2);
-    site.ends(0, "bundle create --from bundle.tar -o next.tar", &[]);
-    site.ends(0, "bundle create --from next.tar -o last.tar", &[]);
-    site.ends(0, "bundle verify last.tar", &[]);
-    let difference = site.ends(0, "bundle diff bundle.tar last.tar --json", &[]);
+    site.assert_output(0, "bundle create --from bundle.tar -o next.tar", &[]);
+    site.assert_output(0, "bundle create --from next.tar -o last.tar", &[]);
+    site.assert_output(0, "bundle verify last.tar", &[]);
+    let difference = site.assert_output(0, "bundle diff bundle.tar last.tar --json", &[]);
     let difference: Value = serde_json::from_str(&difference).unwrap();
     assert_eq!(difference["removed"], json!([]));
     assert_eq!(difference["changed"], json!(["docker.io/team/hidden:1", "registry.k8s.io/pause:3.9"]));
@@ -170,12 +174,15 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
     let site = Site::new();
     let pin = format!("install: {{ sha256: {},", "ab".repeat(32));
     site.edit("install: {", &pin);
-    site.ends(1, "bundle create", &[msg!("note-chart-pin-mismatch", expected = "ab".repeat(32))]);
+    site.assert_output(1, "bundle create", &[msg!("note-chart-pin-mismatch", expected = "ab".repeat(32))]);
     site.edit(&pin, "install: { valuesFiles: [secret.yaml],");
-    site.ends(2, "bundle create", &[msg!("note-source-missing")]);
+    site.assert_output(2, "bundle create", &[msg!("note-source-missing")]);
     fs::write(site.0.path().join("secret.yaml"), "password: breaks-helm\n").unwrap();
-    let output =
-        site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")]);
+    let output = site.assert_output(
+        1,
+        "bundle create",
+        &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")],
+    );
     assert!(!output.contains("--debug") && !output.contains("recipe"), "{output}");
     assert!(!output.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{output}");
 }
@@ -184,7 +191,7 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
 fn the_chart_of_another_version_is_not_bundled() {
     let site = Site::new();
     site.recipe("2.15.0", 1);
-    site.ends(1, "bundle create", &[msg!("note-chart-version", actual = "2.15.0", expected = "2.14.4")]);
+    site.assert_output(1, "bundle create", &[msg!("note-chart-version", actual = "2.15.0", expected = "2.14.4")]);
 }
 
 #[test]
@@ -195,11 +202,11 @@ fn a_missing_unpacked_or_damaged_chart_is_explained() {
     let archive = fs::read(&chart).unwrap();
     // The gzip header, and then an invalid block.
     fs::write(&chart, [&archive[..10], &[0xff_u8; 64][..]].concat()).unwrap();
-    site.ends(1, "bundle create", &[msg!("note-chart-invalid"), msg!("error-damaged-archive")]);
+    site.assert_output(1, "bundle create", &[msg!("note-chart-invalid"), msg!("error-damaged-archive")]);
     let chinese = site.0.shell("all_proxy=http://127.0.0.1:1 $quorate --lang zh bundle create").stderr;
     assert!(chinese.contains("文件已损坏") && !chinese.contains("deflate"), "{chinese}");
     fs::remove_file(&chart).unwrap();
-    site.ends(1, "bundle create", &unreadable);
+    site.assert_output(1, "bundle create", &unreadable);
     fs::create_dir(&chart).unwrap();
-    site.ends(1, "bundle create", &unreadable);
+    site.assert_output(1, "bundle create", &unreadable);
 }

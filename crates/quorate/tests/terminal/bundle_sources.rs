@@ -11,7 +11,7 @@ use base64::Engine as _;
 use net::hash;
 use serde_json::{Value, json};
 
-use crate::run::{Ended, Place};
+use crate::run::{CommandOutput, TestDir};
 use crate::wares::{chart, image};
 
 /// The status line with any additional headers, and the body.
@@ -44,7 +44,7 @@ impl Server {
     }
 
     /// Writes its certificate, which is marked as a CA, to `server.crt`.
-    fn self_signed(place: &Place, handler: impl Fn(&str) -> Reply + Send + 'static) -> Self {
+    fn self_signed(place: &TestDir, handler: impl Fn(&str) -> Reply + Send + 'static) -> Self {
         let key = rcgen::KeyPair::generate().unwrap();
         let mut params = rcgen::CertificateParams::new(["127.0.0.1".to_owned()]).unwrap();
         params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
@@ -90,7 +90,7 @@ impl Server {
 }
 
 /// Serves the image layouts `a` and `b` as repositories, under any prefix.
-fn registry(place: &Place) -> impl Fn(&str) -> Reply + use<> {
+fn registry(place: &TestDir) -> impl Fn(&str) -> Reply + use<> {
     let root = place.path().to_owned();
     for name in ["a", "b"] {
         image(&root.join(name), name.as_bytes());
@@ -105,17 +105,18 @@ fn registry(place: &Place) -> impl Fn(&str) -> Reply + use<> {
     }
 }
 
-fn write(place: &Place, name: &str, text: &str) {
+fn write(place: &TestDir, name: &str, text: &str) {
     fs::create_dir_all(place.path().join(name).parent().unwrap()).unwrap();
     fs::write(place.path().join(name), text).unwrap();
 }
 
 /// Runs `bundle create` and returns its stderr. Every password in these tests contains `hunter`, which must not leak.
 #[track_caller]
-fn create(place: &Place, code: i32, recipe: &str, variables: &[(&str, &str)]) -> String {
+fn create(place: &TestDir, code: i32, recipe: &str, variables: &[(&str, &str)]) -> String {
     write(place, "bundle.yaml", &format!("name: site\n{recipe}"));
     let _ = fs::remove_file(place.path().join("bundle.tar"));
-    let ended = Ended::from(place.program().args(["bundle", "create"]).envs(variables.to_vec()).output().unwrap());
+    let ended =
+        CommandOutput::from(place.command().args(["bundle", "create"]).envs(variables.to_vec()).output().unwrap());
     assert_eq!(ended.code, code, "{ended:?}");
     let bundle = fs::read(place.path().join("bundle.tar")).unwrap_or_default();
     assert!(!format!("{ended:?}{}", String::from_utf8_lossy(&bundle)).contains("hunter"), "{ended:?}");
@@ -128,7 +129,7 @@ fn both_images(address: &str) -> String {
 
 #[test]
 fn a_self_signed_registry_is_accepted_once_its_certificate_is_trusted() {
-    let place = Place::new();
+    let place = TestDir::new();
     let server = Server::self_signed(&place, registry(&place));
     let recipe = format!("images: ['{}/a:1']\n", server.address);
     assert!(create(&place, 1, &recipe, &[]).contains("`authorities`"));
@@ -140,7 +141,7 @@ fn a_self_signed_registry_is_accepted_once_its_certificate_is_trusted() {
 #[test]
 fn a_recipe_larger_than_the_quota_completes_over_several_runs() {
     static QUOTA: AtomicI32 = AtomicI32::new(3);
-    let place = Place::new();
+    let place = TestDir::new();
     let images = registry(&place);
     let server = Server::start(move |request| {
         let counted = request.starts_with("GET") && target(request).contains("/manifests/");
@@ -164,7 +165,7 @@ fn a_recipe_larger_than_the_quota_completes_over_several_runs() {
 
 #[test]
 fn a_throttled_token_server_is_retried_after_the_requested_delay() {
-    let (place, first) = (Place::new(), OnceLock::new());
+    let (place, first) = (TestDir::new(), OnceLock::new());
     let tokens = Server::start(move |request| match first.get_or_init(Instant::now).elapsed() {
         elapsed if elapsed < Duration::from_secs(2) => status("429 Slow\r\nretry-after: 2"),
         _ if request.contains(&basic("me:hunter2")) => ok(r#"{"token":"good"}"#),
@@ -183,7 +184,7 @@ fn a_throttled_token_server_is_retried_after_the_requested_delay() {
 
 #[test]
 fn a_mirror_is_tried_first_and_images_keep_their_names() {
-    let place = Place::new();
+    let place = TestDir::new();
     let (upstream, images) = (Server::start(registry(&place)), registry(&place));
     let query = format!("?ns={}", upstream.address.replace(':', "%3A"));
     let mirror = Server::start(move |request| {
@@ -208,7 +209,7 @@ fn a_mirror_is_tried_first_and_images_keep_their_names() {
 
 #[test]
 fn each_hop_of_a_download_selects_its_own_proxy() {
-    let place = Place::new();
+    let place = TestDir::new();
     let storage = Server::start(|_| ok("content"));
     let url = format!("http://{}/file", storage.address);
     let redirect = format!("302 Found\r\nlocation: {url}");
@@ -244,7 +245,7 @@ fn each_hop_of_a_download_selects_its_own_proxy() {
 
 #[test]
 fn a_chart_repository_login_is_sent_only_to_its_origin() {
-    let place = Place::new();
+    let place = TestDir::new();
     chart(place.path(), "1.0.0");
     let packed = fs::read(place.path().join("web.tgz")).unwrap();
     let cdn = Server::start(move |_| ok(packed.clone()));

@@ -1,12 +1,12 @@
 //! Backward compatibility with scripts written for the first release, for commands that need no hosts.
 
-use crate::format_1::{assert_json, assert_still_offered, offered};
-use crate::run::Place;
+use crate::format_1::{assert_json, assert_still_present, recorded_lines};
+use crate::run::TestDir;
 
 #[test]
 fn every_command_keeps_its_released_flags() {
-    let place = Place::new();
-    for line in ["flags", "dba2f92f flags"].into_iter().flat_map(offered) {
+    let place = TestDir::new();
+    for line in ["flags", "dba2f92f flags"].into_iter().flat_map(recorded_lines) {
         let (command, flags) = line.split_once('|').unwrap();
         let words: Vec<_> = command.split_whitespace().chain(["--help"]).collect();
         let help = place.run(&words);
@@ -26,7 +26,7 @@ fn every_command_keeps_its_released_flags() {
 
 #[test]
 fn json_keys_and_alert_names_are_kept() {
-    let place = Place::new();
+    let place = TestDir::new();
     let lines: [(&str, &[&str]); 3] = [
         ("check", &["check", "--json"]),
         ("survive", &["survive", "--json"]),
@@ -46,6 +46,6 @@ fn json_keys_and_alert_names_are_kept() {
         let names = rules
             .lines()
             .filter_map(|line| Some(line.split_once("\"alert\": ")?.1.trim_matches(['"', ',']).to_owned()));
-        assert_still_offered(&format!("{kind} alerts"), &names.collect());
+        assert_still_present(&format!("{kind} alerts"), &names.collect());
     }
 }

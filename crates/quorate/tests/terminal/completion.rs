@@ -1,10 +1,10 @@
 //! Shell completion and manual pages.
 
-use crate::run::Place;
+use crate::run::TestDir;
 
 /// The completion candidates for the last of `words`.
-fn offered(place: &Place, words: &[&str]) -> String {
-    let mut command = place.program();
+fn completions(place: &TestDir, words: &[&str]) -> String {
+    let mut command = place.command();
     command.env("QUORATE_COMPLETE", "fish").arg("--").arg("quorate").args(words);
     String::from_utf8(command.output().unwrap().stdout).unwrap()
 }
@@ -15,22 +15,22 @@ fn names(output: &str) -> Vec<&str> {
 
 #[test]
 fn commands_hosts_and_components_are_completed() {
-    let place = Place::new();
-    assert_eq!(names(&offered(&place, &["sta"])), ["status"]);
-    let parts = offered(&place, &["plan", "--only", ""]);
+    let place = TestDir::new();
+    assert_eq!(names(&completions(&place, &["sta"])), ["status"]);
+    let parts = completions(&place, &["plan", "--only", ""]);
     let parts = names(&parts);
     for part in ["node1", "node3", "etcd", "galera"] {
         assert!(parts.contains(&part), "{part}: {parts:?}");
     }
     assert!(!parts.contains(&"glusterfs"), "the cluster has no glusterfs: {parts:?}");
     std::fs::write(place.path().join("other.yaml"), crate::run::EXAMPLE.replace("node1", "alpha")).unwrap();
-    assert_eq!(names(&offered(&place, &["plan", "other.yaml", "--only", "al"])), ["alpha"]);
-    assert_eq!(names(&offered(&place, &["db", "reinit", "node2"])), ["node2"]);
+    assert_eq!(names(&completions(&place, &["plan", "other.yaml", "--only", "al"])), ["alpha"]);
+    assert_eq!(names(&completions(&place, &["db", "reinit", "node2"])), ["node2"]);
 }
 
 #[test]
 fn the_bash_completion_script_works() {
-    let place = Place::new();
+    let place = TestDir::new();
     let line = r#"
         mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH
         source <(quorate completions bash) || exit 1
@@ -47,7 +47,7 @@ fn the_fish_completion_script_works() {
     if !without_lab::has_tool("fish") {
         return;
     }
-    let ended = Place::new().shell(
+    let ended = TestDir::new().shell(
         r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH
            fish --no-config -c 'quorate completions fish | source; complete --do-complete "quorate plan --only no"'"#,
     );
@@ -60,7 +60,7 @@ fn the_zsh_completion_script_works() {
     if !without_lab::has_tool("zsh") {
         return;
     }
-    let place = Place::new();
+    let place = TestDir::new();
     let typing = r#"
         zmodload zsh/zpty
         zpty shell zsh -f -i
@@ -78,7 +78,7 @@ fn the_zsh_completion_script_works() {
 
 #[test]
 fn there_is_a_manual_page_for_each_command() {
-    let place = Place::new();
+    let place = TestDir::new();
     assert_eq!(place.run(&["man", "share/man1"]).code, 0);
     let page = |name: &str| std::fs::read_to_string(place.path().join("share/man1").join(name)).unwrap();
     assert!(page("quorate.1").contains("quorate"));

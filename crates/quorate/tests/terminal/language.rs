@@ -1,14 +1,14 @@
 //! The command list, next-step hints and translated help.
 
-use crate::run::Place;
+use crate::run::TestDir;
 
-fn chinese(text: &str) -> usize {
+fn count_chinese_chars(text: &str) -> usize {
     text.chars().filter(|c| ('\u{4e00}'..='\u{9fff}').contains(c)).count()
 }
 
 #[test]
 fn help_lists_the_commands_in_workflow_order() {
-    let help = Place::new().run(&["--help"]).stdout;
+    let help = TestDir::new().run(&["--help"]).stdout;
     let listed: Vec<&str> = help
         .lines()
         .take_while(|l| *l != "Options:")
@@ -21,7 +21,7 @@ fn help_lists_the_commands_in_workflow_order() {
 
 #[test]
 fn commands_suggest_the_next_step_only_on_a_terminal() {
-    let place = Place::new();
+    let place = TestDir::new();
     let output = place.terminal(80, "$quorate init -o 'my hosts.yaml'").stdout;
     assert!(output.contains("quorate check 'my hosts.yaml'"), "{output}");
     let output = place.terminal(80, "$quorate check").stdout;
@@ -32,11 +32,11 @@ fn commands_suggest_the_next_step_only_on_a_terminal() {
 
 #[test]
 fn help_and_usage_errors_are_translated() {
-    let place = Place::new();
+    let place = TestDir::new();
     for args in [&["--help"][..], &["plan", "--help"], &["help", "db", "restore"], &["db"], &["lab", "up", "-h"]] {
         let ended = place.run(&[&["--lang", "zh-CN"], args].concat());
         let text = format!("{}{}", ended.stdout, ended.stderr);
-        assert!(chinese(&text) > 20, "{args:?}: {text}");
+        assert!(count_chinese_chars(&text) > 20, "{args:?}: {text}");
         for english in [
             "Usage:",
             "Options:",
@@ -52,7 +52,7 @@ fn help_and_usage_errors_are_translated() {
         }
     }
     let ended = place.run(&["plan", "--bogus", "--lang=zh-CN"]);
-    assert!(ended.code == 2 && chinese(&ended.stderr) > 5 && ended.stderr.contains("--bogus"), "{ended:?}");
-    let ended = place.program().args(["applly"]).env("LC_ALL", "zh_CN.UTF-8").output().unwrap();
-    assert!(chinese(&String::from_utf8_lossy(&ended.stderr)) > 5);
+    assert!(ended.code == 2 && count_chinese_chars(&ended.stderr) > 5 && ended.stderr.contains("--bogus"), "{ended:?}");
+    let ended = place.command().args(["applly"]).env("LC_ALL", "zh_CN.UTF-8").output().unwrap();
+    assert!(count_chinese_chars(&String::from_utf8_lossy(&ended.stderr)) > 5);
 }

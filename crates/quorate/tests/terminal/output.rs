@@ -5,11 +5,11 @@ use std::os::unix::ffi::OsStrExt;
 use std::process::Stdio;
 
 use crate::messages::{Says, msg};
-use crate::run::{EXAMPLE, Place};
+use crate::run::{EXAMPLE, TestDir};
 
 #[test]
 fn a_closed_pipe_is_not_an_error() {
-    let place = Place::new();
+    let place = TestDir::new();
     for args in [
         "--help",
         "help db",
@@ -34,7 +34,7 @@ fn a_closed_pipe_is_not_an_error() {
             let ended = place.shell(&line);
             assert!([0, 2].contains(&ended.code), "{line}: {ended:?}");
         }
-        let mut child = place.program();
+        let mut child = place.command();
         let mut child = child.args(args.split(' ')).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         drop((child.stdout.take(), child.stderr.take()));
         assert!(matches!(child.wait().unwrap().code(), Some(0 | 2)), "{args}");
@@ -43,7 +43,7 @@ fn a_closed_pipe_is_not_an_error() {
 
 #[test]
 fn output_to_a_full_disk_is_an_error() {
-    let place = Place::new();
+    let place = TestDir::new();
     for command in ["alerts", "survive --json", "survive cluster.yaml --open-psa"] {
         let ended = place.shell(&format!("$quorate {command} > /dev/full"));
         assert!(ended.code == 1 && ended.stderr.contains("standard output"), "{command}: {ended:?}");
@@ -52,7 +52,7 @@ fn output_to_a_full_disk_is_an_error() {
 
 #[test]
 fn non_utf8_arguments_are_handled_without_a_panic() {
-    let place = Place::new();
+    let place = TestDir::new();
     let name = OsStr::from_bytes(b"clust\xe9r.yaml");
     std::fs::write(place.path().join(name), EXAMPLE).unwrap();
     for command in ["check", "survive", "alerts"] {
@@ -74,7 +74,7 @@ fn non_utf8_arguments_are_handled_without_a_panic() {
 
 #[test]
 fn output_works_on_a_terminal_of_one_column() {
-    let place = Place::new();
+    let place = TestDir::new();
     std::fs::write(place.path().join("wrong.yaml"), EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
     for columns in [0, 1, 2, 10] {
         for (args, code) in [("--help", 0), ("plan --help", 0), ("check", 0), ("survive", 0), ("check wrong.yaml", 2)] {
@@ -88,7 +88,7 @@ fn output_works_on_a_terminal_of_one_column() {
 
 #[test]
 fn a_typo_on_three_hosts_counts_as_three_errors() {
-    let place = Place::new();
+    let place = TestDir::new();
     std::fs::write(place.path().join("wrong.yaml"), EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
     let ended = place.run(&["check", "wrong.yaml"]);
     assert!(ended.code == 2 && ended.stderr.says(msg!("file-problems", path = "wrong.yaml", count = 3)), "{ended:?}");

@@ -1,7 +1,7 @@
 //! Errors and warnings about a cluster file: abbreviated as text, and complete as JSON.
 
 use crate::messages::{Says, msg};
-use crate::run::{EXAMPLE, Place};
+use crate::run::{EXAMPLE, TestDir};
 
 /// Many hosts, on each of which the same key is misspelt.
 fn misspelt(hosts: usize) -> String {
@@ -12,7 +12,7 @@ fn misspelt(hosts: usize) -> String {
 
 #[test]
 fn json_lists_every_problem_with_its_position() {
-    let place = Place::new();
+    let place = TestDir::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     for language in ["en", "zh-CN"] {
         let ended = place.run(&["check", "--json", "--lang", language]);
@@ -30,7 +30,7 @@ fn json_lists_every_problem_with_its_position() {
 
 #[test]
 fn text_shows_the_first_problems_of_a_kind_and_counts_the_rest() {
-    let place = Place::new();
+    let place = TestDir::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     let ended = place.run(&["check"]);
     assert_eq!(
@@ -49,7 +49,7 @@ fn text_shows_the_first_problems_of_a_kind_and_counts_the_rest() {
 
 #[test]
 fn inconsistent_rack_spellings_are_reported_once() {
-    let place = Place::new();
+    let place = TestDir::new();
     let rack = |n: usize| if n.is_multiple_of(2) { "rack: a" } else { "Rack: A" };
     let host =
         |n| format!("    - {{ name: h{n}, address: 10.88.0.{n}, roles: [build], failureDomain: {{ {} }} }}\n", rack(n));
@@ -64,7 +64,7 @@ fn inconsistent_rack_spellings_are_reported_once() {
 
 #[test]
 fn a_port_conflict_and_a_missing_certificate_are_reported_without_hosts() {
-    let place = Place::new();
+    let place = TestDir::new();
     let service = "  services: [{ name: web, role: control, ports: [9346], run: { command: [/bin/web] } }]\n";
     let vip = "vip: 10.88.0.100";
     let tls = format!("tls: {{ certificateFile: site.pem, keyFile: site.key }}, {vip}");
@@ -81,7 +81,7 @@ fn a_port_conflict_and_a_missing_certificate_are_reported_without_hosts() {
 
 #[test]
 fn check_warns_if_rainbonds_installer_would_overwrite_etcd() {
-    let (place, example) = (Place::new(), include_str!("../../../../examples/rainbond-5.1-shared.yaml"));
+    let (place, example) = (TestDir::new(), include_str!("../../../../examples/rainbond-5.1-shared.yaml"));
     let warns = |text: &str| {
         std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
         let ended = place.run(&["check"]);
@@ -93,7 +93,7 @@ fn check_warns_if_rainbonds_installer_would_overwrite_etcd() {
 
 #[test]
 fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
-    let place = Place::new();
+    let place = TestDir::new();
     for (entry, expected) in [
         ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
         ("etcd: { peerPort: 4567 }", "etcd and galera both need TCP port 4567"),
@@ -111,7 +111,7 @@ fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
 
 #[test]
 fn tls_without_a_value_is_reported() {
-    let place = Place::new();
+    let place = TestDir::new();
     let vip = "vip: 10.88.0.100";
     std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &format!("tls: , {vip}"), 1)).unwrap();
     let ended = place.run(&["check"]);
@@ -120,7 +120,7 @@ fn tls_without_a_value_is_reported() {
 
 #[test]
 fn a_missing_public_key_is_reported() {
-    let place = Place::new();
+    let place = TestDir::new();
     std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
     let checked = place.run(&["check"]);
     assert!(

@@ -6,9 +6,9 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::run::Ended;
+use crate::run::CommandOutput;
 
-fn run(directory: &Path, args: &[&str]) -> Ended {
+fn run(directory: &Path, args: &[&str]) -> CommandOutput {
     Command::new(env!("CARGO_BIN_EXE_quorate"))
         .args(args)
         .current_dir(directory)

@@ -4,14 +4,14 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::messages::{Expected, Says, msg};
-use crate::run::Ended;
+use crate::run::CommandOutput;
 
 /// Runs the binary without hosts.
-fn run(directory: &Path, args: &[&str]) -> Ended {
+fn run(directory: &Path, args: &[&str]) -> CommandOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
     command.args(args).current_dir(directory).env("XDG_STATE_HOME", directory.join("state")).env("LANG", "C");
     command.env_remove("SSH_AUTH_SOCK");
-    let ended: Ended = command.stdin(Stdio::null()).output().unwrap().into();
+    let ended: CommandOutput = command.stdin(Stdio::null()).output().unwrap().into();
     ended.assert_no_panic(args);
     ended
 }

@@ -7,7 +7,7 @@ use messages::Texts;
 use model::{Cluster, EndpointKind, HostName};
 
 use super::candidates;
-use crate::svg::{at, fit, path, text, wrap};
+use crate::svg::{coord, ellipsize, path, text, wrap};
 
 /// The number of colours and patterns for connectors.
 const WIRE_STYLES: usize = 4;
@@ -16,9 +16,9 @@ const WIRE_STYLES: usize = 4;
 const CARD_WIDTH: f64 = 180.0;
 const PAD: f64 = 10.0;
 const LINE_HEIGHT: f64 = 15.0;
-const WIRE: f64 = 9.0;
+const WIRE_SPACING: f64 = 9.0;
 /// The vertical distance between connectors where they enter a card.
-const STUB: f64 = 15.0;
+const STUB_SPACING: f64 = 15.0;
 const MAX_WIDTH: f64 = 1200.0;
 
 /// A box for one host, or a summary of several.
@@ -45,7 +45,7 @@ pub struct Layout<'a> {
     /// Hosts that are assumed to be lost already.
     lost: &'a [HostName],
     /// External dependencies.
-    outside: &'a BTreeSet<String>,
+    external: &'a BTreeSet<String>,
     texts: &'a Texts,
     out: String,
     boxes: String,
@@ -59,7 +59,7 @@ struct Placed<'g> {
 }
 
 fn card_height(card: &Card) -> f64 {
-    let stubs = card.links.keys().next_back().map_or(0.0, |last| 26.0 + *last as f64 * STUB);
+    let stubs = card.links.keys().next_back().map_or(0.0, |last| 26.0 + *last as f64 * STUB_SPACING);
     (card.lines.len() as f64 * LINE_HEIGHT + 32.0).max(stubs)
 }
 
@@ -70,7 +70,7 @@ impl<'a> Layout<'a> {
         dependencies: &'a BTreeSet<String>,
         texts: &'a Texts,
     ) -> Self {
-        Self { cluster, lost, outside: dependencies, texts, out: String::new(), boxes: String::new() }
+        Self { cluster, lost, external: dependencies, texts, out: String::new(), boxes: String::new() }
     }
 
     fn add(&mut self, markup: Markup) {
@@ -79,7 +79,7 @@ impl<'a> Layout<'a> {
 
     /// The width of the space for connectors to the left of a column.
     fn gutter(&self) -> f64 {
-        self.cluster.endpoints.len() as f64 * WIRE + 14.0
+        self.cluster.endpoints.len() as f64 * WIRE_SPACING + 14.0
     }
 
     /// Returns the size of the drawing and its SVG content.
@@ -94,7 +94,7 @@ impl<'a> Layout<'a> {
             right = right.max(size.0);
         }
         let ends = self.wires(&rows, gutter);
-        let bottom = self.outside(gutter, top);
+        let bottom = self.external_dependencies(gutter, top);
         let out = self.out + &self.boxes;
         let endpoints = self.cluster.endpoints.len().min(5) as f64 * (CARD_WIDTH + 12.0) + gutter;
         ((right.max(ends).max(endpoints).max(CARD_WIDTH + 2.0 * gutter) + 6.0, bottom), out)
@@ -146,10 +146,10 @@ impl<'a> Layout<'a> {
             let total_width = self.group_width(group);
             if let Some(label) = &group.label {
                 self.add(html! {
-                    rect x=(at(x)) y=(at(frame_top)) width=(at(total_width)) height=(at(bottom - frame_top)) rx="6"
+                    rect x=(coord(x)) y=(coord(frame_top)) width=(coord(total_width)) height=(coord(bottom - frame_top)) rx="6"
                         class="group" {}
                 });
-                let label = fit(label, total_width - 2.0 * PAD - gutter, 13.0);
+                let label = ellipsize(label, total_width - 2.0 * PAD - gutter, 13.0);
                 self.boxes.push_str(&text(x + gutter, frame_top + 20.0, "title halo", &label).into_string());
             }
             row_bottom = row_bottom.max(bottom);
@@ -170,17 +170,17 @@ impl<'a> Layout<'a> {
                 EndpointKind::Host { host } => ("top", format!("{host}")),
             };
             let ports = endpoint.ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ");
-            let through = endpoint.through.map(|t| format!(" · {}", t.word())).unwrap_or_default();
-            let name = fit(&endpoint.name, CARD_WIDTH - 2.0 * PAD - 36.0, 13.0);
-            let wire = format!("M{} {}h24", at(x + CARD_WIDTH - 34.0), at(y + 17.0));
+            let through = endpoint.through.map(|t| format!(" · {}", t.as_str())).unwrap_or_default();
+            let name = ellipsize(&endpoint.name, CARD_WIDTH - 2.0 * PAD - 36.0, 13.0);
+            let wire = format!("M{} {}h24", coord(x + CARD_WIDTH - 34.0), coord(y + 17.0));
             self.boxes.push_str(
                 &html! { g {
                     title { (endpoint.name) ": " (endpoint.names.join(", ")) }
-                    rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height="56" rx="8" class=(class) {}
+                    rect x=(coord(x)) y=(coord(y)) width=(coord(CARD_WIDTH)) height="56" rx="8" class=(class) {}
                     (text(x + PAD, y + 21.0, "title", &name))
                     @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % WIRE_STYLES))) }
-                    (text(x + PAD, y + 37.0, "small", &fit(&format!("{address_label}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
-                    (text(x + PAD, y + 50.0, "dim", &fit(&format!(":{ports}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
+                    (text(x + PAD, y + 37.0, "small", &ellipsize(&format!("{address_label}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
+                    (text(x + PAD, y + 50.0, "dim", &ellipsize(&format!(":{ports}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
             );
@@ -193,11 +193,11 @@ impl<'a> Layout<'a> {
         let lost = self.lost.iter().any(|h| h.as_str() == card.title);
         let mark =
             if lost { format!("✗ {} · {}", card.title, self.texts.plain("page-lost")) } else { card.title.clone() };
-        let title = fit(&mark, CARD_WIDTH - 2.0 * PAD, 13.0);
+        let title = ellipsize(&mark, CARD_WIDTH - 2.0 * PAD, 13.0);
         self.boxes.push_str(
             &html! { g {
                 title { (card.title) }
-                rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height=(at(card_height(card))) rx="4"
+                rect x=(coord(x)) y=(coord(y)) width=(coord(CARD_WIDTH)) height=(coord(card_height(card))) rx="4"
                     class=(if lost { "box dashed happened" } else { "box" }) {}
                 (text(x + PAD + 3.0, y + 20.0, "title", &title))
                 @for (index, line) in card.lines.iter().enumerate() {
@@ -214,7 +214,7 @@ impl<'a> Layout<'a> {
     fn wires(&mut self, rows: &[(f64, Vec<Placed<'_>>)], gutter: f64) -> f64 {
         let mut right = 0.0_f64;
         for (e, _) in self.cluster.endpoints.iter().enumerate() {
-            let (offset, class) = (e as f64 * WIRE, format!("wire wire{}", e % WIRE_STYLES));
+            let (offset, class) = (e as f64 * WIRE_SPACING, format!("wire wire{}", e % WIRE_STYLES));
             let trunk = 6.0 + offset;
             let mut last_row = None;
             for (index, (top, cards)) in rows.iter().enumerate() {
@@ -228,7 +228,7 @@ impl<'a> Layout<'a> {
                 if index == 0 {
                     let (x, y) = endpoint_position(e, gutter);
                     let drop = x + 24.0 + offset;
-                    self.add(path(&format!("M{} {}V{}", at(drop), at(y + 56.0), at(bus)), &class));
+                    self.add(path(&format!("M{} {}V{}", coord(drop), coord(y + 56.0), coord(bus)), &class));
                     ends.push(drop);
                 }
                 if index > 0 {
@@ -236,7 +236,7 @@ impl<'a> Layout<'a> {
                     ends.push(trunk);
                 }
                 let (from, to) = ends.iter().fold((f64::MAX, f64::MIN), |(a, b), x| (a.min(*x), b.max(*x)));
-                self.add(path(&format!("M{} {}H{}", at(from), at(bus), at(to)), &class));
+                self.add(path(&format!("M{} {}H{}", coord(from), coord(bus), coord(to)), &class));
                 right = right.max(to);
                 for card in linked {
                     self.stub(card, e, lane(card), bus, &class);
@@ -246,7 +246,7 @@ impl<'a> Layout<'a> {
                 let (x, y) = endpoint_position(e, gutter);
                 let (drop, first) = (x + 24.0 + offset, rows[0].0 + 10.0 + offset);
                 self.add(path(
-                    &format!("M{} {}V{}H{}V{}", at(drop), at(y + 56.0), at(first), at(trunk), at(last)),
+                    &format!("M{} {}V{}H{}V{}", coord(drop), coord(y + 56.0), coord(first), coord(trunk), coord(last)),
                     &class,
                 ));
             }
@@ -255,14 +255,14 @@ impl<'a> Layout<'a> {
     }
 
     fn stub(&mut self, placed: &Placed<'_>, e: usize, lane: f64, bus: f64, class: &str) {
-        let y = placed.y + 14.0 + e as f64 * STUB;
+        let y = placed.y + 14.0 + e as f64 * STUB_SPACING;
         let label = placed.card.links.get(&e).cloned().unwrap_or_default();
         let badge_width = 6.5 + 6.5 * label.len().max(1) as f64;
-        self.add(path(&format!("M{} {}V{}H{}", at(lane), at(bus), at(y), at(placed.x)), class));
+        self.add(path(&format!("M{} {}V{}H{}", coord(lane), coord(bus), coord(y), coord(placed.x)), class));
         self.boxes.push_str(
             &html! { g {
                 title { (self.cluster.endpoints[e].name) " " (label) }
-                rect x=(at(placed.x - badge_width / 2.0)) y=(at(y - 6.5)) width=(at(badge_width)) height="13" rx="6.5"
+                rect x=(coord(placed.x - badge_width / 2.0)) y=(coord(y - 6.5)) width=(coord(badge_width)) height="13" rx="6.5"
                     class=(format!("dot{}", e % WIRE_STYLES)) {}
                 (text(placed.x, y + 3.2, "count middle", &label))
             } }
@@ -271,8 +271,8 @@ impl<'a> Layout<'a> {
     }
 
     /// Draws the external dependencies, and returns their bottom edge.
-    fn outside(&mut self, left: f64, top: f64) -> f64 {
-        let dependencies = self.outside;
+    fn external_dependencies(&mut self, left: f64, top: f64) -> f64 {
+        let dependencies = self.external;
         if dependencies.is_empty() {
             return top;
         }
@@ -285,8 +285,8 @@ impl<'a> Layout<'a> {
             self.boxes.push_str(
                 &html! { g {
                     title { (dependency) }
-                    rect x=(at(x)) y=(at(top)) width=(at(CARD_WIDTH * 1.5)) height="28" rx="4" class="box dashed" {}
-                    (text(x + PAD, top + 18.0, "small", &fit(dependency, CARD_WIDTH * 1.5 - 2.0 * PAD, 11.0)))
+                    rect x=(coord(x)) y=(coord(top)) width=(coord(CARD_WIDTH * 1.5)) height="28" rx="4" class="box dashed" {}
+                    (text(x + PAD, top + 18.0, "small", &ellipsize(dependency, CARD_WIDTH * 1.5 - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
             );

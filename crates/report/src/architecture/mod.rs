@@ -26,7 +26,7 @@ pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Mark
     let kind = domain_kind(cluster);
     let small = cluster.hosts.len() <= MAX_HOSTS;
     let groups = if small { groups(cluster, kind, &running, texts) } else { summaries(cluster, kind, &running, texts) };
-    let (size, content) = Layout::new(cluster, lost, &outside(cluster), texts).draw(&groups);
+    let (size, content) = Layout::new(cluster, lost, &external_dependencies(cluster), texts).draw(&groups);
     let numbers = [
         ("cluster", cluster.name.clone()),
         ("hosts", cluster.hosts.len().to_string()),
@@ -51,12 +51,12 @@ fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<Str
     found
 }
 
-fn outside(cluster: &Cluster) -> BTreeSet<String> {
+fn external_dependencies(cluster: &Cluster) -> BTreeSet<String> {
     fn collect(rule: &Rule, found: &mut BTreeSet<String>) {
         if let Rule::Outside(dependency) = rule {
             found.insert(dependency.clone());
         }
-        for inner in rule.needs(components::Losses::AtOnce).map(|(_, inputs)| inputs).unwrap_or_default() {
+        for inner in rule.threshold(components::Losses::AtOnce).map(|(_, inputs)| inputs).unwrap_or_default() {
             collect(inner, found);
         }
     }
@@ -102,7 +102,7 @@ fn candidates(endpoint: &Endpoint) -> &[HostName] {
 }
 
 fn roles(host: &Host) -> String {
-    host.roles.iter().map(|r| r.word()).collect::<Vec<_>>().join(", ")
+    host.roles.iter().map(|r| r.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 fn groups(
@@ -166,7 +166,7 @@ fn summaries(
         };
         let mut lines = vec![texts.get("page-architecture-count", &[("hosts", hosts.len().to_string())])];
         lines.extend(card_lines(&name_range, 2));
-        lines.extend(card_lines(&count(&mut hosts.iter().flat_map(|h| h.roles.iter().map(|r| r.word()))), 5));
+        lines.extend(card_lines(&count(&mut hosts.iter().flat_map(|h| h.roles.iter().map(|r| r.as_str()))), 5));
         let component_counts =
             count(&mut hosts.iter().filter_map(|h| running.get(&h.name)).flatten().map(String::as_str));
         if !component_counts.is_empty() {

@@ -77,7 +77,7 @@ fn verdict(report: &Report, texts: &Texts) -> Markup {
     ];
     html! {
         div class=(format!("verdict {}", tone.class())) {
-            p { span aria-hidden="true" { (tone.sign()) } " " (texts.plain(headline)) }
+            p { span aria-hidden="true" { (tone.symbol()) } " " (texts.plain(headline)) }
             ul {
                 li { (texts.get("page-drill-counts", &numbers)) }
                 @if counts.not_run > 0 { li { (texts.plain("page-drill-not-run")) } }
@@ -105,7 +105,7 @@ fn describe_lost_writes((lost, acknowledged): (u64, u64), texts: &Texts) -> Stri
 }
 
 fn gaps(report: &Report, texts: &Texts) -> Markup {
-    let gaps = report.gaps();
+    let gaps = report.downtimes();
     if gaps.is_empty() {
         return html! { p { (texts.plain("page-gaps-none")) } };
     }

@@ -39,7 +39,7 @@ pub fn outcome(outcome: &Outcome, texts: &Texts) -> Line {
     match outcome {
         Outcome::Passed => Line::new(Tone::Good, "drill-as-predicted", &[], texts),
         Outcome::Failed => Line::new(Tone::Bad, "drill-not-as-predicted", &[], texts),
-        Outcome::NotRun(note) => Line::of(Tone::Warning, note, texts),
+        Outcome::NotRun(note) => Line::from_note(Tone::Warning, note, texts),
     }
 }
 
@@ -66,20 +66,22 @@ pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
         let name = &trial.prediction.trial.name;
         for difference in &trial.differences {
             lines.push(
-                Line { text: describe_difference(difference, texts), ..outcome(&Outcome::Failed, texts) }.about(name),
+                Line { text: describe_difference(difference, texts), ..outcome(&Outcome::Failed, texts) }
+                    .with_subject(name),
             );
         }
         if let Outcome::NotRun(_) = &trial.outcome {
-            lines.push(outcome(&trial.outcome, texts).about(name));
+            lines.push(outcome(&trial.outcome, texts).with_subject(name));
         }
         let stale_reads = trial.observation.as_ref().map_or(0, |o| o.data.back_in_time.len());
         if stale_reads > 0 && trial.prediction.reads == Reads::MayBeLate {
             lines.push(
-                Line::new(Tone::Warning, "drill-late-reads", &[("count", stale_reads.to_string())], texts).about(name),
+                Line::new(Tone::Warning, "drill-late-reads", &[("count", stale_reads.to_string())], texts)
+                    .with_subject(name),
             );
         }
     }
-    for gaps in report.gaps() {
+    for gaps in report.downtimes() {
         let arguments = [
             ("capability", words::capability(texts, gaps.capability)),
             ("p50", numbers::milliseconds(gaps.p50_ms)),

@@ -6,7 +6,7 @@ use maud::{Markup, PreEscaped, html};
 use messages::Texts;
 
 use super::prediction::{describe_observation, describe_prediction, predicted_and_observed};
-use crate::svg::{self, at, fit, path, text, width};
+use crate::svg::{self, coord, ellipsize, path, text, width};
 use crate::{numbers, words};
 
 // Dimensions in pixels.
@@ -59,8 +59,8 @@ fn axis(timeline: &Timeline, total_height: f64, out: &mut String) {
         let x = x_position(timeline, second * 1000.0);
         out.push_str(
             &html! {
-                (path(&format!("M{} {}V{}", at(x), at(HEADER_HEIGHT - 2.0), at(total_height - 22.0)), "axis"))
-                (text(x, total_height - 8.0, "dim middle", &format!("{} s", at(second))))
+                (path(&format!("M{} {}V{}", coord(x), coord(HEADER_HEIGHT - 2.0), coord(total_height - 22.0)), "axis"))
+                (text(x, total_height - 8.0, "dim middle", &format!("{} s", coord(second))))
             }
             .into_string(),
         );
@@ -70,7 +70,7 @@ fn axis(timeline: &Timeline, total_height: f64, out: &mut String) {
 fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
     let (predicted, seen) = predicted_and_observed(trial, capability);
-    let name = fit(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
+    let name = ellipsize(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
     let description = match seen {
         Some(seen) => {
             format!("{} → {}", describe_prediction(predicted, texts), describe_observation(seen.observed, texts))
@@ -81,12 +81,12 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
     html! {
         g {
             (text(0.0, middle - 3.0, "title", &name))
-            (text(0.0, middle + 13.0, "dim", &fit(&description, LEFT_MARGIN - 10.0, 11.0)))
-            rect x=(at(LEFT_MARGIN)) y=(at(middle - 3.0)) width=(at(PLOT_WIDTH)) height="6" class="lane" {}
+            (text(0.0, middle + 13.0, "dim", &ellipsize(&description, LEFT_MARGIN - 10.0, 11.0)))
+            rect x=(coord(LEFT_MARGIN)) y=(coord(middle - 3.0)) width=(coord(PLOT_WIDTH)) height="6" class="lane" {}
             // Draw the good spans first, so that they do not cover a short failure.
-            @for span in shown(spans, true) { (bar(timeline, &span, middle, 10.0)) }
-            @for span in shown(spans, false) { (bar(timeline, &span, middle, 24.0)) }
-            @if let Some(gap) = longest(spans) {
+            @for span in visible_spans(spans, true) { (bar(timeline, &span, middle, 10.0)) }
+            @for span in visible_spans(spans, false) { (bar(timeline, &span, middle, 24.0)) }
+            @if let Some(gap) = longest_gap(spans) {
                 @let label = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
                 @let (from, to) = (x_position(timeline, gap.from_ms), x_position(timeline, gap.to_ms));
                 @let inside = to - from > width(&label, 12.0) + 12.0;
@@ -104,14 +104,14 @@ fn bar(timeline: &Timeline, span: &Span, middle: f64, bar_height: f64) -> Markup
     let bar_width = (x_position(timeline, span.to_ms) - x).max(MIN_SPAN_WIDTH);
     let class = if span.good { "span-good" } else { "span-bad" };
     html! {
-        rect x=(at(x)) y=(at(middle - bar_height / 2.0)) width=(at(bar_width)) height=(at(bar_height)) class=(class) {
+        rect x=(coord(x)) y=(coord(middle - bar_height / 2.0)) width=(coord(bar_width)) height=(coord(bar_height)) class=(class) {
             title { (numbers::milliseconds(span.from_ms)) " – " (numbers::milliseconds(span.to_ms)) }
         }
     }
 }
 
 /// The good or the bad spans, limited to the longest ones.
-fn shown(spans: &[Span], good: bool) -> Vec<Span> {
+fn visible_spans(spans: &[Span], good: bool) -> Vec<Span> {
     let mut matching: Vec<Span> = spans.iter().filter(|s| s.good == good).copied().collect();
     if matching.len() > MAX_SPANS {
         matching.sort_by(|a, b| (b.to_ms - b.from_ms).total_cmp(&(a.to_ms - a.from_ms)));
@@ -120,7 +120,7 @@ fn shown(spans: &[Span], good: bool) -> Vec<Span> {
     matching
 }
 
-fn longest(spans: &[Span]) -> Option<&Span> {
+fn longest_gap(spans: &[Span]) -> Option<&Span> {
     spans.iter().filter(|s| !s.good).max_by(|a, b| (a.to_ms - a.from_ms).total_cmp(&(b.to_ms - b.from_ms)))
 }
 
@@ -145,8 +145,8 @@ fn marks(timeline: &Timeline, total_height: f64, texts: &Texts, out: &mut String
             &html! {
                 g {
                     title { (label) " " (numbers::milliseconds(*ms)) }
-                    (path(&format!("M{} 22V{}", at(x), at(total_height - 22.0)), "mark"))
-                    (path(&format!("M{} 20l4 7h-8z", at(x)), "mark-head"))
+                    (path(&format!("M{} 22V{}", coord(x), coord(total_height - 22.0)), "mark"))
+                    (path(&format!("M{} 20l4 7h-8z", coord(x)), "mark-head"))
                     (text(start, 14.0, "", &label))
                 }
             }
@@ -161,7 +161,7 @@ fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], te
         ("capability", words::capability(texts, capability)),
         ("predicted", describe_prediction(predicted, texts)),
         ("observed", seen.map_or("–".to_owned(), |s| describe_observation(s.observed, texts))),
-        ("gap", longest(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
+        ("gap", longest_gap(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
     ];
     texts.get("page-timeline-words", &arguments)
 }

@@ -91,26 +91,26 @@ fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -
     }
 }
 
-const BACK_IN_TIME: &str = "page-data-back";
+const NON_MONOTONIC_READS: &str = "page-data-back";
 
 /// The kinds of data anomaly, each with its message ID and the offending values.
-fn data_faults(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
+fn data_anomalies(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
     let data = &seen.data;
     [
         ("page-data-lost", &data.lost),
         ("page-data-invented", &data.invented),
         ("page-data-twice", &data.twice),
-        (BACK_IN_TIME, &data.back_in_time),
+        (NON_MONOTONIC_READS, &data.back_in_time),
         ("page-data-two-writers", &data.two_writers),
     ]
 }
 
 fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     let acknowledged = numbers::grouped(&seen.data.acknowledged.to_string());
-    let anomalies: Vec<_> = data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
+    let anomalies: Vec<_> = data_anomalies(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
     html! {
         @for (text, values) in &anomalies {
-            @let expected = *text == BACK_IN_TIME && trial.prediction.reads == Reads::MayBeLate;
+            @let expected = *text == NON_MONOTONIC_READS && trial.prediction.reads == Reads::MayBeLate;
             @let tone = if expected { Tone::Plain } else { Tone::Bad };
             div { (badge(tone, &texts.get(text, &[("count", values.len().to_string())]))) }
         }
@@ -188,7 +188,7 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
         ("missing", numbers::grouped(&seen.data.unknown_not_written.to_string())),
     ];
     html! {
-        @for (text, values) in data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()) {
+        @for (text, values) in data_anomalies(seen).into_iter().filter(|(_, values)| !values.is_empty()) {
             @let description = texts.get(text, &[("count", values.len().to_string())]);
             p { (description) " (" (words::list(texts, values, MAX_VALUES)) ")" }
         }

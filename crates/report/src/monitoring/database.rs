@@ -4,7 +4,7 @@ use messages::Texts;
 use model::{DatabaseMode, HostName};
 
 use super::layout::Layout;
-use super::overview::holder;
+use super::overview::holder_tile;
 use super::panel::{Panel, State, mappings};
 use super::query::Queries;
 use crate::Tone;
@@ -16,7 +16,7 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
     let cluster = queries.cluster;
     let hosts: Vec<HostName> = cluster.database_members().iter().map(|host| host.name.clone()).collect();
     let graph = |id, unit, metric: &str, expression: &str| {
-        Panel::graph(id, unit, queries.alert_limit(metric), texts)
+        Panel::graph(id, unit, queries.alert_threshold(metric), texts)
             .query(format!("max by (host) ({expression})"), "{{host}}")
     };
     let gauge = |id, unit, metric: &str| graph(id, unit, metric, metric);
@@ -30,9 +30,9 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
     let (mut tiles, mut graphs) = (Vec::new(), Vec::new());
     match cluster.database.as_ref().map(|database| &database.mode) {
         None | Some(DatabaseMode::External { .. }) => return,
-        Some(DatabaseMode::Single) => tiles.push(holder("dashboard-writer", &is_writer, texts)),
+        Some(DatabaseMode::Single) => tiles.push(holder_tile("dashboard-writer", &is_writer, texts)),
         Some(DatabaseMode::Galera(_)) => {
-            tiles.push(holder("dashboard-writer", &is_writer, texts));
+            tiles.push(holder_tile("dashboard-writer", &is_writer, texts));
             let states = [
                 state(0, Tone::Bad, "not-primary"),
                 state(1, Tone::Warning, "joining"),
@@ -48,7 +48,7 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
             ]);
         }
         Some(DatabaseMode::Replication(_)) => {
-            tiles.push(holder("dashboard-writer", "quorate_replication_primary == 1", texts));
+            tiles.push(holder_tile("dashboard-writer", "quorate_replication_primary == 1", texts));
             let states = [
                 state(0, Tone::Bad, "not-following"),
                 state(1, Tone::Good, "replica"),

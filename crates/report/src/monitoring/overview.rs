@@ -1,6 +1,6 @@
 //! The dashboard's sections on failure tolerance, hosts, components, virtual IPs and alerts.
 
-use components::REDUCED_GROUP;
+use components::REDUCED_GROUP_CODE;
 use messages::Texts;
 use serde_json::Value;
 use survival::alerts::{Alert, Level};
@@ -8,7 +8,7 @@ use survival::alerts::{Alert, Level};
 use super::layout::{Layout, height_of_bars, height_of_tiles};
 use super::panel::{Panel, mappings, thresholds};
 use super::query::{Queries, count};
-use super::tolerance::{DOWN, LIMIT, tolerances};
+use super::tolerance::{DOWN, MAX_TOLERANCE, tolerances};
 use crate::{Tone, words};
 
 pub(super) fn tolerance(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
@@ -33,7 +33,7 @@ pub(super) fn tolerance(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &
 
 fn tolerance_states(full: Option<usize>, texts: &Texts) -> Value {
     let mut states = vec![(DOWN, Tone::Bad, texts.plain("state-lost"))];
-    for remaining in 0..=full.unwrap_or(LIMIT) {
+    for remaining in 0..=full.unwrap_or(MAX_TOLERANCE) {
         let (tone, text) = match full {
             None => (Tone::Plain, texts.plain("margin-external")),
             Some(0) => (Tone::Plain, texts.plain("dashboard-no-redundancy")),
@@ -51,7 +51,7 @@ pub(super) fn hosts(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
     let up = queries.up();
     // A missing Galera member or an unreachable endpoint is not the fault of the host that reports it.
     let failures = format!(
-        "quorate_probe_ok{{component!=\"endpoint\"}} == 0 or quorate_probe_warning{{code!=\"{REDUCED_GROUP}\"}}"
+        "quorate_probe_ok{{component!=\"endpoint\"}} == 0 or quorate_probe_warning{{code!=\"{REDUCED_GROUP_CODE}\"}}"
     );
     // The first operand of `or` that has the host determines its state.
     let state = format!(
@@ -96,7 +96,7 @@ pub(super) fn virtual_ips(layout: &mut Layout<'_>, queries: &Queries<'_>, texts:
         .with("mappings", mappings(&[(1, Tone::Good, texts.plain("dashboard-vip-held"))], texts));
     for (endpoint, vip) in queries.cluster.vips() {
         let holds = format!("quorate_vip_held{{address=\"{}\"}} == 1", vip.address);
-        tiles.push(holder("dashboard-vip", &holds, texts).titled(format!("{} ({})", endpoint.name, vip.address)));
+        tiles.push(holder_tile("dashboard-vip", &holds, texts).titled(format!("{} ({})", endpoint.name, vip.address)));
         history = history.query(format!("group by (host) ({holds})"), format!("{}: {{{{host}}}}", endpoint.name));
     }
     if !tiles.is_empty() {
@@ -108,8 +108,8 @@ pub(super) fn virtual_ips(layout: &mut Layout<'_>, queries: &Queries<'_>, texts:
 }
 
 /// A tile with the hosts for which a condition holds. There should be exactly one; the value is their number.
-pub(super) fn holder(id: &str, condition: &str, texts: &Texts) -> Panel {
-    let none = format!("{} {}", Tone::Bad.sign(), texts.plain("dashboard-no-host"));
+pub(super) fn holder_tile(id: &str, condition: &str, texts: &Texts) -> Panel {
+    let none = format!("{} {}", Tone::Bad.symbol(), texts.plain("dashboard-no-host"));
     let expression = format!(
         "group by (host) ({condition}) * scalar(count({condition})) \
          or on () label_replace(vector(0), \"host\", \"{none}\", \"\", \"\")"

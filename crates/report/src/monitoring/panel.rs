@@ -127,7 +127,7 @@ impl Panel {
     /// Sets a field option for the series of the latest query.
     pub fn with_override(mut self, option: &str, value: impl Into<Value>) -> Self {
         self.overrides.push(json!({
-            "matcher": { "id": "byFrameRefID", "options": reference(self.queries.len()) },
+            "matcher": { "id": "byFrameRefID", "options": ref_id(self.queries.len()) },
             "properties": [{ "id": option, "value": value.into() }],
         }));
         self
@@ -139,7 +139,7 @@ impl Panel {
         let instant = !matches!(self.kind, "timeseries" | "state-timeline");
         let target = |((expression, legend), number): (&(String, String), usize)| {
             json!({
-                "refId": reference(number), "datasource": source, "editorMode": "code",
+                "refId": ref_id(number), "datasource": source, "editorMode": "code",
                 "expr": restrict_to_cluster(expression, cluster), "legendFormat": legend, "instant": instant, "range": !instant,
                 "format": if self.kind == "table" { "table" } else { "time_series" },
             })
@@ -154,7 +154,7 @@ impl Panel {
     }
 }
 
-fn reference(number: usize) -> String {
+fn ref_id(number: usize) -> String {
     format!("Q{number}")
 }
 
@@ -179,7 +179,7 @@ pub(super) fn mappings(states: &[State], texts: &Texts) -> Value {
     let no_data = texts.plain("dashboard-no-data");
     let missing = [(MISSING, Tone::Bad, no_data.clone())];
     let entry = |(value, tone, text): &State| {
-        (value.to_string(), json!({ "text": format!("{} {text}", tone.sign()), "color": colour(*tone) }))
+        (value.to_string(), json!({ "text": format!("{} {text}", tone.symbol()), "color": colour(*tone) }))
     };
     let absent = json!({ "match": "null+nan", "result": { "text": no_data, "color": colour(Tone::Plain) } });
     json!([

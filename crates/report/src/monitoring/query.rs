@@ -15,13 +15,13 @@ pub(super) const MISSING: i64 = -1;
 const AGENT: &str = "agent";
 
 /// For each component, the hosts that run a given kind of probe.
-pub(super) type Placement = BTreeMap<String, Vec<HostName>>;
+pub(super) type ProbedHosts = BTreeMap<String, Vec<HostName>>;
 
 pub(super) struct Queries<'c> {
     pub cluster: &'c Cluster,
     /// The alerts on the number of working members.
     pub member_alerts: Vec<Alert>,
-    reading_alerts: Vec<ReadingAlert>,
+    metric_alerts: Vec<ReadingAlert>,
     agent_probes: Vec<(&'c HostName, wire::Probe)>,
 }
 
@@ -34,11 +34,11 @@ impl<'c> Queries<'c> {
                 agent_probes.extend(probes.into_iter().map(|(_, probe)| (&host.name, probe)));
             }
         }
-        Self { cluster, member_alerts: alerts(cluster), reading_alerts: reading_alerts(cluster), agent_probes }
+        Self { cluster, member_alerts: alerts(cluster), metric_alerts: reading_alerts(cluster), agent_probes }
     }
 
-    pub fn placement(&self, wanted: impl Fn(&ProbeKind) -> bool) -> Placement {
-        let mut placement = Placement::new();
+    pub fn probed_hosts(&self, wanted: impl Fn(&ProbeKind) -> bool) -> ProbedHosts {
+        let mut placement = ProbedHosts::new();
         for (host, probe) in self.agent_probes.iter().filter(|(_, probe)| wanted(&probe.kind)) {
             let hosts = placement.entry(probe.component.clone()).or_default();
             if !hosts.contains(*host) {
@@ -49,8 +49,8 @@ impl<'c> Queries<'c> {
     }
 
     /// The threshold of the first alert on this metric: the last token of its expression.
-    pub fn alert_limit(&self, metric: &str) -> Option<f64> {
-        let mut expressions = self.reading_alerts.iter().map(|alert| &alert.watch.expression);
+    pub fn alert_threshold(&self, metric: &str) -> Option<f64> {
+        let mut expressions = self.metric_alerts.iter().map(|alert| &alert.rule.expression);
         expressions.find(|expression| expression.contains(metric))?.rsplit(' ').next()?.parse().ok()
     }
 
@@ -81,7 +81,8 @@ impl<'c> Queries<'c> {
     /// without probes works while its host responds.
     pub fn working(&self, component: &str, hosts: &[HostName]) -> String {
         // Network links are probed, but no alert counts them.
-        let links = self.placement(|kind| matches!(kind, ProbeKind::Link { .. })).remove(component).unwrap_or_default();
+        let links =
+            self.probed_hosts(|kind| matches!(kind, ProbeKind::Link { .. })).remove(component).unwrap_or_default();
         let members = [self.members(component), &links].concat();
         let (probed, unprobed): (Vec<_>, Vec<_>) = hosts.iter().cloned().partition(|host| members.contains(host));
         let passes = |component: &str, hosts: &[HostName]| {

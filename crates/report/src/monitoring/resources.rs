@@ -22,9 +22,9 @@ const CERTIFICATES: [(&str, &str); 4] = [
 ];
 
 pub(super) fn disks(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
-    let mut disks = queries.placement(|kind| matches!(kind, ProbeKind::Disk { .. }));
+    let mut disks = queries.probed_hosts(|kind| matches!(kind, ProbeKind::Disk { .. }));
     // The probe of an external NFS mount also measures its free space.
-    if queries.cluster.export().is_some() && !queries.members(MOUNT).is_empty() {
+    if queries.cluster.external_export().is_some() && !queries.members(MOUNT).is_empty() {
         disks.insert(MOUNT.to_owned(), queries.members(MOUNT).to_vec());
     }
     if disks.is_empty() {
@@ -50,11 +50,11 @@ pub(super) fn disks(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
 }
 
 pub(super) fn certificates(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
-    let probed = queries.placement(|kind| matches!(kind, ProbeKind::Certificates { .. } | ProbeKind::Expiry { .. }));
+    let probed = queries.probed_hosts(|kind| matches!(kind, ProbeKind::Certificates { .. } | ProbeKind::Expiry { .. }));
     let panel = |(id, metric): (&str, &str)| {
         let owner = components::all().iter().find(|c| c.descriptor().metrics.iter().any(|m| m.name == metric))?;
         let hosts = probed.get(owner.id())?;
-        let steps = [(1.0, Tone::Warning), (queries.alert_limit(metric)? / DAY_S, Tone::Good)];
+        let steps = [(1.0, Tone::Warning), (queries.alert_threshold(metric)? / DAY_S, Tone::Good)];
         let panel = Panel::tiles(id, "value_and_name", texts)
             .with("unit", format!("suffix: {}", texts.plain("dashboard-days")))
             .with("decimals", 0)
@@ -68,7 +68,7 @@ pub(super) fn certificates(layout: &mut Layout<'_>, queries: &Queries<'_>, texts
 }
 
 pub(super) fn backups(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
-    let backups = queries.placement(|kind| {
+    let backups = queries.probed_hosts(|kind| {
         matches!(kind, ProbeKind::Backup { .. } | ProbeKind::FilesBackup { .. } | ProbeKind::Snapshots { .. })
     });
     let states = [

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{Capability, FENCE, Losses, MOUNT, REDUCED_GROUP, Rule, Subject};
+use components::{Capability, FENCE, Losses, MOUNT, REDUCED_GROUP_CODE, Rule, Subject};
 use model::{Cluster, HostName, Owner};
 
 use super::query::{Queries, count};
@@ -13,7 +13,7 @@ use super::query::{Queries, count};
 /// The value of a capability that does not work.
 pub(super) const DOWN: i64 = -1;
 /// The highest tolerance that `status` reports.
-pub(super) const LIMIT: usize = 4;
+pub(super) const MAX_TOLERANCE: usize = 4;
 
 /// One row of the first table of `status`.
 pub(super) struct Tolerance {
@@ -31,9 +31,9 @@ pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
     for (capability, rule) in components::capabilities(cluster) {
         if components::named_services(cluster).any(|service| service.capability == capability) {
             let parts = scopes.iter().filter(|scope| scope.subject.capability == capability);
-            rows.extend(parts.map(|s| (s.subject.clone(), s.rule.clone(), &s.cluster, s.foundation.clone())));
+            rows.extend(parts.map(|s| (s.subject.clone(), s.rule.clone(), &s.cluster, s.dependencies.clone())));
         } else {
-            let foundation = components::foundation(cluster, capability);
+            let foundation = components::with_dependencies(cluster, capability);
             rows.push((Subject { capability, service: None }, rule, cluster, foundation));
         }
     }
@@ -47,7 +47,9 @@ pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|host| host.name.clone()).collect();
     let mut tolerances = Vec::new();
     for (subject, rule, scope, foundation) in rows.into_iter().filter(|row| observed(&row.1)) {
-        let full = survival::margin(&rule, &hosts, Losses::AtOnce, &|_, _| true, LIMIT).survives.unwrap_or(LIMIT);
+        let full = survival::margin(&rule, &hosts, Losses::AtOnce, &|_, _| true, MAX_TOLERANCE)
+            .survives
+            .unwrap_or(MAX_TOLERANCE);
         let expression = expression(queries, &rule, &conditions(queries, &rule, scope, &foundation));
         tolerances.push(Tolerance { subject, full: (!rule.leaves().is_empty()).then_some(full), expression });
     }
@@ -62,7 +64,7 @@ fn expression(queries: &Queries<'_>, rule: &Rule, conditions: &Conditions) -> Op
             terms.insert(format!("vector({value}) and on () ({})", any.join(" or ")));
         }
     }
-    terms.insert(format!("vector({LIMIT})"));
+    terms.insert(format!("vector({MAX_TOLERANCE})"));
     // PromQL has no minimum of expressions. Distinct labels let `or` keep all of them for `min`.
     let label = |(index, term): (usize, &String)| format!("label_replace({term}, \"term\", \"{index}\", \"\", \"\")");
     let terms: Vec<_> = terms.iter().enumerate().map(label).collect();
@@ -80,14 +82,14 @@ fn add_groups(queries: &Queries<'_>, rule: &Rule, terms: &mut BTreeSet<String>) 
             let (working, quorum_size) =
                 (working_members(queries, of)?, components::quorum(of.len(), true, Losses::Settled));
             // A last member keeps its quorum if the others left gracefully.
-            let reduced = format!("quorate_probe_warning{{code=\"{REDUCED_GROUP}\"}}");
+            let reduced = format!("quorate_probe_warning{{code=\"{REDUCED_GROUP_CODE}\"}}");
             format!("ceil(({working} >= {quorum_size} or {working} and on () {reduced}) / 2) - 1 or vector({DOWN})")
         }
         Rule::Succession { alone, of } => {
             format!("clamp_max({} - {}, 1)", working_members(queries, of)?, if *alone { 1 } else { 2 })
         }
         Rule::Any(_) | Rule::AtLeast { .. } | Rule::Quorum { recounts: false, .. } => {
-            let (needed, of) = rule.needs(Losses::AtOnce)?;
+            let (needed, of) = rule.threshold(Losses::AtOnce)?;
             format!("{} - {needed}", working_members(queries, of)?)
         }
     };

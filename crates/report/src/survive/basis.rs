@@ -12,7 +12,7 @@ use crate::{columns, numbers, table};
 const MAX_HOSTS: usize = 40;
 
 /// The rates with their sources, the method, and the limits of the model.
-pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
+pub fn assumptions(cluster: &Cluster, texts: &Texts) -> Markup {
     let (kind, name) = (String::new(), String::new());
     let configured = &cluster.availability;
     let kinds = [
@@ -30,13 +30,13 @@ pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
         .into_iter()
         .map(|(id, loss, from_file)| {
             let source = if from_file { "page-source-file".to_owned() } else { format!("page-source-{id}") };
-            row(&texts.plain(&format!("page-rate-{id}")), rates::of(cluster, &loss), &texts.plain(&source))
+            row(&texts.plain(&format!("page-rate-{id}")), rates::rate_of(cluster, &loss), &texts.plain(&source))
         })
         .collect();
     let with_own_rate: Vec<_> = cluster.hosts.iter().filter(|h| h.availability.is_some()).collect();
     rows.extend(with_own_rate.iter().take(MAX_HOSTS).map(|host| {
         let name = texts.get("page-loss-host", &[("host", host.name.to_string())]);
-        row(&name, rates::of(cluster, &Loss::Host(host.name.clone())), &texts.plain("page-source-file"))
+        row(&name, rates::rate_of(cluster, &Loss::Host(host.name.clone())), &texts.plain("page-source-file"))
     }));
     let columns = columns(&["page-rate-of", "page-mtbf#", "page-mttr#", "page-unavailability#", "page-source"], texts);
     html! {

@@ -37,16 +37,16 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
             "page-heading-architecture",
             architecture::architecture(cluster, &survey.without, texts),
         ),
-        ("losses", "page-heading-losses", tables::smallest(survey, texts)),
+        ("losses", "page-heading-losses", tables::smallest_cut_sets(survey, texts)),
     ];
     if !survey.cuts.is_empty() {
-        sections.push(("cuts", "page-heading-cuts", tables::cuts(survey, texts)));
+        sections.push(("cuts", "page-heading-cuts", tables::partitions(survey, texts)));
     }
     if !trees.is_empty() {
         sections.push(("trees", "page-heading-trees", tree_drawings));
     }
     sections.push(("importance", "page-heading-importance", tables::importance(survey, texts)));
-    sections.push(("basis", "page-heading-basis", basis::basis(cluster, texts)));
+    sections.push(("basis", "page-heading-basis", basis::assumptions(cluster, texts)));
     let content = html! {
         header {
             h1 { (title) }

@@ -12,9 +12,9 @@ const MAX_SETS: usize = 40;
 /// The same limit within a table cell.
 const MAX_SETS_IN_CELL: usize = 3;
 /// The maximum number of network partitions that are listed.
-const MAX_CUTS: usize = 40;
+const MAX_PARTITIONS: usize = 40;
 
-fn yes(value: bool, texts: &Texts) -> Markup {
+fn yes_no_badge(value: bool, texts: &Texts) -> Markup {
     if value { badge(Tone::Good, &texts.plain("page-yes")) } else { badge(Tone::Bad, &texts.plain("page-no")) }
 }
 
@@ -57,8 +57,8 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
         }
         td class="number" { (margin(c.margin)) }
         td class="number" { (margin(c.margin_settled)) }
-        td { (yes(c.survives_any_one, texts)) }
-        td { (yes(c.survives_any_two, texts)) }
+        td { (yes_no_badge(c.survives_any_one, texts)) }
+        td { (yes_no_badge(c.survives_any_two, texts)) }
         td class="name" {
             @for set in sets.iter().take(MAX_SETS_IN_CELL) { div { (set) } }
             @if sets.len() > MAX_SETS_IN_CELL {
@@ -91,7 +91,7 @@ fn describe_cut_sets(c: &CapabilitySurvey, texts: &Texts) -> Vec<String> {
 }
 
 /// The smallest cut sets of every capability.
-pub fn smallest(survey: &Survey, texts: &Texts) -> Markup {
+pub fn smallest_cut_sets(survey: &Survey, texts: &Texts) -> Markup {
     html! {
         p { (texts.plain("page-losses-intro")) }
         @for c in &survey.capabilities {
@@ -108,7 +108,7 @@ pub fn smallest(survey: &Survey, texts: &Texts) -> Markup {
 }
 
 /// The capabilities that work on each side of a network partition.
-pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
+pub fn partitions(survey: &Survey, texts: &Texts) -> Markup {
     let Some(first) = survey.cuts.first() else { return html! {} };
     let mut columns = columns(&["page-cut-off", "page-cut-hosts"], texts);
     columns.extend(
@@ -117,7 +117,7 @@ pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
     let rows: Vec<Markup> = survey
         .cuts
         .iter()
-        .take(MAX_CUTS)
+        .take(MAX_PARTITIONS)
         .map(|cut| {
             let near: Vec<String> = cut.near.iter().map(ToString::to_string).collect();
             html! {
@@ -131,8 +131,8 @@ pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
         p { (texts.plain("page-cuts-intro")) }
         @if !survey.without.is_empty() { p { (texts.plain("page-cuts-whole")) } }
         (table(&texts.plain("page-cuts-caption"), &columns, &rows))
-        @if survey.cuts.len() > MAX_CUTS {
-            p class="quiet" { (texts.get("page-more", &[("count", (survey.cuts.len() - MAX_CUTS).to_string())])) }
+        @if survey.cuts.len() > MAX_PARTITIONS {
+            p class="quiet" { (texts.get("page-more", &[("count", (survey.cuts.len() - MAX_PARTITIONS).to_string())])) }
         }
     }
 }

@@ -44,7 +44,7 @@ pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
     let without: Vec<String> = survey.without.iter().map(ToString::to_string).collect();
     html! {
         div class=(format!("verdict {}", tone.class())) {
-            p { span aria-hidden="true" { (tone.sign()) } " " (texts.plain(headline)) }
+            p { span aria-hidden="true" { (tone.symbol()) } " " (texts.plain(headline)) }
             @if !without.is_empty() {
                 p { strong { (texts.get("page-without", &[("hosts", words::list(texts, &without, 12))])) } }
             }

@@ -20,7 +20,7 @@ pub fn tree(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Mar
     let title = texts.get("page-tree-title", &[("capability", name)]);
     let numbers = [("gates", tree.tree.gates.len().to_string()), ("events", tree.tree.events.len().to_string())];
     html! {
-        (svg::drawing(&format!("tree-{}", capability.id()), size, &title, &shape.words, &content))
+        (svg::drawing(&format!("tree-{}", capability.id()), size, &title, &shape.description, &content))
         @if shape.truncated { p class="quiet" { (texts.get("page-tree-cut-short", &numbers)) } }
     }
 }

@@ -41,7 +41,7 @@ pub enum Symbol {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Node {
     pub label: String,
-    pub sign: Symbol,
+    pub symbol: Symbol,
     pub inputs: Vec<Node>,
 }
 
@@ -50,7 +50,7 @@ pub struct Shape {
     /// The gates that other places refer to, numbered from 1.
     pub references: HashMap<GateId, usize>,
     /// A description of the tree for screen readers.
-    pub words: String,
+    pub description: String,
     pub truncated: bool,
 }
 
@@ -64,27 +64,27 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
     }
     let build = |depth_limit| {
         let mut builder = ShapeBuilder {
-            of: tree,
+            source: tree,
             texts,
-            deepest: depth_limit,
+            max_depth: depth_limit,
             parent_counts: &parent_counts,
             drawn: HashSet::new(),
             seen: HashSet::new(),
             nodes: 0,
-            cut: false,
+            truncated: false,
         };
         let mut top = builder.node(tree.tree.top, 0);
         let label = texts.get("page-tree-top", &[("capability", words::capability(texts, capability))]);
-        top = match top.sign {
+        top = match top.symbol {
             Symbol::Gate { .. } => Node { label, ..top },
             // A single event is a cause of the top event, not the top event itself.
             _ => Node {
                 label,
-                sign: Symbol::Gate { gate: SYNTHETIC_GATE, kind: GateKind::Or, of: 1 },
+                symbol: Symbol::Gate { gate: SYNTHETIC_GATE, kind: GateKind::Or, of: 1 },
                 inputs: vec![top],
             },
         };
-        (top, builder.nodes, builder.cut)
+        (top, builder.nodes, builder.truncated)
     };
     // The deepest drawing that is small enough.
     let mut chosen = build(1);
@@ -101,29 +101,29 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
     let (top, _, truncated) = chosen;
     let mut references = HashMap::new();
     number_transfers(&top, &mut references);
-    Shape { words: describe(&top), top, references, truncated }
+    Shape { description: describe(&top), top, references, truncated }
 }
 
 struct ShapeBuilder<'a> {
-    of: &'a CapabilityTree,
+    source: &'a CapabilityTree,
     texts: &'a Texts,
-    deepest: usize,
+    max_depth: usize,
     /// The number of references to each gate.
     parent_counts: &'a HashMap<GateId, usize>,
     drawn: HashSet<GateId>,
     seen: HashSet<EventId>,
     nodes: usize,
-    cut: bool,
+    truncated: bool,
 }
 
 impl ShapeBuilder<'_> {
     fn node(&mut self, input: Input, depth: usize) -> Node {
         self.nodes += 1;
-        let leaf = |label, sign| Node { label, sign, inputs: vec![] };
+        let leaf = |label, sign| Node { label, symbol: sign, inputs: vec![] };
         match input {
             Input::Event(event) => {
                 let again = !self.seen.insert(event);
-                leaf(words::loss(self.texts, &self.of.losses[event.0]), Symbol::Event { again })
+                leaf(words::loss(self.texts, &self.source.losses[event.0]), Symbol::Event { again })
             }
             Input::Constant(happened) => {
                 let id = if happened { "page-tree-happened" } else { "page-tree-impossible" };
@@ -134,9 +134,9 @@ impl ShapeBuilder<'_> {
                 if self.drawn.contains(&gate) {
                     return leaf(label, Symbol::Transfer(gate));
                 }
-                if depth >= self.deepest {
-                    self.cut = true;
-                    let events = events_below(&self.of.tree, gate).len().to_string();
+                if depth >= self.max_depth {
+                    self.truncated = true;
+                    let events = events_below(&self.source.tree, gate).len().to_string();
                     let label = self.texts.get("page-tree-below", &[("what", label), ("count", events)]);
                     return leaf(label, Symbol::Undeveloped);
                 }
@@ -147,24 +147,24 @@ impl ShapeBuilder<'_> {
     }
 
     fn gate(&mut self, gate: GateId, label: String, depth: usize) -> Node {
-        let kind = self.of.tree.gates[gate.0].kind;
+        let kind = self.source.tree.gates[gate.0].kind;
         let all = self.inputs(gate);
         let shown = if all.len() > MAX_INPUTS { MAX_INPUTS - 1 } else { all.len() };
         let mut inputs: Vec<Node> = all.iter().take(shown).map(|i| self.node(*i, depth + 1)).collect();
         if shown < all.len() {
-            self.cut = true;
+            self.truncated = true;
             self.nodes += 1;
             let rest = (all.len() - shown).to_string();
             let label = self.texts.get("page-tree-more", &[("count", rest)]);
-            inputs.push(Node { label, sign: Symbol::Undeveloped, inputs: vec![] });
+            inputs.push(Node { label, symbol: Symbol::Undeveloped, inputs: vec![] });
         }
-        Node { label, sign: Symbol::Gate { gate, kind, of: all.len() }, inputs }
+        Node { label, symbol: Symbol::Gate { gate, kind, of: all.len() }, inputs }
     }
 
     /// A gate's inputs. To save boxes, a nested AND or OR gate of the same kind is inlined if it has no other parent
     /// and does not represent a host.
     fn inputs(&self, gate: GateId) -> Vec<Input> {
-        let definition = &self.of.tree.gates[gate.0];
+        let definition = &self.source.tree.gates[gate.0];
         if !matches!(definition.kind, GateKind::And | GateKind::Or) {
             return definition.inputs.clone();
         }
@@ -172,7 +172,9 @@ impl ShapeBuilder<'_> {
         let mut known: HashSet<Input> = HashSet::new();
         for input in &definition.inputs {
             let inner = match input {
-                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == definition.kind && self.may_merge(*inner) => {
+                Input::Gate(inner)
+                    if self.source.tree.gates[inner.0].kind == definition.kind && self.may_merge(*inner) =>
+                {
                     self.inputs(*inner)
                 }
                 other => vec![*other],
@@ -187,10 +189,10 @@ impl ShapeBuilder<'_> {
         let implied: HashSet<Input> = found
             .iter()
             .filter_map(|i| match i {
-                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == definition.kind => Some(*inner),
+                Input::Gate(inner) if self.source.tree.gates[inner.0].kind == definition.kind => Some(*inner),
                 _ => None,
             })
-            .flat_map(|inner| self.of.tree.gates[inner.0].inputs.iter().copied())
+            .flat_map(|inner| self.source.tree.gates[inner.0].inputs.iter().copied())
             .collect();
         found.retain(|i| !implied.contains(i));
         found
@@ -203,7 +205,7 @@ impl ShapeBuilder<'_> {
     /// Derives a gate's label from its structure. Trees that are generated from rules have only a few patterns.
     fn label(&self, gate: GateId) -> String {
         let texts = self.texts;
-        let definition = &self.of.tree.gates[gate.0];
+        let definition = &self.source.tree.gates[gate.0];
         if let Some(host) = self.host_down(gate) {
             return texts.get("page-tree-host", &[("host", host)]);
         }
@@ -216,7 +218,7 @@ impl ShapeBuilder<'_> {
         let hosts: Option<BTreeSet<String>> =
             definition.inputs.iter().map(|i| self.component_down(*i).map(|(_, host)| host)).collect();
         let only = |set: Option<BTreeSet<String>>| set.filter(|s| s.len() == 1).and_then(|s| s.into_iter().next());
-        if let (GateKind::And, Some(components)) = (definition.kind, self.same_on_each(&definition.inputs)) {
+        if let (GateKind::And, Some(components)) = (definition.kind, self.common_components(&definition.inputs)) {
             let components = words::list(texts, &components, 4);
             return texts.get("page-tree-nowhere", &[("components", components), ("total", total)]);
         }
@@ -236,10 +238,10 @@ impl ShapeBuilder<'_> {
     }
 
     /// The components, if every input means that one of the same set of components is down on some host.
-    fn same_on_each(&self, inputs: &[Input]) -> Option<Vec<String>> {
+    fn common_components(&self, inputs: &[Input]) -> Option<Vec<String>> {
         let set = |input: &Input| -> Option<BTreeSet<String>> {
             let Input::Gate(gate) = input else { return None };
-            let definition = &self.of.tree.gates[gate.0];
+            let definition = &self.source.tree.gates[gate.0];
             let found = definition.inputs.iter().map(|i| self.component_down(*i).map(|(component, _)| component));
             (definition.kind == GateKind::Or).then(|| found.collect()).flatten()
         };
@@ -249,11 +251,11 @@ impl ShapeBuilder<'_> {
 
     /// The host, if the gate means that it is lost for any reason.
     fn host_down(&self, gate: GateId) -> Option<String> {
-        let definition = &self.of.tree.gates[gate.0];
+        let definition = &self.source.tree.gates[gate.0];
         let [Input::Event(first), rest @ ..] = definition.inputs.as_slice() else { return None };
-        let Loss::Host(host) = &self.of.losses[first.0] else { return None };
+        let Loss::Host(host) = &self.source.losses[first.0] else { return None };
         let is_cause = |loss: &Loss| matches!(loss, Loss::Domain { .. } | Loss::Cut { .. });
-        let cause = |i: &Input| matches!(i, Input::Event(e) if is_cause(&self.of.losses[e.0]));
+        let cause = |i: &Input| matches!(i, Input::Event(e) if is_cause(&self.source.losses[e.0]));
         (definition.kind == GateKind::Or && rest.iter().all(cause)).then(|| host.to_string())
     }
 
@@ -262,10 +264,10 @@ impl ShapeBuilder<'_> {
         let event = match input {
             Input::Event(event) => event,
             Input::Gate(gate) => {
-                let definition = &self.of.tree.gates[gate.0];
+                let definition = &self.source.tree.gates[gate.0];
                 let [Input::Event(own), host] = definition.inputs.as_slice() else { return None };
                 let is_host = match host {
-                    Input::Event(e) => matches!(self.of.losses[e.0], Loss::Host(_)),
+                    Input::Event(e) => matches!(self.source.losses[e.0], Loss::Host(_)),
                     Input::Gate(g) => self.host_down(*g).is_some(),
                     Input::Constant(_) => true,
                 };
@@ -276,7 +278,7 @@ impl ShapeBuilder<'_> {
             }
             Input::Constant(_) => return None,
         };
-        match &self.of.losses[event.0] {
+        match &self.source.losses[event.0] {
             Loss::Component { component, host } => Some((words::component(self.texts, component), host.to_string())),
             _ => None,
         }
@@ -299,7 +301,7 @@ fn events_below(tree: &FaultTree, gate: GateId) -> HashSet<EventId> {
 
 /// Numbers the gates that are referred to, in the order of the references.
 fn number_transfers(node: &Node, numbers: &mut HashMap<GateId, usize>) {
-    if let Symbol::Transfer(gate) = node.sign {
+    if let Symbol::Transfer(gate) = node.symbol {
         let next = numbers.len() + 1;
         numbers.entry(gate).or_insert(next);
     }
@@ -308,18 +310,18 @@ fn number_transfers(node: &Node, numbers: &mut HashMap<GateId, usize>) {
 
 /// Describes a subtree as text, such as "A: ≥ 2/3 (B; C: OR (D; E); F)".
 fn describe(node: &Node) -> String {
-    let Symbol::Gate { kind, of, .. } = node.sign else { return node.label.clone() };
+    let Symbol::Gate { kind, of, .. } = node.symbol else { return node.label.clone() };
     let inputs: Vec<String> = node.inputs.iter().map(describe).collect();
-    format!("{}: {} ({})", node.label, gate_word(kind, of), inputs.join("; "))
+    format!("{}: {} ({})", node.label, gate_label(kind, of), inputs.join("; "))
 }
 
 /// The label of a gate's symbol. As in the standard, it is not translated.
-pub fn gate_word(kind: GateKind, input_count: usize) -> String {
+pub fn gate_label(kind: GateKind, input_count: usize) -> String {
     match kind {
         GateKind::And => "AND".to_owned(),
         GateKind::Or => "OR".to_owned(),
         GateKind::AtLeast(k) => format!("≥ {k}/{input_count}"),
         GateKind::Cardinality { min, max } => format!("{min}–{max}/{input_count}"),
-        other => other.word().to_uppercase(),
+        other => other.as_str().to_uppercase(),
     }
 }

@@ -123,7 +123,7 @@ fn no_backup_host_error(cluster: &Cluster, candidates: &[HostName], fleet: &Flee
 
 /// The host that clients write to, if it reaches the backups.
 fn writable_host(names: &[String], states: &BTreeMap<String, BackupCandidate>) -> Option<String> {
-    names.iter().find(|n| states.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
+    names.iter().find(|n| states.get(*n).is_some_and(|s| s.is_serving && s.is_writer)).cloned()
 }
 
 /// Sends a long-running request to one host. Meanwhile, `on_progress` receives the stage, the bytes so far and the
@@ -139,7 +139,7 @@ pub async fn request_with_progress(
     let mut pause = PROGRESS_INTERVAL / 8;
     loop {
         tokio::select! {
-            answer = &mut work => return answer.map_err(|note| link.attribute(note)),
+            answer = &mut work => return answer.map_err(|note| link.error_with_host(note)),
             () = tokio::time::sleep(pause) => {
                 pause = PROGRESS_INTERVAL.min(pause * 2);
                 let progress = link.call(call::backup(BackupRequest::Progress), QUERY_TIMEOUT).await;

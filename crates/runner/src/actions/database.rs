@@ -107,7 +107,7 @@ pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> DatabaseHealth {
 }
 
 /// The database hosts whose link for the primary's virtual IP is down.
-pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
+pub(crate) async fn hosts_with_vip_link_down(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
     let members = cluster.database_members();
     let request = |host: &HostName| {
         let member = members.iter().find(|member| member.name == *host)?;
@@ -121,7 +121,7 @@ pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
     crate::actions::pause::require_failover(cluster, fleet).await?;
     let in_maintenance = maintenance_list::peek(fleet).await;
-    let hosts_without_link = lost_links(cluster, fleet).await;
+    let hosts_without_link = hosts_with_vip_link_down(cluster, fleet).await;
     let begun = Instant::now();
     loop {
         let queried_at = Instant::now();
@@ -132,7 +132,7 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
             .collect();
         let replicas =
             Replicas::new(cluster, &replies).with_maintenance(&in_maintenance).with_lost_links(&hosts_without_link);
-        match replicas.switchover(to) {
+        match replicas.check_switchover(to) {
             Err(refusal) if replicas.is_transient_refusal(&refusal) && begun.elapsed() < REPLICA_SETTLE_TIMEOUT => {}
             Err(refusal) if replicas.awaits_agent(&refusal, &timed_out) && begun.elapsed() < SLOW_AGENT_TIMEOUT => {}
             decided => return decided,

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
 use planner::guard::{check_maintenance_reliance, check_no_restore};
-use planner::health::{ClusterReports, leads, probes};
+use planner::health::{ClusterReports, held_roles, probes};
 use planner::outage::{self, Outage, Refusal};
 use wire::database::replication::SYNC_HANDOVER_TIMEOUT;
 use wire::maintenance::{Maintenance, MaintenanceEntry};
@@ -72,7 +72,7 @@ pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostNa
         return Ok(());
     }
     plan.steps.iter().filter(|step| step.disturbs).try_for_each(|step| {
-        step.disturbed_parts(cluster)
+        step.disrupted_parts(cluster)
             .iter()
             .try_for_each(|component| check_maintenance_reliance(cluster, &in_maintenance, component, &step.host))
     })
@@ -92,8 +92,8 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
         }
         // A component that is down cannot move anything, and its repair may require this very maintenance.
         let reports = removal::reports(cluster, fleet).await;
-        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
-        let works = |(leaf, hosts): &(String, Vec<&model::Host>)| hosts.iter().any(|host| seen.up(leaf, &host.name));
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None };
+        let works = |(leaf, hosts): &(String, Vec<&model::Host>)| hosts.iter().any(|host| seen.is_up(leaf, &host.name));
         if !component.parts(cluster).iter().any(works) {
             continue;
         }
@@ -112,7 +112,7 @@ pub async fn last_resort_notes(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     }
     let drained: Vec<_> = entries(fleet).await.into_iter().map(|entry| HostName(entry.host)).collect();
     let reports = removal::reports(cluster, fleet).await;
-    last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None }, hosts, &drained)
+    last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None }, hosts, &drained)
 }
 
 /// `drained` has all hosts that are drained or in maintenance, including `hosts`.
@@ -121,7 +121,7 @@ fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostN
         seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.is_singleton());
     let notes = published.filter_map(|service| {
         let leaf = components::service_leaf(&service.name);
-        let healthy: Vec<_> = service.hosts().iter().filter(|host| seen.up(&leaf, host)).collect();
+        let healthy: Vec<_> = service.hosts().iter().filter(|host| seen.is_up(&leaf, host)).collect();
         let serving = comma_separated(hosts.iter().filter(|host| healthy.contains(host)));
         let is_last = !serving.is_empty() && healthy.into_iter().all(|host| drained.contains(host));
         is_last.then(|| Note::new("drain-keeps-serving").with("hosts", serving).with("service", &service.name))
@@ -144,7 +144,7 @@ pub async fn wait_for_handover(
 ) -> ActiveRoles {
     let to_hand_over = |roles_by_host: &ActiveRoles| {
         let mut own_roles = roles_by_host.clone();
-        own_roles.values_mut().for_each(|roles| roles.retain(|role| !accepted.strands(cluster, role)));
+        own_roles.values_mut().for_each(|roles| roles.retain(|role| !accepted.has_no_failover_target(cluster, role)));
         own_roles.retain(|host, roles| hosts.contains(host) && !roles.is_empty());
         own_roles
     };
@@ -207,7 +207,7 @@ pub async fn active_roles(cluster: &Cluster, fleet: &mut Fleet) -> ActiveRoles {
         Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(reports_roles).collect()))
     };
     let answers = fleet.call_all(REQUEST_TIMEOUT, request).await;
-    let by_host = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
+    let by_host = successes(answers).into_iter().map(|(host, reports)| (host, held_roles(&reports)));
     by_host.filter(|(_, roles)| !roles.is_empty()).collect()
 }
 
@@ -229,7 +229,7 @@ mod tests {
                 (host.name.clone(), vec![report])
             };
             let reports = cluster.hosts.iter().map(report).collect();
-            let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+            let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None };
             let expected = Note::new("drain-keeps-serving").with("hosts", "node1").with("service", "web");
             assert_eq!(
                 last_instances(seen, &drained[..1], &drained),

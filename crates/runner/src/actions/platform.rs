@@ -76,7 +76,7 @@ pub struct Regions {
 
 impl Regions {
     async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
-        let listing = region::listing(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
+        let listing = region::list_statement(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
         let control_host =
             cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
         let regions = Self { login_host: control_host.name.clone(), server: listing.server.clone() };

@@ -44,7 +44,7 @@ pub struct Request<'a> {
 pub struct Relocation {
     options: ApplyOptions,
     fleet: Fleet,
-    seen: FleetFacts,
+    fleet_facts: FleetFacts,
     state: ClusterState,
     /// The cluster before the move, unless an earlier attempt has committed the new file.
     before: Option<Cluster>,
@@ -74,7 +74,7 @@ pub async fn prepare(
     let (before, moves) = if stored.file == options.text || is_equivalent(&options.text, &stored.file) {
         (None, stored.moves.clone())
     } else {
-        let before = new_move(stored, &options.cluster)?;
+        let before = check_new_move(stored, &options.cluster)?;
         options.from_generation = resolve_base(request.base, &options.directory, &seen.facts, options.from_generation)?;
         let moves = relocation::moves(&before, &options.cluster);
         (Some(before), moves)
@@ -98,7 +98,7 @@ pub async fn prepare(
     let DesiredState { state, notes, .. } = desired_state(&options, &seen.facts)?;
     // The previous file names addresses that no longer exist, so virtual IPs get no transition from it.
     let state = ClusterState { previous: None, moves, ..state };
-    let wanted = options.wanted(&state);
+    let wanted = options.plan_inputs(&state);
     let (full, _) = facts::compare(&options.cluster, &mut fleet, &seen.facts, &state, wanted, None).await;
     let view = ClusterFacts { cluster: &options.cluster, facts: &seen.facts, recover_with: None };
     let mut plan = relocation::plan(view, &state.moves, wanted.1, full)?;
@@ -111,11 +111,11 @@ pub async fn prepare(
     journal.save_document("plan.json", &plan)?;
     let lock_guard =
         RunLockGuard::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
-    Ok(Some(Relocation { options, fleet, seen, state, before, journal, lock: lock_guard, plan }))
+    Ok(Some(Relocation { options, fleet, fleet_facts: seen, state, before, journal, lock: lock_guard, plan }))
 }
 
 /// Returns the applied cluster, unless the move to `after` is refused.
-fn new_move(stored: &ClusterState, after: &Cluster) -> Result<Cluster, Note> {
+fn check_new_move(stored: &ClusterState, after: &Cluster) -> Result<Cluster, Note> {
     if !stored.moves.is_empty() {
         return Err(Note::new("relocation-other-file").with("hosts", names(&stored.moves)));
     }
@@ -175,7 +175,7 @@ impl Relocation {
 
     /// The moved hosts that are unreachable. Their moves stay in the cluster state.
     pub fn postponed(&self) -> Vec<HostMove> {
-        let is_absent = |host: &&HostMove| !self.seen.facts.contains_key(&HostName::from(host.name.as_str()));
+        let is_absent = |host: &&HostMove| !self.fleet_facts.facts.contains_key(&HostName::from(host.name.as_str()));
         self.moves().iter().filter(is_absent).cloned().collect()
     }
 
@@ -187,7 +187,7 @@ impl Relocation {
     /// Commits the file, executes the steps and releases the lock. Returns the steps that were not done.
     pub async fn execute(self) -> Result<BTreeMap<String, StepOutcome>, Error> {
         let postponed = self.postponed();
-        let Self { options, mut fleet, seen, mut state, before, journal, lock: lock_guard, plan } = self;
+        let Self { options, mut fleet, fleet_facts: seen, mut state, before, journal, lock: lock_guard, plan } = self;
         let (token, state_hosts) = (lock_guard.token, state_hosts(&options.cluster));
         let run = Arc::new(Run {
             cluster: options.cluster.clone(),

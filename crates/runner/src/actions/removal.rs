@@ -104,7 +104,7 @@ pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Resul
     loop {
         let seen = reports(removal.before, fleet).await;
         let verdict =
-            check(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
+            check(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, overlap: None });
         let is_slow = slow_hosts.observe(begun.elapsed(), &seen).is_some() && fleet.absent.is_empty();
         match verdict {
             Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_ROUND_INTERVAL).await,
@@ -125,8 +125,9 @@ pub fn refuse_single_database_member(before: &Cluster, remaining_members: usize)
 
 /// Refuses if another host can still reach the lost host's services. A failed login from this machine is no proof.
 async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
-    let probes: Vec<_> =
-        components::on(cluster, lost).filter_map(|it| it.membership().liveness_probe(cluster, lost)).collect();
+    let probes: Vec<_> = components::components_on_host(cluster, lost)
+        .filter_map(|it| it.membership().liveness_probe(cluster, lost))
+        .collect();
     if probes.is_empty() {
         return Ok(());
     }
@@ -175,7 +176,7 @@ pub(crate) async fn confirmed_verdict<E>(
     loop {
         // A host that misses the deadline counts as down and is not probed again, so allow time for a slow probe.
         let reports = reports_within(cluster, fleet, CONFIRMATION_TIMEOUT).await;
-        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None };
         if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &check) {
             return verdict;
         }
@@ -237,7 +238,7 @@ async fn remove_locked(
                     hand_over(removal, fleet, host, &on_progress).await?;
                     database::move_sync_replica(removal.before, fleet, host).await?;
                 }
-                RemovalAction::Withdraw => {
+                RemovalAction::Uninstall => {
                     let Some(link) = fleet.links.get(host) else { continue };
                     let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
                     link.call(call::withdraw(token, cluster, delete_data), STOP_TIMEOUT).await?;
@@ -268,7 +269,7 @@ pub(crate) async fn hand_over(
 ) -> Result<(), Error> {
     let in_maintenance = maintenance_list::peek(fleet).await;
     let (replies, _) = database::statuses(removal.before, fleet).await;
-    let lost = database::lost_links(removal.before, fleet).await;
+    let lost = database::hosts_with_vip_link_down(removal.before, fleet).await;
     let replicas = Replicas::new(removal.before, &replies).with_maintenance(&in_maintenance).with_lost_links(&lost);
     let successor = replicas.successor(host, removal.hosts)?;
     let Some(successor) = successor else { return Ok(()) };

@@ -8,7 +8,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::health::{ClusterReports, probes};
-use planner::instances::{Instance, UnitState, UnitStatus, holds_lease, instances, units};
+use planner::instances::{Instance, UnitState, UnitStatus, instances, lease_query, units};
 use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 use tokio::sync::mpsc::UnboundedSender;
@@ -48,8 +48,9 @@ pub async fn observe(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> O
     facts.retain(|host, _| fleet.links.contains_key(host));
     reports.retain(|host, _| fleet.links.contains_key(host));
     let absent = fleet.absent.clone();
-    let seen = ClusterReports { cluster, reports: &reports, absent: &absent, moving: None };
-    let instances = instances(seen, &facts, &|facts, unit| Some(parse_status(facts.get(&show(unit))?.as_ref().ok()?)));
+    let seen = ClusterReports { cluster, reports: &reports, absent: &absent, overlap: None };
+    let instances =
+        instances(seen, &facts, &|facts, unit| Some(parse_status(facts.get(&unit_status_query(unit))?.as_ref().ok()?)));
     Observed { instances, facts, reports, absent }
 }
 
@@ -57,17 +58,17 @@ fn queries(cluster: &Cluster, host: &HostName) -> Vec<FactQuery> {
     let mut queries: Vec<FactQuery> = Vec::new();
     for service in cluster.services.iter().filter(|service| service.hosts().contains(host)) {
         let Some(units) = units(cluster, service) else { continue };
-        queries.push(show(&units.enabled).into());
+        queries.push(unit_status_query(&units.enabled).into());
         if service.is_singleton() {
-            queries.push(show(&units.server).into());
-            queries.push(holds_lease(service).into());
+            queries.push(unit_status_query(&units.server).into());
+            queries.push(lease_query(service).into());
         }
     }
     queries
 }
 
 /// `--timestamp=unix` would need systemd 251.
-fn show(unit: &str) -> Query<Output> {
+fn unit_status_query(unit: &str) -> Query<Output> {
     query::printed(["env", "TZ=UTC", "systemctl", "show", "-p", PROPERTIES, "--", unit].map(str::to_owned).into(), None)
 }
 

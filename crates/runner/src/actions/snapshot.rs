@@ -33,13 +33,13 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const CHUNK_SIZE: u64 = 4 << 20;
 
 async fn call_snapshot<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
-    link.call(call, limit).await.map_err(|note| link.attribute(note))
+    link.call(call, limit).await.map_err(|note| link.error_with_host(note))
 }
 
 /// The ID of the component whose snapshots are used. `None` selects the first that supports snapshots.
 pub type ComponentChoice = Option<&'static str>;
 
-fn group(choice: ComponentChoice) -> Result<(&'static dyn Component, Snapshots), Note> {
+fn snapshot_component(choice: ComponentChoice) -> Result<(&'static dyn Component, Snapshots), Note> {
     let mut candidates = components::all().iter().filter(|component| choice.is_none_or(|id| component.id() == id));
     let found = candidates.find_map(|component| Some((*component, component.membership().snapshots()?)));
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
@@ -47,7 +47,7 @@ fn group(choice: ComponentChoice) -> Result<(&'static dyn Component, Snapshots),
 
 /// The first member that was reached.
 pub fn member(choice: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
-    let members = group(choice)?.0.hosts(cluster);
+    let members = snapshot_component(choice)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || comma_separated(members.iter().map(|host| &host.name));
     reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
@@ -81,7 +81,7 @@ async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &P
 }
 
 /// Has a host decrypt the CAs that are stored with a Kubernetes snapshot.
-pub async fn decrypt_authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
+pub async fn decrypt_cas(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
     call_snapshot(link, call::snapshot_authorities(name, identity), CHUNK_TIMEOUT).await
 }
 
@@ -100,7 +100,7 @@ pub struct Members {
 }
 
 pub async fn members(choice: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
-    let (component, snapshots) = group(choice)?;
+    let (component, snapshots) = snapshot_component(choice)?;
     let facts = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
@@ -156,7 +156,7 @@ async fn restore_locked(
     (token, run): (u64, &str),
 ) -> Result<(), Error> {
     let snapshot = upload(link, from).await?;
-    let (component, snapshots) = group(choice)?;
+    let (component, snapshots) = snapshot_component(choice)?;
     for (step, (host, resources)) in
         (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().chain(extra_steps).enumerate()
     {

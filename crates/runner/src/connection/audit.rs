@@ -25,12 +25,12 @@ pub struct Audit {
     started: OnceCell<()>,
     /// A few links of each connection, recorders first. A workflow can have several connections at a time.
     links: Mutex<Vec<Vec<WeakLink>>>,
-    withdrawn: Mutex<BTreeSet<HostName>>,
+    uninstalled: Mutex<BTreeSet<HostName>>,
 }
 
 impl Audit {
     pub fn new(action: Action) -> Arc<Self> {
-        Arc::new(Self { action, started: OnceCell::new(), links: Mutex::default(), withdrawn: Mutex::default() })
+        Arc::new(Self { action, started: OnceCell::new(), links: Mutex::default(), uninstalled: Mutex::default() })
     }
 
     pub fn attach(self: &Arc<Self>, cluster: &Cluster, links: &BTreeMap<HostName, Link>) {
@@ -46,7 +46,7 @@ impl Audit {
 
     /// The hosts on which to record the result; none if nothing was changed.
     pub fn hosts_for_result(&self) -> Vec<HostName> {
-        let withdrawn = self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner);
+        let withdrawn = self.uninstalled.lock().unwrap_or_else(PoisonError::into_inner);
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         let hosts = links.last().into_iter().flatten().map(|link| &link.host).filter(|host| !withdrawn.contains(*host));
         hosts.filter(|_| self.started.initialized()).cloned().collect()
@@ -60,7 +60,7 @@ impl Audit {
 
     pub(crate) async fn before_change(&self, host: &HostName, request: &Request) {
         if matches!(request, Request::Withdraw { .. }) {
-            self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
+            self.uninstalled.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
         }
         let record = async || {
             let links = self.open_links();

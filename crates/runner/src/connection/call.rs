@@ -168,7 +168,9 @@ pub fn facts(queries: Vec<FactQuery>) -> Call<Facts> {
 /// See [`BackupRequest::Maker`].
 pub fn backup_candidate() -> Call<BackupCandidate> {
     backup(BackupRequest::Maker).and_then(|reply| match reply {
-        BackupReply::Maker { serves, writes, behind } => Some(BackupCandidate { serves, writes, behind }),
+        BackupReply::Maker { serves, writes, behind } => {
+            Some(BackupCandidate { is_serving: serves, is_writer: writes, is_behind: behind })
+        }
         _ => None,
     })
 }

@@ -12,7 +12,7 @@ use wire::{Note, Request, code};
 use crate::Error;
 use crate::connection::call::Call;
 use crate::connection::link::Link;
-use crate::connection::pacing::Window;
+use crate::connection::pacing::Throttle;
 use crate::connection::timeouts;
 
 /// The result of a call on each host that received it.
@@ -32,7 +32,7 @@ pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> Str
 }
 
 /// The outcome of connecting to all hosts.
-pub enum Connected {
+pub enum ConnectOutcome {
     Fleet(Fleet),
     /// Some hosts refused the login, or offered a key other than the pinned one. The operator must check them before
     /// any host is changed. The other hosts can still be queried.
@@ -44,7 +44,12 @@ pub enum Connected {
 /// Connects to every target and starts the helper there.
 ///
 /// An unreachable host is recorded in [`Fleet::absent`], and is not an error.
-pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, binaries: &HostBinaries) -> Connected {
+pub async fn connect(
+    targets: Vec<Target>,
+    trust: Arc<Trust>,
+    limits: Limits,
+    binaries: &HostBinaries,
+) -> ConnectOutcome {
     net::descriptors::raise_limit();
     let connector = Arc::new(Connector::new(trust, timeouts::for_connections(limits, targets.len())));
     let mut tasks = JoinSet::new();
@@ -90,13 +95,13 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, bi
     refused.sort_by(|a, b| a.host().cmp(&b.host()));
     match refused.len() {
         0 => {}
-        1 => return Connected::Refused(fleet, refused.remove(0).into()),
-        _ => return Connected::Refused(fleet, Error::Hosts(refused)),
+        1 => return ConnectOutcome::Refused(fleet, refused.remove(0).into()),
+        _ => return ConnectOutcome::Refused(fleet, Error::Hosts(refused)),
     }
     unknown.sort_by(|a, b| a.host.cmp(&b.host));
     // Every host behind a bastion reports the bastion's key.
     unknown.dedup();
-    if unknown.is_empty() { Connected::Fleet(fleet) } else { Connected::UnknownKeys(unknown) }
+    if unknown.is_empty() { ConnectOutcome::Fleet(fleet) } else { ConnectOutcome::UnknownKeys(unknown) }
 }
 
 impl Fleet {
@@ -182,7 +187,7 @@ pub async fn call_hosts<R: Send + 'static>(
 
 async fn send_all<R: Send + 'static>(calls: Vec<(Link, Call<R>)>, limit: Duration) -> Replies<R> {
     let limit = limit.saturating_add(timeouts::for_round(calls.len()));
-    let window = Arc::new(Window::for_probes(calls.len()));
+    let window = Arc::new(Throttle::for_probes(calls.len()));
     let mut tasks = JoinSet::new();
     for (link, call) in calls {
         // Probes have a time limit of their own on the host, which does not grow with the number of hosts.

@@ -42,7 +42,7 @@ struct Inner {
     changes: OnceLock<Changes>,
     sender: tokio::sync::Mutex<HelperSender>,
     pending: Arc<Mutex<PendingReplies>>,
-    next: AtomicU64,
+    next_id: AtomicU64,
     round_trip_count: AtomicU64,
     /// Bytes of the binary that had to be uploaded first.
     uploaded: Option<u64>,
@@ -96,7 +96,7 @@ impl Link {
             changes: OnceLock::new(),
             sender: tokio::sync::Mutex::new(sender),
             pending: waiting,
-            next: AtomicU64::new(1),
+            next_id: AtomicU64::new(1),
             round_trip_count: AtomicU64::new(0),
             uploaded,
             reader,
@@ -148,7 +148,7 @@ impl Link {
     }
 
     pub(crate) async fn send(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
-        let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
+        let id = self.inner.next_id.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
         let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&frame_error(e)))?;
         let (sender, receiver) = oneshot::channel();
@@ -202,7 +202,7 @@ impl Link {
     }
 
     /// Adds this host's name to an error that has none.
-    pub(crate) fn attribute(&self, note: Note) -> Error {
+    pub(crate) fn error_with_host(&self, note: Note) -> Error {
         if note.args.contains_key("host") { note.into() } else { Error::AtHost { host: self.host.clone(), note } }
     }
 }

@@ -13,12 +13,12 @@ const MAX_CONCURRENT_TASKS: usize = 24;
 
 /// Runs [`MAX_CONCURRENT_TASKS`] tasks at a time. A slow task releases its slot and continues, because it may depend on
 /// a queued task.
-pub(crate) struct Window {
+pub(crate) struct Throttle {
     slots: Semaphore,
     slot_time: Duration,
 }
 
-impl Window {
+impl Throttle {
     pub(crate) fn for_probes(hosts: usize) -> Self {
         Self::new(hosts, Duration::from_secs(1), Duration::from_secs(10))
     }
@@ -56,7 +56,7 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(60);
 
-    async fn counted(running: &Cell<usize>, peak: &Cell<usize>) {
+    async fn count_running(running: &Cell<usize>, peak: &Cell<usize>) {
         running.set(running.get() + 1);
         peak.set(running.get().max(peak.get()));
         tokio::time::sleep(Duration::from_millis(10)).await;
@@ -66,15 +66,15 @@ mod tests {
     #[tokio::test]
     async fn concurrent_tasks_are_limited() {
         for (tasks, expected) in [(3, 3), (MAX_CONCURRENT_TASKS, MAX_CONCURRENT_TASKS), (200, MAX_CONCURRENT_TASKS)] {
-            let (window, running, peak) = (Window::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
-            join_all((0..tasks).map(|_| window.run(counted(&running, &peak)))).await;
+            let (window, running, peak) = (Throttle::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
+            join_all((0..tasks).map(|_| window.run(count_running(&running, &peak)))).await;
             assert_eq!(peak.get(), expected, "{tasks}");
         }
     }
 
     #[tokio::test]
     async fn interdependent_tasks_do_not_deadlock() {
-        let (window, barrier) = (Window::new(100, Duration::from_millis(10), LONG), Barrier::new(100));
+        let (window, barrier) = (Throttle::new(100, Duration::from_millis(10), LONG), Barrier::new(100));
         let all = join_all((0..100).map(|_| window.run(barrier.wait())));
         assert!(timeout(LONG, all).await.is_ok());
     }
@@ -82,7 +82,7 @@ mod tests {
     #[test]
     fn the_wait_is_bounded_in_the_largest_clusters() {
         for (hosts, millis) in [(0, 1000), (200, 1000), (960, 250), (9600, 25)] {
-            assert_eq!(Window::for_probes(hosts).slot_time, Duration::from_millis(millis), "{hosts}");
+            assert_eq!(Throttle::for_probes(hosts).slot_time, Duration::from_millis(millis), "{hosts}");
         }
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use model::{Host, SecretSource, SshAuth};
 use secret::Secret;
-use ssh::config::{Config, Fallback, KeyRequest, Local, Omitted};
+use ssh::config::{Config, Fallback, KeyRequest, LocalMachine, Omitted};
 use ssh::{Identity, Keys, Sudo, Target};
 use wire::Note;
 
@@ -27,7 +27,12 @@ pub async fn attach(
     operator: Box<dyn Operator + Send>,
 ) -> Result<Vec<Target>, Error> {
     if let Some(config) = Config::find(home).map(Arc::new) {
-        let shared = Arc::new(Mutex::new(Credentials { keys, operator, asked: BTreeSet::new(), sudo: Vec::new() }));
+        let shared = Arc::new(Mutex::new(Credentials {
+            keys,
+            operator,
+            prompted_keys: BTreeSet::new(),
+            sudo_passwords: Vec::new(),
+        }));
         for (target, host) in targets.iter_mut().zip(hosts) {
             let login = &host.ssh;
             let omitted =
@@ -46,8 +51,8 @@ struct Credentials {
     keys: Keys,
     operator: Box<dyn Operator + Send>,
     /// The key files whose passphrase was already requested.
-    asked: BTreeSet<PathBuf>,
-    sudo: Vec<(SecretSource, Result<Secret, Note>)>,
+    prompted_keys: BTreeSet<PathBuf>,
+    sudo_passwords: Vec<(SecretSource, Result<Secret, Note>)>,
 }
 
 struct HostCredentials {
@@ -55,10 +60,10 @@ struct HostCredentials {
     shared: Arc<Mutex<Credentials>>,
 }
 
-impl Local for HostCredentials {
+impl LocalMachine for HostCredentials {
     fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, ssh::Error> {
         let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
-        let Credentials { keys, operator, asked, .. } = &mut *shared;
+        let Credentials { keys, operator, prompted_keys: asked, .. } = &mut *shared;
         let source = self.login.passphrase.as_ref().filter(|_| self.login.auth == SshAuth::UsualKeys);
         let is_allowed = request.may_prompt || source.is_some_and(|source| !is_prompt(source));
         let mut ask_passphrase = |key: &Path, failed_attempts: usize| {
@@ -73,13 +78,14 @@ impl Local for HostCredentials {
     fn sudo(&self, may_prompt: bool) -> Result<Sudo, ssh::Error> {
         let Some(source) = &self.login.omitted.sudo_password else { return Ok(Sudo::NoPassword) };
         let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = shared.sudo.iter().find(|(known, _)| known == source).map(|(_, password)| password.clone());
+        let known =
+            shared.sudo_passwords.iter().find(|(known, _)| known == source).map(|(_, password)| password.clone());
         let password = match known {
             Some(password) => password,
             None if is_prompt(source) && !may_prompt => return Ok(Sudo::NoPassword),
             None => {
                 let password = shared.operator.secret(source);
-                shared.sudo.push((source.clone(), password.clone()));
+                shared.sudo_passwords.push((source.clone(), password.clone()));
                 password
             }
         };

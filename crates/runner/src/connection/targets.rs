@@ -28,7 +28,7 @@ pub fn targets(
     keys: &mut Keys,
     operator: &mut dyn Operator,
 ) -> Result<Vec<Target>, Error> {
-    let mut builder = TargetBuilder { home, keys, operator, known: Vec::new() };
+    let mut builder = TargetBuilder { home, keys, operator, secret_cache: Vec::new() };
     hosts.iter().map(|host| builder.target(host)).collect()
 }
 
@@ -36,7 +36,7 @@ struct TargetBuilder<'a> {
     home: &'a Path,
     keys: &'a mut Keys,
     operator: &'a mut dyn Operator,
-    known: Vec<(SecretSource, Secret)>,
+    secret_cache: Vec<(SecretSource, Secret)>,
 }
 
 impl TargetBuilder<'_> {
@@ -85,11 +85,11 @@ impl TargetBuilder<'_> {
     }
 
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
-        if let Some((_, secret)) = self.known.iter().find(|(s, _)| s == source) {
+        if let Some((_, secret)) = self.secret_cache.iter().find(|(s, _)| s == source) {
             return Ok(secret.clone());
         }
         let secret = self.operator.secret(source)?;
-        self.known.push((source.clone(), secret.clone()));
+        self.secret_cache.push((source.clone(), secret.clone()));
         Ok(secret)
     }
 

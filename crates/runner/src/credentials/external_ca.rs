@@ -7,10 +7,10 @@
 use std::path::{Path, PathBuf};
 
 use components::HostFacts;
-use components::authorities::Phase;
+use components::authorities::RotationPhase;
 use model::{Cluster, HostName};
 use time::OffsetDateTime;
-use wire::state::{Authority, ClusterSecrets, Outside, Retirement};
+use wire::state::{Authority, ClusterSecrets, ExternalCa, Retirement};
 use wire::{ClusterState, Facts, Resource};
 
 use crate::Error;
@@ -18,11 +18,10 @@ use crate::credentials::keyring;
 use crate::state::revision::state_hosts;
 
 /// The CAs of the client-facing servers, if they differ from the cluster's.
-pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
-    secrets
-        .outside
-        .as_ref()
-        .filter(|outside| !(outside.retirement == Retirement::Due && Phase::of(secrets) == Phase::Replaced))
+pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&ExternalCa> {
+    secrets.outside.as_ref().filter(|outside| {
+        !(outside.retirement == Retirement::Due && RotationPhase::from_secrets(secrets) == RotationPhase::NewCaIssuing)
+    })
 }
 
 /// The certificates that a client must trust to reach any server of the cluster.
@@ -38,7 +37,7 @@ pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, keep_root: bool) {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
         let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
         let accepted = root.clone();
-        secrets.outside = Some(Outside {
+        secrets.outside = Some(ExternalCa {
             root,
             intermediate,
             next: None,
@@ -47,11 +46,11 @@ pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, keep_root: bool) {
             retirement: Retirement::NotPlanned,
         });
     }
-    let phase = Phase::of(secrets);
+    let phase = RotationPhase::from_secrets(secrets);
     if let Some(outside) = &mut secrets.outside {
         outside.retirement = match (phase, outside.retirement) {
-            (Phase::Settled, _) if keep_root => Retirement::NotPlanned,
-            (Phase::Settled, _) => Retirement::Due,
+            (RotationPhase::Idle, _) if keep_root => Retirement::NotPlanned,
+            (RotationPhase::Idle, _) => Retirement::Due,
             // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
             (_, Retirement::NotPlanned) if !keep_root => Retirement::Deferred,
             (_, unchanged) => unchanged,
@@ -63,34 +62,34 @@ pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, keep_root: bool) {
 /// root. Signing it requires the root's key.
 pub(crate) fn advance(
     cluster: &str,
-    outside: &mut Outside,
-    phase: Phase,
+    outside: &mut ExternalCa,
+    phase: RotationPhase,
     find_root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<(), Error> {
     let first = pki::first_certificate(&outside.accepted).to_owned();
     match phase {
-        Phase::Settled => {
+        RotationPhase::Idle => {
             let Some(root) = find_root(&outside.root).filter(|_| outside.retirement != Retirement::Due) else {
                 return Ok(());
             };
             let next = pki::new_intermediate(cluster, &root, now)?;
-            outside.accepted = first + &pki::anchor(cluster, &next, now)?;
+            outside.accepted = first + &pki::trust_anchor(cluster, &next, now)?;
             outside.next = Some(Authority { certificate: next.certificate, key: next.key });
             outside.exposed = false;
         }
-        Phase::Announced => {
+        RotationPhase::NewCaTrusted => {
             let Some(next) = outside.next.take() else { return Ok(()) };
             outside.accepted = pki::split_certificates(&outside.accepted).skip(1).collect::<String>() + &first;
             outside.intermediate = next;
         }
-        Phase::Replaced => outside.accepted = first,
+        RotationPhase::NewCaIssuing => outside.accepted = first,
     }
     Ok(())
 }
 
 /// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
-pub(crate) fn finish_rotation(outside: &mut Option<Outside>) {
+pub(crate) fn finish_rotation(outside: &mut Option<ExternalCa>) {
     outside.take_if(|outside| outside.retirement == Retirement::Due);
     if let Some(outside) = outside.as_mut().filter(|outside| outside.retirement == Retirement::Deferred) {
         outside.retirement = Retirement::Due;
@@ -114,7 +113,7 @@ pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Optio
 }
 
 fn is_rotation_pending(state: &ClusterState) -> bool {
-    Phase::of(&state.secrets) != Phase::Settled || !state.lost.is_empty()
+    RotationPhase::from_secrets(&state.secrets) != RotationPhase::Idle || !state.lost.is_empty()
 }
 
 /// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
@@ -127,8 +126,8 @@ pub fn pending_rotation_keeps_root(state: &ClusterState) -> Option<bool> {
 pub fn hosts_with_server_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'h HostName> {
     let (state_hosts, facts) = (state_hosts(cluster), Facts::default());
     let serves = |host| {
-        let mut desired =
-            components::on(cluster, host).flat_map(|c| c.desired(HostFacts { cluster, host, facts: &facts }));
+        let mut desired = components::components_on_host(cluster, host)
+            .flat_map(|c| c.desired(HostFacts { cluster, host, facts: &facts }));
         desired.any(|resource| matches!(resource, Resource::Certificate(certificate) if certificate.serves_only))
     };
     hosts.iter().filter(|name| state_hosts.contains(name) || cluster.host(name).is_some_and(serves)).collect()
@@ -144,7 +143,7 @@ pub fn distrust_hosts(state: &mut ClusterState, before: &Cluster, hosts: &[HostN
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
     }
-    components::authorities::expose(&mut state.secrets, |own| (own.known_to)(before, hosts));
+    components::authorities::mark_exposed(&mut state.secrets, |own| (own.exposed_to)(before, hosts));
     state.lost.retain(|name| !hosts.iter().any(|host| host.as_str() == name));
     state.lost.extend(hosts.iter().map(HostName::to_string));
 }
@@ -155,7 +154,7 @@ mod tests {
 
     use super::*;
     use crate::credentials::rotation::{Rotation, rotate};
-    use crate::credentials::secrets::{Identities, fill, fill_and_issue, generate};
+    use crate::credentials::secrets::{UuidCache, fill, fill_and_issue, generate};
 
     fn cluster() -> Cluster {
         let offline = include_str!("../../../../examples/offline.yaml");
@@ -173,14 +172,15 @@ mod tests {
     fn certificate(name: &str) -> Resource {
         let (cluster, facts) = (&cluster(), &Facts::default());
         let host = &cluster.hosts[0];
-        let mut all = components::on(cluster, host).flat_map(|c| c.desired(HostFacts { cluster, host, facts }));
+        let mut all =
+            components::components_on_host(cluster, host).flat_map(|c| c.desired(HostFacts { cluster, host, facts }));
         all.find(|resource| matches!(resource, Resource::Certificate(c) if c.name == name)).unwrap()
     }
 
     /// Whether the holder of certificate `name` accepts certificate `peer`. Each side has its own secrets.
     fn accepts((name, secrets): (&str, &ClusterSecrets), (peer, peer_secrets): (&str, &ClusterSecrets)) -> bool {
         let now = OffsetDateTime::now_utc();
-        let peer = fill_and_issue(&certificate(peer), peer_secrets, &Identities::default(), now).unwrap();
+        let peer = fill_and_issue(&certificate(peer), peer_secrets, &UuidCache::default(), now).unwrap();
         let (Resource::Certificate(Certificate { root, .. }), Resource::Certificate(peer)) =
             (fill(&certificate(name), secrets), peer)
         else {
@@ -192,7 +192,7 @@ mod tests {
     }
 
     /// The secrets before a CA rotation and after each phase. Asserts that hosts trust the bootstrap pair throughout.
-    fn steps(first: &ClusterSecrets, outside: bool, root: Option<&pki::Root>) -> Vec<ClusterSecrets> {
+    fn rotation_phases(first: &ClusterSecrets, outside: bool, root: Option<&pki::Root>) -> Vec<ClusterSecrets> {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
@@ -210,8 +210,8 @@ mod tests {
     fn external_clients_keep_their_root_until_it_is_rotated_too() {
         let (ClusterState { secrets: first, .. }, root) = state();
         for root in [None, Some(&root)] {
-            let once = steps(&first, false, root);
-            let twice = steps(&once[3], false, root);
+            let once = rotation_phases(&first, false, root);
+            let twice = rotation_phases(&once[3], false, root);
             assert!(once.iter().chain(&twice).all(|secrets| accepts(("host", &first), ("server", secrets))));
             for (after, before) in [(&once[3], &first), (&twice[3], &once[3]), (&twice[3], &first)] {
                 assert!(!accepts(("agent", after), ("agent", before)));
@@ -219,7 +219,7 @@ mod tests {
             }
             assert!(!accepts(("agent", &twice[3]), ("server", &twice[3])));
 
-            let last = &steps(&twice[3], true, root)[3];
+            let last = &rotation_phases(&twice[3], true, root)[3];
             assert!(last.outside.is_none() && !accepts(("host", last), ("server", &twice[3])));
         }
     }
@@ -247,7 +247,7 @@ mod tests {
     fn a_host_lost_during_a_rotation_rotates_the_external_root_in_the_next_one() {
         let (mut state, root) = state();
         let first = state.secrets.clone();
-        for (done, secrets) in steps(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
+        for (done, secrets) in rotation_phases(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
             (state.secrets, state.lost) = (secrets, vec![]);
             distrust_hosts(&mut state, &cluster(), &["node1".into()], true);
             for _ in done..3 {
@@ -257,7 +257,10 @@ mod tests {
                 rotate(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
                 assert!(accepts(("host", &first), ("server", &state.secrets)));
             }
-            assert_eq!((Phase::of(&state.secrets), pending_rotation_keeps_root(&state)), (Phase::Settled, Some(false)));
+            assert_eq!(
+                (RotationPhase::from_secrets(&state.secrets), pending_rotation_keeps_root(&state)),
+                (RotationPhase::Idle, Some(false))
+            );
         }
     }
 
@@ -268,7 +271,7 @@ mod tests {
             distrust_hosts(&mut state, &cluster(), &[host.into()], false);
             assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), is_missing, "{host}");
         }
-        let replaced = &steps(&state.secrets, false, Some(&root))[3];
+        let replaced = &rotation_phases(&state.secrets, false, Some(&root))[3];
         assert_eq!(required_missing_key(replaced, directory.path()), None);
         keyring::save_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
         assert_eq!(required_missing_key(&state.secrets, directory.path()), None);

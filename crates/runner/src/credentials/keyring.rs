@@ -32,7 +32,7 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
 }
 
 /// The private keys in a file, in any supported text encoding.
-fn keys(bytes: &[u8]) -> Option<Secret> {
+fn parse_private_keys(bytes: &[u8]) -> Option<Secret> {
     let text = Secret::new(textfile::decode(bytes).ok()?);
     backup::seal::recipient(&text).ok().map(|_| text)
 }
@@ -43,7 +43,7 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
     if secrets.backup.is_some() || cluster.backup_destination().is_none() {
         return Ok(());
     }
-    if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(keys) {
+    if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(parse_private_keys) {
         let identity = backup::seal::first_identity(&identity).unwrap_or(identity);
         let backup = BackupSecrets { identity, cluster: None, inherited: true, access_key: None, secret_key: None };
         secrets.backup = Some(backup);
@@ -57,19 +57,19 @@ pub fn save_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
     let existing = read(&path)?;
     let recipient = |key: &Secret| backup::seal::recipient(key).ok();
     // Compare the keys, not the bytes: the operator may have added comments to the file.
-    if existing.as_deref().and_then(keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
+    if existing.as_deref().and_then(parse_private_keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
         return Ok(vec![]);
     }
-    let archived = set_aside(&[&path], now)?;
+    let archived = archive_files(&[&path], now)?;
     write_private(&path, backup.identity.expose().as_bytes())?;
     let first = existing.is_none().then(|| Note::new("key-made-backup").with("path", path.display()));
     // After a rotation the cluster's key file still contains the previous key.
-    let previous = existing.as_deref().and_then(keys).and_then(|key| recipient(&key));
+    let previous = existing.as_deref().and_then(parse_private_keys).and_then(|key| recipient(&key));
     let mut retained = backup.identity.expose().lines().filter_map(|line| recipient(&Secret::new(line.to_owned())));
     if retained.any(|key| Some(key) == previous) {
         return Ok(vec![Note::new("key-rotated-backup").with("path", path.display())]);
     }
-    Ok(first.into_iter().chain(set_aside_notes("key-kept-backup", &archived)).collect())
+    Ok(first.into_iter().chain(archive_notes("key-kept-backup", &archived)).collect())
 }
 
 /// Saves a new root CA on this machine. A root is never reused: the hosts of an earlier cluster may be compromised, and
@@ -84,10 +84,10 @@ pub fn save_root(
     now: OffsetDateTime,
 ) -> Result<Vec<Note>, Error> {
     let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
-    let archived = set_aside(&[&certificate, &key], now)?;
+    let archived = archive_files(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
-    Ok([set_aside_notes("key-kept-root", &archived), vec![Note::new("key-made-root").with("path", key.display())]]
+    Ok([archive_notes("key-kept-root", &archived), vec![Note::new("key-made-root").with("path", key.display())]]
         .concat())
 }
 
@@ -135,13 +135,13 @@ pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
         .map_or_else(|| directory.join("root-ca-outside.key"), |path| path.with_extension("key"))
 }
 
-fn set_aside_notes(code: &str, archived: &[PathBuf]) -> Vec<Note> {
+fn archive_notes(code: &str, archived: &[PathBuf]) -> Vec<Note> {
     let paths: Vec<_> = archived.iter().map(|p| p.display().to_string()).collect();
     if paths.is_empty() { vec![] } else { vec![Note::new(code).with("paths", paths.join(", "))] }
 }
 
 /// Renames related files to timestamped names, such as `root-ca-until-20261220T093000Z.key`.
-fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error> {
+fn archive_files(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error> {
     let mut archived = Vec::new();
     for path in paths.iter().filter(|p| p.symlink_metadata().is_ok()) {
         let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
@@ -166,7 +166,7 @@ fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error
 
 /// All local keys that may decrypt a backup: the current key and the renamed ones.
 pub fn backup_keys(directory: &Path) -> Vec<Secret> {
-    key_files(directory, "backup").iter().filter_map(|p| keys(&fs::read(p).ok()?)).collect()
+    key_files(directory, "backup").iter().filter_map(|p| parse_private_keys(&fs::read(p).ok()?)).collect()
 }
 
 fn key_files(directory: &Path, stem: &str) -> Vec<PathBuf> {
@@ -208,7 +208,7 @@ mod tests {
         let saved: Vec<u8> = [0xfeffu16].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
         fs::write(&path, &saved).unwrap();
         adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
-        crate::credentials::secrets::complete(&cluster(), &mut fresh, &Default::default());
+        crate::credentials::secrets::add_missing(&cluster(), &mut fresh, &Default::default());
         let adopted = fresh.backup.unwrap();
         assert!(adopted.inherited && adopted.identity.expose() == old.expose() && adopted.cluster.is_some());
         assert!(save_backup_key(directory.path(), &adopted, NOW).unwrap().is_empty());
@@ -237,7 +237,7 @@ mod tests {
         let mut identities = Vec::new();
         for _ in 0..3 {
             let mut secrets = secrets();
-            crate::credentials::secrets::complete(&cluster(), &mut secrets, &Default::default());
+            crate::credentials::secrets::add_missing(&cluster(), &mut secrets, &Default::default());
             let backup = secrets.backup.unwrap();
             let backup_notes = save_backup_key(directory.path(), &backup, NOW).unwrap();
             assert_eq!(backup_notes[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
@@ -250,7 +250,7 @@ mod tests {
         }
         fs::write(directory.path().join(BACKUP_KEY), "no key").unwrap();
         let mut last = secrets();
-        crate::credentials::secrets::complete(&cluster(), &mut last, &Default::default());
+        crate::credentials::secrets::add_missing(&cluster(), &mut last, &Default::default());
         assert_eq!(save_backup_key(directory.path(), &last.backup.unwrap(), NOW).unwrap().len(), 1);
         let files: Vec<String> =
             fs::read_dir(directory.path()).unwrap().map(|e| fs::read_to_string(e.unwrap().path()).unwrap()).collect();
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn a_rotated_backup_key_is_reported_as_rotated() {
         let (directory, mut secrets) = (tempfile::tempdir().unwrap(), secrets());
-        crate::credentials::secrets::complete(&cluster(), &mut secrets, &Default::default());
+        crate::credentials::secrets::add_missing(&cluster(), &mut secrets, &Default::default());
         for expected in ["key-made-backup", "key-rotated-backup", "key-rotated-backup"] {
             let notes = save_backup_key(directory.path(), secrets.backup.as_ref().unwrap(), NOW).unwrap();
             assert_eq!(notes.iter().map(|note| &note.code).collect::<Vec<_>>(), [expected]);

@@ -8,11 +8,11 @@
 use std::collections::BTreeSet;
 
 use components::authorities;
-pub use components::authorities::Phase;
+pub use components::authorities::RotationPhase;
 use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::state::{Authority, ClusterSecrets, Outside};
+use wire::state::{Authority, ClusterSecrets, ExternalCa};
 use wire::{ClusterState, Note, code};
 
 use crate::Error;
@@ -53,9 +53,9 @@ pub fn pending_rotation_note(state: &ClusterState) -> Option<Note> {
         false if model::parse(&state.file).is_ok_and(|cluster| cluster.has_external_ca_clients()) => "goes",
         false => "other",
     };
-    let note = match Phase::of(&state.secrets) {
-        Phase::Settled => Note::new(code::CA_ROTATION_PENDING).with("hosts", state.lost.join(", ")),
-        Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
+    let note = match RotationPhase::from_secrets(&state.secrets) {
+        RotationPhase::Idle => Note::new(code::CA_ROTATION_PENDING).with("hosts", state.lost.join(", ")),
+        RotationPhase::NewCaTrusted | RotationPhase::NewCaIssuing => Note::new("authority-under-way"),
     };
     Some(note.with("outside", outside))
 }
@@ -91,7 +91,7 @@ pub fn rotate(
                 return Err(Note::new(code::SECRET_UNKNOWN).with("name", unknown).with("known", known).into());
             }
             if let Some(refusal) =
-                accounts.iter().find_map(|name| authorities::all().find_map(|engine| (engine.no_password)(name)))
+                accounts.iter().find_map(|name| authorities::all().find_map(|engine| (engine.rotation_refusal)(name)))
             {
                 return Err(refusal.into());
             }
@@ -116,10 +116,10 @@ pub fn rotate(
             Ok(None)
         }
         Rotation::Authorities { outside, of_engines } => {
-            let phase = Phase::of(secrets);
-            if phase == Phase::Settled {
+            let phase = RotationPhase::from_secrets(secrets);
+            if phase == RotationPhase::Idle {
                 external_ca::plan_retirement(secrets, !outside && cluster.has_external_ca_clients());
-                authorities::expose(secrets, |engine| if *of_engines { engine.names } else { &[] });
+                authorities::mark_exposed(secrets, |engine| if *of_engines { engine.names } else { &[] });
             }
             if let Some(outside) = &mut secrets.outside {
                 external_ca::advance(&cluster.name, outside, phase, root, now)?;
@@ -133,16 +133,16 @@ pub fn rotate(
 fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<Option<pki::Root>, Error> {
     let with_newline = |text: &str| format!("{}\n", text.trim_end());
     let first = with_newline(pki::first_certificate(&secrets.root_certificate));
-    secrets.forgetting = Phase::of(secrets) == Phase::Replaced;
-    match Phase::of(secrets) {
-        Phase::Settled => {
+    secrets.forgetting = RotationPhase::from_secrets(secrets) == RotationPhase::NewCaIssuing;
+    match RotationPhase::from_secrets(secrets) {
+        RotationPhase::Idle => {
             let root = pki::new_root(cluster, now)?;
             let next = pki::new_intermediate(cluster, &root, now)?;
             secrets.root_certificate = first + &with_newline(&root.certificate);
             secrets.next_authority = Some(Authority { certificate: next.certificate, key: next.key });
             return Ok(Some(root));
         }
-        Phase::Announced => {
+        RotationPhase::NewCaTrusted => {
             let new = secrets.root_certificate.get(first.len()..).unwrap_or_default();
             secrets.root_certificate = with_newline(new) + &first;
             if let Some(next) = secrets.next_authority.take() {
@@ -150,7 +150,7 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
                 secrets.intermediate_key = next.key;
             }
         }
-        Phase::Replaced => {
+        RotationPhase::NewCaIssuing => {
             secrets.root_certificate = first;
             external_ca::finish_rotation(&mut secrets.outside);
         }
@@ -166,7 +166,7 @@ pub fn renew_intermediates(
     root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Option<Note> {
-    if Phase::of(secrets) != Phase::Settled {
+    if RotationPhase::from_secrets(secrets) != RotationPhase::Idle {
         return None;
     }
     let ensure_valid = |root_certificate: &str, certificate: &mut String, key: &mut Secret, keeps_key: bool| {
@@ -190,7 +190,7 @@ pub fn renew_intermediates(
     ) {
         return Some(Note::new("authority-expiring"));
     }
-    let Outside { root: root_certificate, intermediate, .. } = secrets.outside.as_mut()?;
+    let ExternalCa { root: root_certificate, intermediate, .. } = secrets.outside.as_mut()?;
     // Hosts trust this intermediate by its key, so the key is kept.
     (!ensure_valid(root_certificate, &mut intermediate.certificate, &mut intermediate.key, true))
         .then(|| Note::new("authority-outside-expiring"))
@@ -233,13 +233,13 @@ mod tests {
         let (first, old_root) = generate(&cluster, now).unwrap();
         let mut steps = vec![first];
         let mut new_roots = Vec::new();
-        for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
+        for expected in [RotationPhase::NewCaTrusted, RotationPhase::NewCaIssuing, RotationPhase::Idle] {
             let mut next = steps.last().unwrap().clone();
             new_roots.extend(
                 rotate(&cluster, &mut next, &Rotation::Authorities { outside: true, of_engines: false }, |_| None, now)
                     .unwrap(),
             );
-            assert_eq!(Phase::of(&next), expected);
+            assert_eq!(RotationPhase::from_secrets(&next), expected);
             steps.push(next);
         }
         for pair in steps.windows(2) {
@@ -296,7 +296,7 @@ mod tests {
             rotate(&with_backups, &mut secrets, &Rotation::BackupKey, |_| None, now).is_err(),
             "there are none yet"
         );
-        crate::credentials::secrets::complete(&with_backups, &mut secrets, &Default::default());
+        crate::credentials::secrets::add_missing(&with_backups, &mut secrets, &Default::default());
         let mut recipients = vec![];
         for _ in 0..3 {
             let keys = secrets.backup.as_ref().unwrap().identity.clone();
@@ -311,12 +311,12 @@ mod tests {
     fn only_passwords_of_existing_accounts_are_rotated() {
         let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
         let (mut secrets, _) = generate(&cluster, now).unwrap();
-        crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
+        crate::credentials::secrets::add_missing(&cluster, &mut secrets, &Default::default());
         let before = secrets.passwords["platform"].clone();
         let rotation = |name: &str| Rotation::Passwords(vec![name.to_owned()]);
         assert!(rotate(&cluster, &mut secrets, &rotation("nobody"), |_| None, now).is_err());
         rotate(&cluster, &mut secrets, &rotation("platform"), |_| None, now).unwrap();
-        crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
+        crate::credentials::secrets::add_missing(&cluster, &mut secrets, &Default::default());
         assert_ne!(secrets.passwords["platform"].expose(), before.expose());
     }
 }

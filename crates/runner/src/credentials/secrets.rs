@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
-use components::{authorities, fill_server};
+use components::{add_server_secrets, authorities};
 use model::{Cluster, DatabaseMode, DatabaseTls, SiteCertificate};
 use rand::RngExt;
 use secret::Secret;
@@ -39,36 +39,38 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
 }
 
 /// Adds the missing secrets that the file requires. A password that the operator provides replaces the stored one.
-pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
-    complete_backup(cluster, secrets, provided);
+pub fn add_missing(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
+    add_backup_secrets(cluster, secrets, provided);
     let channel_secrets = cluster.notify_secrets();
-    let should_keep =
-        |name: &String| !name.starts_with(model::Channel::SECRETS) || channel_secrets.iter().any(|(n, _)| n == name);
+    let should_keep = |name: &String| {
+        !name.starts_with(model::Channel::SECRET_PREFIX) || channel_secrets.iter().any(|(n, _)| n == name)
+    };
     secrets.passwords.retain(|name, _| should_keep(name));
     let wanted = channel_secrets.into_iter().filter_map(|(name, _)| provided.get_key_value(&name));
     secrets.passwords.extend(wanted.map(|(name, secret)| (name.clone(), secret.clone())));
-    let certificate_secrets: Vec<String> = cluster.site_certificates().flat_map(|site| site.secrets()).collect();
+    let certificate_secrets: Vec<String> = cluster.site_certificates().flat_map(|site| site.secret_names()).collect();
     secrets
         .passwords
-        .retain(|name, _| !name.starts_with(SiteCertificate::SECRETS) || certificate_secrets.contains(name));
-    let certificates = provided.iter().filter(|(name, _)| name.starts_with(SiteCertificate::SECRETS));
+        .retain(|name, _| !name.starts_with(SiteCertificate::SECRET_PREFIX) || certificate_secrets.contains(name));
+    let certificates = provided.iter().filter(|(name, _)| name.starts_with(SiteCertificate::SECRET_PREFIX));
     secrets.passwords.extend(certificates.map(|(name, secret)| (name.clone(), secret.clone())));
-    let registry_secrets: Vec<_> = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets).collect();
+    let registry_secrets: Vec<_> =
+        cluster.image_registries().iter().flat_map(model::ImageRegistry::secret_names).collect();
     secrets
         .passwords
-        .retain(|name, _| !name.starts_with(model::ImageRegistry::SECRETS) || registry_secrets.contains(name));
+        .retain(|name, _| !name.starts_with(model::ImageRegistry::SECRET_PREFIX) || registry_secrets.contains(name));
     secrets
         .passwords
         .extend(registry_secrets.into_iter().filter_map(|name| provided.get(&name).cloned().map(|it| (name, it))));
     for (name, _) in cluster.service_secrets() {
-        let secret = provided.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
+        let secret = provided.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(generate_password);
         secrets.passwords.insert(name, secret);
     }
     if cluster.console.is_none() {
         secrets.passwords.remove(model::Console::PASSWORD);
     }
     for name in components::secrets(cluster) {
-        let secret = provided.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
+        let secret = provided.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(generate_password);
         secrets.passwords.insert(name.to_owned(), secret);
     }
     if cluster.external_database_ca_file().is_none() {
@@ -87,7 +89,7 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTre
                 secrets.passwords.insert(user.to_owned(), Secret::new(String::new()));
             }
             (None, _) => {
-                secrets.passwords.entry(user.to_owned()).or_insert_with(password);
+                secrets.passwords.entry(user.to_owned()).or_insert_with(generate_password);
             }
         }
     }
@@ -98,7 +100,7 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTre
 pub fn certificate_warnings(cluster: &Cluster, provided: &BTreeMap<String, Secret>) -> Vec<Note> {
     let mut warnings = Vec::new();
     for site in cluster.site_certificates() {
-        let Some(chain) = provided.get(&site.secrets()[0]).map(Secret::expose) else { continue };
+        let Some(chain) = provided.get(&site.secret_names()[0]).map(Secret::expose) else { continue };
         warnings.extend(match site.endpoint {
             Some(endpoint) => uncovered_names(cluster, endpoint, chain),
             None => uncovered_console(cluster, chain),
@@ -120,7 +122,7 @@ fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -
     let routed =
         cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
     let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
-    let missing: Vec<_> = names.into_iter().filter(|name| !pki::covers(chain, name)).collect();
+    let missing: Vec<_> = names.into_iter().filter(|name| !pki::is_valid_for_name(chain, name)).collect();
     (!missing.is_empty())
         .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", missing.join(", ")))
 }
@@ -129,7 +131,7 @@ fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -
 fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
     let endpoint = cluster.endpoint(cluster.console.as_ref()?.endpoint.as_ref()?)?;
     let names = &endpoint.names;
-    (!names.is_empty() && !names.iter().any(|name| pki::covers(chain, name)))
+    (!names.is_empty() && !names.iter().any(|name| pki::is_valid_for_name(chain, name)))
         .then(|| Note::new("console-tls-names").with("endpoint", &endpoint.name).with("names", names.join(", ")))
 }
 
@@ -147,7 +149,7 @@ pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secre
 }
 
 /// The backup key is generated once. It stays when backups are disabled, because old backups may still exist.
-fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
+fn add_backup_secrets(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
     if cluster.backup_destination().is_none() {
         return;
     }
@@ -159,13 +161,13 @@ fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &B
         secret_key: None,
     };
     let backup = secrets.backup.get_or_insert_with(new);
-    backup.cluster.get_or_insert_with(|| backup::identity(&secrets.intermediate_certificate));
+    backup.cluster.get_or_insert_with(|| backup::cluster_id(&secrets.intermediate_certificate));
     backup.access_key = provided.get(S3_ACCESS_KEY).cloned().or(backup.access_key.take());
     backup.secret_key = provided.get(S3_SECRET_KEY).cloned().or(backup.secret_key.take());
 }
 
 /// The credentials of a backup host: everything except the decryption key.
-fn credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
+fn backup_credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
     let backup = secrets.backup.as_ref()?;
     Some(Credentials {
         recipient: backup::seal::recipient(&backup.identity).ok()?,
@@ -177,7 +179,7 @@ fn credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
     })
 }
 
-fn password() -> Secret {
+fn generate_password() -> Secret {
     let mut rng = rand::rng();
     Secret::new((0..PASSWORD_LENGTH).map(|_| char::from(rng.sample(rand::distr::Alphanumeric))).collect())
 }
@@ -185,10 +187,10 @@ fn password() -> Secret {
 /// UUIDs that all hosts share while one plan is executed. They are random, so that a cluster that is recreated under an
 /// old name is not mistaken for the old one.
 #[derive(Default)]
-pub struct Identities(Mutex<BTreeMap<String, String>>);
+pub struct UuidCache(Mutex<BTreeMap<String, String>>);
 
-impl Identities {
-    fn of(&self, name: &str) -> String {
+impl UuidCache {
+    fn get_or_generate(&self, name: &str) -> String {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         known.entry(name.to_owned()).or_insert_with(uuid).clone()
     }
@@ -215,11 +217,11 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
             let external = external_ca::issuer(secrets).filter(|_| certificate.serves_only);
             certificate.root.clone_from(external.map_or(&secrets.root_certificate, |external| &external.accepted));
         }
-        Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
+        Resource::BackupCredentials { credentials: filled, .. } => *filled = backup_credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
             let text = |piece: &SecretPiece| match piece {
                 SecretPiece::Text(text) => Some(text.clone()),
-                SecretPiece::Secret(name, escape) => Some(escape.of(secrets.passwords.get(name)?.expose())),
+                SecretPiece::Secret(name, escape) => Some(escape.apply(secrets.passwords.get(name)?.expose())),
             };
             *value = pieces.iter().map(text).collect::<Option<String>>().map(Secret::new);
         }
@@ -229,7 +231,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
             *value = secrets.passwords.get(name).cloned();
         }
         Resource::Command { secret: Some(name), value, .. } => *value = secrets.passwords.get(name).cloned(),
-        Resource::ExternalSchema { server, .. } => fill_server(server, &secrets.passwords),
+        Resource::ExternalSchema { server, .. } => add_server_secrets(server, &secrets.passwords),
         _ => {}
     }
     filled
@@ -238,7 +240,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
 /// Fills in the database account's password.
 pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) -> FactQuery {
     if let FactQuery::External { server, .. } = &mut query {
-        fill_server(server, passwords);
+        add_server_secrets(server, passwords);
     }
     query
 }
@@ -247,11 +249,11 @@ pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) ->
 pub fn fill_and_issue(
     resource: &Resource,
     secrets: &ClusterSecrets,
-    uuids: &Identities,
+    uuids: &UuidCache,
     now: OffsetDateTime,
 ) -> Result<Resource, Note> {
     let mut filled = fill(resource, secrets);
-    filled.assign_uuids(|name| uuids.of(name));
+    filled.assign_uuids(|name| uuids.get_or_generate(name));
     authorities::all().try_for_each(|engine| (engine.issue)(&mut filled, secrets, now))?;
     if let Resource::Certificate(certificate @ Certificate { authority: None, .. }) = &mut filled {
         let (chain, key) = match external_ca::issuer(secrets).filter(|_| certificate.serves_only) {

@@ -86,7 +86,8 @@ pub async fn check_engine_source(
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
     // A new host has no data that its packaged engines could have written.
     for (host, facts) in hosts.filter(|(_, facts)| to_packages || facts.cluster.is_some()) {
-        let (available, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
+        let (available, image) =
+            (preflight::available_versions(cluster, host, facts), images.get_or_first(facts.architecture));
         let (package_version, image_version) =
             (|name: &str| available?.get(name).cloned(), |name: &str| image.version(name));
         let result = match to_packages {
@@ -168,8 +169,9 @@ pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap
 /// Warnings about faults that no step repairs. Only `plan` needs this round trip: a run's final probes report them.
 pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
     let request = |host: &model::Host| {
-        let probes: Vec<_> =
-            components::on(cluster, host).flat_map(|c| c.monitoring().plan_probes(cluster, host)).collect();
+        let probes: Vec<_> = components::components_on_host(cluster, host)
+            .flat_map(|c| c.monitoring().plan_probes(cluster, host))
+            .collect();
         (!probes.is_empty()).then(|| call::probe(probes))
     };
     let reports = successes(call_hosts(cluster, &fleet.links, FACTS_TIMEOUT, request).await);

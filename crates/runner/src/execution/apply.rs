@@ -19,7 +19,7 @@ use wire::{ClusterState, Facts, LockRequest, Note, code};
 use crate::Error;
 use crate::actions::maintenance;
 use crate::connection::fleet::Fleet;
-use crate::credentials::rotation::{Phase, pending_rotation_note};
+use crate::credentials::rotation::{RotationPhase, pending_rotation_note};
 use crate::credentials::secrets;
 use crate::event::{Event, StepOutcome};
 pub use crate::execution::admission::validate_plan;
@@ -31,10 +31,10 @@ use crate::execution::context::Run;
 pub use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::execution::passes::{Passes, select_steps};
 use crate::execution::recorders;
-use crate::execution::settle::{Settle, settle};
+use crate::execution::settle::{SettleOptions, settle};
 use crate::execution::vip_transition::transition_cluster;
 use crate::images::copy::ImageCopy;
-use crate::images::engines::{assign, plan_image_copies, upload_during, upload_images};
+use crate::images::engines::{assign_images, plan_image_copies, upload_during, upload_images};
 use crate::observe::facts;
 use crate::observe::facts::FACTS_TIMEOUT;
 use crate::observe::health::status;
@@ -42,7 +42,7 @@ use crate::state::journal::Journal;
 use crate::state::lock::{
     Renewer, explain, fence, next_token, release, release_partial_grants, require_free, require_majority,
 };
-use crate::state::progress::{RunProgress, addressed, finished_hosts, take_untouched};
+use crate::state::progress::{RunProgress, finished_hosts, hosts_with_vip_assignment, take_untouched};
 use crate::state::revision::state_hosts;
 
 /// How long the cluster may take to settle after the last step.
@@ -78,7 +78,7 @@ pub struct Report {
 }
 
 impl Report {
-    pub fn complete(&self) -> bool {
+    pub fn is_complete(&self) -> bool {
         self.outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
     }
 }
@@ -100,7 +100,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
         })?;
     let notes = [notes, check_feasible(options, fleet, &mut fleet_facts).await?].concat();
     let (plan, _) =
-        facts::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
+        facts::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.plan_inputs(&state), None).await;
     validate_plan(&plan)?;
     require_installable(options, &plan, &state, &fleet_facts)?;
     let mut plan = select(plan, &options.selection);
@@ -128,7 +128,7 @@ async fn validate_transition(
     let Some(overlap) = transition_cluster(&options.cluster, state, facts.values().map(|f| &f.progress)) else {
         return Ok(());
     };
-    let (full, _) = facts::compare(&overlap, fleet, facts, state, options.wanted(state), None).await;
+    let (full, _) = facts::compare(&overlap, fleet, facts, state, options.plan_inputs(state), None).await;
     let mut transition = select(full, &planner::vip_change::overlap_steps(&overlap));
     crate::execution::validate::validate_files(&overlap, &fleet.links, &mut transition, &state.secrets).await?;
     let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
@@ -196,10 +196,10 @@ pub struct PreparedRun {
     fleet: Fleet,
     fleet_facts: facts::FleetFacts,
     journal: Arc<Journal>,
-    locked: Locked,
-    reviewed: Reviewed,
+    locked: LockedRun,
+    reviewed: ReviewedPlan,
     /// The duration of [`prepare`]. The time until confirmation does not count towards the run's duration.
-    took: Duration,
+    prepare_duration: Duration,
 }
 
 /// Observes the hosts, takes the run lock and validates the plan.
@@ -217,13 +217,13 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     })
     .await;
     require_reachable(&options, &fleet, &fleet_facts.facts)?;
-    let DesiredState { state, new, root, notes } = desired_state(&options, &fleet_facts.facts)?;
+    let DesiredState { state, is_new: new, root, notes } = desired_state(&options, &fleet_facts.facts)?;
     emit_notes(&options, notes);
     let stored_generation = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
     let refusals =
         preflight::external_refusals(&options.cluster, &fleet_facts.facts, stored_generation == Some(state.generation));
     if new {
-        let assigned = assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
+        let assigned = assign_images(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
         let preflight = require_ready(&options.cluster, &mut fleet, &fleet_facts, passwords, early_preflight);
         upload_during(assigned, preflight).await?;
     } else if !refusals.is_empty() {
@@ -244,7 +244,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         &mut fleet,
         &fleet_facts.facts,
         &state,
-        options.wanted(&state),
+        options.plan_inputs(&state),
         Some(&acquire),
     )
     .await;
@@ -261,8 +261,16 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     let renewer = Renewer::start(fleet.links.clone(), state_hosts.clone(), token);
     match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
         Ok(reviewed) => {
-            let locked = Locked { state, root, token, state_hosts, renewer };
-            Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: started.elapsed() })
+            let locked = LockedRun { state, root, token, state_hosts, renewer };
+            Ok(PreparedRun {
+                options,
+                fleet,
+                fleet_facts,
+                journal,
+                locked,
+                reviewed,
+                prepare_duration: started.elapsed(),
+            })
         }
         Err(error) => {
             drop(renewer);
@@ -289,7 +297,7 @@ impl PreparedRun {
     }
 
     async fn finish(self, declined: bool) -> Result<Report, Error> {
-        let Self { options, mut fleet, mut fleet_facts, journal, locked, reviewed, took } = self;
+        let Self { options, mut fleet, mut fleet_facts, journal, locked, reviewed, prepare_duration: took } = self;
         let (resumed, token) = (Instant::now(), locked.token);
         match run_locked(&options, &mut fleet, &mut fleet_facts, locked, reviewed, &journal, declined).await {
             Ok(mut report) => {
@@ -306,7 +314,7 @@ impl PreparedRun {
 }
 
 /// The state of a run that holds the lock.
-struct Locked {
+struct LockedRun {
     state: ClusterState,
     root: Option<pki::Root>,
     token: u64,
@@ -315,7 +323,7 @@ struct Locked {
 }
 
 /// The selected part of a plan, after all checks.
-struct Reviewed {
+struct ReviewedPlan {
     plan: Plan,
     /// Hosts with steps that the selection left out.
     partial_hosts: BTreeSet<HostName>,
@@ -330,7 +338,7 @@ async fn review_locked(
     state: &ClusterState,
     full: Plan,
     journal: &Journal,
-) -> Result<Reviewed, Error> {
+) -> Result<ReviewedPlan, Error> {
     validate_plan(&full)?;
     require_installable(options, &full, state, fleet_facts)?;
     let leftovers = full.leftovers.clone();
@@ -349,15 +357,15 @@ async fn review_locked(
         return Err(Note::new(code::PLAN_OUTDATED).into());
     }
     journal.save_document("plan.json", &plan)?;
-    Ok(Reviewed { plan, partial_hosts, leftovers, image_copies })
+    Ok(ReviewedPlan { plan, partial_hosts, leftovers, image_copies })
 }
 
 async fn run_locked(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut facts::FleetFacts,
-    Locked { state, root, token, state_hosts, renewer }: Locked,
-    Reviewed { plan, partial_hosts, leftovers, image_copies }: Reviewed,
+    LockedRun { state, root, token, state_hosts, renewer }: LockedRun,
+    ReviewedPlan { plan, partial_hosts, leftovers, image_copies }: ReviewedPlan,
     journal: &Arc<Journal>,
     declined: bool,
 ) -> Result<Report, Error> {
@@ -379,7 +387,7 @@ async fn run_locked(
             let announce_upload =
                 |bytes: u64| emit_notes(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
             upload_images(
-                &assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()),
+                &assign_images(&fleet.links, &fleet_facts.facts, options.engines.as_ref()),
                 &options.stop,
                 announce_upload,
             )
@@ -428,7 +436,7 @@ async fn run_locked(
         run_progress
             .record_vip_assignment(
                 &fleet.links,
-                &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partial_hosts),
+                &hosts_with_vip_assignment(&options.cluster, &fleet_facts.facts, &outcomes, &partial_hosts),
             )
             .await;
     }
@@ -446,10 +454,11 @@ async fn run_locked(
     // After a complete run, the former addresses are no longer served.
     let moving = overlap.filter(|_| !all_done);
     let slow_hosts = is_complete.then_some(slow_hosts);
-    let conditions = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
+    let conditions =
+        SettleOptions { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, vip_overlap: moving, untouched };
     let (mut health, settling_retries) = settle(options, fleet, token, conditions).await;
     // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
-    if Phase::of(&state.secrets) != Phase::Settled && !options.rotation.is_ca_rotation() {
+    if RotationPhase::from_secrets(&state.secrets) != RotationPhase::Idle && !options.rotation.is_ca_rotation() {
         health.remarks.extend(pending_rotation_note(&state));
     }
     if health.state == State::Lost && options.stop.is_cancelled() {

@@ -25,7 +25,7 @@ use crate::state::revision::{BaseRevision, Relation, is_equivalent, latest, rela
 pub struct DesiredState {
     pub state: ClusterState,
     /// The run creates the cluster.
-    pub new: bool,
+    pub is_new: bool,
     /// A new root CA, whose key must be saved on this machine.
     pub root: Option<pki::Root>,
     pub notes: Vec<Note>,
@@ -126,14 +126,14 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
     // Earlier removals do not matter for this file.
     state.left.clear();
     state.leaving.clear();
-    forget_replaced(&mut state, &options.cluster, facts);
+    drop_stale_moves(&mut state, &options.cluster, facts);
     if options.recover_with.is_some() {
         let lost =
             planner::preflight::removed_hosts(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
             external_ca::plan_retirement(&mut state.secrets, false);
-            authorities::expose(&mut state.secrets, |engine| engine.names);
+            authorities::mark_exposed(&mut state.secrets, |engine| engine.names);
         }
         state.lost.extend(lost);
     }
@@ -143,7 +143,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
     let (new, now) = (root.is_some(), OffsetDateTime::now_utc());
     if !new {
         // The cluster's backup identity derives from the current CA, so it is recorded before that CA is replaced.
-        secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
+        secrets::add_missing(&options.cluster, &mut state.secrets, &options.passwords);
         let find_root = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(renew_intermediates(&options.cluster.name, &mut state.secrets, find_root, now));
         root = rotate(&options.cluster, &mut state.secrets, &options.rotation, find_root, now)?;
@@ -157,9 +157,10 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
             notes.extend(pending_rotation_note(&state).or_else(outdated));
         }
     }
-    secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
-    authorities::all()
-        .try_for_each(|engine| (engine.complete)(&options.cluster, &mut state.secrets, &options.passwords, now))?;
+    secrets::add_missing(&options.cluster, &mut state.secrets, &options.passwords);
+    authorities::all().try_for_each(|engine| {
+        (engine.generate_missing)(&options.cluster, &mut state.secrets, &options.passwords, now)
+    })?;
     if let Rotation::Passwords(accounts) = &options.rotation
         && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
     {
@@ -167,7 +168,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
         notes.extend(services.map(|service| Note::new("plan-service-password").with("service", &service.name)));
     }
     notes.extend(secrets::certificate_warnings(&options.cluster, &options.passwords));
-    Ok(DesiredState { state, new, root, notes })
+    Ok(DesiredState { state, is_new: new, root, notes })
 }
 
 /// Commits the file and the secrets to the state hosts, and records the generation on this machine.
@@ -210,7 +211,7 @@ pub async fn commit(
 }
 
 /// Drops the incomplete address changes of hosts that have since been removed or reinstalled.
-fn forget_replaced(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
+fn drop_stale_moves(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
     state.moves.retain(|moved| {
         let host = cluster.host(&moved.name.as_str().into()).filter(|host| host.address == moved.address);
         host.is_some_and(|host| facts.get(&host.name).is_none_or(|facts| facts.cluster.is_some()))

@@ -18,13 +18,13 @@ use crate::state::lock::Renewer;
 
 /// The point at which a run pauses, so that a test can kill it there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HoldAt {
+pub struct PausePoint {
     pub step: String,
-    pub point: HoldPoint,
+    pub point: PauseLocation,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum HoldPoint {
+pub enum PauseLocation {
     /// In the CLI, after the step's intent was written to the journal.
     Operator,
     Helper(Breakpoint),
@@ -38,7 +38,7 @@ pub struct Run {
     pub token: u64,
     pub journal: Arc<Journal>,
     pub renewer: Renewer,
-    pub hold: Option<HoldAt>,
+    pub hold: Option<PausePoint>,
     pub events: mpsc::UnboundedSender<Event>,
     /// After cancellation, running steps finish and no new step starts.
     pub stop: CancellationToken,

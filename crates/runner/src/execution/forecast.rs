@@ -29,15 +29,15 @@ pub async fn plan_complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Res
     if !fleet.absent.is_empty() {
         let cluster = &options.cluster;
         let reports = removal::reports(cluster, fleet).await;
-        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None };
         let restarts = plan.steps.iter().filter(|step| step.disturbs);
         let mut refused = restarts.filter_map(|step| {
-            step.disturbed_parts(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
+            step.disrupted_parts(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
         });
         let note = refused.find(|note| is_due_to_absent_hosts(note, &fleet.absent));
         refusals.extend(note.map(|note| Finding { severity: Severity::Error, host: None, note: fleet.explain(note) }));
     }
-    refuse(refusals, fleet)?;
+    require_no_findings(refusals, fleet)?;
     Ok(plan)
 }
 
@@ -48,7 +48,7 @@ pub async fn after_removal(options: &ApplyOptions, fleet: &mut Fleet, leaving: &
     let mut seen = observe_with(options, fleet, &preflight::conflict_queries(cluster, &current)).await?;
     check_removal(cluster, fleet, &mut seen, leaving)?;
     let mut plan = plan_ahead(options, fleet, &seen).await?;
-    refuse(preflight::needs_absent_hosts(&plan), fleet)?;
+    require_no_findings(preflight::needs_absent_hosts(&plan), fleet)?;
     // The other blocked steps wait for the removal itself.
     plan.steps.iter_mut().for_each(|step| step.blocked = None);
     Ok(plan)
@@ -76,20 +76,20 @@ pub async fn before_join(
     let mut seen = observe_with(options, fleet, &preflight::conflict_queries(cluster, &current)).await?;
     project_state(&mut seen.facts);
     check_removal(cluster, fleet, &mut seen, leaving)?;
-    let (mut plan, state) = draft(options, fleet, &seen).await?;
+    let (mut plan, state) = draft_plan(options, fleet, &seen).await?;
     crate::execution::validate::validate_files(cluster, &fleet.links, &mut plan, &state.secrets).await
 }
 
 /// Updates the facts as if the hosts had been removed, and fails if the file would then be refused.
 fn check_removal(cluster: &Cluster, fleet: &Fleet, seen: &mut FleetFacts, leaving: &[Host]) -> Result<(), Error> {
     preflight::project_removal(cluster, &mut seen.facts, leaving);
-    refuse(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
+    require_no_findings(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
 }
 
 /// Checks the run that follows a snapshot restore. The state of the members is not checked: the restore replaces it.
 pub async fn after_restore(options: &ApplyOptions, fleet: &mut Fleet) -> Result<(), Error> {
     let seen = observe_with(options, fleet, &BTreeMap::new()).await?;
-    refuse(preflight::after_restore(&options.cluster, &seen.facts), fleet)?;
+    require_no_findings(preflight::after_restore(&options.cluster, &seen.facts), fleet)?;
     plan_ahead(options, fleet, &seen).await.map(drop)
 }
 
@@ -110,19 +110,23 @@ async fn observe_with(
 
 /// The checks of `apply` that concern its inputs: revision, secrets, image, packages, clocks and maintenance.
 async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<Plan, Error> {
-    let (mut plan, state) = draft(options, fleet, seen).await?;
+    let (mut plan, state) = draft_plan(options, fleet, seen).await?;
     review(options, fleet, &mut plan, &seen.facts, &state).await?;
     crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     Ok(plan)
 }
 
 /// The plan and the intended state, before the rollout is reviewed and the files are validated.
-async fn draft(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<(Plan, ClusterState), Error> {
+async fn draft_plan(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    seen: &FleetFacts,
+) -> Result<(Plan, ClusterState), Error> {
     let (cluster, facts) = (&options.cluster, &seen.facts);
     let DesiredState { state, .. } = desired_state(options, facts)?;
-    refuse(preflight::external_refusals(cluster, facts, is_committed(&state, facts)), fleet)?;
+    require_no_findings(preflight::external_refusals(cluster, facts, is_committed(&state, facts)), fleet)?;
     let notes = check_engine_source(options, fleet, facts).await?;
-    let (mut plan, _) = facts::compare(cluster, fleet, facts, &state, options.wanted(&state), None).await;
+    let (mut plan, _) = facts::compare(cluster, fleet, facts, &state, options.plan_inputs(&state), None).await;
     require_installable(options, &plan, &state, seen)?;
     plan.remarks.extend(notes);
     Ok((plan, state))
@@ -132,6 +136,6 @@ fn is_committed(state: &ClusterState, facts: &BTreeMap<HostName, Facts>) -> bool
     facts.values().filter_map(|facts| facts.state.as_ref()).any(|stored| stored.generation == state.generation)
 }
 
-fn refuse(findings: Vec<Finding>, fleet: &Fleet) -> Result<(), Error> {
+fn require_no_findings(findings: Vec<Finding>, fleet: &Fleet) -> Result<(), Error> {
     if findings.is_empty() { Ok(()) } else { Err(preflight_error(findings, fleet)) }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use model::{Cluster, HostName};
 use planner::Plan;
-use planner::desired::Supply;
+use planner::desired::EngineSource;
 use planner::select::Selection;
 use secret::Secret;
 use tokio::sync::mpsc;
@@ -15,7 +15,7 @@ use wire::{ClusterState, Note};
 use crate::connection::changes::Changes;
 use crate::credentials::rotation::Rotation;
 use crate::event::Event;
-use crate::execution::context::HoldAt;
+use crate::execution::context::PausePoint;
 use crate::images::engines::Source;
 
 pub struct ApplyOptions {
@@ -41,14 +41,14 @@ pub struct ApplyOptions {
     pub holder: String,
     /// Records changes on this machine. The links record changes on the hosts.
     pub changes: Changes,
-    pub hold: Option<HoldAt>,
+    pub hold: Option<PausePoint>,
     pub events: mpsc::UnboundedSender<Event>,
     pub stop: CancellationToken,
 }
 
 impl ApplyOptions {
-    pub fn wanted<'a>(&'a self, state: &'a ClusterState) -> (Option<&'a HostName>, Supply<'a>) {
-        let supply = if self.upgrade { Supply::Newest } else { Supply::of(state.engines.as_ref()) };
+    pub fn plan_inputs<'a>(&'a self, state: &'a ClusterState) -> (Option<&'a HostName>, EngineSource<'a>) {
+        let supply = if self.upgrade { EngineSource::Newest } else { EngineSource::of(state.engines.as_ref()) };
         (self.recover_with.as_ref(), supply)
     }
 }

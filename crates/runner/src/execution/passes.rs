@@ -135,7 +135,7 @@ impl Passes<'_> {
 
     /// The plan that brings the hosts from their last observed state to `cluster`.
     async fn plan_for(&mut self, cluster: &Cluster) -> Plan {
-        let wanted = self.options.wanted(self.state);
+        let wanted = self.options.plan_inputs(self.state);
         facts::compare(cluster, self.fleet, &self.fleet_facts.facts, self.state, wanted, None).await.0
     }
 }

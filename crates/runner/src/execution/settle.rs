@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, Host, HostName};
-use planner::health::{Health, State, leads};
+use planner::health::{Health, State, held_roles};
 use planner::login::PlatformWait;
 use planner::slow::{self, SlowHosts};
 use wire::platform::login;
@@ -15,7 +15,7 @@ use wire::{Note, ProbeReport, code};
 use crate::connection::fleet::{Fleet, Replies, call_hosts, successes};
 use crate::connection::{call, timeouts};
 use crate::execution::options::{ApplyOptions, emit_notes};
-use crate::observe::health::Probing;
+use crate::observe::health::Prober;
 use crate::observe::transfers::{self, Reporter};
 use crate::state::lock::release;
 
@@ -26,18 +26,18 @@ const FAST_ROUND_INTERVAL: Duration = Duration::from_millis(100);
 const ROUND_INTERVAL: Duration = Duration::from_millis(300);
 const MAX_CONCURRENT_ROUNDS: usize = 3;
 /// How long rounds may overlap. A longer wait may mean that a host is overloaded, and more probes would prolong that.
-const EAGER_PERIOD: Duration = Duration::from_secs(5);
+const OVERLAP_PERIOD: Duration = Duration::from_secs(5);
 /// How long a host may be overloaded by the services that the run has started.
 const BUSY_PERIOD: Duration = Duration::from_secs(15);
 /// The interval between probe rounds on a slow host. Continuous probing would keep it slow.
 pub(crate) const SLOW_ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The note codes of probes that timed out, which a busy host can cause.
-const TIMEOUTS: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
+const TIMEOUT_CODES: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
 const ARP_GRACE: Duration = Duration::from_secs(3);
 
 /// The conditions of the wait at the end of a run.
-pub struct Settle {
+pub struct SettleOptions {
     /// Nothing was changed, so one probe round is enough.
     pub unchanged: bool,
     pub timeout: Duration,
@@ -46,7 +46,7 @@ pub struct Settle {
     /// The components to wait for. `None` means all.
     pub touched: Option<BTreeSet<String>>,
     /// The cluster with the former addresses too, if a change of virtual IPs is incomplete.
-    pub moving: Option<Cluster>,
+    pub vip_overlap: Option<Cluster>,
     /// Hosts without steps, and the generation that they receive with the first probe round.
     pub untouched: BTreeMap<HostName, u64>,
 }
@@ -62,10 +62,10 @@ pub async fn settle(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     token: u64,
-    conditions: Settle,
+    conditions: SettleOptions,
 ) -> (Health, BTreeMap<HostName, u64>) {
-    let Settle { unchanged, timeout, mut slow_hosts, touched, moving, untouched } = conditions;
-    let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
+    let SettleOptions { unchanged, timeout, mut slow_hosts, touched, vip_overlap: moving, untouched } = conditions;
+    let probing = Prober { cluster: &options.cluster, vip_overlap: moving.as_ref() };
     let begun = Instant::now();
     let (mut deadline, mut copy_announced, mut healing_progress) = (begun + timeout, false, None);
     let (links, mut released, mut announced) = (fleet.links.clone(), false, false);
@@ -95,8 +95,10 @@ pub async fn settle(
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
-        let may_overlap =
-            rounds.len() < max_rounds && begun.elapsed() < EAGER_PERIOD && (released || !unchanged) && stable.is_some();
+        let may_overlap = rounds.len() < max_rounds
+            && begun.elapsed() < OVERLAP_PERIOD
+            && (released || !unchanged)
+            && stable.is_some();
         let next = tokio::select! {
             Some(round) = rounds.next() => Some(round),
             () = tokio::time::sleep(ROUND_INTERVAL), if may_overlap => None,
@@ -112,7 +114,7 @@ pub async fn settle(
             stable_replies
         });
         // After such a long wait, the untouched hosts may be the cause, so they are probed again.
-        if begun.elapsed() >= EAGER_PERIOD {
+        if begun.elapsed() >= OVERLAP_PERIOD {
             known.clear();
         }
         fleet.mark_disconnected(&answers);
@@ -133,13 +135,14 @@ pub async fn settle(
                 .filter(|c| t.iter().any(|id| components::is_part(&c.component, id)))
                 .all(|c| c.healthy == c.total)
         });
-        let works =
-            health.settled(&options.cluster) || health.settled_without(&options.cluster, &fleet.absent) || part_works;
+        let works = health.is_settled(&options.cluster)
+            || health.is_settled_without(&options.cluster, &fleet.absent)
+            || part_works;
         let platform = health.platform_wait(&options.cluster);
         let works = works || platform == PlatformWait::Skipped;
         // A probe that timed out under the run's own load is inconclusive, even for a component that is not waited for.
         let has_timeouts =
-            health.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
+            health.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUT_CODES.contains(&&*note.code));
         let works = works && !(has_timeouts && begun.elapsed() < BUSY_PERIOD);
         let works = works && (!is_only_slow || health.state == State::Healthy);
         let unreachable = !unchanged && health.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
@@ -183,7 +186,7 @@ pub async fn settle(
             announced = true;
             let seconds = timeout.as_secs();
             let note = Note::new("settling").with("seconds", seconds);
-            let note = match health.unsettled() {
+            let note = match health.first_fault() {
                 Some((host, what)) => note.with("host", host).with_note("what", &what),
                 None => note.with("host", "none").with("what", "none"),
             };
@@ -191,7 +194,7 @@ pub async fn settle(
         }
         if rounds.is_empty() {
             let pause = match begun.elapsed() {
-                waited if waited < EAGER_PERIOD => FAST_ROUND_INTERVAL,
+                waited if waited < OVERLAP_PERIOD => FAST_ROUND_INTERVAL,
                 waited if waited < BUSY_PERIOD => ROUND_INTERVAL,
                 _ => SLOW_ROUND_INTERVAL,
             };
@@ -203,7 +206,7 @@ pub async fn settle(
 
 /// Whether a host passes all probes, and has no active role that may move while the others settle.
 fn is_stable(answer: &Result<Answer, Note>) -> bool {
-    matches!(answer, Ok((reports, true)) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
+    matches!(answer, Ok((reports, true)) if reports.iter().all(|r| r.ok) && held_roles(reports).is_empty())
 }
 
 /// A host that is receiving a full copy of the data (state transfer). The duration depends on the data size.

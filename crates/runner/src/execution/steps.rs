@@ -19,11 +19,11 @@ use wire::{Note, Outcome, ProbeReport, Resource, StepRequest, code};
 use crate::connection::call;
 use crate::connection::fleet::{call_each, call_hosts, partition};
 use crate::connection::link::Link;
-use crate::connection::pacing::Window;
+use crate::connection::pacing::Throttle;
 use crate::credentials::redact;
-use crate::credentials::secrets::{self, Identities};
+use crate::credentials::secrets::{self, UuidCache};
 use crate::event::{Event, StepOutcome};
-use crate::execution::context::{HoldPoint, Run};
+use crate::execution::context::{PauseLocation, Run};
 use crate::execution::{uploads, validate};
 use crate::observe::transfers::{self, Reporter};
 
@@ -35,7 +35,7 @@ const GUARD_INTERVAL: Duration = Duration::from_millis(500);
 /// The interval at which a running step reports what it waits for.
 const WAIT_REPORT_INTERVAL: Duration = Duration::from_secs(3);
 /// Probes are expected to fail for this long during a normal start.
-const NORMAL_START: Duration = Duration::from_secs(20);
+const NORMAL_START_TIME: Duration = Duration::from_secs(20);
 /// Time beyond a step's own limit, in which the helper can report the timeout.
 const REPLY_GRACE: Duration = Duration::from_secs(5);
 
@@ -52,13 +52,13 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         receivers.insert(step.id.clone(), receiver);
     }
     let disruption_lock = Arc::new(Mutex::new(HostsToProbe::new()));
-    let uuids = Arc::new(Identities::default());
-    let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
+    let uuids = Arc::new(UuidCache::default());
+    let mut windows: BTreeMap<&str, Arc<Throttle>> = BTreeMap::new();
     let mut tasks = JoinSet::new();
     for step in &plan.steps {
         let needs: Vec<_> = step.needs.iter().filter_map(|n| Some((n.clone(), receivers.get(n)?.clone()))).collect();
         let Some(sender) = senders.remove(&step.id) else { continue };
-        let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Window::for_steps(run.links.len())));
+        let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Throttle::for_steps(run.links.len())));
         let window = Arc::clone(window);
         let (run, disruption_lock, step) = (Arc::clone(&run), Arc::clone(&disruption_lock), step.clone());
         let uuids = Arc::clone(&uuids);
@@ -109,8 +109,8 @@ async fn run_when_ready(
     step: &Step,
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
     disruption_lock: &Mutex<HostsToProbe>,
-    window: &Window,
-    uuids: &Identities,
+    window: &Throttle,
+    uuids: &UuidCache,
 ) -> StepOutcome {
     for (id, mut receiver) in needs {
         let done = match receiver.wait_for(Option::is_some).await {
@@ -146,7 +146,7 @@ async fn run_when_ready(
 async fn wait_for_guard(run: &Run, step: &Step, cache: &mut HostsToProbe) -> Result<(), Note> {
     let (started, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
     let (mut last_reason, mut inconclusive_since) = (None, None);
-    let disturbed = step.disturbed(&run.cluster);
+    let disturbed = step.disrupted_components(&run.cluster);
     let mut hosts =
         cache.entry(disturbed.join(" ")).or_insert_with(|| common_hosts_to_probe(&run.cluster, &disturbed)).clone();
     hosts.insert(step.host.clone());
@@ -156,12 +156,12 @@ async fn wait_for_guard(run: &Run, step: &Step, cache: &mut HostsToProbe) -> Res
             return Err(Note::new(code::RUN_STOPPED));
         }
         let (reports, absent) = probe(run, &hosts).await;
-        let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
+        let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, overlap: None };
         let is_slow = slow_hosts.observe(started.elapsed(), &reports).is_some() && absent.is_empty();
         let overdue = started.elapsed() >= GUARD_TIMEOUT && !is_slow;
         let inconclusive = inconclusive_probes(seen, &step.component, &step.host);
         inconclusive_since = inconclusive.as_ref().map(|_| inconclusive_since.unwrap_or_else(Instant::now));
-        match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
+        match step.disrupted_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
             Ok(()) => match inconclusive.zip(inconclusive_since) {
                 Some((note, since)) if since.elapsed() < QUORUM_LOSS_DELAY => {
                     run.report_waiting(step, note, &mut last_reason)
@@ -197,7 +197,7 @@ async fn probe(
     (partition(answers, &mut absent), absent)
 }
 
-async fn execute_step(run: &Run, step: &Step, uuids: &Identities) -> StepOutcome {
+async fn execute_step(run: &Run, step: &Step, uuids: &UuidCache) -> StepOutcome {
     if run.stop.is_cancelled() {
         return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
@@ -223,7 +223,7 @@ async fn execute_step(run: &Run, step: &Step, uuids: &Identities) -> StepOutcome
     }
     let pause = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
     run.emit(Event::Started { step: step.id.clone() });
-    if pause == Some(HoldPoint::Operator) {
+    if pause == Some(PauseLocation::Operator) {
         std::future::pending::<()>().await;
     }
     let limit = Duration::from_secs(step.limit_s);
@@ -237,7 +237,7 @@ async fn execute_step(run: &Run, step: &Step, uuids: &Identities) -> StepOutcome
         rolls_back: step.rolls_back(),
         timeout_ms: step.limit_s * 1000,
         hold: match pause {
-            Some(HoldPoint::Helper(hold)) => Some(hold),
+            Some(PauseLocation::Helper(hold)) => Some(hold),
             _ => None,
         },
     };
@@ -245,7 +245,7 @@ async fn execute_step(run: &Run, step: &Step, uuids: &Identities) -> StepOutcome
     let answer = await_with_progress(run, step, link, reply).await;
     if let Ok(result) = &answer {
         for warning in &result.warnings {
-            run.emit(Event::Noted { note: validate::validate_on_host(&step.host, warning) });
+            run.emit(Event::Noted { note: validate::host_warning(&step.host, warning) });
         }
     }
     let outcome = match answer {
@@ -315,7 +315,7 @@ async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<No
 
 /// A probe's failure reads like an outage, so it is shown only when the start is slow. Until then, it is only logged.
 fn waiting_reason(failure: Note, elapsed: Duration) -> Note {
-    if elapsed < NORMAL_START { Note::new("step-starting").with_note("error", &failure) } else { failure }
+    if elapsed < NORMAL_START_TIME { Note::new("step-starting").with_note("error", &failure) } else { failure }
 }
 
 #[cfg(test)]
@@ -328,6 +328,6 @@ mod tests {
         let early = waiting_reason(failure.clone(), WAIT_REPORT_INTERVAL);
         assert_eq!(early.code, "step-starting");
         assert_eq!(early.inner("error").as_ref(), Some(&failure));
-        assert_eq!(waiting_reason(failure.clone(), NORMAL_START), failure);
+        assert_eq!(waiting_reason(failure.clone(), NORMAL_START_TIME), failure);
     }
 }

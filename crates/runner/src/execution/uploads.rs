@@ -66,7 +66,7 @@ fn local_files(cluster: &Cluster) -> BTreeMap<&str, PathBuf> {
     let mut files = BTreeMap::new();
     for source in cluster.file_sources() {
         let SourceContents::Local { root, listing } = &source.contents else { continue };
-        for (path, entry) in listing.under(root) {
+        for (path, entry) in listing.entries_under(root) {
             if let SourceEntry::File { sha256, .. } = entry {
                 files.insert(sha256.as_str(), path);
             }

@@ -14,7 +14,7 @@ use crate::Error;
 use crate::connection::call;
 use crate::connection::fleet::call_each;
 use crate::connection::link::Link;
-use crate::credentials::secrets::{self, Identities};
+use crate::credentials::secrets::{self, UuidCache};
 
 pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -26,7 +26,7 @@ pub async fn validate_files(
     plan: &mut Plan,
     secrets: &ClusterSecrets,
 ) -> Result<(), Error> {
-    let (uuids, now) = (Identities::default(), OffsetDateTime::now_utc());
+    let (uuids, now) = (UuidCache::default(), OffsetDateTime::now_utc());
     let mut steps: BTreeMap<HostName, Vec<Vec<Resource>>> = BTreeMap::new();
     // A validator may need a package or account that its step creates. The step then runs it, before it writes files.
     let installs =
@@ -54,7 +54,7 @@ pub async fn validate_files(
             }
             // Another step may install the validator. If it still cannot run then, the step that needs it warns.
             Ok(warnings) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
-                plan.remarks.extend(warnings.iter().map(|warning| validate_on_host(&host, warning)));
+                plan.remarks.extend(warnings.iter().map(|warning| host_warning(&host, warning)));
             }
             // A host that does not answer is reported by its steps.
             _ => {}
@@ -63,7 +63,7 @@ pub async fn validate_files(
     Ok(())
 }
 
-pub(crate) fn validate_on_host(host: &HostName, warning: &Note) -> Note {
+pub(crate) fn host_warning(host: &HostName, warning: &Note) -> Note {
     Note::new("plan-on-host").with("host", host).with_note("warning", warning)
 }
 
@@ -73,7 +73,7 @@ fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, error: Note)
     let rejected =
         cluster.endpoints.iter().find(|e| error.args.get("file") == Some(&components::gateway_certificate(e)));
     let Some(site) = rejected.and_then(model::Endpoint::site_certificate) else { return error };
-    let chain = secrets.passwords.get(&site.secrets()[0]);
+    let chain = secrets.passwords.get(&site.secret_names()[0]);
     let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
     let note =
         match problems.iter().find(|it| matches!(it.code.as_str(), code::TLS_WEAK_SIGNATURE | code::TLS_WEAK_KEY)) {

@@ -20,7 +20,7 @@ use crate::execution::steps::execute;
 /// How long a new address may take to be assigned to a host and to respond.
 const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-const HANG_UP_TIMEOUT: Duration = Duration::from_secs(5);
+const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The cluster with both addresses, if the latest file changes virtual IPs and no host has completed it. After an
 /// interrupted run, all hosts are still in the transition. A host that was unreachable needs none, because the others
@@ -74,7 +74,8 @@ pub async fn leave_former_addresses(run: &Arc<Run>, overlap: &Cluster, full: Pla
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
         for (_, vip) in overlap.vips().filter(|(endpoint, _)| endpoint.former) {
             // Failures are ignored: the host releases the address anyway.
-            call_each(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
+            call_each(&run.links, DISCONNECT_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address)))
+                .await;
         }
     }
     outcomes

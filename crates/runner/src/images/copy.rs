@@ -54,19 +54,19 @@ impl ImageCopy {
             eligible.map(|(host, record)| ((record.image != Some(Condition::Verified), record.state.is_none()), host));
         match sources.min().and_then(|(_, host)| links.get(&host)) {
             Some(_) if signer.is_some() => {
-                Err(Note::new("engines-copy-unsigned").with("hosts", names(&targets)).into())
+                Err(Note::new("engines-copy-unsigned").with("hosts", host_names(&targets)).into())
             }
             Some(source) => {
                 let content_digest = image.content_digest.clone();
                 Ok(Some(Self { digest: digest.to_owned(), content_digest, source: source.clone(), targets }))
             }
-            None => Err(Note::new("engines-missing").with("hosts", names(&targets)).with("digest", digest).into()),
+            None => Err(Note::new("engines-missing").with("hosts", host_names(&targets)).with("digest", digest).into()),
         }
     }
 
     /// The warning for the plan.
     pub fn note(&self) -> Note {
-        Note::new("plan-engines-copied").with("source", &self.source.host).with("hosts", names(&self.targets))
+        Note::new("plan-engines-copied").with("source", &self.source.host).with("hosts", host_names(&self.targets))
     }
 
     /// Relays the image through a temporary file in `directory`.
@@ -121,6 +121,6 @@ impl ImageCopy {
     }
 }
 
-fn names(links: &[Link]) -> String {
+fn host_names(links: &[Link]) -> String {
     fleet::comma_separated(links.iter().map(|link| &link.host))
 }

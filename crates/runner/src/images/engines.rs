@@ -46,7 +46,7 @@ pub fn files(source: Option<&Source>) -> &[ImageFile] {
 }
 
 /// The errors for the image files that are not on this machine.
-pub fn missing(source: Option<&Source>) -> &[Note] {
+pub fn missing_files(source: Option<&Source>) -> &[Note] {
     match source {
         Some(Source::Images { missing, .. }) => missing,
         _ => &[],
@@ -54,7 +54,7 @@ pub fn missing(source: Option<&Source>) -> &[Note] {
 }
 
 /// The image file for each host that has one on this machine.
-pub(crate) fn assign<'a>(
+pub(crate) fn assign_images<'a>(
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,
     source: Option<&'a Source>,
@@ -67,7 +67,7 @@ pub(crate) fn assign<'a>(
 }
 
 /// The most bytes that a host buffers in memory during preflight.
-const EARLY_UPLOAD_TIMEOUT: u64 = 100 << 20;
+const MAX_EARLY_UPLOAD_BYTES: u64 = 100 << 20;
 
 /// Uploads the files in parallel to all hosts that lack them, and resumes interrupted uploads. A failure on any host
 /// ends the run. If an upload is needed, `on_start` is called with the size of the largest file.
@@ -78,7 +78,7 @@ pub(crate) async fn upload_images(
 ) -> Result<(), Error> {
     let mut queries = Vec::new();
     for (link, file) in assigned {
-        queries.push(stored_on(link, file));
+        queries.push(upload_status(link, file));
     }
     let answers = join_all(queries).await;
     let (mut tasks, mut largest) = (JoinSet::new(), None);
@@ -122,7 +122,7 @@ pub(crate) async fn plan_image_copies(
         }
     }
     let mut copies = Vec::new();
-    for image in without_file(images, source) {
+    for image in images_without_file(images, source) {
         if let Some(hosts) = hosts_by_digest.get(image.digest.as_str()) {
             copies.extend(ImageCopy::plan(links, hosts, image, signer).await?);
         }
@@ -131,7 +131,7 @@ pub(crate) async fn plan_image_copies(
 }
 
 /// The images of the architectures for which this machine has no file.
-fn without_file<'a>(images: Option<&'a ImageSet>, source: Option<&Source>) -> Vec<&'a Image> {
+fn images_without_file<'a>(images: Option<&'a ImageSet>, source: Option<&Source>) -> Vec<&'a Image> {
     let has_file = |image: &Image| files(source).iter().any(|file| file.image.architecture == image.architecture);
     images.into_iter().flat_map(ImageSet::images).filter(|image| !has_file(image)).collect()
 }
@@ -154,9 +154,9 @@ pub async fn provide_images(
     for (host, answer) in answers {
         facts.insert(host.clone(), answer.map_err(|note| Error::AtHost { host, note })?);
     }
-    upload_images(&assign(&fleet.links, &facts, source), &stop, |_| ()).await?;
+    upload_images(&assign_images(&fleet.links, &facts, source), &stop, |_| ()).await?;
     let stored = health::stored_state_and_progress(fleet, QUERY_TIMEOUT).await.0.and_then(|state| state.engines);
-    for image in without_file(stored.as_ref(), source) {
+    for image in images_without_file(stored.as_ref(), source) {
         let targets = facts.iter().filter(|(_, facts)| facts.architecture == image.architecture);
         let targets: Vec<_> = targets.map(|(host, _)| host.clone()).collect();
         if let Some(copy) = ImageCopy::plan(&fleet.links, &targets, image, signer).await? {
@@ -186,20 +186,22 @@ pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, prefligh
 
 async fn send_ahead(link: &Link, file: &ImageFile, ended: &watch::Receiver<bool>) -> Result<(), Note> {
     let mut offset = 0;
-    let has_nothing = stored_on(link, file).await? == (0, false);
-    while has_nothing && offset < file.bytes.min(EARLY_UPLOAD_TIMEOUT) && !*ended.borrow() {
-        (offset, _) = Upload::of(file).send_chunk(link, offset, true).await?;
+    let has_nothing = upload_status(link, file).await? == (0, false);
+    while has_nothing && offset < file.bytes.min(MAX_EARLY_UPLOAD_BYTES) && !*ended.borrow() {
+        (offset, _) = Upload::from_file(file).send_chunk(link, offset, true).await?;
     }
     Ok(())
 }
 
 async fn send(link: &Link, file: &ImageFile, stop: &CancellationToken) -> Result<(), Note> {
-    match stored_on(link, file).await? {
+    match upload_status(link, file).await? {
         (_, true) => Ok(()),
-        (offset, false) => Upload::of(file).send_from(link, if offset > file.bytes { 0 } else { offset }, stop).await,
+        (offset, false) => {
+            Upload::from_file(file).send_from(link, if offset > file.bytes { 0 } else { offset }, stop).await
+        }
     }
 }
 
-async fn stored_on(link: &Link, file: &ImageFile) -> Result<(u64, bool), Note> {
+async fn upload_status(link: &Link, file: &ImageFile) -> Result<(u64, bool), Note> {
     link.call(call::image_held(file.image.digest.clone()), CHUNK_TIMEOUT).await
 }

@@ -21,7 +21,7 @@ pub(crate) fn choose(
     if matches!(source, Some(Source::Packages)) {
         return Ok(None);
     }
-    let missing = engines::missing(source);
+    let missing = engines::missing_files(source);
     if let Some(note) = missing.first().filter(|_| stored.is_none()) {
         return Err(note.clone().into());
     }
@@ -30,7 +30,7 @@ pub(crate) fn choose(
     let mut warnings = BTreeSet::new();
     for image in &provided {
         // The first image of a new architecture must match the data versions and the signer of the other architectures.
-        let before = stored.map(|stored| stored.nearest(image.architecture));
+        let before = stored.map(|stored| stored.get_or_first(image.architecture));
         if let Some(note) = signer_refusal(before, cluster.signer(), image) {
             return Err(note.into());
         }

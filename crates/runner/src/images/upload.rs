@@ -27,7 +27,7 @@ pub(crate) struct Upload<'a> {
 }
 
 impl<'a> Upload<'a> {
-    pub fn of(file: &'a ImageFile) -> Self {
+    pub fn from_file(file: &'a ImageFile) -> Self {
         let digest = &file.image.digest;
         Self { digest, checksum: digest, path: &file.path, size: file.bytes }
     }

@@ -38,7 +38,7 @@ async fn check(component: &dyn Component, links: &[&Link], name: &'static str, p
         let fault = report.note.clone().map(|note| (link.host.clone(), note));
         let remark = component.monitoring().status_remark(&SurveyReports::from([(link.host.clone(), report)]));
         let passed = fault.is_none();
-        result = Check::of(name, [fault]).map(|check| Check { remark, ..check });
+        result = Check::from_items(name, [fault]).map(|check| Check { remark, ..check });
         if passed {
             break;
         }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use planner::Plan;
-use planner::desired::Supply;
+use planner::desired::EngineSource;
 use planner::steps::{Comparisons, plan};
 use time::OffsetDateTime;
 use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, Note};
@@ -83,7 +83,7 @@ pub async fn compare(
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
     state: &ClusterState,
-    (recover_with, supply): (Option<&HostName>, Supply<'_>),
+    (recover_with, supply): (Option<&HostName>, EngineSource<'_>),
     lock: Option<&(dyn Fn(&HostName) -> LockRequest + Sync)>,
 ) -> (Plan, BTreeMap<HostName, LockGrant>) {
     let desired = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
-use planner::health::{ClusterReports, Health, State, health_from, probes};
+use planner::health::{ClusterReports, Health, State, health_with_operator_probes, probes};
 use planner::leave::unfinished_replacements;
-use planner::pending::{UNDER_WAY, instead_of_apply, pending_changes};
+use planner::pending::{RUN_IN_PROGRESS, blocking_move_command, pending_changes};
 use planner::slow::SlowHosts;
 use planner::vip_change::{previous_if_unfinished, probes_of_former};
 use wire::engines::{Condition, Image, ImageSet};
@@ -28,11 +28,11 @@ use crate::state::revision::state_hosts;
 /// The note code for a cluster that is not deployed on any host.
 pub const NOT_DEPLOYED: &str = "not-deployed";
 /// A probe that took this long has reached its one-second limit.
-const LATE_MS: u64 = 900;
+const PROBE_TIMEOUT_MS: u64 = 900;
 /// How often the probes are repeated for a slow host.
 const MAX_REPETITIONS: usize = 5;
 
-type Probed = Replies<Vec<ProbeReport>>;
+type ProbeReplies = Replies<Vec<ProbeReport>>;
 
 /// The newest cluster state on any host, and each host's progress in applying it.
 pub async fn stored_state_and_progress(
@@ -47,10 +47,10 @@ pub async fn stored_state_and_progress(
 pub struct StoredRecords {
     pub state: Option<ClusterState>,
     progress: BTreeMap<HostName, Progress>,
-    maintained: Vec<MaintenanceEntry>,
+    maintenance: Vec<MaintenanceEntry>,
     images: BTreeMap<HostName, Condition>,
     /// Hosts that have missed a rotation, which does not advance the generation.
-    old_passwords: Vec<HostName>,
+    stale_password_hosts: Vec<HostName>,
 }
 
 /// Reads the stored state of all connected hosts.
@@ -71,7 +71,13 @@ pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords
         state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
     });
     let old_passwords = passwords.into_keys().collect();
-    StoredRecords { state, progress, maintained: Maintenance::latest(maintenance).hosts, images, old_passwords }
+    StoredRecords {
+        state,
+        progress,
+        maintenance: Maintenance::latest(maintenance).hosts,
+        images,
+        stale_password_hosts: old_passwords,
+    }
 }
 
 /// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
@@ -90,7 +96,8 @@ pub async fn status_with_reports(
     latest: &mut Option<Round>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
-    let StoredRecords { state, progress, maintained, images, old_passwords } = records;
+    let StoredRecords { state, progress, maintenance: maintained, images, stale_password_hosts: old_passwords } =
+        records;
     let image_note = |condition, note: Note| {
         let hosts: Vec<_> =
             images.iter().filter(|(_, actual)| **actual == condition).map(|(host, _)| host.as_str()).collect();
@@ -101,7 +108,7 @@ pub async fn status_with_reports(
         .as_ref()
         .and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(image_remarks).unwrap_or_default();
-    let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
+    let remedy = state.as_ref().and_then(|state| blocking_move_command(&state.moves, &progress));
     let ca_rotation = state.as_ref().and_then(rotation::pending_rotation_note);
     let leaving = state
         .as_ref()
@@ -110,7 +117,7 @@ pub async fn status_with_reports(
     let pending = match state {
         Some(state) => {
             let mut notes = pending_changes(state.generation, &state_hosts(cluster), &progress);
-            if !old_passwords.is_empty() && notes.iter().all(|note| note.code != UNDER_WAY) {
+            if !old_passwords.is_empty() && notes.iter().all(|note| note.code != RUN_IN_PROGRESS) {
                 let hosts = crate::connection::fleet::comma_separated(&old_passwords);
                 notes.push(Note::new("status-old-passwords").with("hosts", hosts));
             }
@@ -120,8 +127,8 @@ pub async fn status_with_reports(
             // These notes advise a plain `apply`, which completes neither a host replacement nor a CA rotation.
             let apply_suffices = replacing.is_empty()
                 && state.moves.is_empty()
-                && rotation::Phase::of(&state.secrets) == rotation::Phase::Settled;
-            notes.retain(|note| apply_suffices || note.code == UNDER_WAY);
+                && rotation::RotationPhase::from_secrets(&state.secrets) == rotation::RotationPhase::Idle;
+            notes.retain(|note| apply_suffices || note.code == RUN_IN_PROGRESS);
             notes.extend(image_note(Condition::Unusable, Note::new("status-engines-unusable")));
             notes.extend(image_note(Condition::Replaced, Note::new("status-engines-replaced")));
             let moved = wire::relocation::names(&state.moves);
@@ -141,7 +148,7 @@ pub async fn status_with_reports(
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],
     };
-    let probing = Probing { cluster, moving: moving.as_ref() };
+    let probing = Prober { cluster, vip_overlap: moving.as_ref() };
     let (mut answers, mut local_reports) = probing.probe_round_reusing(fleet, latest, limit).await;
     // A repeated timeout indicates a fault, unless the host is slow.
     let mut slow = SlowHosts::new(Duration::ZERO);
@@ -156,17 +163,17 @@ pub async fn status_with_reports(
         // different moments do not make a healthy cluster.
         (answers, local_reports) = probing.probe_round(fleet, limit).await;
     }
-    let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
+    let holders = before.as_ref().map(|before| new_vip_holders(before, &answers)).unwrap_or_default();
     let reports = successes(answers.clone());
     let mut health = probing.health(fleet, answers, &local_reports).with_pending_changes(pending);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
-        let probing = Probing { cluster: &before, moving: None };
+        let probing = Prober { cluster: &before, vip_overlap: None };
         let (mut answers, local_reports) = probing.probe_round(fleet, limit).await;
         answers.extend(holders);
         health = health.with_previous_file_fallback(&probing.health(fleet, answers, &local_reports));
     }
     if let Some(command) = remedy {
-        health.advise(command);
+        health.suggest_command(command);
     }
     health.remarks.extend(engines);
     health.remarks.extend(image_note(Condition::Verified, Note::new("status-engines-verified")));
@@ -175,7 +182,7 @@ pub async fn status_with_reports(
 }
 
 /// The virtual IP reports of the hosts that are not in the previous file. They may already hold an address.
-fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
+fn new_vip_holders(before: &Cluster, answers: &ProbeReplies) -> ProbeReplies {
     let vip_reports = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
         let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key(reading::HOLDS));
         Some((host.clone(), Ok(held.cloned().collect())))
@@ -185,11 +192,11 @@ fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
 
 /// The hosts on which a probe timed out while the same component passes a probe somewhere. A disk that stalls for a
 /// second is not a fault of the cluster, so the round is repeated.
-fn slow_hosts(answers: &Probed) -> BTreeSet<HostName> {
+fn slow_hosts(answers: &ProbeReplies) -> BTreeSet<HostName> {
     let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
     let healthy: BTreeSet<&str> =
         seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
-    let timed_out = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && healthy.contains(r.component.as_str());
+    let timed_out = |r: &ProbeReport| !r.ok && r.took_ms >= PROBE_TIMEOUT_MS && healthy.contains(r.component.as_str());
     seen.into_iter().filter(|(_, reports)| reports.iter().any(timed_out)).map(|(host, _)| host.clone()).collect()
 }
 
@@ -214,20 +221,20 @@ fn image_remark(image: &Image) -> Note {
 }
 
 /// The inputs of a probe round.
-pub(crate) struct Probing<'a> {
+pub(crate) struct Prober<'a> {
     pub cluster: &'a Cluster,
     /// The cluster with the former addresses too, while virtual IPs change.
-    pub moving: Option<&'a Cluster>,
+    pub vip_overlap: Option<&'a Cluster>,
 }
 
-impl Probing<'_> {
+impl Prober<'_> {
     pub fn probes(&self, host: &Host) -> Vec<Probe> {
-        let former = self.moving.map(|overlap| probes_of_former(overlap, host)).unwrap_or_default();
+        let former = self.vip_overlap.map(|overlap| probes_of_former(overlap, host)).unwrap_or_default();
         probes(self.cluster, host).into_iter().chain(former).collect()
     }
 
     /// Runs the probes on every host, except those that `skipping` makes unnecessary.
-    async fn probe_hosts(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> Probed {
+    async fn probe_hosts(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> ProbeReplies {
         let request = |host: &Host| {
             let mut probes = self.probes(host);
             probes.retain(|probe| !skipping.is_some_and(|round| round.skips(&probe.name)));
@@ -240,11 +247,11 @@ impl Probing<'_> {
 
     /// Probes the client endpoints from this machine.
     pub async fn probe_as_client(&self) -> Vec<ProbeReport> {
-        endpoints::probe_endpoints(self.moving.unwrap_or(self.cluster)).await
+        endpoints::probe_endpoints(self.vip_overlap.unwrap_or(self.cluster)).await
     }
 
     /// One round of probes, on the hosts and from this machine at the same time.
-    async fn probe_round(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
+    async fn probe_round(&self, fleet: &mut Fleet, limit: Duration) -> (ProbeReplies, Vec<ProbeReport>) {
         tokio::join!(self.probe_hosts(fleet, limit, None), self.probe_as_client())
     }
 
@@ -254,10 +261,10 @@ impl Probing<'_> {
         fleet: &mut Fleet,
         latest: &mut Option<Round>,
         limit: Duration,
-    ) -> (Probed, Vec<ProbeReport>) {
+    ) -> (ProbeReplies, Vec<ProbeReport>) {
         if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
             let others = self.probe_hosts(fleet, limit, Some(round)).await;
-            if let Some(completed) = round.complete(others) {
+            if let Some(completed) = round.merge_cached(others) {
                 return completed;
             }
         }
@@ -267,11 +274,12 @@ impl Probing<'_> {
     }
 
     /// The health according to one probe round.
-    pub fn health(&self, fleet: &Fleet, answers: Probed, local_reports: &[ProbeReport]) -> Health {
+    pub fn health(&self, fleet: &Fleet, answers: ProbeReplies, local_reports: &[ProbeReport]) -> Health {
         let mut absent = fleet.absent.clone();
         let reports = partition(answers, &mut absent);
-        let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
-        let mut health = health_from(seen, local_reports);
+        let seen =
+            ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, overlap: self.vip_overlap };
+        let mut health = health_with_operator_probes(seen, local_reports);
         health.remarks.extend(crate::observe::transfers::running(&reports));
         health
     }

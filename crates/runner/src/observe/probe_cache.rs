@@ -7,59 +7,64 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
-use planner::health::leads;
+use planner::health::held_roles;
 use wire::{ProbeKind, ProbeReport};
 
 use crate::connection::fleet::Replies;
 
-const INTERVAL: Duration = Duration::from_secs(30);
+const CACHE_TTL: Duration = Duration::from_secs(30);
 
-type Probed = Replies<Vec<ProbeReport>>;
+type ProbeReplies = Replies<Vec<ProbeReport>>;
 
 /// The latest complete round of probes.
 pub struct Round {
-    taken: Instant,
+    probed_at: Instant,
     /// The names of the SQL greeting probes.
-    greetings: BTreeSet<String>,
-    answers: Probed,
-    here: Vec<ProbeReport>,
+    skippable_probes: BTreeSet<String>,
+    answers: ProbeReplies,
+    local_reports: Vec<ProbeReport>,
 }
 
 impl Round {
-    pub(crate) fn new(cluster: &Cluster, answers: Probed, here: Vec<ProbeReport>) -> Self {
+    pub(crate) fn new(cluster: &Cluster, answers: ProbeReplies, here: Vec<ProbeReport>) -> Self {
         let probes = components::published(cluster).into_iter().map(|port| port.probe);
         let greetings = probes.filter(|probe| matches!(probe.kind, ProbeKind::SqlGreeting { .. }));
-        Self { taken: Instant::now(), greetings: greetings.map(|probe| probe.name).collect(), answers, here }
+        Self {
+            probed_at: Instant::now(),
+            skippable_probes: greetings.map(|probe| probe.name).collect(),
+            answers,
+            local_reports: here,
+        }
     }
 
     pub(crate) fn skips(&self, probe: &str) -> bool {
-        self.greetings.contains(probe)
+        self.skippable_probes.contains(probe)
     }
 
     pub(crate) fn is_reusable(&self) -> bool {
         let mut reports = self.answers.values().flatten().flatten();
         let passed = reports.all(|report| report.ok || !self.skips(&report.name));
-        passed && !self.greetings.is_empty() && self.taken.elapsed() < INTERVAL
+        passed && !self.skippable_probes.is_empty() && self.probed_at.elapsed() < CACHE_TTL
     }
 
     /// Adds the cached reports to `answers`, and returns those from this machine too. `None` if any other result
     /// changed.
-    pub(crate) fn complete(&self, mut answers: Probed) -> Option<(Probed, Vec<ProbeReport>)> {
+    pub(crate) fn merge_cached(&self, mut answers: ProbeReplies) -> Option<(ProbeReplies, Vec<ProbeReport>)> {
         if self.outcomes(&answers) != self.outcomes(&self.answers) {
             return None;
         }
         for (now, before) in answers.values_mut().flatten().zip(self.answers.values().flatten()) {
             now.extend(before.iter().filter(|report| self.skips(&report.name)).cloned());
         }
-        Some((answers, self.here.clone()))
+        Some((answers, self.local_reports.clone()))
     }
 
     /// The results of the other probes, and the roles, of each host that has answered.
-    fn outcomes<'a>(&self, answers: &'a Probed) -> Vec<(&'a HostName, Vec<bool>, BTreeSet<String>)> {
+    fn outcomes<'a>(&self, answers: &'a ProbeReplies) -> Vec<(&'a HostName, Vec<bool>, BTreeSet<String>)> {
         let outcome = |(host, answer): (&'a HostName, &'a Result<Vec<ProbeReport>, _>)| {
             let reports = answer.as_ref().ok()?;
             let others = reports.iter().filter(|report| !self.skips(&report.name));
-            Some((host, others.map(|report| report.ok).collect(), leads(reports)))
+            Some((host, others.map(|report| report.ok).collect(), held_roles(reports)))
         };
         answers.iter().filter_map(outcome).collect()
     }
@@ -71,7 +76,7 @@ mod tests {
 
     const GREETING: &str = "reach-database-3306";
 
-    fn answers(hosts: &[&str], results: &[(&str, bool)]) -> Probed {
+    fn answers(hosts: &[&str], results: &[(&str, bool)]) -> ProbeReplies {
         let report = |&(name, ok): &(&str, bool)| {
             let (component, name) = (String::new(), name.to_owned());
             ProbeReport { component, name, ok, note: None, readings: Default::default(), took_ms: 0 }
@@ -84,11 +89,11 @@ mod tests {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let round = |ok| Round::new(&cluster, answers(&["a", "b"], &[("member", true), (GREETING, ok)]), vec![]);
         assert!(round(true).is_reusable() && !round(false).is_reusable());
-        assert!(!Round { taken: Instant::now() - INTERVAL, ..round(true) }.is_reusable());
+        assert!(!Round { probed_at: Instant::now() - CACHE_TTL, ..round(true) }.is_reusable());
 
-        let (unchanged, _) = round(true).complete(answers(&["a", "b"], &[("member", true)])).unwrap();
+        let (unchanged, _) = round(true).merge_cached(answers(&["a", "b"], &[("member", true)])).unwrap();
         assert_eq!(unchanged, round(true).answers);
-        assert!(round(true).complete(answers(&["a", "b"], &[("member", false)])).is_none());
-        assert!(round(true).complete(answers(&["a"], &[("member", true)])).is_none());
+        assert!(round(true).merge_cached(answers(&["a", "b"], &[("member", false)])).is_none());
+        assert!(round(true).merge_cached(answers(&["a"], &[("member", true)])).is_none());
     }
 }

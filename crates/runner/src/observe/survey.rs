@@ -34,7 +34,7 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
         }
     }
     let remark = component.monitoring().status_remark(&reports);
-    let firewalled = firewalls(survey, &result, fleet).await;
+    let firewalled = blocking_firewalls(survey, &result, fleet).await;
     // Without these hosts, only the faults that have another cause remain.
     reports.retain(|host, _| !firewalled.contains_key(host));
     let mut checked = (survey.evaluate)(&reports).hosts;
@@ -45,7 +45,7 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
     };
     let impairment =
         Some(Impairment { capability: survey.capability, failed: providers(true), passed: providers(false) });
-    let check = Check::of(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))));
+    let check = Check::from_items(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))));
     let empty = || Check {
         check: survey.name,
         healthy: 0,
@@ -59,8 +59,8 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
 }
 
 /// The suspected hosts whose firewall blocks the checked traffic.
-async fn firewalls(survey: &Survey, result: &SurveyResult, fleet: &Fleet) -> BTreeMap<HostName, Note> {
-    let query = || query::firewall(survey.openings.clone());
+async fn blocking_firewalls(survey: &Survey, result: &SurveyResult, fleet: &Fleet) -> BTreeMap<HostName, Note> {
+    let query = || query::firewall(survey.required_traffic.clone());
     let request = |host: &HostName| result.suspects.contains(host).then(|| call::facts(vec![query().into()]));
     let answers = successes(call_each(&fleet.links, FACTS_TIMEOUT, request).await);
     let to_note = |(host, facts): (HostName, wire::Facts)| {

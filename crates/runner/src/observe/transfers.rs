@@ -30,7 +30,7 @@ pub(crate) fn running(reports: &Reports) -> Vec<Note> {
 }
 
 /// Converts a component's healing fault, which has the number of files, into a progress note.
-fn healing((host, fault): &(HostName, Note)) -> Option<Note> {
+fn healing_progress((host, fault): &(HostName, Note)) -> Option<Note> {
     let files = fault.args.get("files").filter(|_| fault.code == HEALING)?;
     Some(Note::new("progress-healing").with("host", host).with("files", files))
 }
@@ -39,7 +39,7 @@ fn healing((host, fault): &(HostName, Note)) -> Option<Note> {
 pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let mut notes = running(reports);
     for component in components::all().iter() {
-        notes.extend(component.monitoring().cross_host_faults(cluster, reports).iter().filter_map(healing));
+        notes.extend(component.monitoring().cross_host_faults(cluster, reports).iter().filter_map(healing_progress));
     }
     notes
 }
@@ -47,7 +47,9 @@ pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
 /// Like [`from_reports`], from a cluster's health.
 pub fn from_health(health: &Health) -> Vec<Note> {
     let running = health.remarks.iter().filter(|note| note.code.starts_with(PROGRESS_PREFIX)).cloned();
-    running.chain(health.components.iter().flat_map(|component| &component.notes).filter_map(healing)).collect()
+    running
+        .chain(health.components.iter().flat_map(|component| &component.notes).filter_map(healing_progress))
+        .collect()
 }
 
 /// Probes some components on these hosts, and returns their running transfers.
@@ -132,7 +134,7 @@ mod tests {
         });
         reporter.update(vec![]);
         for files in [9, 9, 4] {
-            reporter.update(Vec::from_iter(healing(&("a".into(), Note::new(HEALING).with("files", files)))));
+            reporter.update(Vec::from_iter(healing_progress(&("a".into(), Note::new(HEALING).with("files", files)))));
         }
         drop(reporter);
         assert_eq!(sent.into_inner(), ["9", "4", ""]);

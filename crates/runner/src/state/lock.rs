@@ -67,16 +67,16 @@ pub async fn require_free(
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<(), Note> {
-    if refusal_by(state_hosts, facts).is_none() {
+    if lock_held_error(state_hosts, facts).is_none() {
         return Ok(());
     }
     // The holder may have ended since the facts were collected.
     let current =
         call_each(links, Duration::from_secs(10), |host| state_hosts.contains(host).then(|| call::facts(vec![]))).await;
-    refusal_by(state_hosts, &successes(current)).map_or(Ok(()), Err)
+    lock_held_error(state_hosts, &successes(current)).map_or(Ok(()), Err)
 }
 
-fn refusal_by(state_hosts: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
+fn lock_held_error(state_hosts: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     let grant = |facts: &Facts| facts.lock.clone().map_or(LockGrant::Granted, LockGrant::Refused);
     let grants = facts.iter().map(|(host, facts)| (host.clone(), grant(facts))).collect();
     require_majority(state_hosts, &grants).err().filter(|note| note.code == code::LOCK_HELD)

@@ -49,11 +49,11 @@ pub async fn store(fleet: &mut Fleet, hosts: &[MaintenanceEntry]) -> Result<(), 
 pub fn remarks(hosts: &[MaintenanceEntry]) -> impl Iterator<Item = Note> {
     hosts.iter().map(|m| {
         let code = if m.quiet { "host-maintenance" } else { "host-drained" };
-        Note::new(code).with("host", &m.host).with("by", &m.by).with("since", stamp(m.since_ms))
+        Note::new(code).with("host", &m.host).with("by", &m.by).with("since", format_utc(m.since_ms))
     })
 }
 
-fn stamp(ms: i64) -> String {
+fn format_utc(ms: i64) -> String {
     let at = time::OffsetDateTime::from_unix_timestamp(ms / 1000).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
     let two_digits = |n: u8| format!("{n:02}");
     format!("{} {}:{} UTC", at.date(), two_digits(at.hour()), two_digits(at.minute()))

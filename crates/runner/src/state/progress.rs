@@ -74,7 +74,7 @@ fn pending_components(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str
 
 /// The hosts that have this file's virtual IP assignment, but still have other incomplete steps. A returning host must
 /// learn of the new assignment from them anyway.
-pub fn addressed(
+pub fn hosts_with_vip_assignment(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     outcomes: &BTreeMap<String, StepOutcome>,
@@ -139,8 +139,8 @@ mod tests {
             [("vip/a/run", done()), ("galera/a/run", failed()), ("vip/b/run", failed()), ("vip/c/run", done())]
                 .map(|(id, outcome)| (id.to_owned(), outcome))
                 .into();
-        assert_eq!(addressed(&cluster, &facts, &outcomes, &BTreeSet::new()), ["a".into()].into());
-        assert_eq!(addressed(&cluster, &facts, &outcomes, &["a".into()].into()), BTreeSet::new());
+        assert_eq!(hosts_with_vip_assignment(&cluster, &facts, &outcomes, &BTreeSet::new()), ["a".into()].into());
+        assert_eq!(hosts_with_vip_assignment(&cluster, &facts, &outcomes, &["a".into()].into()), BTreeSet::new());
     }
 
     #[test]

@@ -32,26 +32,26 @@ pub(super) enum Value {
 /// The value of the escape at the beginning of a text, and its length.
 pub(super) type Escape = (Value, usize);
 
-pub(super) fn percent(text: &[u8]) -> Option<Escape> {
-    Some((Value::Byte(u8::try_from(hex(text.strip_prefix(b"%")?, 2)?).ok()?), 3))
+pub(super) fn percent_escape(text: &[u8]) -> Option<Escape> {
+    Some((Value::Byte(u8::try_from(parse_hex(text.strip_prefix(b"%")?, 2)?).ok()?), 3))
 }
 
 /// The escapes of JSON, C, Python, Rust and shells.
-pub(super) fn backslash(text: &[u8]) -> Option<Escape> {
+pub(super) fn backslash_escape(text: &[u8]) -> Option<Escape> {
     let byte = |byte| Some((Value::Byte(byte), 2));
     match text.strip_prefix(b"\\")? {
         [b'n', ..] => byte(b'\n'),
         [b'r', ..] => byte(b'\r'),
         [b't', ..] => byte(b'\t'),
-        [b'x', digits @ ..] => Some((Value::Byte(u8::try_from(hex(digits, 2)?).ok()?), 4)),
+        [b'x', digits @ ..] => Some((Value::Byte(u8::try_from(parse_hex(digits, 2)?).ok()?), 4)),
         [b'u', b'{', digits @ ..] => {
             let count = digits.iter().take(7).position(|digit| *digit == b'}')?;
-            Some((Value::Char(char::from_u32(hex(digits, count)?)?), count + 4))
+            Some((Value::Char(char::from_u32(parse_hex(digits, count)?)?), count + 4))
         }
         [b'u', digits @ ..] => {
-            let first = hex(digits, 4)?;
+            let first = parse_hex(digits, 4)?;
             let Some(c) = char::from_u32(first) else {
-                let second = hex(digits.get(4..)?.strip_prefix(b"\\u")?, 4)?;
+                let second = parse_hex(digits.get(4..)?.strip_prefix(b"\\u")?, 4)?;
                 let pair = [u16::try_from(first).ok()?, u16::try_from(second).ok()?];
                 return Some((Value::Char(char::decode_utf16(pair).next()?.ok()?), 12));
             };
@@ -62,6 +62,6 @@ pub(super) fn backslash(text: &[u8]) -> Option<Escape> {
     }
 }
 
-fn hex(digits: &[u8], count: usize) -> Option<u32> {
+fn parse_hex(digits: &[u8], count: usize) -> Option<u32> {
     digits.get(..count)?.iter().try_fold(0, |value, digit| Some(value * 16 + char::from(*digit).to_digit(16)?))
 }

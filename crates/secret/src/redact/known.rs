@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use zeroize::Zeroizing;
 
-use super::decode::{backslash, decode, percent};
+use super::decode::{backslash_escape, decode, percent_escape};
 
 /// Shorter values occur inside too many other words.
 const MIN_SUBSTRING_LENGTH: usize = 4;
@@ -72,7 +72,7 @@ impl KnownValues {
     fn find_escaped(&self, text: &[u8], levels: usize) -> Vec<Range<usize>> {
         let mut found = self.find_literal(text);
         if levels > 0 {
-            for decoded in [decode(text, percent), decode(text, backslash)].into_iter().flatten() {
+            for decoded in [decode(text, percent_escape), decode(text, backslash_escape)].into_iter().flatten() {
                 let ranges = self.find_escaped(&decoded.bytes, levels - 1);
                 found.extend(ranges.into_iter().map(|range| decoded.offsets[range.start]..decoded.offsets[range.end]));
             }

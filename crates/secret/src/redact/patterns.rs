@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 /// A name that contains one of these, ignoring case and punctuation, is sensitive.
-const WORDS: [&str; 12] = [
+const SENSITIVE_WORDS: [&str; 12] = [
     "password",
     "passwd",
     "passphrase",
@@ -18,21 +18,21 @@ const WORDS: [&str; 12] = [
     "cookie",
 ];
 /// Sensitive only as the last part of a name, because they also occur inside harmless words.
-const LAST_PARTS: [&str; 6] = ["pass", "pwd", "auth", "requirepass", "masterauth", "salt"];
+const SENSITIVE_SUFFIXES: [&str; 6] = ["pass", "pwd", "auth", "requirepass", "masterauth", "salt"];
 /// Names of secrets in the query of a URL, such as a webhook's.
-const PARAMETERS: [&str; 4] = ["key", "sig", "sign", "signature"];
+const SENSITIVE_QUERY_PARAMETERS: [&str; 4] = ["key", "sig", "sign", "signature"];
 /// A name that ends with one of these refers to the location of a secret.
-const LOCATIONS: [&str; 4] = ["file", "path", "dir", "from"];
+const LOCATION_SUFFIXES: [&str; 4] = ["file", "path", "dir", "from"];
 /// A path that ends with one of these is the location of an error, as in `templates/secret.yaml: line 3`.
-const EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".tpl"];
+const FILE_EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".tpl"];
 /// Values that are not secrets, as in `using password: YES`.
-const HARMLESS: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
+const HARMLESS_VALUES: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
 /// Lowercase prefixes after which the next word or quoted string is a secret. YAML reads an unquoted `*password` as an
 /// anchor's name.
 const SECRET_PREFIXES: [&str; 6] =
     ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-", "unknown anchor "];
 /// The line count of the largest RSA keys, with room for interleaved log lines.
-const KEY_LINES: usize = 400;
+const MAX_KEY_LINES: usize = 400;
 
 /// Whether a variable, option or field of this name probably holds a secret.
 pub fn is_sensitive_name(name: &str) -> bool {
@@ -40,8 +40,9 @@ pub fn is_sensitive_name(name: &str) -> bool {
     let letters = name.replace(['_', '-', '.'], "");
     let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
     let is_key = last == "key" && name != "key";
-    let sensitive = is_key || LAST_PARTS.contains(&last) || WORDS.iter().any(|word| letters.contains(word));
-    sensitive && !LOCATIONS.iter().any(|suffix| letters.ends_with(suffix))
+    let sensitive =
+        is_key || SENSITIVE_SUFFIXES.contains(&last) || SENSITIVE_WORDS.iter().any(|word| letters.contains(word));
+    sensitive && !LOCATION_SUFFIXES.iter().any(|suffix| letters.ends_with(suffix))
 }
 
 /// The secrets in one line, except private keys.
@@ -51,20 +52,20 @@ pub(super) fn find(line: &str) -> Vec<Range<usize>> {
     let lower = line.to_ascii_lowercase();
     for prefix in SECRET_PREFIXES {
         let starts = lower.match_indices(prefix).map(|(at, _)| at + prefix.len());
-        found.extend(starts.map(|start| value(line, start, char::is_whitespace)));
+        found.extend(starts.map(|start| value_range(line, start, char::is_whitespace)));
     }
     // JSON Web Tokens, such as those of Kubernetes service accounts.
-    let tokens = line.match_indices("eyJ").map(|(at, _)| range_until(line, at, |c| !is_name(c)));
+    let tokens = line.match_indices("eyJ").map(|(at, _)| range_until(line, at, |c| !is_name_char(c)));
     found.extend(tokens.filter(|range| line[range.clone()].matches('.').count() >= 2));
     for word in ["密码", "口令"] {
         let rests = line.match_indices(word).map(|(at, _)| &line[at + word.len()..]);
         let values = rests.filter_map(|rest| rest.strip_prefix([':', '：', '='])).map(str::trim_start);
-        found.extend(values.map(|rest| value(line, line.len() - rest.len(), char::is_whitespace)));
+        found.extend(values.map(|rest| value_range(line, line.len() - rest.len(), char::is_whitespace)));
     }
     found
 }
 
-fn is_name(c: char) -> bool {
+fn is_name_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.')
 }
 
@@ -75,8 +76,8 @@ fn range_until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<u
 /// The secret values in `name=value`, `name: value`, `"name":"value"` and `--name value`.
 fn assignments(line: &str) -> Vec<Range<usize>> {
     let (mut found, mut at) = (Vec::new(), 0);
-    while let Some(skipped) = line[at..].find(is_name) {
-        let name = range_until(line, at + skipped, |c| !is_name(c));
+    while let Some(skipped) = line[at..].find(is_name_char) {
+        let name = range_until(line, at + skipped, |c| !is_name_char(c));
         at = name.end;
         found.extend(assigned_value(line, name));
     }
@@ -93,31 +94,34 @@ fn assigned_value(line: &str, range: Range<usize>) -> Option<Range<usize>> {
         None => return None,
     };
     let in_query = line[..range.start].ends_with(['?', '&']);
-    let is_file = line[..range.start].ends_with('/') && EXTENSIONS.iter().any(|extension| name.ends_with(extension));
-    if is_file || separated.starts_with("::") || !(is_sensitive_name(name) || (in_query && PARAMETERS.contains(&name)))
+    let is_file =
+        line[..range.start].ends_with('/') && FILE_EXTENSIONS.iter().any(|extension| name.ends_with(extension));
+    if is_file
+        || separated.starts_with("::")
+        || !(is_sensitive_name(name) || (in_query && SENSITIVE_QUERY_PARAMETERS.contains(&name)))
     {
         return None;
     }
     let start = line.len() - rest.trim_start().len();
     let first_word = &line[range_until(line, start, |c| c.is_whitespace() || ",)}".contains(c))];
-    if HARMLESS.iter().any(|word| first_word.eq_ignore_ascii_case(word)) {
+    if HARMLESS_VALUES.iter().any(|word| first_word.eq_ignore_ascii_case(word)) {
         return None;
     }
     let is_header = ["authorization", "cookie"].iter().any(|header| name.to_ascii_lowercase().ends_with(header));
     Some(if in_query {
-        value(line, start, |c| c.is_whitespace() || "&\"".contains(c))
+        value_range(line, start, |c| c.is_whitespace() || "&\"".contains(c))
     } else if unquoted.len() < after.len() && !line[start..].starts_with('[') {
-        value(line, start, |c| ",}".contains(c))
+        value_range(line, start, |c| ",}".contains(c))
     } else if !is_header && (after.starts_with('=') || name.starts_with("--")) {
-        value(line, start, char::is_whitespace)
+        value_range(line, start, char::is_whitespace)
     } else {
         // Headers, YAML and INI files allow spaces in an unquoted value.
-        value(line, start, |_| false)
+        value_range(line, start, |_| false)
     })
 }
 
 /// The contents of the quoted string at `start`, or else the text up to the first character that `ends` it.
-fn value(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
+fn value_range(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
     let rest = &line[start..];
     // Inside another string, the quotes are escaped.
     let depth = rest.len() - rest.trim_start_matches('\\').len();
@@ -155,7 +159,7 @@ impl KeyBlocks {
         let marks_key = line.contains("PRIVATE KEY");
         if let Some(start) = line.find("-----BEGIN").filter(|_| marks_key) {
             let is_closed = line.rfind("-----END") > line.rfind("-----BEGIN");
-            self.remaining = if is_closed { 0 } else { KEY_LINES };
+            self.remaining = if is_closed { 0 } else { MAX_KEY_LINES };
             return Some(start..line.rfind("-----").filter(|_| is_closed).map_or(line.len(), |at| at + 5));
         }
         if marks_key && line.contains("-----END") {

@@ -13,7 +13,7 @@ use crate::session::Session;
 const LIST_COMMAND: &str = "cat /proc/net/fib_trie /proc/net/if_inet6";
 const MAX_BYTES: u64 = 16 << 20;
 
-pub(super) async fn require(session: &Session, address: IpAddr) -> Result<(), Error> {
+pub(super) async fn require_address(session: &Session, address: IpAddr) -> Result<(), Error> {
     let mut exec = session.exec(LIST_COMMAND).await?;
     let mut listing = Vec::new();
     let read = with_timeout(session.limits().start, (&mut exec.stdout).take(MAX_BYTES).read_to_end(&mut listing)).await;

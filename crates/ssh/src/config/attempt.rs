@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use wire::Note;
 
 use super::addresses;
-use super::memory::Remembered;
+use super::memory::CachedRoute;
 use super::policy::{Failure, FailureHistory, decisive_error, is_unreachable};
 use super::route::Fallback;
 use super::settings::Route;
@@ -37,18 +37,12 @@ impl Connector {
         F: Future<Output = Result<T, Error>>,
         S: Fn(Session) -> F + Sync,
     {
-        let Some(fallback) = &target.routing.fallback else { return start(self.connect_exactly(target).await?).await };
+        let Some(fallback) = &target.routing.fallback else {
+            return start(self.connect_without_fallback(target).await?).await;
+        };
         let failures = history(fallback).suspended.remove(&target.socket()).unwrap_or_default();
         let is_pinned = self.trust().has_key_for(target);
-        let attempt = Attempt {
-            connector: self,
-            fallback,
-            target,
-            failures,
-            is_pinned,
-            remembers: records_route,
-            is_down: false,
-        };
+        let attempt = Attempt { connector: self, fallback, target, failures, is_pinned, records_route, is_down: false };
         Box::pin(attempt.run(start)).await
     }
 }
@@ -63,7 +57,7 @@ struct Attempt<'a> {
     target: &'a Target,
     failures: Vec<Failure>,
     is_pinned: bool,
-    remembers: bool,
+    records_route: bool,
     /// The cluster file's settings have reached this host before, but now it does not respond. That is normally an
     /// outage, so the operator is not prompted, `Host *` is not applied, and any other route must lead to the pinned
     /// key.
@@ -77,7 +71,7 @@ impl Attempt<'_> {
         S: Fn(Session) -> F + Sync,
     {
         let mut routes = Vec::new();
-        if let Some(Remembered::Alias(alias)) = self.connector.trust().routes.get(self.target.socket()) {
+        if let Some(CachedRoute::Alias(alias)) = self.connector.trust().routes.get(self.target.socket()) {
             routes.extend(self.fallback.route(self.target, &alias).await);
         }
         routes.push(Route::default());
@@ -86,7 +80,7 @@ impl Attempt<'_> {
         }
 
         let memory = &self.connector.trust().routes;
-        if self.failures.iter().any(|failure| failure.route.is_file() && is_unreachable(&failure.error)) {
+        if self.failures.iter().any(|failure| failure.route.is_cluster_file() && is_unreachable(&failure.error)) {
             self.is_down = self.is_pinned && !memory.relies_on_config(self.target.socket());
         }
         let candidates = self.fallback.candidates(self.target).await;
@@ -100,7 +94,7 @@ impl Attempt<'_> {
         }
         // A key that the fallback pins must not look as if the cluster file's settings had reached the host.
         if !self.is_pinned && !routes.is_empty() && memory.get(self.target.socket()).is_none() {
-            self.remember(Some(Remembered::Unproven));
+            self.remember(Some(CachedRoute::Unproven));
         }
         match self.try_each(routes, start).await {
             Some(outcome) => outcome,
@@ -133,7 +127,7 @@ impl Attempt<'_> {
             };
             let failure = match outcome {
                 Ok(started) => {
-                    self.remember((!route.is_file()).then_some(Remembered::Alias(route.alias)));
+                    self.remember((!route.is_cluster_file()).then_some(CachedRoute::Alias(route.alias)));
                     return Some(Ok(started));
                 }
                 Err(error) => Failure { route, error },
@@ -142,7 +136,7 @@ impl Attempt<'_> {
                 history(self.fallback).suspended.insert(self.target.socket(), std::mem::take(&mut self.failures));
                 return Some(Err(failure.error));
             }
-            let allows_another = failure.allows_another();
+            let allows_another = failure.allows_another_route();
             if allows_another && !self.failures.is_empty() && !is_unreachable(&failure.error) {
                 history(self.fallback).refused.push((self.target.socket(), Instant::now(), failure.clone()));
             }
@@ -155,14 +149,14 @@ impl Attempt<'_> {
     }
 
     async fn log_in(&self, route: &Route) -> Result<Session, Error> {
-        if route.is_file() {
-            return self.connector.connect_exactly(self.target).await;
+        if route.is_cluster_file() {
+            return self.connector.connect_without_fallback(self.target).await;
         }
         let mut target = self.fallback.target(self.target, route, !self.is_down).await?;
         target.routing.same_key_as = self.is_down.then(|| self.target.socket());
-        let session = self.connector.connect_exactly(&target).await?;
+        let session = self.connector.connect_without_fallback(&target).await?;
         if let Some(address) = self.fallback.expected_address(self.target, route) {
-            addresses::require(&session, address).await?;
+            addresses::require_address(&session, address).await?;
         }
         Ok(session)
     }
@@ -190,8 +184,8 @@ impl Attempt<'_> {
         found.filter(|_| !self.failures.is_empty())
     }
 
-    fn remember(&self, route: Option<Remembered>) {
-        if self.remembers {
+    fn remember(&self, route: Option<CachedRoute>) {
+        if self.records_route {
             self.connector.trust().routes.set(self.target.socket(), route);
         }
     }

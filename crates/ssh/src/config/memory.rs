@@ -16,35 +16,35 @@ pub const ROUTES_FILE: &str = "ssh-routes";
 const UNPROVEN: &str = "?";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Remembered {
+pub(crate) enum CachedRoute {
     /// The settings for this name have worked.
     Alias(String),
     /// No route has worked yet, even if a key is pinned.
     Unproven,
 }
 
-type Entries = BTreeMap<SocketAddr, Remembered>;
+type Entries = BTreeMap<SocketAddr, CachedRoute>;
 
 #[derive(Debug)]
-pub(crate) struct RouteMemory {
+pub(crate) struct RouteCache {
     path: PathBuf,
     entries: Mutex<Entries>,
 }
 
-impl RouteMemory {
+impl RouteCache {
     pub(crate) fn for_known_hosts(known_hosts: &Path) -> Self {
         let path = known_hosts.with_file_name(ROUTES_FILE);
         Self { entries: Mutex::new(read(&path)), path }
     }
 
-    pub(crate) fn get(&self, host: SocketAddr) -> Option<Remembered> {
+    pub(crate) fn get(&self, host: SocketAddr) -> Option<CachedRoute> {
         self.lock().get(&host).cloned()
     }
 
     /// Whether the host's pinned key may come from a route of the SSH configuration.
     pub(crate) fn relies_on_config(&self, host: SocketAddr) -> bool {
         let entries = self.lock();
-        entries.contains_key(&host) || entries.values().any(|route| matches!(route, Remembered::Alias(_)))
+        entries.contains_key(&host) || entries.values().any(|route| matches!(route, CachedRoute::Alias(_)))
     }
 
     pub(crate) fn import(&self, other: &Self) {
@@ -53,7 +53,7 @@ impl RouteMemory {
     }
 
     /// `None`: the cluster file's settings work.
-    pub(crate) fn set(&self, host: SocketAddr, route: Option<Remembered>) {
+    pub(crate) fn set(&self, host: SocketAddr, route: Option<CachedRoute>) {
         let mut entries = self.lock();
         if entries.get(&host) == route.as_ref() {
             return;
@@ -75,16 +75,16 @@ impl RouteMemory {
 fn read(path: &Path) -> Entries {
     let entry = |line: &str| {
         let (host, alias) = line.split_once(' ')?;
-        let route = if alias == UNPROVEN { Remembered::Unproven } else { Remembered::Alias(alias.to_owned()) };
+        let route = if alias == UNPROVEN { CachedRoute::Unproven } else { CachedRoute::Alias(alias.to_owned()) };
         Some((host.parse::<SocketAddr>().ok()?, route))
     };
     fs::read_to_string(path).unwrap_or_default().lines().filter_map(entry).collect()
 }
 
 fn write(path: &Path, entries: &Entries) -> std::io::Result<()> {
-    let line = |(host, route): (&SocketAddr, &Remembered)| match route {
-        Remembered::Alias(alias) => format!("{host} {alias}\n"),
-        Remembered::Unproven => format!("{host} {UNPROVEN}\n"),
+    let line = |(host, route): (&SocketAddr, &CachedRoute)| match route {
+        CachedRoute::Alias(alias) => format!("{host} {alias}\n"),
+        CachedRoute::Unproven => format!("{host} {UNPROVEN}\n"),
     };
     // This may be the first file in the directory that will also hold the root CA key.
     path.parent().map_or(Ok(()), |directory| atomic_file::create_dir_all(directory, 0o777))?;

@@ -22,5 +22,5 @@ mod tests;
 
 pub use memory::ROUTES_FILE;
 pub use query::Config;
-pub use route::{Fallback, KeyRequest, Local, MAX_JUMPS};
+pub use route::{Fallback, KeyRequest, LocalMachine, MAX_JUMPS};
 pub use settings::Omitted;

@@ -37,7 +37,7 @@ pub(super) fn is_host_key_error(error: &Error) -> bool {
         Error::UnknownHostKey(_)
         | Error::HostKeyChanged { .. }
         | Error::HostKeyRevoked { .. }
-        | Error::HostKeyUnclear { .. }
+        | Error::HostKeyUnverifiable { .. }
         | Error::KnownHosts { .. } => true,
         Error::Bastion { source, .. } => is_host_key_error(source),
         _ => false,
@@ -46,20 +46,20 @@ pub(super) fn is_host_key_error(error: &Error) -> bool {
 
 impl Failure {
     /// Whether another route may be tried. A suspicious host key is never bypassed.
-    pub(super) fn allows_another(&self) -> bool {
+    pub(super) fn allows_another_route(&self) -> bool {
         match &self.error {
             error if is_host_key_error(error) => false,
             error if is_unreachable(error) => true,
             // Cloud images accept root's key, and then only print which account to use.
             Error::AuthRefused { .. }
-            | Error::NotSigned { .. }
+            | Error::SigningFailed { .. }
             | Error::KeyFile { .. }
             | Error::Shell { .. }
-            | Error::Refused { .. } => true,
+            | Error::ExecRefused { .. } => true,
             Error::Lost { reason, .. } => reason.code == "ssh-login-cut",
             // Every route would have the cluster file's own sudo account and bastion.
             Error::Sudo { .. } | Error::NotRoot { .. } | Error::Bastion { .. } | Error::Input(_) => {
-                !self.route.is_file()
+                !self.route.is_cluster_file()
             }
             _ => false,
         }
@@ -78,7 +78,8 @@ impl Failure {
 /// default key is an exception, because nothing was tried with it. So is a helper that cannot start after a successful
 /// login, because the host is up.
 pub(super) fn decisive_error(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {
-    let was_tried = |failure: &Failure| !failure.route.is_file() || !matches!(failure.error, Error::KeyFile { .. });
+    let was_tried =
+        |failure: &Failure| !failure.route.is_cluster_file() || !matches!(failure.error, Error::KeyFile { .. });
     let has_logged_in = |failure: &Failure| {
         matches!(failure.error, Error::Architecture { .. } | Error::Upload { .. } | Error::Helper { .. })
     };
@@ -86,7 +87,7 @@ pub(super) fn decisive_error(failures: &[Failure]) -> Option<(Error, Vec<Note>)>
     let mut notes = Vec::new();
     for (index, Failure { route, error }) in failures.iter().enumerate() {
         let settings = |note: Note| note.with("alias", &route.alias).with("settings", &route.supplied);
-        match (index == decisive, route.is_file()) {
+        match (index == decisive, route.is_cluster_file()) {
             (true, true) => {}
             (true, false) => notes.insert(0, settings(Note::new("ssh-config-used"))),
             (false, true) => notes.push(Note::new("ssh-config-unused").with_note("error", &error.note())),

@@ -21,7 +21,7 @@ const DEFAULT_KEYS: [&str; 3] = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh
 
 /// The keys to offer to one server, in this order.
 pub struct KeyRequest {
-    pub opened: Vec<Identity>,
+    pub loaded: Vec<Identity>,
     pub files: Vec<PathBuf>,
     /// Whether to offer the other keys in ssh-agent afterwards.
     pub with_agent: bool,
@@ -29,7 +29,7 @@ pub struct KeyRequest {
 }
 
 /// Supplies keys, sudo passwords and name resolution from the operator's machine. The methods may block.
-pub trait Local: Send + Sync {
+pub trait LocalMachine: Send + Sync {
     fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, Error>;
 
     /// How an account other than root becomes root on this host.
@@ -45,7 +45,7 @@ pub struct Fallback {
     pub(super) omitted: Omitted,
     /// The host's name, and the address that it has in the cluster.
     member: (String, IpAddr),
-    local: Arc<dyn Local>,
+    local: Arc<dyn LocalMachine>,
     pub(super) history: Arc<Mutex<FailureHistory>>,
 }
 
@@ -88,7 +88,7 @@ impl Target {
 }
 
 impl Fallback {
-    pub fn new(config: Arc<Config>, omitted: Omitted, member: (String, IpAddr), local: Arc<dyn Local>) -> Self {
+    pub fn new(config: Arc<Config>, omitted: Omitted, member: (String, IpAddr), local: Arc<dyn LocalMachine>) -> Self {
         Self { config, omitted, member, local, history: Arc::default() }
     }
 
@@ -96,7 +96,12 @@ impl Fallback {
         if notes.is_empty() {
             return error;
         }
-        Error::Configured { host: target.host.clone(), source: Box::new(error), path: self.config.path.clone(), notes }
+        Error::WithSshConfig {
+            host: target.host.clone(),
+            source: Box::new(error),
+            path: self.config.path.clone(),
+            notes,
+        }
     }
 
     /// The account, if the cluster file sets it.
@@ -135,7 +140,7 @@ impl Fallback {
                 candidates.remarks.push(Note::new("ssh-config-overridden").with("settings", overridden));
             }
             let route = Route { supplied: settings.supplied(target, self.omitted), alias };
-            if route.is_file() {
+            if route.is_cluster_file() {
                 continue;
             }
             if is_specific {
@@ -158,7 +163,7 @@ impl Fallback {
     pub(super) async fn target(&self, base: &Target, route: &Route, may_prompt: bool) -> Result<Target, Error> {
         let Route { alias, supplied } = route;
         if supplied.has_proxy_command {
-            return Err(proxy_command(alias));
+            return Err(proxy_command_error(alias));
         }
         let mut target = Target { routing: Routing::default(), ..base.clone() };
         for (hop, settings) in self.hops(supplied.proxy_jump.clone()).await? {
@@ -176,12 +181,12 @@ impl Fallback {
                 bastion: target.bastion.take(),
                 routing: Routing::default(),
             };
-            self.locate(&mut jump, settings.hostname.as_deref().unwrap_or(&hop.alias)).await?;
+            self.resolve_address(&mut jump, settings.hostname.as_deref().unwrap_or(&hop.alias)).await?;
             jump.auth = self.keys(&jump, &hop.alias, &settings, &base.auth, may_prompt).await?;
             target.bastion = Some(Box::new(jump));
         }
         if let Some(name) = &supplied.hostname {
-            self.locate(&mut target, name).await?;
+            self.resolve_address(&mut target, name).await?;
         }
         target.port = supplied.port.unwrap_or(base.port);
         if let Some(user) = &supplied.user {
@@ -208,13 +213,13 @@ impl Fallback {
             list = chain.first().and_then(|(_, settings)| settings.proxy_jump.clone());
         }
         match chain.first() {
-            Some((hop, settings)) if settings.has_proxy_command => Err(proxy_command(&hop.alias)),
+            Some((hop, settings)) if settings.has_proxy_command => Err(proxy_command_error(&hop.alias)),
             _ => Ok(chain),
         }
     }
 
     /// Resolves `name`, unless the target is behind a jump host, which resolves it itself.
-    async fn locate(&self, target: &mut Target, name: &str) -> Result<(), Error> {
+    async fn resolve_address(&self, target: &mut Target, name: &str) -> Result<(), Error> {
         if let Ok(address) = name.parse() {
             target.address = address;
             return Ok(());
@@ -254,7 +259,7 @@ impl Fallback {
         let is_default = settings.identity_files.is_empty();
         let files = if is_default { DEFAULT_KEYS.map(str::to_owned).to_vec() } else { settings.identity_files.clone() };
         let request = KeyRequest {
-            opened: match file_auth {
+            loaded: match file_auth {
                 Auth::Keys(keys) if is_default && !settings.identities_only => keys.clone(),
                 _ => Vec::new(),
             },
@@ -272,7 +277,7 @@ impl Fallback {
 
     async fn blocking<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&dyn Local) -> Result<T, Error> + Send + 'static,
+        work: impl FnOnce(&dyn LocalMachine) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let local = Arc::clone(&self.local);
         tokio::task::spawn_blocking(move || work(local.as_ref()))
@@ -281,6 +286,6 @@ impl Fallback {
     }
 }
 
-fn proxy_command(alias: &str) -> Error {
+fn proxy_command_error(alias: &str) -> Error {
     Error::Input(Note::new("ssh-config-proxy-command").with("alias", alias))
 }

@@ -40,7 +40,7 @@ pub(super) struct Route {
 }
 
 impl Route {
-    pub(super) fn is_file(&self) -> bool {
+    pub(super) fn is_cluster_file(&self) -> bool {
         self.supplied.is_empty()
     }
 }

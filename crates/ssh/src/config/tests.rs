@@ -11,17 +11,17 @@ use tempfile::TempDir;
 use wire::Note;
 
 use super::addresses::is_listed;
-use super::memory::{Remembered, RouteMemory};
+use super::memory::{CachedRoute, RouteCache};
 use super::policy::{Failure, decisive_error};
 use super::settings::{Hop, Route, Settings, expand};
-use super::{Config, Fallback, KeyRequest, Local, Omitted};
+use super::{Config, Fallback, KeyRequest, LocalMachine, Omitted};
 use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, TriedCredentials};
 
-const ALL: Omitted = Omitted { user: true, port: true, key: true };
+const ALL_OMITTED: Omitted = Omitted { user: true, port: true, key: true };
 
 struct NoKeys;
 
-impl Local for NoKeys {
+impl LocalMachine for NoKeys {
     fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, Error> {
         match request.files.into_iter().find(|path| path.ends_with("missing")) {
             Some(path) => Err(Error::KeyFile { path, reason: KeyFileReason::Missing }),
@@ -92,7 +92,7 @@ async fn ssh_config_supplies_host_specific_and_common_routes(
     #[case] specific: &str,
     #[case] common: &str,
 ) {
-    let (_home, fallback) = fallback(text, ALL);
+    let (_home, fallback) = fallback(text, ALL_OMITTED);
     let candidates = fallback.candidates(&node1()).await;
     let describe = |routes: Vec<Route>| routes.iter().map(|it| it.supplied.to_string()).collect::<Vec<_>>().join("; ");
     assert_eq!(candidates.remarks, []);
@@ -102,13 +102,13 @@ async fn ssh_config_supplies_host_specific_and_common_routes(
 
 #[tokio::test]
 async fn the_local_user_is_used_only_if_ssh_config_sets_it() {
-    let (_home, without) = fallback("Host node1\n Port 2\n", ALL);
+    let (_home, without) = fallback("Host node1\n Port 2\n", ALL_OMITTED);
     assert_eq!(without.config.settings("node1", None).await.unwrap().user, None);
     let local = without.config.local_user().await.unwrap();
     for (block, other) in [("Host node1", "Host node2"), ("Match final host node1", "Match final host node2")] {
-        let (_home, with) = fallback(format!("{block}\n User {local}"), ALL);
+        let (_home, with) = fallback(format!("{block}\n User {local}"), ALL_OMITTED);
         assert_eq!(with.config.settings("node1", None).await.unwrap().user.as_ref(), Some(&local), "{block}");
-        let (_home, without) = fallback(format!("{other}\n User {local}"), ALL);
+        let (_home, without) = fallback(format!("{other}\n User {local}"), ALL_OMITTED);
         assert_eq!(without.config.settings("node1", None).await.unwrap().user, None, "{other}");
     }
 }
@@ -124,12 +124,12 @@ async fn the_cluster_file_takes_precedence_over_ssh_config() {
 
 #[tokio::test]
 async fn an_invalid_or_writable_ssh_config_is_ignored_and_reported() {
-    let (_home, broken) = fallback("\u{feff}Host node1\n Prot 2\n", ALL);
+    let (_home, broken) = fallback("\u{feff}Host node1\n Prot 2\n", ALL_OMITTED);
     let candidates = broken.candidates(&node1()).await;
     assert!(candidates.specific.is_empty());
     assert!(candidates.remarks[0].args["error.text"].contains(".ssh/config: line 2"), "{:?}", candidates.remarks);
 
-    let (_home, writable) = fallback("User ops\n", ALL);
+    let (_home, writable) = fallback("User ops\n", ALL_OMITTED);
     fs::set_permissions(&writable.config.path, fs::Permissions::from_mode(0o666)).unwrap();
     assert_eq!(writable.candidates(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
 }
@@ -153,7 +153,7 @@ fn a_file_that_others_can_modify_is_ignored(
 #[tokio::test]
 async fn match_user_sees_the_accounts_of_the_cluster_file_and_of_jump_hosts() {
     let text = "Match host node1 user deploy\n ProxyJump ann@gate\nMatch user ann\n Port 2\n";
-    let (_home, fallback) = fallback(text, Omitted { user: false, ..ALL });
+    let (_home, fallback) = fallback(text, Omitted { user: false, ..ALL_OMITTED });
     assert!(fallback.candidates(&node1()).await.specific.is_empty());
     let file = Target { user: "deploy".into(), ..node1() };
     let target = fallback.target(&file, &fallback.candidates(&file).await.specific[0], false).await.unwrap();
@@ -163,18 +163,18 @@ async fn match_user_sees_the_accounts_of_the_cluster_file_and_of_jump_hosts() {
 
 #[tokio::test]
 async fn unsupported_key_sources_are_reported_once() {
-    let (_home, fallback) = fallback("Host node1\n CertificateFile /c\nHost *\n IdentityAgent /a\n", ALL);
+    let (_home, fallback) = fallback("Host node1\n CertificateFile /c\nHost *\n IdentityAgent /a\n", ALL_OMITTED);
     let missing = Error::KeyFile { path: "k".into(), reason: KeyFileReason::Missing };
     let routing = Routing { fallback: Some(fallback), ..Routing::default() };
     let target = Target { auth: Auth::Unavailable(missing.into()), routing, ..node1() };
-    let Err(Error::Configured { notes, .. }) = target.require_key().await else { panic!("no explanation") };
+    let Err(Error::WithSshConfig { notes, .. }) = target.require_key().await else { panic!("no explanation") };
     let codes: Vec<_> = notes.iter().map(|note| note.code.as_str()).collect();
     assert_eq!(codes, ["ssh-config-identity-agent", "ssh-config-certificate-file"]);
 }
 
 #[tokio::test]
 async fn a_missing_identity_file_is_reported_as_an_ssh_config_error() {
-    let (_home, fallback) = fallback("Host node1\n IdentityFile /keys/missing\n", ALL);
+    let (_home, fallback) = fallback("Host node1\n IdentityFile /keys/missing\n", ALL_OMITTED);
     let route = fallback.route(&node1(), "node1").await.unwrap();
     let note = fallback.target(&node1(), &route, false).await.err().unwrap().note();
     assert_eq!(note.args["path"], "/keys/missing");
@@ -185,7 +185,7 @@ async fn a_missing_identity_file_is_reported_as_an_ssh_config_error() {
 async fn jump_hosts_form_a_chain() {
     let text = "Host node1\n User ops\n ProxyJump b,v@c:3\nHost b\n ProxyJump a\nHost c\n ProxyJump ignored\n\
                 Host a\n HostName A.example\n Port 2\nHost *\n User u\n";
-    let (_home, fallback) = fallback(text, ALL);
+    let (_home, fallback) = fallback(text, ALL_OMITTED);
     let route = fallback.route(&node1(), "node1").await.unwrap();
     let target = fallback.target(&node1(), &route, false).await.unwrap();
     assert!(target.sudo.is_some());
@@ -199,7 +199,7 @@ async fn jump_hosts_form_a_chain() {
 #[case("Host a\n ProxyCommand nc %h %p\n", "ssh-config-proxy-command")]
 #[tokio::test]
 async fn a_jump_host_loop_or_proxy_command_is_refused(#[case] text: &str, #[case] code: &str) {
-    let (_home, fallback) = fallback(text, ALL);
+    let (_home, fallback) = fallback(text, ALL_OMITTED);
     assert_eq!(fallback.hops(Some("a".into())).await.unwrap_err().note().code, code);
 }
 
@@ -237,14 +237,14 @@ fn only_local_addresses_match_in_the_kernel_listing() {
 #[test]
 fn cached_routes_are_persisted_and_removed() {
     let directory = tempfile::tempdir().unwrap();
-    let open = || RouteMemory::for_known_hosts(&directory.path().join("cluster/known_hosts"));
+    let open = || RouteCache::for_known_hosts(&directory.path().join("cluster/known_hosts"));
     let (one, two) = ("10.0.0.1:22".parse().unwrap(), "[fd00::2]:22".parse().unwrap());
     let (first, second) = (open(), open());
-    first.set(one, Some(Remembered::Unproven));
+    first.set(one, Some(CachedRoute::Unproven));
     assert!(open().relies_on_config(one) && !open().relies_on_config(two));
-    second.set(two, Some(Remembered::Alias("node2".into())));
+    second.set(two, Some(CachedRoute::Alias("node2".into())));
     first.set(one, None);
-    assert_eq!((open().get(one), open().get(two)), (None, Some(Remembered::Alias("node2".into()))));
+    assert_eq!((open().get(one), open().get(two)), (None, Some(CachedRoute::Alias("node2".into()))));
 }
 
 fn timeout(phase: Phase) -> Error {
@@ -271,8 +271,8 @@ fn route(output: &str) -> Route {
 #[case(at_bastion(refused()), false, true)]
 #[case(at_bastion(Error::KnownHosts { path: "k".into(), reason: Note::new("ssh-binary") }), false, false)]
 fn only_some_failures_allow_another_route(#[case] error: Error, #[case] after_file: bool, #[case] after_config: bool) {
-    assert_eq!(Failure { route: Route::default(), error: error.clone() }.allows_another(), after_file);
-    assert_eq!(Failure { route: route("user ops"), error }.allows_another(), after_config);
+    assert_eq!(Failure { route: Route::default(), error: error.clone() }.allows_another_route(), after_file);
+    assert_eq!(Failure { route: route("user ops"), error }.allows_another_route(), after_config);
 }
 
 #[test]

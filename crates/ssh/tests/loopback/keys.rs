@@ -74,12 +74,12 @@ async fn a_key_file_logs_in_with_any_encoding_or_line_ending() {
         connector.connect(&server.target("root", auth, None)).await.unwrap_or_else(|e| panic!("{name}: {e}"));
     }
     // The private key is next to the public one.
-    connector.connect(&server.target("root", server.file("ed25519.pub"), None)).await.unwrap();
+    connector.connect(&server.target("root", server.key_file_auth("ed25519.pub"), None)).await.unwrap();
     for name in ["alone", "ALONE.PUB"] {
         fs::write(server.path(name), format!("\u{feff}{public}")).unwrap();
         let error = server.open(name, None).unwrap_err();
         assert!(
-            matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Agent), .. }),
+            matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::NoSocket), .. }),
             "{error}"
         );
     }
@@ -152,14 +152,17 @@ async fn ssh_agent_keys_log_in_directly_and_through_a_bastion() {
     let auth = Auth::Keys(agent.keys().await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap());
     agent.run(&["-D"]);
     let error = server.connector().connect(&server.target("root", auth, None)).await.unwrap_err();
-    assert!(matches!(error, Error::NotSigned { .. }), "{error}");
+    assert!(matches!(error, Error::SigningFailed { .. }), "{error}");
     let error = agent.keys().await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
-    assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Key), .. }), "{error}");
+    assert!(
+        matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::KeyNotLoaded), .. }),
+        "{error}"
+    );
     drop(agent);
     let error =
         Keys::new(Some(server.path("agent"))).await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
     assert!(
-        matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Answer(_)), .. }),
+        matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Unresponsive(_)), .. }),
         "{error}"
     );
 }
@@ -175,7 +178,7 @@ impl CaServer {
         let ca = tempfile::tempdir().unwrap();
         keygen(ca.path(), "ca", "ed25519", "");
         let options = format!("UsePAM no\nTrustedUserCAKeys {}\n", ca.path().join("ca.pub").display());
-        Self { server: Server::with(&options, None), ca }
+        Self { server: Server::with_config(&options, None), ca }
     }
 
     fn sign(&self, name: &str, principal: &str) {
@@ -195,10 +198,10 @@ async fn a_certificate_next_to_the_key_logs_in() {
     let (server, agent) = (&site.server, Agent::start(&site.server));
     for kind in ["ed25519", "ecdsa", "rsa"] {
         keygen(server.dir.path(), kind, kind, "");
-        let refused = site.log_in(server.file(kind)).await.unwrap_err();
+        let refused = site.log_in(server.key_file_auth(kind)).await.unwrap_err();
         assert!(matches!(refused, Error::AuthRefused { .. }), "{refused}");
         site.sign(kind, "root");
-        site.log_in(server.file(kind)).await.unwrap();
+        site.log_in(server.key_file_auth(kind)).await.unwrap();
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
         site.log_in(Auth::Keys(agent.keys().await.load_file(&server.path(kind), &mut no_passphrase).unwrap()))

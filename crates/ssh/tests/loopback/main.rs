@@ -17,7 +17,7 @@ use retry::Retry;
 use rstest::rstest;
 use server::{PASSWORD, Server, keygen, password};
 use ssh::{
-    AgentStatus, Connector, Error, Exit, HelperPipe, KeyFileReason, Limits, OnUnknownKey, Phase, Program, Secret,
+    AgentStatus, Binary, Connector, Error, Exit, HelperPipe, KeyFileReason, Limits, OnUnknownKey, Phase, Secret,
     Session, Sudo, SudoReason, Target, Trust,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -25,12 +25,12 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 /// A helper that echoes its input, and therefore every frame.
 const ECHO: &str = "#!/bin/sh\n[ \"$1\" = helper ] || exit 64\necho 'the helper runs' >&2\nexec cat\n";
 
-fn echo() -> Program {
-    Program::new(ECHO.as_bytes())
+fn echo_helper() -> Binary {
+    Binary::new(ECHO.as_bytes())
 }
 
 /// The echo helper, made as large as a real one and as hard to compress as machine code.
-fn large(megabytes: usize, seed: u64) -> Program {
+fn large_helper(megabytes: usize, seed: u64) -> Binary {
     let mut bytes = ECHO.as_bytes().to_vec();
     let mut x = seed;
     while bytes.len() < megabytes * 1024 * 1024 {
@@ -38,22 +38,22 @@ fn large(megabytes: usize, seed: u64) -> Program {
         let word = (x >> 33).to_le_bytes();
         bytes.extend_from_slice(&word);
     }
-    Program::new(bytes)
+    Binary::new(bytes)
 }
 
-async fn exchange(pipe: &mut HelperPipe, size: usize) {
+async fn assert_echoes(pipe: &mut HelperPipe, size: usize) {
     let frame: Vec<u8> = (0..size).map(|i| (i % 251) as u8).collect();
     pipe.send(frame.clone()).await.unwrap();
     assert!(pipe.recv().await.unwrap().unwrap() == frame, "{size} bytes came back changed");
 }
 
-async fn helper(session: &Session, server: &Server, binary: &Program) -> HelperPipe {
-    session.start_helper(binary, &server.bin()).await.unwrap()
+async fn start_helper(session: &Session, server: &Server, binary: &Binary) -> HelperPipe {
+    session.start_helper(binary, &server.helper_dir()).await.unwrap()
 }
 
 /// Waits for the mtime that marks a helper as verified. It is set once the file is synced, shortly after the start.
-async fn wait_until_verified(server: &Server, binary: &Program) -> PathBuf {
-    let path = PathBuf::from(server.bin()).join(format!("quorate-{}", binary.sha256()));
+async fn wait_until_verified(server: &Server, binary: &Binary) -> PathBuf {
+    let path = PathBuf::from(server.helper_dir()).join(format!("quorate-{}", binary.sha256()));
     let marked = std::time::UNIX_EPOCH + Duration::from_secs(1_000_000_000);
     let retry = Retry::new(Duration::from_secs(5), Duration::from_millis(10));
     while fs::metadata(&path).unwrap().modified().unwrap() != marked {
@@ -86,8 +86,8 @@ async fn every_kind_of_key_logs_in(#[case] key: &str) {
 #[case("Ciphers chacha20-poly1305@openssh.com")]
 #[tokio::test]
 async fn a_server_that_allows_one_algorithm_is_reachable(#[case] option: &str) {
-    let server = Server::with(&format!("UsePAM no\n{option}\n"), None);
-    let session = server.connector().connect(&server.root()).await.unwrap();
+    let server = Server::with_config(&format!("UsePAM no\n{option}\n"), None);
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
     assert_eq!(session.exec("exit 7").await.unwrap().wait().await, Exit::Status(7));
 }
 
@@ -106,7 +106,7 @@ async fn a_failed_login_reports_its_cause() {
     keygen(server.dir.path(), "locked", "ed25519", "open sesame");
     server.authorize("locked");
 
-    let error = connect(server.file("stranger")).await;
+    let error = connect(server.key_file_auth("stranger")).await;
     assert!(
         matches!(&error, Error::AuthRefused { methods_left, partial: false, .. }
         if methods_left.contains(&"password".to_owned())),
@@ -115,7 +115,7 @@ async fn a_failed_login_reports_its_cause() {
     assert!(matches!(connect(password("wrong")).await, Error::AuthRefused { .. }));
 
     fs::copy(server.path("ed25519.pub"), server.path("public")).unwrap();
-    assert_eq!(key_file("public", None), KeyFileReason::PublicKey(AgentStatus::Agent));
+    assert_eq!(key_file("public", None), KeyFileReason::PublicKey(AgentStatus::NoSocket));
     assert_eq!(key_file("locked", None), KeyFileReason::Encrypted);
     assert_eq!(key_file("nothing", None), KeyFileReason::Missing);
     assert_eq!(key_file("locked", Some("open barley")), KeyFileReason::WrongPassphrase);
@@ -125,7 +125,7 @@ async fn a_failed_login_reports_its_cause() {
 
 #[tokio::test]
 async fn keyboard_interactive_login_uses_the_password() {
-    let server = Server::with("UsePAM yes\nPasswordAuthentication no\nKbdInteractiveAuthentication yes\n", None);
+    let server = Server::with_config("UsePAM yes\nPasswordAuthentication no\nKbdInteractiveAuthentication yes\n", None);
     let connector = server.connector();
     connector.connect(&server.target("ops", password(PASSWORD), None)).await.unwrap();
     let error = connector.connect(&server.target("ops", password("wrong"), None)).await.unwrap_err();
@@ -136,14 +136,14 @@ async fn keyboard_interactive_login_uses_the_password() {
 async fn unknown_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
     let mut server = Server::start();
     let connector = server.connector_with(OnUnknownKey::Refuse);
-    let error = connector.connect(&server.root()).await.unwrap_err();
+    let error = connector.connect(&server.root_target()).await.unwrap_err();
     let key = error.unknown_host_key().expect("the key is shown").clone();
     assert!(key.fingerprint.starts_with("SHA256:"), "{error}");
 
     connector.trust().pin(std::slice::from_ref(&key)).unwrap();
-    connector.connect(&server.root()).await.unwrap();
+    connector.connect(&server.root_target()).await.unwrap();
     // The pin is persisted, and the server's second key, of another type, does not count as a change.
-    server.connector_with(OnUnknownKey::Refuse).connect(&server.root()).await.unwrap();
+    server.connector_with(OnUnknownKey::Refuse).connect(&server.root_target()).await.unwrap();
 
     let old = server.port;
     let other = Server::start();
@@ -153,7 +153,7 @@ async fn unknown_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
     fs::write(server.path("moved"), text.replace(&old.to_string(), &other.port.to_string())).unwrap();
     drop(moved);
     let moved = Trust::open(server.path("moved"), OnUnknownKey::AcceptNew).unwrap();
-    let error = Connector::new(Arc::new(moved), Limits::default()).connect(&server.root()).await.unwrap_err();
+    let error = Connector::new(Arc::new(moved), Limits::default()).connect(&server.root_target()).await.unwrap_err();
     match &error {
         Error::HostKeyChanged { offered, pinned, .. } => {
             assert_eq!(pinned.as_slice(), [(1, key.fingerprint)]);
@@ -172,7 +172,7 @@ async fn an_unreachable_host_fails_within_the_timeout() {
     let connector = Connector::new(trust, limits);
     let frozen = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
-    let at = |address: [u8; 4], port| Target { address: IpAddr::from(address), port, ..server.root() };
+    let at = |address: [u8; 4], port| Target { address: IpAddr::from(address), port, ..server.root_target() };
     let full = tokio::net::TcpSocket::new_v4().unwrap();
     full.bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
     let full = full.listen(0).unwrap();
@@ -195,14 +195,14 @@ async fn an_unreachable_host_fails_within_the_timeout() {
 #[tokio::test]
 async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let server = Server::start();
-    let session = server.connector().connect(&server.root()).await.unwrap();
-    let binary = large(2, 1);
-    let mut pipe = helper(&session, &server, &binary).await;
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    let binary = large_helper(2, 1);
+    let mut pipe = start_helper(&session, &server, &binary).await;
     // On a busy machine, the round trip may be slow enough to enable compression.
     let full_size = binary.bytes().len() as u64;
     assert!(pipe.uploaded().is_some_and(|bytes| (full_size / 2..=full_size).contains(&bytes)), "{:?}", pipe.uploaded());
     for size in [0, 1, 3, 70_000, 5_000_000] {
-        exchange(&mut pipe, size).await;
+        assert_echoes(&mut pipe, size).await;
     }
     assert_eq!(pipe.traffic().sent, pipe.traffic().received);
     assert_eq!(pipe.stderr(), "the helper runs\n");
@@ -210,8 +210,8 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
 
     let path = wait_until_verified(&server, &binary).await;
     let restart_uploads = async || {
-        let mut pipe = helper(&session, &server, &binary).await;
-        exchange(&mut pipe, 100).await;
+        let mut pipe = start_helper(&session, &server, &binary).await;
+        assert_echoes(&mut pipe, 100).await;
         pipe.uploaded().is_some()
     };
     assert!(!restart_uploads().await, "the second start uploads nothing");
@@ -229,17 +229,17 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
         assert!(fs::read(&path).unwrap() == *binary.bytes(), "{what}: repaired");
         assert!(!restart_uploads().await, "{what}: settled");
     }
-    let files: Vec<_> = fs::read_dir(server.bin()).unwrap().map(|e| e.unwrap().file_name()).collect();
+    let files: Vec<_> = fs::read_dir(server.helper_dir()).unwrap().map(|e| e.unwrap().file_name()).collect();
     assert_eq!(files.len(), 1, "{files:?}");
 }
 
 #[tokio::test]
 async fn shell_profile_output_is_skipped() {
     let server =
-        Server::with("", Some("echo welcome to $HOSTNAME; printf 'no line end: '; seq 20000; echo oops >&2\n"));
-    let session = server.connector().connect(&server.root()).await.unwrap();
-    let mut pipe = helper(&session, &server, &echo()).await;
-    exchange(&mut pipe, 1000).await;
+        Server::with_config("", Some("echo welcome to $HOSTNAME; printf 'no line end: '; seq 20000; echo oops >&2\n"));
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    let mut pipe = start_helper(&session, &server, &echo_helper()).await;
+    assert_echoes(&mut pipe, 1000).await;
 }
 
 #[rstest]
@@ -247,18 +247,18 @@ async fn shell_profile_output_is_skipped() {
 #[case::endless("yes talk\n", "talk")]
 #[tokio::test]
 async fn a_broken_shell_is_reported_with_its_output(#[case] bashrc: &str, #[case] expected: &str) {
-    let server = Server::with("", Some(bashrc));
-    let session = server.connector().connect(&server.root()).await.unwrap();
-    let error = session.start_helper(&echo(), &server.bin()).await.err().unwrap();
+    let server = Server::with_config("", Some(bashrc));
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    let error = session.start_helper(&echo_helper(), &server.helper_dir()).await.err().unwrap();
     assert!(matches!(&error, Error::Shell { output, .. } if output.contains(expected)), "{error}");
 }
 
 #[tokio::test]
 async fn the_error_of_a_failed_helper_includes_its_output() {
     let server = Server::start();
-    let session = server.connector().connect(&server.root()).await.unwrap();
-    let binary = Program::new(b"#!/bin/sh\necho 'no such luck' >&2\nexit 9\n".as_slice());
-    let mut pipe = helper(&session, &server, &binary).await;
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    let binary = Binary::new(b"#!/bin/sh\necho 'no such luck' >&2\nexit 9\n".as_slice());
+    let mut pipe = start_helper(&session, &server, &binary).await;
     let error = pipe.recv().await.unwrap_err();
     assert!(
         matches!(&error, Error::Helper { exit: Exit::Status(9), output, .. } if output == "no such luck"),
@@ -268,40 +268,40 @@ async fn the_error_of_a_failed_helper_includes_its_output() {
     let sending = tokio::time::timeout(Duration::from_secs(5), pipe.send(vec![0; 8 << 20])).await.expect("it hangs");
     assert!(matches!(sending, Err(Error::Helper { exit: Exit::Status(9), .. })));
 
-    let garbage_helper = Program::new(b"#!/bin/sh\necho Segmentation fault, or so\nsleep 1\n".as_slice());
-    let error = helper(&session, &server, &garbage_helper).await.recv().await.unwrap_err();
+    let garbage_helper = Binary::new(b"#!/bin/sh\necho Segmentation fault, or so\nsleep 1\n".as_slice());
+    let error = start_helper(&session, &server, &garbage_helper).await.recv().await.unwrap_err();
     assert!(matches!(&error, Error::Frame { reason, .. } if reason.to_string().contains("Segmentation")), "{error}");
 }
 
 #[tokio::test]
 async fn a_wrong_architecture_bad_directory_or_full_disk_fails_the_upload() {
     let server = Server::start();
-    let session = server.connector().connect(&server.root()).await.unwrap();
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
     let mut elf = vec![0; 64];
     elf[..6].copy_from_slice(b"\x7fELF\x02\x01");
     elf[18] = if cfg!(target_arch = "x86_64") { 183 } else { 62 };
-    let error = session.start_helper(&Program::new(elf), &server.bin()).await.err().unwrap();
+    let error = session.start_helper(&Binary::new(elf), &server.helper_dir()).await.err().unwrap();
     assert!(matches!(error, Error::Architecture { .. }), "{error}");
-    assert!(!PathBuf::from(server.bin()).exists(), "nothing was created before the refusal");
+    assert!(!PathBuf::from(server.helper_dir()).exists(), "nothing was created before the refusal");
 
-    let error = session.start_helper(&echo(), "/proc/nowhere").await.err().unwrap();
+    let error = session.start_helper(&echo_helper(), "/proc/nowhere").await.err().unwrap();
     assert!(matches!(&error, Error::Upload { output, .. } if output.contains("/proc/nowhere")), "{error}");
     // The host runs out of space while the binary is still being sent.
     let full_dir = server.path("full").display().to_string();
     let mut exec =
         session.exec(&format!("mkdir {full_dir}; mount -t tmpfs -o size=1m tmpfs {full_dir}")).await.unwrap();
     assert_eq!(exec.wait().await, Exit::Status(0));
-    let error = session.start_helper(&large(8, 2), &format!("{full_dir}/bin")).await.err().unwrap();
+    let error = session.start_helper(&large_helper(8, 2), &format!("{full_dir}/bin")).await.err().unwrap();
     assert!(matches!(&error, Error::Upload { output, .. } if output.contains("No space left")), "{error}");
 }
 
 #[tokio::test]
 async fn dropping_the_pipe_ends_the_helper() {
     let server = Server::start();
-    let session = server.connector().connect(&server.root()).await.unwrap();
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
     let mark = server.path("ended");
     let script = format!("#!/bin/sh\ncat\ntouch {}\n", mark.display());
-    drop(helper(&session, &server, &Program::new(script.into_bytes())).await);
+    drop(start_helper(&session, &server, &Binary::new(script.into_bytes())).await);
     let retry = Retry::new(Duration::from_secs(3), Duration::from_millis(10));
     while !mark.exists() {
         assert!(retry.pause_async().await, "the helper still runs");
@@ -331,8 +331,8 @@ async fn sudo_starts_the_helper_or_reports_why_it_refused() {
     let with = |text: &str| Some(Sudo::Password(Secret::new(text.into())));
     let start = async |user: &str, sudo| {
         let session = connector.connect(&server.target(user, password(PASSWORD), sudo)).await.unwrap();
-        let mut pipe = session.start_helper(&echo(), &server.bin()).await?;
-        exchange(&mut pipe, 10_000).await;
+        let mut pipe = session.start_helper(&echo_helper(), &server.helper_dir()).await?;
+        assert_echoes(&mut pipe, 10_000).await;
         Ok::<_, Error>(pipe)
     };
     let refused = async |user: &str, sudo| match start(user, sudo).await.err().unwrap() {
@@ -357,7 +357,7 @@ async fn the_password_appears_in_no_process_command_line() {
     let server = Server::start();
     let sudo = Some(Sudo::Password(Secret::new(PASSWORD.into())));
     let session = server.connector().connect(&server.target("ops", password(PASSWORD), sudo)).await.unwrap();
-    let _pipe = helper(&session, &server, &echo()).await;
+    let _pipe = start_helper(&session, &server, &echo_helper()).await;
     let mut checked = 0;
     for entry in fs::read_dir("/proc").unwrap().flatten() {
         if let Ok(line) = fs::read(entry.path().join("cmdline")) {
@@ -373,15 +373,15 @@ async fn the_password_appears_in_no_process_command_line() {
 async fn the_helper_runs_through_a_bastion_and_bastion_errors_are_reported() {
     let (bastion, server) = (Server::start(), Server::start());
     let connector = server.connector();
-    let jump_host = Target { host: "door".into(), ..bastion.root() };
-    let behind = Target { bastion: Some(Box::new(jump_host.clone())), ..server.root() };
+    let jump_host = Target { host: "door".into(), ..bastion.root_target() };
+    let behind = Target { bastion: Some(Box::new(jump_host.clone())), ..server.root_target() };
     let (one, two) = tokio::join!(connector.connect(&behind), connector.connect(&behind));
     let (one, _two) = (one.unwrap(), two.unwrap());
     // Uploads through a bastion are always compressed.
-    let binary = large(1, 3);
-    let mut pipe = helper(&one, &server, &binary).await;
+    let binary = large_helper(1, 3);
+    let mut pipe = start_helper(&one, &server, &binary).await;
     assert!(pipe.uploaded().is_some_and(|sent| sent < binary.bytes().len() as u64));
-    exchange(&mut pipe, 3_000_000).await;
+    assert_echoes(&mut pipe, 3_000_000).await;
 
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
     let error = connector.connect(&Target { port: closed, ..behind.clone() }).await.unwrap_err();
@@ -399,9 +399,9 @@ async fn finishing_a_hung_helper_times_out() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { start: Duration::from_secs(1), ..Limits::default() };
-    let session = Connector::new(trust, limits).connect(&server.root()).await.unwrap();
-    let binary = Program::new(b"#!/bin/sh\nexec sleep 4\n".as_slice());
-    let pipe = helper(&session, &server, &binary).await;
+    let session = Connector::new(trust, limits).connect(&server.root_target()).await.unwrap();
+    let binary = Binary::new(b"#!/bin/sh\nexec sleep 4\n".as_slice());
+    let pipe = start_helper(&session, &server, &binary).await;
     let error = pipe.finish().await.unwrap_err();
     assert!(matches!(error, Error::Timeout { phase: Phase::Finish, .. }), "{error}");
 }
@@ -411,10 +411,10 @@ async fn keepalives_detect_a_frozen_host() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { keepalive: Duration::from_millis(200), keepalive_max: 2, ..Limits::default() };
-    let session = Connector::new(trust, limits).connect(&server.root()).await.unwrap();
+    let session = Connector::new(trust, limits).connect(&server.root_target()).await.unwrap();
     // The helper stops its sshd, and resumes it after the keepalives have expired.
-    let binary = Program::new(b"#!/bin/sh\nsleep 0.5; kill -STOP $PPID; sleep 3; kill -CONT $PPID\n".as_slice());
-    let mut pipe = helper(&session, &server, &binary).await;
+    let binary = Binary::new(b"#!/bin/sh\nsleep 0.5; kill -STOP $PPID; sleep 3; kill -CONT $PPID\n".as_slice());
+    let mut pipe = start_helper(&session, &server, &binary).await;
     let started = Instant::now();
     let error = pipe.recv().await.unwrap_err();
     assert!(matches!(&error, Error::Lost { .. }) && error.is_absent(), "{error}");
@@ -426,10 +426,10 @@ async fn keepalives_detect_a_frozen_host() {
 async fn concurrent_uploads_leave_an_intact_helper() {
     let server = Server::start();
     let connector = server.connector();
-    let binary = large(4, 6);
+    let binary = large_helper(4, 6);
     let upload = async || {
-        let session = connector.connect(&server.root()).await.unwrap();
-        exchange(&mut helper(&session, &server, &binary).await, 1000).await;
+        let session = connector.connect(&server.root_target()).await.unwrap();
+        assert_echoes(&mut start_helper(&session, &server, &binary).await, 1000).await;
     };
     tokio::join!(upload(), upload(), upload());
     assert!(fs::read(wait_until_verified(&server, &binary).await).unwrap() == *binary.bytes());

@@ -52,11 +52,11 @@ pub struct Server {
 
 impl Server {
     pub fn start() -> Self {
-        Self::with("UsePAM no\nPasswordAuthentication yes\nKbdInteractiveAuthentication no\n", None)
+        Self::with_config("UsePAM no\nPasswordAuthentication yes\nKbdInteractiveAuthentication no\n", None)
     }
 
     /// Appends `options` to sshd_config, and installs `bashrc` in root's home.
-    pub fn with(options: &str, bashrc: Option<&str>) -> Self {
+    pub fn with_config(options: &str, bashrc: Option<&str>) -> Self {
         assert!(Path::new("/usr/sbin/sshd").exists(), "these tests need openssh-server");
         assert!(Path::new("/usr/bin/sudo").exists(), "these tests need sudo");
         let dir = tempfile::tempdir().unwrap();
@@ -91,7 +91,7 @@ impl Server {
     }
 
     /// The helper directory, which the bootstrap script creates.
-    pub fn bin(&self) -> String {
+    pub fn helper_dir(&self) -> String {
         self.path("lib/bin").display().to_string()
     }
 
@@ -102,7 +102,7 @@ impl Server {
             keygen(self.dir.path(), kind, kind, "");
             self.authorize(kind);
         }
-        self.file(kind)
+        self.key_file_auth(kind)
     }
 
     pub fn authorize(&self, name: &str) {
@@ -112,7 +112,7 @@ impl Server {
     }
 
     /// Opens a key file without an agent or a passphrase.
-    pub fn file(&self, name: &str) -> Auth {
+    pub fn key_file_auth(&self, name: &str) -> Auth {
         self.open(name, None).unwrap()
     }
 
@@ -139,7 +139,7 @@ impl Server {
         }
     }
 
-    pub fn root(&self) -> Target {
+    pub fn root_target(&self) -> Target {
         self.target("root", self.key("ed25519"), None)
     }
 

@@ -72,7 +72,7 @@ impl Bdd {
     }
 
     /// The node for "if the variable at `level`, then `high`, else `low`". Both must depend only on variables below it.
-    pub fn decide(&mut self, level: u32, high: Edge, low: Edge) -> Result<Edge, NodeLimitReached> {
+    pub fn make_node(&mut self, level: u32, high: Edge, low: Edge) -> Result<Edge, NodeLimitReached> {
         if high == low {
             return Ok(low);
         }
@@ -100,7 +100,7 @@ impl Bdd {
         let node = self.store.nodes[f.node()];
         let is_variable = !f.is_negated() && node.high == Edge::TRUE.0 && node.low == Edge::FALSE.0;
         if is_variable && node.level < self.level(more).min(self.level(less)) {
-            return self.decide(node.level, more, less);
+            return self.make_node(node.level, more, less);
         }
         let both = self.and(f, more)?;
         self.or(less, both)
@@ -162,7 +162,7 @@ impl Bdd {
                 };
                 let other = frame.g;
                 self.frames.pop();
-                result = self.decide(level, high, result)?;
+                result = self.make_node(level, high, result)?;
                 self.store.cache_result(operation, plain.0, other.0, result.0);
                 result = result.negated_if(negate);
             }
@@ -172,14 +172,14 @@ impl Bdd {
 
 /// The reachable part of a diagram: all that is needed to evaluate it.
 #[derive(Clone, Debug)]
-pub struct Extract {
+pub struct CompactBdd {
     /// Node 0 is the constant; children come before parents.
     pub nodes: Vec<super::store::Node>,
     pub root: Edge,
 }
 
 impl Bdd {
-    pub fn extract(&self, root: Edge) -> Extract {
+    pub fn extract(&self, root: Edge) -> CompactBdd {
         let mut new_index = vec![u32::MAX; root.node() + 1];
         new_index[root.node()] = 0;
         for index in (1..=root.node()).rev().filter(|index| *index > 0) {
@@ -199,6 +199,6 @@ impl Bdd {
                 nodes.push(super::store::Node { level: old.level, high: remap(old.high), low: remap(old.low) });
             }
         }
-        Extract { nodes, root: Edge((new_index[root.node()] << 1) | (root.0 & 1)) }
+        CompactBdd { nodes, root: Edge((new_index[root.node()] << 1) | (root.0 & 1)) }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::bdd::{Bdd, Edge, Extract};
+use super::bdd::{Bdd, CompactBdd, Edge};
 use super::graph::{Graph, Lit, Op};
 use super::order::{Heuristic, Weights, leaves};
 use super::store::NodeLimitReached;
@@ -23,16 +23,16 @@ pub struct Module {
     pub leaves: Vec<Leaf>,
     /// The root is never negated, so that as a variable of the parent module it is false when no event occurs. If
     /// `negated` is set, the module's function is the negation of the root.
-    pub diagram: Extract,
+    pub diagram: CompactBdd,
     pub negated: bool,
 }
 
 /// Variable orders are tried in rounds with growing budgets, given as divisors of the node limit. This keeps the cost
 /// of a very bad order low.
-const ROUNDS: [usize; 4] = [1000, 100, 10, 1];
+const BUDGET_DIVISORS: [usize; 4] = [1000, 100, 10, 1];
 
 /// Above this number of inputs, the order in which they are combined affects the running time.
-const LARGE_GATE: usize = 1000;
+const LARGE_GATE_INPUTS: usize = 1000;
 
 /// The smallest node budget that is worth trying.
 const MIN_BUDGET: usize = 20_000;
@@ -66,7 +66,7 @@ fn with_best_order(
         }
     }
     let mut last_budget = 0;
-    for divisor in ROUNDS {
+    for divisor in BUDGET_DIVISORS {
         let budget = (limit / divisor).max(MIN_BUDGET).min(limit);
         if budget == last_budget {
             continue;
@@ -74,7 +74,7 @@ fn with_best_order(
         last_budget = budget;
         let mut attempts = Vec::with_capacity(orders.len());
         for order in orders {
-            match module(graph, root, &order, module_index, built, budget) {
+            match build_module(graph, root, &order, module_index, built, budget) {
                 Ok(module) => return Ok(module),
                 Err(progress) => attempts.push((progress, order)),
             }
@@ -92,7 +92,7 @@ type Progress = (std::cmp::Reverse<usize>, usize);
 
 /// Builds a module with one variable order. On failure, returns the number of completed gates and the node count after
 /// the last of them.
-fn module(
+fn build_module(
     graph: &Graph,
     root: usize,
     order: &[usize],
@@ -104,7 +104,7 @@ fn module(
     let mut edges = HashMap::new();
     let mut variables = Vec::with_capacity(order.len());
     for (level, node) in order.iter().enumerate() {
-        let mut edge = bdd.decide(level as u32, Edge::TRUE, Edge::FALSE).map_err(|_| Progress::default())?;
+        let mut edge = bdd.make_node(level as u32, Edge::TRUE, Edge::FALSE).map_err(|_| Progress::default())?;
         variables.push(match (graph.nodes[*node].op, module_index[*node]) {
             (Op::Event(event), _) => Leaf::Event(event),
             (_, inner) => {
@@ -117,17 +117,22 @@ fn module(
     }
     let mut nodes = 0;
     for (done, node) in inner_gates(graph, root, &edges).into_iter().enumerate() {
-        let edge = gate(&mut bdd, graph, node, &edges).map_err(|_| (std::cmp::Reverse(done), nodes))?;
+        let edge = build_gate(&mut bdd, graph, node, &edges).map_err(|_| (std::cmp::Reverse(done), nodes))?;
         edges.insert(node, edge);
         nodes = bdd.store.nodes.len();
     }
-    let edge = signed(&edges, Lit::positive(root));
+    let edge = edge_of_literal(&edges, Lit::positive(root));
     let negated = edge.is_negated();
     Ok(Module { leaves: variables, diagram: bdd.extract(edge.negated_if(negated)), negated })
 }
 
-fn gate(bdd: &mut Bdd, graph: &Graph, node: usize, edges: &HashMap<usize, Edge>) -> Result<Edge, NodeLimitReached> {
-    let mut inputs: Vec<Edge> = graph.nodes[node].inputs.iter().map(|input| signed(edges, *input)).collect();
+fn build_gate(
+    bdd: &mut Bdd,
+    graph: &Graph,
+    node: usize,
+    edges: &HashMap<usize, Edge>,
+) -> Result<Edge, NodeLimitReached> {
+    let mut inputs: Vec<Edge> = graph.nodes[node].inputs.iter().map(|input| edge_of_literal(edges, *input)).collect();
     match (graph.nodes[node].op, &inputs[..]) {
         (Op::Xor, [a, b]) => bdd.xor(*a, *b),
         (Op::AtLeast(k), _) => at_least(bdd, k as usize, inputs),
@@ -136,7 +141,7 @@ fn gate(bdd: &mut Bdd, graph: &Graph, node: usize, edges: &HashMap<usize, Edge>)
             // cause start with the same variable, and their own variables follow the input order, so the last input
             // goes first. Small gates keep their original order, because another one may change the last digit of a
             // result.
-            if inputs.len() > LARGE_GATE {
+            if inputs.len() > LARGE_GATE_INPUTS {
                 inputs.reverse();
             }
             inputs.sort_by_key(|edge| std::cmp::Reverse(bdd.level(*edge)));
@@ -145,7 +150,7 @@ fn gate(bdd: &mut Bdd, graph: &Graph, node: usize, edges: &HashMap<usize, Edge>)
     }
 }
 
-fn signed(edges: &HashMap<usize, Edge>, lit: Lit) -> Edge {
+fn edge_of_literal(edges: &HashMap<usize, Edge>, lit: Lit) -> Edge {
     edges.get(&lit.node()).copied().unwrap_or(Edge::FALSE).negated_if(lit.is_negated())
 }
 

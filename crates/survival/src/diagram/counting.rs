@@ -6,7 +6,7 @@ use super::zbdd::{NONE, UNIT};
 
 /// The limit of simultaneously stored counts was exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TooMany;
+pub struct CountLimitReached;
 
 /// Numbers of sets by order, from the lowest order that has any.
 #[derive(Clone, Debug, Default)]
@@ -60,7 +60,11 @@ impl Counts {
 }
 
 /// The number of cut sets of each order up to `order`. The last module is the top. `u128::MAX` means "at least".
-pub fn counts(modules: &[ModuleSets], order: Option<usize>, max_counters: usize) -> Result<Vec<u128>, TooMany> {
+pub fn counts(
+    modules: &[ModuleSets],
+    order: Option<usize>,
+    max_counters: usize,
+) -> Result<Vec<u128>, CountLimitReached> {
     let mut module_counts: Vec<Counts> = Vec::with_capacity(modules.len());
     for module in modules {
         let nodes = &module.family.nodes;
@@ -96,7 +100,7 @@ pub fn counts(modules: &[ModuleSets], order: Option<usize>, max_counters: usize)
                 }
             }
             if stored > max_counters {
-                return Err(TooMany);
+                return Err(CountLimitReached);
             }
         }
         module_counts.push(std::mem::take(&mut node_counts[module.family.root as usize]));

@@ -64,7 +64,7 @@ pub struct Graph {
     pub nodes: Vec<Node>,
     pub top: Lit,
     /// Deduplicates nodes by operation and sorted inputs.
-    known: HashMap<(Op, Box<[Lit]>), Lit>,
+    unique_table: HashMap<(Op, Box<[Lit]>), Lit>,
 }
 
 impl Graph {
@@ -94,7 +94,7 @@ impl Graph {
 
     fn empty() -> Self {
         let nodes = vec![Node { op: Op::False, inputs: Box::default() }];
-        Self { nodes, top: Lit::FALSE, known: HashMap::new() }
+        Self { nodes, top: Lit::FALSE, unique_table: HashMap::new() }
     }
 
     fn gate(&mut self, kind: GateKind, inputs: Vec<Lit>) -> Lit {
@@ -122,7 +122,7 @@ impl Graph {
         let mut sorted = inputs.clone();
         sorted.sort_unstable();
         let fresh = Lit::positive(self.nodes.len());
-        let lit = *self.known.entry((op, sorted)).or_insert(fresh);
+        let lit = *self.unique_table.entry((op, sorted)).or_insert(fresh);
         if lit == fresh {
             self.nodes.push(Node { op, inputs });
         }
@@ -214,7 +214,7 @@ impl Graph {
             };
         }
         merged.top = translate(&new_lits, self.top);
-        merged.known = HashMap::new();
+        merged.unique_table = HashMap::new();
         merged
     }
 
@@ -231,7 +231,7 @@ impl Graph {
     }
 
     /// Per node, whether a path from the top reaches it with positive and with negative polarity.
-    fn reached(&self) -> Vec<[bool; 2]> {
+    fn polarities(&self) -> Vec<[bool; 2]> {
         let mut reached = vec![[false; 2]; self.nodes.len()];
         reached[self.top.node()][usize::from(self.top.is_negated())] = true;
         for (index, node) in self.nodes.iter().enumerate().rev() {
@@ -248,12 +248,12 @@ impl Graph {
 
     /// Whether negations cancel out on every path from the top to an event.
     pub fn is_coherent(&self) -> bool {
-        let reached = self.reached();
+        let reached = self.polarities();
         !self.nodes.iter().zip(&reached).any(|(node, [_, negated])| *negated && matches!(node.op, Op::Event(_)))
     }
 
     /// Per node of a coherent graph, whether its polarity is negative. No node has both polarities.
     pub fn negated(&self) -> Vec<bool> {
-        self.reached().into_iter().map(|[_, negated]| negated).collect()
+        self.polarities().into_iter().map(|[_, negated]| negated).collect()
     }
 }

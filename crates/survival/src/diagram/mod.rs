@@ -30,7 +30,7 @@ pub use probability::Importance;
 use self::build::Module;
 use self::cut_sets::ModuleSets;
 use self::graph::Graph;
-use self::probability::Chance;
+use self::probability::Probability;
 use crate::fault_tree::{BasicEvent, EventId, FaultTree};
 
 /// How many minimal cut sets there are.
@@ -133,7 +133,7 @@ impl Analysis {
         let mut chances = self.chances(known)?;
         for (event, happened) in known {
             if let Some(chance) = chances.get_mut(event.0) {
-                *chance = Chance::of(f64::from(u8::from(*happened)));
+                *chance = Probability::new(f64::from(u8::from(*happened)));
             }
         }
         let top = probability::top(self.diagrams()?, &|event| chances[event.0]);
@@ -141,9 +141,9 @@ impl Analysis {
     }
 
     /// The probabilities of all events. Only those that the top depends on and that are not in `known` must have one.
-    fn chances(&mut self, known: &[(EventId, bool)]) -> Result<Vec<Chance>, AnalysisError> {
-        let mut chances: Vec<Chance> =
-            self.events.iter().map(|event| Chance::of(event.probability.unwrap_or_default())).collect();
+    fn chances(&mut self, known: &[(EventId, bool)]) -> Result<Vec<Probability>, AnalysisError> {
+        let mut chances: Vec<Probability> =
+            self.events.iter().map(|event| Probability::new(event.probability.unwrap_or_default())).collect();
         let used = self.diagrams()?.iter().flat_map(|module| &module.leaves).filter_map(|leaf| match leaf {
             build::Leaf::Event(event) => Some(*event),
             build::Leaf::Module(_) => None,
@@ -154,7 +154,7 @@ impl Analysis {
             let Some(probability) = probability else {
                 return Err(AnalysisError::UnknownProbability { event: name.clone() });
             };
-            chances[event.0] = Chance::of(*probability);
+            chances[event.0] = Probability::new(*probability);
         }
         Ok(chances)
     }

@@ -9,13 +9,13 @@ use crate::fault_tree::EventId;
 
 /// A probability and its complement.
 #[derive(Clone, Copy, Debug)]
-pub struct Chance {
+pub struct Probability {
     pub yes: f64,
     pub no: f64,
 }
 
-impl Chance {
-    pub fn of(probability: f64) -> Self {
+impl Probability {
+    pub fn new(probability: f64) -> Self {
         Self { yes: probability, no: 1.0 - probability }
     }
 
@@ -46,41 +46,41 @@ pub struct Importance {
 }
 
 /// The probabilities of all nodes and of each module's root. `event` returns those of the basic events.
-fn evaluate(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> (Vec<Vec<Chance>>, Vec<Chance>) {
-    let mut roots: Vec<Chance> = Vec::with_capacity(modules.len());
+fn evaluate(modules: &[Module], event: &dyn Fn(EventId) -> Probability) -> (Vec<Vec<Probability>>, Vec<Probability>) {
+    let mut roots: Vec<Probability> = Vec::with_capacity(modules.len());
     let mut nodes = Vec::with_capacity(modules.len());
     for module in modules {
         let mut node_chances = Vec::with_capacity(module.diagram.nodes.len());
-        node_chances.push(Chance { yes: 0.0, no: 1.0 });
+        node_chances.push(Probability { yes: 0.0, no: 1.0 });
         for node in &module.diagram.nodes[1..] {
-            let variable = leaf(module.leaves[node.level as usize], event, &roots);
-            let (high, low) = (edge_chance(&node_chances, node.high), edge_chance(&node_chances, node.low));
-            node_chances.push(Chance {
+            let variable = leaf_probability(module.leaves[node.level as usize], event, &roots);
+            let (high, low) = (edge_probability(&node_chances, node.high), edge_probability(&node_chances, node.low));
+            node_chances.push(Probability {
                 yes: variable.yes * high.yes + variable.no * low.yes,
                 no: variable.yes * high.no + variable.no * low.no,
             });
         }
-        roots.push(edge_chance(&node_chances, module.diagram.root.0));
+        roots.push(edge_probability(&node_chances, module.diagram.root.0));
         nodes.push(node_chances);
     }
     (nodes, roots)
 }
 
-fn leaf(leaf: Leaf, event: &dyn Fn(EventId) -> Chance, roots: &[Chance]) -> Chance {
+fn leaf_probability(leaf: Leaf, event: &dyn Fn(EventId) -> Probability, roots: &[Probability]) -> Probability {
     match leaf {
         Leaf::Event(id) => event(id),
         Leaf::Module(module) => roots[module],
     }
 }
 
-fn edge_chance(node_chances: &[Chance], edge: u32) -> Chance {
+fn edge_probability(node_chances: &[Probability], edge: u32) -> Probability {
     let edge = Edge(edge);
     node_chances[edge.node()].negated_if(edge.is_negated())
 }
 
 /// The probability of the last module's root.
-pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
-    evaluate(modules, event).1.pop().unwrap_or(Chance { yes: 0.0, no: 1.0 })
+pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Probability) -> Probability {
+    evaluate(modules, event).1.pop().unwrap_or(Probability { yes: 0.0, no: 1.0 })
 }
 
 /// Below this share of P, P₁ and P₀ are recomputed, because the difference would suffer catastrophic cancellation.
@@ -88,7 +88,7 @@ const CANCELLATION_THRESHOLD: f64 = 1e-6;
 
 /// The importance of every event that the top depends on, sorted by event. If `negated`, the top is the negation of the
 /// last module's root. Needs one upward and one downward pass, regardless of the number of events.
-pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> Chance) -> Vec<Importance> {
+pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> Probability) -> Vec<Importance> {
     let Some(last) = modules.len().checked_sub(1) else { return Vec::new() };
     let (nodes, roots) = evaluate(modules, event);
     let total = roots[last].negated_if(negated).yes;
@@ -105,9 +105,9 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
         for (number, node) in module.diagram.nodes.iter().enumerate().skip(1).rev() {
             let weight: f64 = by_node[number];
             let level = node.level as usize;
-            let variable = leaf(module.leaves[level], event, &roots);
+            let variable = leaf_probability(module.leaves[level], event, &roots);
             by_level[level] +=
-                weight * (edge_chance(node_chances, node.high).yes - edge_chance(node_chances, node.low).yes);
+                weight * (edge_probability(node_chances, node.high).yes - edge_probability(node_chances, node.low).yes);
             for (edge, share) in [(Edge(node.high), variable.yes), (Edge(node.low), variable.no)] {
                 by_node[edge.node()] += if edge.is_negated() { -weight * share } else { weight * share };
             }
@@ -121,7 +121,7 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
     }
     found.sort_by_key(|(id, _)| *id);
     let given = |id, happened: bool| {
-        let known = |other| if other == id { Chance::of(f64::from(u8::from(happened))) } else { event(other) };
+        let known = |other| if other == id { Probability::new(f64::from(u8::from(happened))) } else { event(other) };
         top(modules, &known).negated_if(negated).yes
     };
     let measures = |(id, birnbaum): (EventId, f64)| {
@@ -151,7 +151,7 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
     found.into_iter().map(measures).collect()
 }
 
-impl Chance {
+impl Probability {
     /// The probability, or its complement if `negated`.
     pub fn probability(self, negated: bool) -> f64 {
         self.negated_if(negated).yes

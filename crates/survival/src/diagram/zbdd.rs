@@ -48,8 +48,8 @@ enum Task {
 
 #[derive(Clone, Copy)]
 struct Sizes {
-    least: u32,
-    most: u32,
+    min: u32,
+    max: u32,
 }
 
 pub struct Zbdd {
@@ -62,7 +62,7 @@ pub struct Zbdd {
 
 impl Zbdd {
     pub fn new(limit: usize) -> Self {
-        let sizes = vec![Sizes { least: u32::MAX, most: 0 }, Sizes { least: 0, most: 0 }];
+        let sizes = vec![Sizes { min: u32::MAX, max: 0 }, Sizes { min: 0, max: 0 }];
         Self { store: Store::new(2, limit), sizes, tasks: Vec::new(), values: Vec::new() }
     }
 
@@ -77,8 +77,8 @@ impl Zbdd {
         let node = self.store.node(level, high, low)?;
         if node as usize == self.sizes.len() {
             let (with, without) = (self.sizes(high), self.sizes(low));
-            let (least, most) = (without.least.min(with.least + 1), without.most.max(with.most + 1));
-            self.sizes.push(Sizes { least, most });
+            let (least, most) = (without.min.min(with.min + 1), without.max.max(with.max + 1));
+            self.sizes.push(Sizes { min: least, max: most });
         }
         Ok(node)
     }
@@ -108,21 +108,21 @@ impl Zbdd {
                 Task::Union(p, q) => self.start_union(p, q),
                 Task::Product(p, q, order) => self.start_product(p, q, order),
                 Task::ThenWithout(q) => {
-                    let p = self.take();
+                    let p = self.pop_value();
                     self.start_without(p, q);
                 }
                 Task::ThenUnion => {
-                    let (p, q) = (self.take(), self.take());
+                    let (p, q) = (self.pop_value(), self.pop_value());
                     self.start_union(p, q);
                 }
                 Task::ThenMinimal { level } => {
-                    let (low, high) = (self.take(), self.take());
+                    let (low, high) = (self.pop_value(), self.pop_value());
                     self.values.push(low);
                     self.tasks.push(Task::ThenNode { level });
                     self.start_without(high, low);
                 }
                 Task::ThenNode { level } => {
-                    let (high, low) = (self.take(), self.take());
+                    let (high, low) = (self.pop_value(), self.pop_value());
                     let node = self.node(level, high, low)?;
                     self.values.push(node);
                 }
@@ -132,10 +132,10 @@ impl Zbdd {
                 }
             }
         }
-        Ok(self.take())
+        Ok(self.pop_value())
     }
 
-    fn take(&mut self) -> u32 {
+    fn pop_value(&mut self) -> u32 {
         self.values.pop().unwrap_or(NONE)
     }
 
@@ -157,7 +157,7 @@ impl Zbdd {
             return self.values.push(NONE);
         }
         // A set cannot contain a larger one.
-        if p == UNIT || self.sizes(p).most < self.sizes(q).least {
+        if p == UNIT || self.sizes(p).max < self.sizes(q).min {
             return self.values.push(p);
         }
         let a = self.store.nodes[p as usize];
@@ -210,11 +210,11 @@ impl Zbdd {
 
     fn start_product(&mut self, p: u32, q: u32, order: u32) {
         // The operands may contain sets up to the overall order limit, which may exceed this call's.
-        if p == NONE || q == NONE || self.sizes(p).least.max(self.sizes(q).least) > order {
+        if p == NONE || q == NONE || self.sizes(p).min.max(self.sizes(q).min) > order {
             return self.values.push(NONE);
         }
         let (p, q) = (p.min(q), p.max(q));
-        if p == UNIT && self.sizes(q).most <= order {
+        if p == UNIT && self.sizes(q).max <= order {
             return self.values.push(q);
         }
         if self.push_cached(PRODUCT + order, p, q) {

@@ -62,7 +62,7 @@ impl Builder {
         if let Some(known) = self.anonymous_gates.get(&key) {
             return *known;
         }
-        let gate = self.gate(format!("{} {}", kind.word(), self.gates.len() + 1), kind, key.1.iter().copied());
+        let gate = self.gate(format!("{} {}", kind.as_str(), self.gates.len() + 1), kind, key.1.iter().copied());
         self.anonymous_gates.insert(key, gate);
         gate
     }

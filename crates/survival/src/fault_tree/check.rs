@@ -47,21 +47,21 @@ impl FaultTree {
             }
             let has = gate.inputs.len();
             if let Some(needs) = gate.kind.arity().filter(|needs| *needs != has) {
-                return Err(TreeError::Inputs { gate: gate.name.clone(), kind: gate.kind.word(), needs, has });
+                return Err(TreeError::Inputs { gate: gate.name.clone(), kind: gate.kind.as_str(), needs, has });
             }
             for input in &gate.inputs {
-                if let Some((what, index)) = self.missing(*input) {
+                if let Some((what, index)) = self.undefined_input(*input) {
                     return Err(TreeError::Undefined { gate: gate.name.clone(), what, index });
                 }
             }
         }
-        if let Some((what, index)) = self.missing(self.top) {
+        if let Some((what, index)) = self.undefined_input(self.top) {
             return Err(TreeError::UndefinedTop { what, index });
         }
         self.evaluation_order((0..self.gates.len()).map(GateId)).map(|_| ())
     }
 
-    fn missing(&self, input: Input) -> Option<(&'static str, usize)> {
+    fn undefined_input(&self, input: Input) -> Option<(&'static str, usize)> {
         match input {
             Input::Event(event) if event.0 >= self.events.len() => Some(("event", event.0)),
             Input::Gate(gate) if gate.0 >= self.gates.len() => Some(("gate", gate.0)),

@@ -91,7 +91,7 @@ impl GateKind {
     }
 
     /// The name in messages.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::And => "and",
             Self::Or => "or",

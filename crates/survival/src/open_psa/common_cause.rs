@@ -5,7 +5,7 @@
 
 /// The common-cause failure model, which splits the probability by the number of members that fail together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Split {
+pub enum CcfModel {
     BetaFactor,
     /// Multiple Greek letters.
     Mgl,
@@ -13,8 +13,8 @@ pub enum Split {
     PhiFactor,
 }
 
-impl Split {
-    pub fn named(name: &str) -> Option<Self> {
+impl CcfModel {
+    pub fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "beta-factor" => Self::BetaFactor,
             "MGL" => Self::Mgl,
@@ -33,7 +33,7 @@ impl Split {
         }
     }
 
-    /// Qₖ / Q for k = 1, 2, …; `factors` are those from [`Split::first_level`] on. Levels with 0 have no events.
+    /// Qₖ / Q for k = 1, 2, …; `factors` are those from [`CcfModel::first_level`] on. Levels with 0 have no events.
     pub fn shares(self, members: usize, factors: &[f64]) -> Vec<f64> {
         let among = |k: usize| combinations(members - 1, k - 1);
         match self {

@@ -49,5 +49,5 @@ pub enum Problem {
     #[error("{0}")]
     CommonCause(String),
     #[error("no gate is defined in any of the files, so there is nothing to analyse")]
-    Nothing,
+    NoGates,
 }

@@ -5,7 +5,7 @@
 use std::collections::HashMap;
 
 use super::error::{OpenPsaError, Problem};
-use super::source::{At, Element, Sources};
+use super::source::{Element, Position, Sources};
 use crate::fault_tree::depth_first;
 
 /// A parameter's definition.
@@ -45,7 +45,7 @@ impl<'a> Parameters<'a> {
         for parameter in &self.defined {
             let mut used = Vec::new();
             for element in parameter.element.descendants().filter(|element| element.tag() == "parameter") {
-                let (name, at) = required(sources, element, "name")?;
+                let (name, at) = required_attribute(sources, element, "name")?;
                 let undefined = || Problem::Undefined { what: "parameter", name: name.to_owned() };
                 used.push(self.find(name, &parameter.base).ok_or_else(|| sources.error(at, undefined()))?);
             }
@@ -54,14 +54,16 @@ impl<'a> Parameters<'a> {
         let next = |node: usize, index: usize| uses[node].get(index).map(|child| (index, *child));
         let order = depth_first(self.defined.len(), 0..self.defined.len(), next).map_err(|path| {
             let names: Vec<&str> = path.iter().take(20).map(|at| self.defined[*at].name.as_str()).collect();
-            let at = path.first().map_or(self.defined[0].element.at(), |first| self.defined[*first].element.at());
+            let at = path
+                .first()
+                .map_or(self.defined[0].element.position(), |first| self.defined[*first].element.position());
             sources.error(at, Problem::Cycle { what: "parameter", path: names.join(" → ") })
         })?;
         self.values = vec![f64::NAN; self.defined.len()];
         for at in order {
             let parameter = &self.defined[at];
             let evaluator = Evaluator { sources, parameters: self, mission_time };
-            let value = evaluator.content(parameter.element, &parameter.base)?;
+            let value = evaluator.evaluate_content(parameter.element, &parameter.base)?;
             self.values[at] = value;
         }
         Ok(())
@@ -69,19 +71,19 @@ impl<'a> Parameters<'a> {
 }
 
 /// The value of a required attribute.
-pub fn required<'a>(
+pub fn required_attribute<'a>(
     sources: &Sources<'_>,
     element: Element<'a>,
     attribute: &'static str,
-) -> Result<(&'a str, At), OpenPsaError> {
+) -> Result<(&'a str, Position), OpenPsaError> {
     element.attribute(attribute).ok_or_else(|| {
-        sources.error(element.at(), Problem::NoAttribute { element: element.tag().to_owned(), attribute })
+        sources.error(element.position(), Problem::NoAttribute { element: element.tag().to_owned(), attribute })
     })
 }
 
 /// An XML Schema boolean.
-pub fn boolean(sources: &Sources<'_>, element: Element<'_>) -> Result<bool, OpenPsaError> {
-    let (value, at) = required(sources, element, "value")?;
+pub fn parse_boolean(sources: &Sources<'_>, element: Element<'_>) -> Result<bool, OpenPsaError> {
+    let (value, at) = required_attribute(sources, element, "value")?;
     match value {
         "true" | "1" => Ok(true),
         "false" | "0" => Ok(false),
@@ -100,21 +102,21 @@ fn exponential(rate: f64, time: f64) -> f64 {
 
 impl Evaluator<'_, '_> {
     /// Evaluates the single expression that an element contains.
-    pub fn content(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
+    pub fn evaluate_content(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
         let mut content = element.content();
         match (content.next(), content.count()) {
             (Some(expression), 0) => self.value(expression, base),
-            (first, more) => Err(self.arity(element, "one expression", usize::from(first.is_some()) + more)),
+            (first, more) => Err(self.arity_error(element, "one expression", usize::from(first.is_some()) + more)),
         }
     }
 
-    fn arity(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
+    fn arity_error(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
         let problem = Problem::Arity { element: element.tag().to_owned(), needs: expected.to_owned(), has: actual };
-        self.sources.error(element.at(), problem)
+        self.sources.error(element.position(), problem)
     }
 
     fn number(&self, element: Element<'_>, expected: &'static str) -> Result<f64, OpenPsaError> {
-        let (value, at) = required(self.sources, element, "value")?;
+        let (value, at) = required_attribute(self.sources, element, "value")?;
         let parsed = value.parse::<f64>().ok().filter(|number| number.is_finite());
         parsed.filter(|number| expected == "a number" || number.fract() == 0.0).ok_or_else(|| {
             let (attribute, value) = ("value".to_owned(), value.to_owned());
@@ -128,11 +130,11 @@ impl Evaluator<'_, '_> {
         match element.tag() {
             "float" => return self.number(element, "a number"),
             "int" => return self.number(element, "a whole number"),
-            "bool" => return boolean(self.sources, element).map(truth),
+            "bool" => return parse_boolean(self.sources, element).map(truth),
             "pi" => return Ok(std::f64::consts::PI),
             "system-mission-time" => return Ok(self.mission_time),
             "parameter" => {
-                let (name, at) = required(self.sources, element, "name")?;
+                let (name, at) = required_attribute(self.sources, element, "name")?;
                 let found = self.parameters.find(name, base);
                 let undefined = || Problem::Undefined { what: "parameter", name: name.to_owned() };
                 let found = found.ok_or_else(|| self.sources.error(at, undefined()))?;
@@ -140,9 +142,9 @@ impl Evaluator<'_, '_> {
             }
             "switch" => return self.switch(element, base),
             "histogram" => return self.histogram(element, base),
-            "extern-function" => return Err(self.unsupported(element, "it would run code of the model's author")),
+            "extern-function" => return Err(self.unsupported_error(element, "it would run code of the model's author")),
             "test-initiating-event" | "test-functional-event" => {
-                return Err(self.unsupported(element, "it has a value in an event tree only"));
+                return Err(self.unsupported_error(element, "it has a value in an event tree only"));
             }
             _ => {}
         }
@@ -201,13 +203,13 @@ impl Evaluator<'_, '_> {
                 }
             }
             ("periodic-test", [rate, interval, first, time]) => {
-                periodic(*rate, f64::INFINITY, *interval, *first, *time)
+                periodic_test(*rate, f64::INFINITY, *interval, *first, *time)
             }
             ("periodic-test", [rate, repair, interval, first, time]) => {
-                periodic(*rate, *repair, *interval, *first, *time)
+                periodic_test(*rate, *repair, *interval, *first, *time)
             }
             ("periodic-test", [_, _, _, _, _, _, _, _, _, _, _]) => {
-                return Err(self.unsupported(element, "use the form with four or five arguments"));
+                return Err(self.unsupported_error(element, "use the form with four or five arguments"));
             }
             ("uniform-deviate", [low, high]) => low.midpoint(*high),
             ("normal-deviate", [mean, _]) => *mean,
@@ -217,17 +219,17 @@ impl Evaluator<'_, '_> {
             ("gamma-deviate", [shape, scale]) => shape * scale,
             ("beta-deviate", [alpha, beta]) => alpha / (alpha + beta),
             (tag, _) => {
-                return Err(match expected(tag) {
-                    Some(needs) => self.arity(element, needs, count),
-                    None => self.sources.error(element.at(), Problem::Unexpected { element: tag.to_owned() }),
+                return Err(match expected_arguments(tag) {
+                    Some(needs) => self.arity_error(element, needs, count),
+                    None => self.sources.error(element.position(), Problem::Unexpected { element: tag.to_owned() }),
                 });
             }
         };
         Ok(result)
     }
 
-    fn unsupported(&self, element: Element<'_>, why: &'static str) -> OpenPsaError {
-        self.sources.error(element.at(), Problem::Unsupported { element: element.tag().to_owned(), why })
+    fn unsupported_error(&self, element: Element<'_>, why: &'static str) -> OpenPsaError {
+        self.sources.error(element.position(), Problem::Unsupported { element: element.tag().to_owned(), why })
     }
 
     fn switch(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
@@ -239,7 +241,7 @@ impl Evaluator<'_, '_> {
             }
             let pair: Vec<Element<'_>> = part.content().collect();
             let [condition, value] = pair[..] else {
-                return Err(self.arity(part, "a condition and a value", pair.len()));
+                return Err(self.arity_error(part, "a condition and a value", pair.len()));
             };
             if self.value(condition, base)? != 0.0 {
                 return self.value(value, base);
@@ -247,33 +249,33 @@ impl Evaluator<'_, '_> {
         }
         match otherwise {
             Some(value) => self.value(value, base),
-            None => Err(self.arity(element, "a default value", 0)),
+            None => Err(self.arity_error(element, "a default value", 0)),
         }
     }
 
     /// The mean of a density that is constant between boundaries.
     fn histogram(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
         let mut parts = element.content();
-        let Some(first) = parts.next() else { return Err(self.arity(element, "a boundary and bins", 0)) };
+        let Some(first) = parts.next() else { return Err(self.arity_error(element, "a boundary and bins", 0)) };
         let mut lower = self.value(first, base)?;
         let (mut weights, mut sum) = (0.0, 0.0);
         for bin in parts {
             let pair: Vec<Element<'_>> = bin.content().collect();
             let ("bin", [upper, weight]) = (bin.tag(), &pair[..]) else {
-                return Err(self.arity(bin, "to be a bin of an upper boundary and a weight", pair.len()));
+                return Err(self.arity_error(bin, "to be a bin of an upper boundary and a weight", pair.len()));
             };
             let (upper, weight) = (self.value(*upper, base)?, self.value(*weight, base)?);
             sum += weight * lower.midpoint(upper);
             weights += weight;
             lower = upper;
         }
-        if weights == 0.0 { Err(self.arity(element, "bins with weights", 0)) } else { Ok(sum / weights) }
+        if weights == 0.0 { Err(self.arity_error(element, "bins with weights", 0)) } else { Ok(sum / weights) }
     }
 }
 
 /// The unavailability of a component with failure rate `rate` that is tested at `first` and then every `interval`
 /// hours. Detected failures are repaired at the rate `repair`, or immediately if it is infinite.
-fn periodic(rate: f64, repair: f64, interval: f64, first: f64, time: f64) -> f64 {
+fn periodic_test(rate: f64, repair: f64, interval: f64, first: f64, time: f64) -> f64 {
     if time <= first {
         return exponential(rate, time);
     }
@@ -307,7 +309,7 @@ fn periodic(rate: f64, repair: f64, interval: f64, first: f64, time: f64) -> f64
 }
 
 /// Describes the arguments that a known operation requires.
-fn expected(tag: &str) -> Option<&'static str> {
+fn expected_arguments(tag: &str) -> Option<&'static str> {
     Some(match tag {
         "neg" | "abs" | "acos" | "asin" | "atan" | "cos" | "cosh" | "exp" | "log" | "log10" | "sin" | "sinh"
         | "tan" | "tanh" | "sqrt" | "ceil" | "floor" | "not" => "one argument",

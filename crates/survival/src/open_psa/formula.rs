@@ -1,24 +1,24 @@
 //! Converts nested formula elements into gates.
 
 use super::error::{OpenPsaError, Problem};
-use super::expression::{boolean, required};
-use super::names::{Named, Names};
+use super::expression::{parse_boolean, required_attribute};
+use super::names::{Names, Symbol};
 use super::source::{Element, Sources};
 use crate::fault_tree::{EventId, Gate, GateId, GateKind, Input};
 
-pub struct Formulas<'s, 'a> {
+pub struct FormulaCompiler<'s, 'a> {
     pub sources: &'s Sources<'a>,
     pub names: &'s Names,
     pub gates: &'s mut Vec<Gate>,
 }
 
-impl<'a> Formulas<'_, 'a> {
+impl<'a> FormulaCompiler<'_, 'a> {
     /// Fills the reserved slot `gate` from the formula in its definition.
     pub fn define(&mut self, gate: usize, definition: Element<'a>, base: &str) -> Result<(), OpenPsaError> {
         let mut content = definition.content();
         let (Some(formula), 0) = (content.next(), content.count()) else {
             let count = definition.content().count();
-            return Err(self.arity(definition, "one formula", count));
+            return Err(self.arity_error(definition, "one formula", count));
         };
         if let Some(kind) = self.connective(formula)? {
             let inputs = self.inputs(formula, kind, base, gate)?;
@@ -31,14 +31,14 @@ impl<'a> Formulas<'_, 'a> {
         Ok(())
     }
 
-    fn arity(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
+    fn arity_error(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
         let problem = Problem::Arity { element: element.tag().to_owned(), needs: expected.to_owned(), has: actual };
-        self.sources.error(element.at(), problem)
+        self.sources.error(element.position(), problem)
     }
 
     fn connective(&self, element: Element<'a>) -> Result<Option<GateKind>, OpenPsaError> {
         let number = |attribute: &'static str| {
-            let (value, at) = required(self.sources, element, attribute)?;
+            let (value, at) = required_attribute(self.sources, element, attribute)?;
             value.parse::<usize>().map_err(|_| {
                 let (attribute, value) = (attribute.to_owned(), value.to_owned());
                 self.sources.error(at, Problem::BadAttribute { attribute, value, expected: "a whole number" })
@@ -72,14 +72,14 @@ impl<'a> Formulas<'_, 'a> {
         // XOR needs exactly two inputs: for more, Open-PSA does not define whether one or an odd number must be true.
         let exact = if kind == GateKind::Xor { Some(2) } else { kind.arity() };
         if let Some(expected) = exact.filter(|expected| *expected != count) {
-            return Err(self.arity(formula, &format!("exactly {expected} argument(s)"), count));
+            return Err(self.arity_error(formula, &format!("exactly {expected} argument(s)"), count));
         }
         let min_inputs = match kind {
             GateKind::AtLeast(min) | GateKind::Cardinality { min, .. } => min.max(1),
             _ => 1,
         };
         if count < min_inputs {
-            return Err(self.arity(formula, &format!("at least {min_inputs} argument(s)"), count));
+            return Err(self.arity_error(formula, &format!("at least {min_inputs} argument(s)"), count));
         }
         Ok(inputs)
     }
@@ -88,13 +88,13 @@ impl<'a> Formulas<'_, 'a> {
     /// name.
     fn input(&mut self, formula: Element<'a>, base: &str, gate: usize) -> Result<Input, OpenPsaError> {
         let wanted = match formula.tag() {
-            "constant" => return boolean(self.sources, formula).map(Input::Constant),
+            "constant" => return parse_boolean(self.sources, formula).map(Input::Constant),
             "event" => formula.attribute("type").map(|(kind, _)| kind),
             kind @ ("gate" | "basic-event" | "house-event") => Some(kind),
             _ => {
                 let Some(kind) = self.connective(formula)? else {
                     let element = formula.tag().to_owned();
-                    return Err(self.sources.error(formula.at(), Problem::Unexpected { element }));
+                    return Err(self.sources.error(formula.position(), Problem::Unexpected { element }));
                 };
                 let inputs = self.inputs(formula, kind, base, gate)?;
                 // Names in the format cannot contain a slash.
@@ -103,7 +103,7 @@ impl<'a> Formulas<'_, 'a> {
                 return Ok(Input::Gate(GateId(self.gates.len() - 1)));
             }
         };
-        let (name, at) = required(self.sources, formula, "name")?;
+        let (name, at) = required_attribute(self.sources, formula, "name")?;
         let wanted = match wanted {
             None => None,
             Some("gate") => Some("gate"),
@@ -124,9 +124,9 @@ impl<'a> Formulas<'_, 'a> {
             return Err(self.sources.error(at, problem));
         }
         Ok(match named {
-            Named::Gate(gate) => Input::Gate(GateId(gate)),
-            Named::Event(event) => Input::Event(EventId(event)),
-            Named::House(value) => Input::Constant(value),
+            Symbol::Gate(gate) => Input::Gate(GateId(gate)),
+            Symbol::Event(event) => Input::Event(EventId(event)),
+            Symbol::House(value) => Input::Constant(value),
         })
     }
 }

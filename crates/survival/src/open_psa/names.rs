@@ -6,18 +6,18 @@
 use std::collections::HashMap;
 
 use super::error::{OpenPsaError, Problem};
-use super::expression::required;
-use super::source::{At, Element, Sources};
+use super::expression::required_attribute;
+use super::source::{Element, Position, Sources};
 
 /// The target of a name in a formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Named {
+pub enum Symbol {
     Gate(usize),
     Event(usize),
     House(bool),
 }
 
-impl Named {
+impl Symbol {
     pub fn kind(self) -> &'static str {
         match self {
             Self::Gate(_) => "gate",
@@ -51,10 +51,10 @@ impl Container {
 
     /// An element's identifier: its name if it is public, or its path if it is private.
     pub fn id(&self, name: &str, element: Element<'_>) -> String {
-        if self.is_private(element) { self.full(name) } else { name.to_owned() }
+        if self.is_private(element) { self.qualified_name(name) } else { name.to_owned() }
     }
 
-    pub fn full(&self, name: &str) -> String {
+    pub fn qualified_name(&self, name: &str) -> String {
         if self.path.is_empty() { name.to_owned() } else { format!("{}.{name}", self.path) }
     }
 }
@@ -62,8 +62,8 @@ impl Container {
 /// All events, by identifier and by path.
 #[derive(Default)]
 pub struct Names {
-    by_id: HashMap<String, (Named, At)>,
-    by_path: HashMap<String, Named>,
+    by_id: HashMap<String, (Symbol, Position)>,
+    by_path: HashMap<String, Symbol>,
 }
 
 impl Names {
@@ -72,20 +72,20 @@ impl Names {
         sources: &Sources<'_>,
         container: &Container,
         (name, element): (&str, Element<'_>),
-        named: Named,
+        named: Symbol,
     ) -> Result<(), OpenPsaError> {
         let id = container.id(name, element);
         if let Some((_, first)) = self.by_id.get(&id) {
-            let problem = Problem::Duplicate { name: id, first: sources.place(*first) };
-            return Err(sources.error(element.at(), problem));
+            let problem = Problem::Duplicate { name: id, first: sources.format_position(*first) };
+            return Err(sources.error(element.position(), problem));
         }
-        self.by_path.insert(container.full(name), named);
-        self.by_id.insert(id, (named, element.at()));
+        self.by_path.insert(container.qualified_name(name), named);
+        self.by_id.insert(id, (named, element.position()));
         Ok(())
     }
 
     /// Resolves a reference in the container `base`.
-    pub fn find(&self, name: &str, base: &str) -> Option<Named> {
+    pub fn find(&self, name: &str, base: &str) -> Option<Symbol> {
         let local = if base.is_empty() { None } else { self.by_path.get(&format!("{base}.{name}")).copied() };
         local.or_else(|| self.by_id.get(name).map(|(named, _)| *named)).or_else(|| self.by_path.get(name).copied())
     }
@@ -93,7 +93,7 @@ impl Names {
 
 /// The name of a definition.
 pub fn name_of<'a>(sources: &Sources<'_>, element: Element<'a>) -> Result<&'a str, OpenPsaError> {
-    let (name, at) = required(sources, element, "name")?;
+    let (name, at) = required_attribute(sources, element, "name")?;
     let allowed = |c: char| !c.is_whitespace() && c != '.';
     if name.is_empty() || !name.chars().all(allowed) || name.starts_with('-') || name.ends_with('-') {
         return Err(sources.error(at, Problem::BadName { name: name.to_owned() }));

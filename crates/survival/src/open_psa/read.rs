@@ -2,11 +2,11 @@
 
 use std::collections::HashMap;
 
-use super::common_cause::{Split, subsets};
+use super::common_cause::{CcfModel, subsets};
 use super::error::{OpenPsaError, Problem};
-use super::expression::{Evaluator, Parameter, Parameters, boolean, required};
-use super::formula::Formulas;
-use super::names::{Container, Named, Names, name_of};
+use super::expression::{Evaluator, Parameter, Parameters, parse_boolean, required_attribute};
+use super::formula::FormulaCompiler;
+use super::names::{Container, Names, Symbol, name_of};
 use super::source::{Element, Source, Sources};
 use crate::fault_tree::{BasicEvent, EventId, FaultTree, Gate, GateId, GateKind, Input, depth_first};
 
@@ -47,12 +47,12 @@ pub struct Model {
 
 impl Model {
     /// The number of basic events in all fault trees.
-    pub fn events(&self) -> usize {
+    pub fn event_count(&self) -> usize {
         self.events.len()
     }
 
     /// The number of gates in all fault trees, including those of nested formulas.
-    pub fn gates(&self) -> usize {
+    pub fn gate_count(&self) -> usize {
         self.gates.len()
     }
 
@@ -100,15 +100,15 @@ impl Model {
 /// The first problem found, with file, line and column.
 pub fn read(files: &[Source<'_>], options: Options) -> Result<Model, OpenPsaError> {
     let sources = Sources { files };
-    let no_gates = || OpenPsaError { file: String::new(), line: 0, column: 0, problem: Problem::Nothing };
+    let no_gates = || OpenPsaError { file: String::new(), line: 0, column: 0, problem: Problem::NoGates };
     let documents = (0..files.len()).map(|file| sources.parse(file)).collect::<Result<Vec<_>, _>>()?;
     let mut reader = Reader { sources: &sources, options, ..Reader::empty(&sources) };
     for (file, document) in documents.iter().enumerate() {
         let root = Element::root(file, document);
         if root.tag() != "opsa-mef" {
-            return Err(sources.error(root.at(), Problem::NoModel { found: root.tag().to_owned() }));
+            return Err(sources.error(root.position(), Problem::NoModel { found: root.tag().to_owned() }));
         }
-        reader.definitions(root)?;
+        reader.read_definitions(root)?;
     }
     let first = documents.first().map(|document| Element::root(0, document)).ok_or_else(no_gates)?;
     reader.finish(first)
@@ -174,7 +174,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         }
     }
 
-    fn definitions(&mut self, root: Element<'a>) -> Result<(), OpenPsaError> {
+    fn read_definitions(&mut self, root: Element<'a>) -> Result<(), OpenPsaError> {
         for element in root.content() {
             match element.tag() {
                 "define-fault-tree" => {
@@ -184,14 +184,14 @@ impl<'s, 'a> Reader<'s, 'a> {
                     }
                     self.trees.push(name);
                     let container = Container::default().inner(name, element);
-                    self.container(element, &container, Some(self.trees.len() - 1))?;
+                    self.read_container(element, &container, Some(self.trees.len() - 1))?;
                 }
-                "model-data" => self.container(element, &Container::default(), None)?,
-                "define-CCF-group" => self.group(element, &Container::default())?,
+                "model-data" => self.read_container(element, &Container::default(), None)?,
+                "define-CCF-group" => self.define_group(element, &Container::default())?,
                 "define-substitution" => {
                     let why = "it changes the cut sets in ways that are not part of the fault tree";
                     let problem = Problem::Unsupported { element: element.tag().to_owned(), why };
-                    return Err(self.sources.error(element.at(), problem));
+                    return Err(self.sources.error(element.position(), problem));
                 }
                 "define-event-tree"
                 | "define-initiating-event"
@@ -213,22 +213,23 @@ impl<'s, 'a> Reader<'s, 'a> {
 
     fn note_skipped(&mut self, element: Element<'_>) {
         if self.notes.len() < MAX_NOTES {
-            let position = self.sources.place(element.at());
+            let position = self.sources.format_position(element.position());
             self.notes.push(format!("{position}: `{}` was ignored: only fault trees are analysed", element.tag()));
         }
     }
 
     fn unexpected(&self, element: Element<'_>) -> OpenPsaError {
-        self.sources.error(element.at(), Problem::Unexpected { element: element.tag().to_owned() })
+        self.sources.error(element.position(), Problem::Unexpected { element: element.tag().to_owned() })
     }
 
     fn duplicate(&self, name: &str, second: Element<'_>, first: Element<'_>) -> OpenPsaError {
-        let problem = Problem::Duplicate { name: name.to_owned(), first: self.sources.place(first.at()) };
-        self.sources.error(second.at(), problem)
+        let problem =
+            Problem::Duplicate { name: name.to_owned(), first: self.sources.format_position(first.position()) };
+        self.sources.error(second.position(), problem)
     }
 
     /// Reads the contents of a fault tree, a component or the model data.
-    fn container(
+    fn read_container(
         &mut self,
         parent: Element<'a>,
         container: &Container,
@@ -238,7 +239,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             match (element.tag(), tree) {
                 ("define-gate", Some(_)) => {
                     let name = name_of(self.sources, element)?;
-                    let named = Named::Gate(self.gates.len());
+                    let named = Symbol::Gate(self.gates.len());
                     self.names.define(self.sources, container, (name, element), named)?;
                     let id = container.id(name, element);
                     // A placeholder until the formula is read. An OR with one input passes that input through.
@@ -247,31 +248,31 @@ impl<'s, 'a> Reader<'s, 'a> {
                 }
                 ("define-component", Some(_)) => {
                     let name = name_of(self.sources, element)?;
-                    self.container(element, &container.inner(name, element), tree)?;
+                    self.read_container(element, &container.inner(name, element), tree)?;
                 }
-                ("define-CCF-group", Some(_)) => self.group(element, container)?,
+                ("define-CCF-group", Some(_)) => self.define_group(element, container)?,
                 ("define-basic-event", _) => {
                     let name = name_of(self.sources, element)?;
                     let definition = EventDefinition { element, base: container.path.clone() };
-                    self.event(name, element, container, Some(definition))?;
+                    self.define_event(name, element, container, Some(definition))?;
                 }
                 ("define-house-event", _) => {
                     let name = name_of(self.sources, element)?;
                     let value = match element.content().next() {
-                        Some(constant) if constant.tag() == "constant" => boolean(self.sources, constant)?,
+                        Some(constant) if constant.tag() == "constant" => parse_boolean(self.sources, constant)?,
                         Some(other) => return Err(self.unexpected(other)),
                         None => false,
                     };
-                    self.names.define(self.sources, container, (name, element), Named::House(value))?;
+                    self.names.define(self.sources, container, (name, element), Symbol::House(value))?;
                 }
-                ("define-parameter", _) => self.parameter(element, container)?,
+                ("define-parameter", _) => self.define_parameter(element, container)?,
                 _ => return Err(self.unexpected(element)),
             }
         }
         Ok(())
     }
 
-    fn event(
+    fn define_event(
         &mut self,
         name: &str,
         element: Element<'a>,
@@ -279,13 +280,13 @@ impl<'s, 'a> Reader<'s, 'a> {
         definition: Option<EventDefinition<'a>>,
     ) -> Result<usize, OpenPsaError> {
         let index = self.events.len();
-        self.names.define(self.sources, container, (name, element), Named::Event(index))?;
+        self.names.define(self.sources, container, (name, element), Symbol::Event(index))?;
         self.events.push(BasicEvent { name: container.id(name, element), probability: None });
         self.event_definitions.push(definition);
         Ok(index)
     }
 
-    fn parameter(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
+    fn define_parameter(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
         let name = name_of(self.sources, element)?;
         let id = container.id(name, element);
         let index = self.parameters.defined.len();
@@ -293,13 +294,13 @@ impl<'s, 'a> Reader<'s, 'a> {
             let first = self.parameters.defined[first].element;
             return Err(self.duplicate(&id, element, first));
         }
-        self.parameters.by_path.insert(container.full(name), index);
+        self.parameters.by_path.insert(container.qualified_name(name), index);
         self.parameters.defined.push(Parameter { name: id, base: container.path.clone(), element });
         Ok(())
     }
 
     /// Reads a common-cause group. Listing a member defines it.
-    fn group(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
+    fn define_group(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
         let name = name_of(self.sources, element)?;
         let id = container.id(name, element);
         if let Some(first) = self.group_names.insert(id.clone(), element) {
@@ -312,7 +313,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                     return Err(self.unexpected(member));
                 }
                 let name = name_of(self.sources, member)?;
-                members.push(self.event(name, member, container, None)?);
+                members.push(self.define_event(name, member, container, None)?);
             }
         }
         self.groups.push(Group { element, name, base: container.path.clone(), members });
@@ -321,18 +322,18 @@ impl<'s, 'a> Reader<'s, 'a> {
 
     fn finish(mut self, first: Element<'a>) -> Result<Model, OpenPsaError> {
         if self.gates.is_empty() {
-            return Err(self.sources.error(first.at(), Problem::Nothing));
+            return Err(self.sources.error(first.position(), Problem::NoGates));
         }
         let definitions = std::mem::take(&mut self.gate_definitions);
-        let mut formulas = Formulas { sources: self.sources, names: &self.names, gates: &mut self.gates };
+        let mut formulas = FormulaCompiler { sources: self.sources, names: &self.names, gates: &mut self.gates };
         for (gate, definition) in definitions.iter().enumerate() {
             formulas.define(gate, definition.element, &definition.base)?;
         }
         self.check_cycles(&definitions)?;
         let tops = self.tops(&definitions);
         self.parameters.evaluate(self.sources, self.options.mission_time)?;
-        self.probabilities()?;
-        self.common_causes()?;
+        self.evaluate_probabilities()?;
+        self.expand_common_causes()?;
         Ok(Model { tops, notes: self.notes, events: self.events, gates: self.gates })
     }
 
@@ -354,7 +355,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             } else if named.first() != named.last() || named.len() == 1 {
                 path.push_str(&format!(" → {}", names[0]));
             }
-            let at = definitions[named[0]].element.at();
+            let at = definitions[named[0]].element.position();
             self.sources.error(at, Problem::Cycle { what: "gate", path })
         })
     }
@@ -394,27 +395,27 @@ impl<'s, 'a> Reader<'s, 'a> {
         Evaluator { sources: self.sources, parameters: &self.parameters, mission_time: self.options.mission_time }
     }
 
-    fn probabilities(&mut self) -> Result<(), OpenPsaError> {
+    fn evaluate_probabilities(&mut self) -> Result<(), OpenPsaError> {
         for event in 0..self.events.len() {
             let Some(definition) = &self.event_definitions[event] else { continue };
             if definition.element.content().next().is_none() {
                 continue;
             }
-            let value = self.evaluator().content(definition.element, &definition.base)?;
+            let value = self.evaluator().evaluate_content(definition.element, &definition.base)?;
             self.events[event].probability =
-                Some(self.probability(&self.events[event].name, value, definition.element)?);
+                Some(self.check_probability(&self.events[event].name, value, definition.element)?);
         }
         Ok(())
     }
 
-    fn probability(&self, event: &str, value: f64, element: Element<'_>) -> Result<f64, OpenPsaError> {
+    fn check_probability(&self, event: &str, value: f64, element: Element<'_>) -> Result<f64, OpenPsaError> {
         if (0.0..=1.0).contains(&value) {
             return Ok(value);
         }
-        Err(self.sources.error(element.at(), Problem::Probability { event: event.to_owned(), value }))
+        Err(self.sources.error(element.position(), Problem::Probability { event: event.to_owned(), value }))
     }
 
-    fn common_causes(&mut self) -> Result<(), OpenPsaError> {
+    fn expand_common_causes(&mut self) -> Result<(), OpenPsaError> {
         // The gate that replaces each member.
         let mut replaced: HashMap<usize, GateId> = HashMap::new();
         for group in std::mem::take(&mut self.groups) {
@@ -423,7 +424,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                 group.members.iter().for_each(|member| self.events[*member].probability = Some(total));
                 continue;
             }
-            self.make_common_causes(&group, total, &split.shares(group.members.len(), &factors), &mut replaced)?;
+            self.add_common_cause_events(&group, total, &split.shares(group.members.len(), &factors), &mut replaced)?;
         }
         for input in self.gates.iter_mut().flat_map(|gate| &mut gate.inputs) {
             if let Input::Event(event) = *input
@@ -436,10 +437,11 @@ impl<'s, 'a> Reader<'s, 'a> {
     }
 
     /// The members' total probability, the model and its factors.
-    fn group_values(&self, group: &Group<'a>) -> Result<(f64, Split, Vec<f64>), OpenPsaError> {
-        let error = |element: Element<'_>, text: String| self.sources.error(element.at(), Problem::CommonCause(text));
-        let (model, at) = required(self.sources, group.element, "model")?;
-        let Some(split) = Split::named(model) else {
+    fn group_values(&self, group: &Group<'a>) -> Result<(f64, CcfModel, Vec<f64>), OpenPsaError> {
+        let error =
+            |element: Element<'_>, text: String| self.sources.error(element.position(), Problem::CommonCause(text));
+        let (model, at) = required_attribute(self.sources, group.element, "model")?;
+        let Some(split) = CcfModel::from_name(model) else {
             let (attribute, value) = ("model".to_owned(), model.to_owned());
             let expected = "`beta-factor`, `MGL`, `alpha-factor` or `phi-factor`";
             return Err(self.sources.error(at, Problem::BadAttribute { attribute, value, expected }));
@@ -454,7 +456,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         for part in group.element.content() {
             match part.tag() {
                 "members" => {}
-                "distribution" => total = Some(evaluator.content(part, &group.base)?),
+                "distribution" => total = Some(evaluator.evaluate_content(part, &group.base)?),
                 "factor" => factors.push(part),
                 "factors" => factors.extend(part.content()),
                 _ => return Err(self.unexpected(part)),
@@ -463,7 +465,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         let Some(total) = total else {
             return Err(error(group.element, format!("the group `{}` has no distribution", group.name)));
         };
-        let total = self.probability(group.name, total, group.element)?;
+        let total = self.check_probability(group.name, total, group.element)?;
         let mut values = Vec::new();
         for (index, factor) in factors.iter().enumerate() {
             let wanted = split.first_level(members) + index;
@@ -476,21 +478,21 @@ impl<'s, 'a> Reader<'s, 'a> {
             if wanted > members {
                 return Err(error(*factor, format!("there are only {members} members")));
             }
-            let value = evaluator.content(*factor, &group.base)?;
-            values.push(self.probability("factor", value, *factor)?);
+            let value = evaluator.evaluate_content(*factor, &group.base)?;
+            values.push(self.check_probability("factor", value, *factor)?);
         }
         let sum: f64 = values.iter().sum();
         match split {
             _ if values.is_empty() => Err(error(group.element, format!("the group `{}` has no factor", group.name))),
-            Split::AlphaFactor if sum <= 0.0 => Err(error(group.element, "the factors are all zero".to_owned())),
-            Split::PhiFactor if (sum - 1.0).abs() > 1e-4 => {
+            CcfModel::AlphaFactor if sum <= 0.0 => Err(error(group.element, "the factors are all zero".to_owned())),
+            CcfModel::PhiFactor if (sum - 1.0).abs() > 1e-4 => {
                 Err(error(group.element, format!("the factors of a phi-factor model must sum to 1, not {sum}")))
             }
             _ => Ok((total, split, values)),
         }
     }
 
-    fn make_common_causes(
+    fn add_common_cause_events(
         &mut self,
         group: &Group<'a>,
         total: f64,
@@ -503,9 +505,9 @@ impl<'s, 'a> Reader<'s, 'a> {
             let count = (0..size.min(members - size)).fold(1.0, |n, at| n * (members - at) as f64 / (at + 1) as f64);
             if self.events.len() as f64 + count > MAX_COMMON_CAUSES as f64 {
                 let text = format!("the group `{}` makes too many events: it has {members} members", group.name);
-                return Err(self.sources.error(group.element.at(), Problem::CommonCause(text)));
+                return Err(self.sources.error(group.element.position(), Problem::CommonCause(text)));
             }
-            let probability = self.probability(group.name, total * share, group.element)?;
+            let probability = self.check_probability(group.name, total * share, group.element)?;
             for set in subsets(members, size) {
                 let names: Vec<&str> = set.iter().map(|at| self.events[group.members[*at]].name.as_str()).collect();
                 let name = format!("[{}]", names.join(" "));

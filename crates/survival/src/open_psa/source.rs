@@ -26,7 +26,7 @@ pub const MAX_DEPTH: usize = 200;
 
 /// A position in one of the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct At {
+pub struct Position {
     file: usize,
     offset: usize,
 }
@@ -48,9 +48,11 @@ impl<'a> Sources<'a> {
         let text = self.files[file].text;
         let bytes: usize = self.files.iter().map(|file| file.text.len()).sum();
         if bytes > MAX_BYTES {
-            return Err(self.error(At { file, offset: 0 }, Problem::TooLarge { bytes: text.len(), limit: MAX_BYTES }));
+            return Err(
+                self.error(Position { file, offset: 0 }, Problem::TooLarge { bytes: text.len(), limit: MAX_BYTES })
+            );
         }
-        self.check_shape(file)?;
+        self.check_limits(file)?;
         let options = ParsingOptions { nodes_limit: MAX_NODES, ..ParsingOptions::default() };
         Document::parse_with_options(text, options).map_err(|error| {
             let pos = error.pos();
@@ -60,7 +62,7 @@ impl<'a> Sources<'a> {
     }
 
     /// Refuses tags that are too long or nested too deeply before the parser sees them.
-    fn check_shape(&self, file: usize) -> Result<(), OpenPsaError> {
+    fn check_limits(&self, file: usize) -> Result<(), OpenPsaError> {
         let text = self.files[file].text.as_bytes();
         let mut depth = 0usize;
         let mut at = 0;
@@ -82,7 +84,7 @@ impl<'a> Sources<'a> {
                 quote.is_none() && *byte == b'>'
             });
             let length = body.unwrap_or(text.len() - start);
-            let position = At { file, offset: start };
+            let position = Position { file, offset: start };
             if length > MAX_TAG_LENGTH {
                 return Err(self.error(position, Problem::TagTooLong { limit: MAX_TAG_LENGTH }));
             }
@@ -101,7 +103,7 @@ impl<'a> Sources<'a> {
     }
 
     /// Creates an error with the line and column of `at`.
-    pub fn error(&self, at: At, problem: Problem) -> OpenPsaError {
+    pub fn error(&self, at: Position, problem: Problem) -> OpenPsaError {
         let source = &self.files[at.file];
         let before = &source.text[..at.offset.min(source.text.len())];
         let line = before.bytes().filter(|byte| *byte == b'\n').count() as u32 + 1;
@@ -110,8 +112,8 @@ impl<'a> Sources<'a> {
     }
 
     /// Formats a position as `file:line:column`.
-    pub fn place(&self, at: At) -> String {
-        let found = self.error(at, Problem::Nothing);
+    pub fn format_position(&self, at: Position) -> String {
+        let found = self.error(at, Problem::NoGates);
         format!("{}:{}:{}", found.file, found.line, found.column)
     }
 }
@@ -130,8 +132,8 @@ impl<'a> Element<'a> {
         self.node.tag_name().name()
     }
 
-    pub fn at(self) -> At {
-        At { file: self.file, offset: self.node.range().start }
+    pub fn position(self) -> Position {
+        Position { file: self.file, offset: self.node.range().start }
     }
 
     pub fn children(self) -> impl Iterator<Item = Self> {
@@ -149,8 +151,8 @@ impl<'a> Element<'a> {
     }
 
     /// The value of an attribute, and its position.
-    pub fn attribute(self, name: &str) -> Option<(&'a str, At)> {
+    pub fn attribute(self, name: &str) -> Option<(&'a str, Position)> {
         let found: Attribute<'a, 'a> = self.node.attribute_node(name)?;
-        Some((found.value().trim(), At { file: self.file, offset: found.range().start }))
+        Some((found.value().trim(), Position { file: self.file, offset: found.range().start }))
     }
 }

@@ -30,11 +30,11 @@ fn write_tree(
 ) -> String {
     let mut taken = std::mem::take(names);
     let mut new = HashSet::new();
-    let gates = tree.gates.iter().map(|gate| unique(&gate.name, "gate", &mut taken)).collect();
+    let gates = tree.gates.iter().map(|gate| unique_name(&gate.name, "gate", &mut taken)).collect();
     let events = tree.events.iter().map(|event| match known.get(&event.name) {
         Some(name) => name.clone(),
         None => {
-            let name = unique(&event.name, "event", &mut taken);
+            let name = unique_name(&event.name, "event", &mut taken);
             known.insert(event.name.clone(), name.clone());
             new.insert(name.clone());
             name
@@ -43,12 +43,12 @@ fn write_tree(
     let events = events.collect();
     let mut writer = Writer { text, gates, events, taken, aliases: Vec::new() };
     let _ = writeln!(writer.text, "  <define-fault-tree name=\"{}\">", mangle(&tree.name, "tree"));
-    label(&mut writer.text, "    ", &tree.name);
+    write_label(&mut writer.text, "    ", &tree.name);
     match tree.top {
         // The top is the gate that no other depends on.
         Input::Gate(_) => {}
         input => {
-            let name = unique("top", "gate", &mut writer.taken);
+            let name = unique_name("top", "gate", &mut writer.taken);
             let _ = writeln!(writer.text, "    <define-gate name=\"{name}\">");
             writer.input(6, input);
             writer.text.push_str("    </define-gate>\n");
@@ -65,7 +65,7 @@ fn write_tree(
     for at in below {
         let (gate, name) = (&tree.gates[at], writer.gates[at].clone());
         let _ = writeln!(writer.text, "    <define-gate name=\"{name}\">");
-        label(&mut writer.text, "      ", &gate.name);
+        write_label(&mut writer.text, "      ", &gate.name);
         writer.formula(6, gate.kind, &gate.inputs);
         writer.text.push_str("    </define-gate>\n");
     }
@@ -76,7 +76,7 @@ fn write_tree(
     }
     for (event, name) in tree.events.iter().zip(writer.events.clone()).filter(|(_, name)| new.contains(name)) {
         let _ = writeln!(writer.text, "    <define-basic-event name=\"{name}\">");
-        label(&mut writer.text, "      ", &event.name);
+        write_label(&mut writer.text, "      ", &event.name);
         if let Some(probability) = event.probability {
             // As many digits as it takes to read back the same number.
             let _ = writeln!(writer.text, "      <float value=\"{probability:?}\"/>");
@@ -112,7 +112,7 @@ impl Writer {
 
     /// SCRAM rejects duplicate arguments, so an input that counts twice in a K/N gate needs an alias.
     fn alias(&mut self, indent: usize, input: Input) {
-        let name = unique("again", "gate", &mut self.taken);
+        let name = unique_name("again", "gate", &mut self.taken);
         self.line(indent, &format!("<gate name=\"{name}\"/>"));
         self.aliases.push((name, input));
     }
@@ -130,7 +130,7 @@ impl Writer {
                 match distinct[..] {
                     [] => constant(self, kind == GateKind::And),
                     [only] => self.input(indent, only),
-                    _ => within(self, kind.word(), &|writer, indent| {
+                    _ => within(self, kind.as_str(), &|writer, indent| {
                         distinct.iter().for_each(|input| writer.input(indent, *input));
                     }),
                 }
@@ -188,7 +188,7 @@ fn distinct(inputs: &[Input]) -> Vec<Input> {
     inputs.iter().copied().filter(|input| seen.insert(*input)).collect()
 }
 
-fn label(text: &mut String, indent: &str, original: &str) {
+fn write_label(text: &mut String, indent: &str, original: &str) {
     let shown: String = original.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let shown = shown.trim();
     if !shown.is_empty() {
@@ -220,7 +220,7 @@ fn mangle(name: &str, fallback: &str) -> String {
 }
 
 /// A mangled name that is not taken yet.
-fn unique(name: &str, fallback: &str, taken: &mut HashSet<String>) -> String {
+fn unique_name(name: &str, fallback: &str, taken: &mut HashSet<String>) -> String {
     let plain = mangle(name, fallback);
     let mut candidate = plain.clone();
     let mut number = 1;

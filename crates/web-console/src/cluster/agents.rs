@@ -32,7 +32,7 @@ const MAX_POLL_TIME: Duration = REPLY_TIMEOUT.saturating_add(CONNECT_TIMEOUT).sa
 pub type Stream = TlsStream<TcpStream>;
 
 #[derive(Clone)]
-pub enum Contact {
+pub enum PollResult {
     Answered(Arc<Overview>, Instant),
     /// The host refuses or closes connections: it is online, and its agent is stopped.
     Refused,
@@ -41,19 +41,19 @@ pub enum Contact {
     Unreachable,
 }
 
-impl Contact {
+impl PollResult {
     pub fn overview(&self) -> Option<&Overview> {
         let Self::Answered(overview, _) = self else { return None };
         Some(overview)
     }
 }
 
-pub type Contacts = BTreeMap<HostName, Contact>;
+pub type PollResults = BTreeMap<HostName, PollResult>;
 
 pub struct Agents {
     connector: Connector,
-    contacts: watch::Sender<Contacts>,
-    hosts: usize,
+    contacts: watch::Sender<PollResults>,
+    host_count: usize,
     pub interval: Duration,
 }
 
@@ -61,24 +61,25 @@ impl Agents {
     pub fn start(cluster: &Cluster, connector: Connector) -> Arc<Self> {
         let hosts = cluster.hosts.len();
         let interval = (INTERVAL_PER_HOST * u32::try_from(hosts).unwrap_or(u32::MAX)).clamp(MIN_INTERVAL, MAX_INTERVAL);
-        let agents = Arc::new(Self { connector, contacts: watch::Sender::default(), hosts, interval });
+        let agents = Arc::new(Self { connector, contacts: watch::Sender::default(), host_count: hosts, interval });
         for host in &cluster.hosts {
-            tokio::spawn(Arc::clone(&agents).follow(host.name.clone(), host.address));
+            tokio::spawn(Arc::clone(&agents).poll_forever(host.name.clone(), host.address));
         }
         agents
     }
 
     /// Waits for the first poll of every host. A stale answer, such as after a suspension, counts as unresponsive.
-    pub async fn contacts(&self) -> Contacts {
-        let is_fresh = |contact: &Contact| match contact {
-            Contact::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,
+    pub async fn contacts(&self) -> PollResults {
+        let is_fresh = |contact: &PollResult| match contact {
+            PollResult::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,
             _ => true,
         };
         let mut receiver = self.contacts.subscribe();
-        let complete = receiver.wait_for(|contacts| contacts.len() == self.hosts && contacts.values().all(is_fresh));
+        let complete =
+            receiver.wait_for(|contacts| contacts.len() == self.host_count && contacts.values().all(is_fresh));
         let _ = timeout(MAX_POLL_TIME, async { complete.await.is_ok() }).await;
         let mut contacts = self.contacts.borrow().clone();
-        contacts.values_mut().filter(|contact| !is_fresh(contact)).for_each(|stale| *stale = Contact::Unresponsive);
+        contacts.values_mut().filter(|contact| !is_fresh(contact)).for_each(|stale| *stale = PollResult::Unresponsive);
         contacts
     }
 
@@ -94,7 +95,7 @@ impl Agents {
         connector.connect(address.into(), stream).await
     }
 
-    async fn follow(self: Arc<Self>, host: HostName, address: IpAddr) {
+    async fn poll_forever(self: Arc<Self>, host: HostName, address: IpAddr) {
         let (mut idle_stream, mut answered) = (None, None);
         loop {
             let next = Instant::now() + self.interval;
@@ -106,7 +107,7 @@ impl Agents {
                 }
             }
             let contact = match result {
-                Ok(overview) => Contact::Answered(Arc::new(overview), Instant::now()),
+                Ok(overview) => PollResult::Answered(Arc::new(overview), Instant::now()),
                 Err((contact, _)) => contact,
             };
             self.contacts.send_modify(|contacts| drop(contacts.insert(host.clone(), contact)));
@@ -114,7 +115,11 @@ impl Agents {
         }
     }
 
-    async fn poll(&self, address: IpAddr, idle_stream: &mut Option<Stream>) -> Result<Overview, (Contact, io::Error)> {
+    async fn poll(
+        &self,
+        address: IpAddr,
+        idle_stream: &mut Option<Stream>,
+    ) -> Result<Overview, (PollResult, io::Error)> {
         if let Some(mut stream) = idle_stream.take()
             && let Ok(Ok(overview)) = timeout(REPLY_TIMEOUT, call(&mut stream, &Request::Overview)).await
         {
@@ -123,8 +128,8 @@ impl Agents {
         }
         // Only a new connection distinguishes a dead host from a hung agent, for which the kernel still answers.
         let stream = connect(address).await.map_err(|error| match error.kind() {
-            ErrorKind::ConnectionRefused => (Contact::Refused, error),
-            _ => (Contact::Unreachable, error),
+            ErrorKind::ConnectionRefused => (PollResult::Refused, error),
+            _ => (PollResult::Unreachable, error),
         })?;
         let establish = async {
             let mut stream = self.handshake(stream, address).await?;
@@ -135,8 +140,10 @@ impl Agents {
         let result: io::Result<Overview> =
             timeout(HANDSHAKE_TIMEOUT, establish).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
         result.map_err(|error| match error.kind() {
-            ErrorKind::ConnectionReset | ErrorKind::BrokenPipe | ErrorKind::UnexpectedEof => (Contact::Refused, error),
-            _ => (Contact::Unresponsive, error),
+            ErrorKind::ConnectionReset | ErrorKind::BrokenPipe | ErrorKind::UnexpectedEof => {
+                (PollResult::Refused, error)
+            }
+            _ => (PollResult::Unresponsive, error),
         })
     }
 }

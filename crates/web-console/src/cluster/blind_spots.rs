@@ -6,9 +6,9 @@ use planner::health::{Health, State, probes};
 use report::advice::{ISOLATED, OUTDATED};
 use wire::{Note, Probe, ProbeKind};
 
-use super::agents::Contacts;
+use super::agents::PollResults;
 
-pub fn disclose(health: &mut Health, cluster: &Cluster, local_host: &HostName, contacts: &Contacts) {
+pub fn add_caveats(health: &mut Health, cluster: &Cluster, local_host: &HostName, contacts: &PollResults) {
     let caveat = |code: &'static str| Note::new(code).with("host", local_host).with("lines", "quorate status");
     if !reaches_majority(health) {
         health.remarks.push(caveat(ISOLATED));
@@ -35,7 +35,7 @@ fn reaches_majority(health: &Health) -> bool {
 }
 
 /// Whether the latest revision that a recorder knows has other hosts than this console's configuration.
-fn is_outdated(cluster: &Cluster, contacts: &Contacts) -> bool {
+fn is_outdated(cluster: &Cluster, contacts: &PollResults) -> bool {
     let own = hosts_digest(cluster);
     let revisions = contacts.values().filter_map(|contact| contact.overview()?.applied);
     revisions.max_by_key(|it| (it.generation, it.hosts == own)).is_some_and(|latest| latest.hosts != own)

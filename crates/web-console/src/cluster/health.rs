@@ -9,24 +9,24 @@ use planner::health::{Health, State};
 use wire::Note;
 use wire::maintenance::Maintenance;
 
-use super::agents::{Contact, Contacts};
+use super::agents::{PollResult, PollResults};
 use super::blind_spots;
 use crate::source::Observation;
 
 /// `None` if no agent has reported a snapshot.
-pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &Contacts) -> Option<Observation> {
+pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &PollResults) -> Option<Observation> {
     let (mut snapshots, mut absent, mut unresponsive) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
     let mut agentless = BTreeSet::new();
     for host in cluster.hosts.iter().map(|host| &host.name) {
         let contact = contacts.get(host);
         if let Some(snapshot) = contact.and_then(|contact| contact.overview()?.snapshot.clone()) {
             snapshots.insert(host.clone(), Arc::new(snapshot));
-        } else if matches!(contact, Some(Contact::Unreachable)) && host != local_host {
+        } else if matches!(contact, Some(PollResult::Unreachable)) && host != local_host {
             absent.insert(host.clone(), Note::new("console-host-unreachable"));
         } else {
             absent.insert(host.clone(), Note::new("console-agent-unresponsive"));
             unresponsive.push(host);
-            if host == local_host || matches!(contact, Some(Contact::Refused | Contact::Answered(..))) {
+            if host == local_host || matches!(contact, Some(PollResult::Refused | PollResult::Answered(..))) {
                 agentless.insert(host.clone());
             }
         }
@@ -34,14 +34,15 @@ pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &Cont
     if snapshots.is_empty() {
         return None;
     }
-    let overviews = || contacts.get(local_host).into_iter().chain(contacts.values()).filter_map(Contact::overview);
+    let overviews = || contacts.get(local_host).into_iter().chain(contacts.values()).filter_map(PollResult::overview);
     let as_client = overviews().map(|overview| overview.as_client.as_slice()).find(|reports| !reports.is_empty());
-    let evidence = Evidence { snapshots: &snapshots, agentless: &agentless, as_client: as_client.unwrap_or_default() };
+    let evidence =
+        Evidence { snapshots: &snapshots, agentless: &agentless, client_reports: as_client.unwrap_or_default() };
     let mut health = history::record::health(&cluster, evidence, &absent);
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
     health.remarks.extend(ops::status::maintenance_remarks(&maintenance.hosts));
-    blind_spots::disclose(&mut health, &cluster, local_host, contacts);
+    blind_spots::add_caveats(&mut health, &cluster, local_host, contacts);
     let reports =
         snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
@@ -81,9 +82,9 @@ fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
 }
 
 /// The median of the agents' cluster times.
-fn cluster_time(contacts: &Contacts) -> Option<i64> {
-    let now_ms = |contact: &Contact| {
-        let Contact::Answered(overview, received) = contact else { return None };
+fn cluster_time(contacts: &PollResults) -> Option<i64> {
+    let now_ms = |contact: &PollResult| {
+        let PollResult::Answered(overview, received) = contact else { return None };
         overview.time_ms.checked_add(i64::try_from(received.elapsed().as_millis()).ok()?)
     };
     let mut times: Vec<_> = contacts.values().filter_map(now_ms).collect();
@@ -100,7 +101,7 @@ mod tests {
     use super::*;
 
     /// An agent on whose host every probe passes. The first host holds the virtual IPs.
-    fn answer(cluster: &Cluster, host: &model::Host) -> Contact {
+    fn healthy_agent(cluster: &Cluster, host: &model::Host) -> PollResult {
         let report = |probe: wire::Probe| {
             let holds = if host.name == cluster.hosts[0].name { "yes" } else { "no" };
             let readings = [("holds".to_owned(), holds.to_owned())].into();
@@ -116,33 +117,34 @@ mod tests {
             observed_until_ms: None,
             applied: Some(Revision { generation: 2, hosts: hosts_digest(cluster) }),
         };
-        Contact::Answered(Arc::new(overview), tokio::time::Instant::now())
+        PollResult::Answered(Arc::new(overview), tokio::time::Instant::now())
     }
 
     #[test]
     fn an_unresponsive_agent_makes_its_host_degraded_not_lost() {
         let cluster = Arc::new(model::parse(model::preset(model::Preset::ThreeNode)).unwrap());
-        let all: Contacts = cluster.hosts.iter().map(|host| (host.name.clone(), answer(&cluster, host))).collect();
+        let all: PollResults =
+            cluster.hosts.iter().map(|host| (host.name.clone(), healthy_agent(&cluster, host))).collect();
         for (local_host, third, expected) in [
             ("node1", all[&HostName::from("node3")].clone(), (State::Healthy, State::Healthy, true)),
-            ("node1", Contact::Unresponsive, (State::Degraded, State::Degraded, true)),
-            ("node1", Contact::Unreachable, (State::Degraded, State::Lost, false)),
-            ("node3", Contact::Unreachable, (State::Degraded, State::Degraded, true)),
+            ("node1", PollResult::Unresponsive, (State::Degraded, State::Degraded, true)),
+            ("node1", PollResult::Unreachable, (State::Degraded, State::Lost, false)),
+            ("node3", PollResult::Unreachable, (State::Degraded, State::Degraded, true)),
         ] {
             let mut contacts = all.clone();
             contacts.insert("node3".into(), third);
             let health = observation(Arc::clone(&cluster), &local_host.into(), &contacts).unwrap().health;
             assert_eq!((health.state, health.hosts[2].state, health.hosts[2].reached), expected);
         }
-        let unresponsive = all.into_keys().map(|host| (host, Contact::Unresponsive)).collect();
+        let unresponsive = all.into_keys().map(|host| (host, PollResult::Unresponsive)).collect();
         assert!(observation(cluster, &"node1".into(), &unresponsive).is_none());
     }
 
     /// The state, the advice and the remarks on node1.
-    fn seen(file: &str, adjust: impl FnOnce(&mut Contacts)) -> (State, Vec<String>, Vec<String>) {
+    fn observe_on_node1(file: &str, adjust: impl FnOnce(&mut PollResults)) -> (State, Vec<String>, Vec<String>) {
         let cluster = Arc::new(model::parse(file).unwrap());
-        let mut contacts: Contacts =
-            cluster.hosts.iter().map(|host| (host.name.clone(), answer(&cluster, host))).collect();
+        let mut contacts: PollResults =
+            cluster.hosts.iter().map(|host| (host.name.clone(), healthy_agent(&cluster, host))).collect();
         adjust(&mut contacts);
         let health = observation(Arc::clone(&cluster), &"node1".into(), &contacts).unwrap().health;
         let advice = report::advice::advice(&cluster, &health, &messages::Texts::choose(Some("en")));
@@ -153,18 +155,18 @@ mod tests {
     #[test]
     fn only_a_later_revision_with_other_hosts_makes_the_console_outdated() {
         let file = model::preset(model::Preset::ThreeNode);
-        let revise = |contacts: &mut Contacts, generation| {
-            let Some(Contact::Answered(overview, _)) = contacts.get_mut(&HostName::from("node2")) else {
+        let revise = |contacts: &mut PollResults, generation| {
+            let Some(PollResult::Answered(overview, _)) = contacts.get_mut(&HostName::from("node2")) else {
                 unreachable!()
             };
             Arc::get_mut(overview).unwrap().applied = Some(Revision { generation, hosts: 0 });
         };
         for (generation, state) in [(1, State::Healthy), (2, State::Healthy), (3, State::Degraded)] {
-            assert_eq!(seen(file, |contacts| revise(contacts, generation)).0, state);
+            assert_eq!(observe_on_node1(file, |contacts| revise(contacts, generation)).0, state);
         }
-        let (_, advice, _) = seen(file, |contacts| {
+        let (_, advice, _) = observe_on_node1(file, |contacts| {
             revise(contacts, 3);
-            contacts.insert("node3".into(), Contact::Unreachable);
+            contacts.insert("node3".into(), PollResult::Unreachable);
         });
         assert_eq!(advice[0], report::advice::OUTDATED);
         assert!(!advice.contains(&"advice-replace".to_owned()), "{advice:?}");
@@ -174,16 +176,16 @@ mod tests {
     fn a_console_without_a_majority_reports_its_own_isolation_first() {
         for (dead, first) in [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED)]
         {
-            let cut = |contacts: &mut Contacts| {
-                contacts.extend(dead.iter().map(|host| (HostName::from(*host), Contact::Unreachable)))
+            let cut = |contacts: &mut PollResults| {
+                contacts.extend(dead.iter().map(|host| (HostName::from(*host), PollResult::Unreachable)))
             };
-            assert_eq!(seen(model::preset(model::Preset::ThreeNode), cut).1[0], first);
+            assert_eq!(observe_on_node1(model::preset(model::Preset::ThreeNode), cut).1[0], first);
         }
     }
 
     #[test]
     fn remarks_list_the_checks_that_the_console_skips() {
-        let (_, _, remarks) = seen(include_str!("../../../../examples/services.yaml"), |_| ());
+        let (_, _, remarks) = observe_on_node1(include_str!("../../../../examples/services.yaml"), |_| ());
         assert!(remarks.contains(&"console-backends-unchecked".to_owned()), "{remarks:?}");
         assert!(!remarks.contains(&"console-platform-unchecked".to_owned()), "{remarks:?}");
     }

@@ -7,7 +7,7 @@ mod records;
 mod source;
 mod tls;
 
-pub use agents::{Contact, Contacts};
+pub use agents::{PollResult, PollResults};
 pub use health::observation;
 
 use std::fmt::Display;
@@ -34,10 +34,11 @@ const BINARY_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Serves until the binary is replaced. systemd then starts the new one.
 pub fn run(configuration: &Path) -> Result<(), Failure> {
-    let config: Config = serde_json::from_str(&read(configuration)?).map_err(|error| unusable(configuration, error))?;
+    let config: Config =
+        serde_json::from_str(&read(configuration)?).map_err(|error| unusable_file_error(configuration, error))?;
     let password = Secret::new(read(Path::new(PASSWORD))?.trim().to_owned());
     if password.expose().is_empty() {
-        return Err(unusable(PASSWORD, "the file is empty"));
+        return Err(unusable_file_error(PASSWORD, "the file is empty"));
     }
     let mut builder = tokio::runtime::Builder::new_multi_thread();
     let runtime = builder.worker_threads(1).max_blocking_threads(BLOCKING_THREADS).enable_all().build();
@@ -65,12 +66,12 @@ async fn serve(Config { host, port, names, cluster }: Config, password: &Secret)
         never = listen::serve(listener, server::router(guard, monitor, None), Some(acceptor)) => {
             match never {}
         }
-        () = binary_replaced() => tracing::info!("the binary was replaced; restarting"),
+        () = wait_for_binary_replacement() => tracing::info!("the binary was replaced; restarting"),
     }
     Ok(())
 }
 
-async fn binary_replaced() {
+async fn wait_for_binary_replacement() {
     // The link's target is named after the binary's checksum.
     let installed = || std::fs::read_link(wire::PROGRAM).ok();
     let running = installed();
@@ -80,9 +81,9 @@ async fn binary_replaced() {
 }
 
 fn read(path: &Path) -> Result<String, Failure> {
-    std::fs::read_to_string(path).map_err(|error| unusable(path, error))
+    std::fs::read_to_string(path).map_err(|error| unusable_file_error(path, error))
 }
 
-fn unusable(path: impl AsRef<Path>, error: impl Display) -> Failure {
+fn unusable_file_error(path: impl AsRef<Path>, error: impl Display) -> Failure {
     Failure::failed(format!("cannot use {}: {error}. Run `quorate apply` to restore it", path.as_ref().display()))
 }

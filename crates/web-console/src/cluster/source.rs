@@ -21,11 +21,11 @@ use tokio::time::{sleep, timeout};
 use wire::Note;
 use wire::history::day_of;
 
-use super::agents::{Agents, Contact};
+use super::agents::{Agents, PollResult};
 use super::health;
 use super::records::Cache;
 use super::tls::Connector;
-use crate::source::{Observation, Source, Unobserved};
+use crate::source::{Observation, ObserveError, Source};
 
 const PARALLEL_REQUESTS: usize = 16;
 const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
@@ -46,20 +46,20 @@ impl AgentSource {
         Self { cluster: Arc::new(cluster), host, agents, history: Arc::default() }
     }
 
-    fn no_agent(&self) -> Failure {
+    fn no_agent_error(&self) -> Failure {
         Failure::failed(Note::new("console-no-agent").with("host", &self.host))
     }
 
     async fn read_metrics(&self) -> Result<BTreeMap<HostName, String>, Failure> {
         let contacts = self.agents.contacts().await;
-        let answering = self.cluster.hosts.iter().filter(|host| contacts.get(&host.name).is_some_and(answers));
+        let answering = self.cluster.hosts.iter().filter(|host| contacts.get(&host.name).is_some_and(has_answered));
         let requests: Vec<_> =
             answering.map(|host| metrics_of(Arc::clone(&self.agents), host.name.clone(), host.address)).collect();
         let deadline = sleep(METRICS_TIMEOUT + self.agents.interval);
         let replies: Vec<_> =
             stream::iter(requests).buffer_unordered(PARALLEL_REQUESTS).take_until(deadline).collect().await;
         let metrics: BTreeMap<_, _> = replies.into_iter().flatten().collect();
-        if metrics.is_empty() { Err(self.no_agent()) } else { Ok(metrics) }
+        if metrics.is_empty() { Err(self.no_agent_error()) } else { Ok(metrics) }
     }
 
     async fn read_history(&self, filter: Filter) -> Result<Report<Timeline>, Failure> {
@@ -67,7 +67,7 @@ impl AgentSource {
         // Every recorder copies all records, so the largest copy is the most complete.
         let copies = self.cluster.hosts.iter().filter_map(|host| Some((host, contacts.get(&host.name)?.overview()?)));
         let largest = copies.max_by_key(|(host, overview)| (overview.log.count, host.name == self.host));
-        let (host, _) = largest.ok_or_else(|| self.no_agent())?;
+        let (host, _) = largest.ok_or_else(|| self.no_agent_error())?;
         // Include the day before for outages already in progress, and the day after for the end of an incident.
         let days =
             filter.since_ms.map_or(0, |ms| day_of(ms) - 1)..=filter.until_ms.map_or(i64::MAX, |ms| day_of(ms) + 1);
@@ -91,15 +91,17 @@ impl AgentSource {
             Failure::failed(Note::new("console-history-failed").with("host", &host.name).with("error", error))
         })?;
         let unreachable = contacts.iter().filter_map(|(host, contact)| match contact {
-            Contact::Answered(..) => None,
-            Contact::Refused | Contact::Unresponsive => Some((host.clone(), Note::new("console-agent-unresponsive"))),
-            Contact::Unreachable => Some((host.clone(), Note::new("console-host-unreachable"))),
+            PollResult::Answered(..) => None,
+            PollResult::Refused | PollResult::Unresponsive => {
+                Some((host.clone(), Note::new("console-agent-unresponsive")))
+            }
+            PollResult::Unreachable => Some((host.clone(), Note::new("console-host-unreachable"))),
         });
         Ok(Report { cluster: self.cluster.name.clone(), content, unreachable: unreachable.collect() })
     }
 }
 
-fn answers(contact: &Contact) -> bool {
+fn has_answered(contact: &PollResult) -> bool {
     contact.overview().is_some()
 }
 
@@ -112,13 +114,13 @@ impl Source for AgentSource {
         self.agents.interval
     }
 
-    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
             let (cluster, host, contacts) =
                 (Arc::clone(&self.cluster), self.host.clone(), self.agents.contacts().await);
             let observation = spawn_blocking(move || health::observation(cluster, &host, &contacts)).await;
-            let observation = observation.map_err(|error| Unobserved::Failed(Failure::failed(error.to_string())))?;
-            observation.ok_or_else(|| Unobserved::Failed(self.no_agent()))
+            let observation = observation.map_err(|error| ObserveError::Failed(Failure::failed(error.to_string())))?;
+            observation.ok_or_else(|| ObserveError::Failed(self.no_agent_error()))
         })
     }
 

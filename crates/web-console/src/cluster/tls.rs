@@ -10,7 +10,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-use super::unusable;
+use super::unusable_file_error;
 
 /// Returns the TLS acceptor for browsers and the connector for agents.
 pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Failure> {
@@ -20,7 +20,7 @@ pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Fail
     let server = ServerConfig::builder_with_provider(net::crypto::provider())
         .with_safe_default_protocol_versions()
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
-        .map_err(|error| unusable(certificate, error))?;
+        .map_err(|error| unusable_file_error(certificate, error))?;
     // Agents accept only a certificate of the cluster's CA.
     let connector = Connector { chain: certificates(Path::new(CERTIFICATE))?, key: private_key(KEY)? };
     connector.current()?;
@@ -38,14 +38,14 @@ impl Connector {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates(&trusted_roots())?);
         let config = net::agent_tls::console_client(roots, self.chain.clone(), self.key.clone_key());
-        Ok(Arc::new(config.map_err(|error| unusable(CERTIFICATE, error))?).into())
+        Ok(Arc::new(config.map_err(|error| unusable_file_error(CERTIFICATE, error))?).into())
     }
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Failure> {
-    CertificateDer::pem_file_iter(path).and_then(Iterator::collect).map_err(|error| unusable(path, error))
+    CertificateDer::pem_file_iter(path).and_then(Iterator::collect).map_err(|error| unusable_file_error(path, error))
 }
 
 fn private_key(path: &str) -> Result<PrivateKeyDer<'static>, Failure> {
-    PrivateKeyDer::from_pem_file(path).map_err(|error| unusable(path, error))
+    PrivateKeyDer::from_pem_file(path).map_err(|error| unusable_file_error(path, error))
 }

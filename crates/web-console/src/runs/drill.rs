@@ -17,7 +17,7 @@ pub struct DrillProgress {
     not_tested: Arc<[NotTested]>,
     ended: Vec<Arc<TrialReport>>,
     /// The latest event of the current trial.
-    moment: Option<ProgressEvent>,
+    last_event: Option<ProgressEvent>,
     is_over: bool,
 }
 
@@ -27,13 +27,13 @@ impl DrillProgress {
             predictions: predictions.into(),
             not_tested: not_tested.into(),
             ended: vec![],
-            moment: None,
+            last_event: None,
             is_over: false,
         }
     }
 
     pub fn record(&mut self, event: &ProgressEvent) {
-        self.moment = match event {
+        self.last_event = match event {
             ProgressEvent::Ended { trial } => {
                 self.ended.push(Arc::new(TrialReport { timeline: Default::default(), ..(**trial).clone() }));
                 None
@@ -48,22 +48,26 @@ impl DrillProgress {
 
     pub fn block(&self, texts: &Texts) -> Block {
         let remaining = self.predictions.iter().skip(self.ended.len()).enumerate().map(|(index, prediction)| {
-            let (state, detail) = match self.moment.as_ref().filter(|_| index == 0) {
+            let (state, detail) = match self.last_event.as_ref().filter(|_| index == 0) {
                 _ if self.is_over => (StepState::Skipped, None),
                 None => (StepState::Pending, Some(summary::predicted_outages(prediction, texts))),
                 Some(ProgressEvent::Begins { .. }) => (StepState::Running, None),
                 Some(event) => (StepState::Running, Some(summary::progress_line(event, texts).text)),
             };
-            TrialView { state, detail, ..predicted(prediction, texts) }
+            TrialView { state, detail, ..predicted_trial_view(prediction, texts) }
         });
         Block::Drill {
-            trials: self.ended.iter().map(|trial| ended(trial, texts)).chain(remaining).collect(),
-            not_tested: self.not_tested.iter().map(|it| Message::of(&it.why, texts).on(&it.what)).collect(),
+            trials: self.ended.iter().map(|trial| ended_trial_view(trial, texts)).chain(remaining).collect(),
+            not_tested: self
+                .not_tested
+                .iter()
+                .map(|it| Message::from_note(&it.why, texts).with_host(&it.what))
+                .collect(),
         }
     }
 }
 
-fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
+fn predicted_trial_view(prediction: &Prediction, texts: &Texts) -> TrialView {
     let capabilities = prediction.capabilities.iter().map(|forecast| {
         let serves = match forecast.expected {
             Expected::Serves => Some(true),
@@ -90,7 +94,7 @@ fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
     }
 }
 
-fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
+fn ended_trial_view(trial: &TrialReport, texts: &Texts) -> TrialView {
     let capabilities = trial.prediction.capabilities.iter().map(|it| {
         let (expected, seen) = predicted_and_observed(trial, it.capability);
         TrialCapability {

@@ -9,18 +9,18 @@ use secret::Secret;
 use tokio::runtime::Handle;
 
 use super::run::{Prompt, Run};
-use super::secrets::Remembered;
+use super::secrets::SecretCache;
 use crate::workspace::Purpose;
 
 pub struct Browser {
     run: Arc<Run>,
-    remembered: Arc<Remembered>,
+    remembered: Arc<SecretCache>,
     /// The secrets that were entered in this run.
     entered: Mutex<BTreeMap<Purpose, Secret>>,
 }
 
 impl Browser {
-    pub fn new(run: Arc<Run>, remembered: Arc<Remembered>) -> Self {
+    pub fn new(run: Arc<Run>, remembered: Arc<SecretCache>) -> Self {
         Self { run, remembered, entered: Mutex::default() }
     }
 
@@ -46,7 +46,7 @@ impl Frontend for Browser {
     fn confirm<'a>(&'a self, preview: &'a Preview, question: &'a Question) -> Answer<'a> {
         Box::pin(async move {
             self.run.write(|transcript| transcript.add_preview(preview));
-            self.run.ask(Prompt::of(question, &self.run.operation)).await.is_some()
+            self.run.ask(Prompt::from_question(question, &self.run.operation)).await.is_some()
         })
     }
 

@@ -18,7 +18,7 @@ fn describe(state: State, texts: &Texts) -> Line {
 }
 
 /// Renders the capabilities, and the problems of components that are not in `explained`.
-pub fn wording(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -> Vec<Block> + use<> {
+pub fn health_renderer(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -> Vec<Block> + use<> {
     let mut health = health.clone();
     // An unreachable host is reported once, not for each of its components.
     health.components.retain(|it| {
@@ -33,22 +33,25 @@ pub fn wording(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -
 fn lines(health: &Health, texts: &Texts) -> Vec<Line> {
     let subjects =
         health.capabilities.iter().flat_map(|c| if c.parts.is_empty() { std::slice::from_ref(c) } else { &c.parts });
-    let mut lines: Vec<_> = subjects.flat_map(|subject| capability(subject, texts)).collect();
+    let mut lines: Vec<_> = subjects.flat_map(|subject| capability_lines(subject, texts)).collect();
     for host in health.hosts.iter().filter(|host| !host.reached) {
-        lines.extend(host.notes.iter().map(|note| Line::of(Tone::Warning, note, texts).about(&host.host)));
+        lines
+            .extend(host.notes.iter().map(|note| Line::from_note(Tone::Warning, note, texts).with_subject(&host.host)));
     }
     for component in &health.components {
         let arguments = [("healthy", component.healthy.to_string()), ("total", component.total.to_string())];
         let name = Named::component(&component.component, texts).title;
-        lines.push(Line::new(Tone::Warning, "console-run-members", &arguments, texts).about(name));
-        lines.extend(component.notes.iter().map(|(host, note)| Line::of(Tone::Warning, note, texts).about(host)));
+        lines.push(Line::new(Tone::Warning, "console-run-members", &arguments, texts).with_subject(name));
+        lines.extend(
+            component.notes.iter().map(|(host, note)| Line::from_note(Tone::Warning, note, texts).with_subject(host)),
+        );
     }
-    lines.extend(health.owed.iter().map(|note| Line::of(Tone::Warning, note, texts)));
-    lines.extend(health.remarks.iter().map(|note| Line::of(Tone::Plain, note, texts)));
+    lines.extend(health.owed.iter().map(|note| Line::from_note(Tone::Warning, note, texts)));
+    lines.extend(health.remarks.iter().map(|note| Line::from_note(Tone::Plain, note, texts)));
     lines
 }
 
-fn capability(health: &CapabilityHealth, texts: &Texts) -> Vec<Line> {
+fn capability_lines(health: &CapabilityHealth, texts: &Texts) -> Vec<Line> {
     let name =
         texts.subject(&components::Subject { capability: health.capability, service: health.service.clone() }.id());
     let mut state = describe(health.state, texts);
@@ -57,6 +60,6 @@ fn capability(health: &CapabilityHealth, texts: &Texts) -> Vec<Line> {
             texts.get("console-run-capability-margin", &[("state", state.text), ("margin", margin.to_string())]);
     }
     let tone = if health.state == State::Healthy { Tone::Plain } else { state.tone };
-    let notes = health.notes.iter().map(|note| Line::of(tone, note, texts));
-    std::iter::once(state).chain(notes).map(|line| line.about(&name)).collect()
+    let notes = health.notes.iter().map(|note| Line::from_note(tone, note, texts));
+    std::iter::once(state).chain(notes).map(|line| line.with_subject(&name)).collect()
 }

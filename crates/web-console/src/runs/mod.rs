@@ -26,7 +26,7 @@ use wire::history::Outcome;
 
 pub use self::routes::routes;
 use self::run::Run;
-use self::secrets::Remembered;
+use self::secrets::SecretCache;
 use self::workflow::Context;
 use crate::api::{Message, Operation};
 use crate::error::ApiError;
@@ -36,23 +36,23 @@ const MAX_RUNS: usize = 50;
 /// Older runs are dropped sooner if their plans are large.
 const MAX_BYTES: usize = 64 << 20;
 /// A run may hold the run lock while it waits for an answer, and a closed tab must not block the lock forever.
-const ANSWER_LIMIT: Duration = Duration::from_secs(600);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
 /// How long a shutdown waits for the event streams to produce a run's final state.
-const STREAM_LIMIT: Duration = Duration::from_secs(2);
+const STREAM_FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// Additional time for the connections to send that state.
 const WRITE_DELAY: Duration = Duration::from_millis(300);
 
 pub struct Runs {
     workspace: Arc<Workspace>,
-    remembered: Arc<Remembered>,
-    answer_limit: Duration,
-    list: Mutex<List>,
+    remembered: Arc<SecretCache>,
+    answer_timeout: Duration,
+    list: Mutex<RunList>,
 }
 
 /// A run that was in progress at the shutdown.
-pub struct Stopping(Arc<Run>);
+pub struct StoppingRun(Arc<Run>);
 
-impl Stopping {
+impl StoppingRun {
     /// The equivalent CLI command.
     pub fn command(&self) -> &str {
         &self.0.command
@@ -74,19 +74,19 @@ impl Stopping {
 
     /// Gives open event streams a limited time to send the final state.
     pub async fn flush(&self) {
-        let _ = tokio::time::timeout(STREAM_LIMIT, self.0.unwatched()).await;
+        let _ = tokio::time::timeout(STREAM_FLUSH_TIMEOUT, self.0.wait_for_no_subscribers()).await;
         tokio::time::sleep(WRITE_DELAY).await;
     }
 }
 
 #[derive(Default)]
-struct List {
+struct RunList {
     /// Latest first. Only the first can be in progress.
     runs: VecDeque<Arc<Run>>,
     is_closed: bool,
 }
 
-impl List {
+impl RunList {
     fn current(&self) -> Option<&Arc<Run>> {
         self.runs.front().filter(|run| !run.has_ended())
     }
@@ -94,30 +94,30 @@ impl List {
 
 impl Runs {
     pub fn new(workspace: Arc<Workspace>) -> Arc<Self> {
-        Self::with_answer_limit(workspace, ANSWER_LIMIT)
+        Self::with_answer_timeout(workspace, ANSWER_TIMEOUT)
     }
 
-    fn with_answer_limit(workspace: Arc<Workspace>, answer_limit: Duration) -> Arc<Self> {
-        let remembered = Arc::new(Remembered::new(Arc::clone(&workspace)));
-        Arc::new(Self { workspace, remembered, answer_limit, list: Mutex::default() })
+    fn with_answer_timeout(workspace: Arc<Workspace>, answer_limit: Duration) -> Arc<Self> {
+        let remembered = Arc::new(SecretCache::new(Arc::clone(&workspace)));
+        Arc::new(Self { workspace, remembered, answer_timeout: answer_limit, list: Mutex::default() })
     }
 
-    fn list(&self) -> MutexGuard<'_, List> {
+    fn list(&self) -> MutexGuard<'_, RunList> {
         self.list.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The command that is equivalent to the operation in progress.
-    pub fn running(&self) -> Option<String> {
+    pub fn running_command(&self) -> Option<String> {
         self.list().current().map(|run| run.command.clone())
     }
 
     /// Refuses new runs, and stops the current one at its next safe point.
-    pub fn shut_down(&self) -> Option<Stopping> {
+    pub fn shut_down(&self) -> Option<StoppingRun> {
         let mut list = self.list();
         list.is_closed = true;
         let run = Arc::clone(list.current()?);
         run.stop();
-        Some(Stopping(run))
+        Some(StoppingRun(run))
     }
 
     fn get(&self, id: u64) -> Result<Arc<Run>, ApiError> {
@@ -142,7 +142,7 @@ impl Runs {
             ));
         }
         let id = list.runs.front().map_or(1, |run| run.id + 1);
-        let run = Arc::new(Run::new(id, operation, command, file.cluster.clone(), self.answer_limit));
+        let run = Arc::new(Run::new(id, operation, command, file.cluster.clone(), self.answer_timeout));
         workflow::spawn(Arc::clone(&run), &self.workspace.settings, Arc::clone(&self.remembered), file, workflow)?;
         let mut bytes = 0;
         list.runs.retain(|run| {

@@ -19,13 +19,13 @@ const ITEM_BYTES: usize = 200;
 
 #[derive(Clone)]
 pub struct PlanProgress {
-    shown: Arc<Shown>,
+    snapshot: Arc<PlanSnapshot>,
     /// By step. A later pass may add steps that the plan did not have.
     progress: BTreeMap<String, Progress>,
 }
 
 /// The part that never changes. Diffs are calculated once.
-struct Shown {
+struct PlanSnapshot {
     /// Without the resources, of which only the diffs are shown.
     plan: Plan,
     hosts: usize,
@@ -68,11 +68,11 @@ impl PlanProgress {
         }
         let changes: usize = diffs.iter().flatten().map(|diff| ITEM_BYTES + diff.as_ref().map_or(0, String::len)).sum();
         let size = changes + ITEM_BYTES * plan.steps.len();
-        Self { shown: Arc::new(Shown { plan, hosts, diffs, size }), progress: BTreeMap::new() }
+        Self { snapshot: Arc::new(PlanSnapshot { plan, hosts, diffs, size }), progress: BTreeMap::new() }
     }
 
     pub fn size(&self) -> usize {
-        self.shown.size
+        self.snapshot.size
     }
 
     /// Whether no step has started, and `plan` has the same changes in the same steps.
@@ -83,7 +83,7 @@ impl PlanProgress {
                 .map(|step| (&*step.id, step.changes.iter().map(|change| &*change.key).collect()))
                 .collect()
         }
-        self.progress.is_empty() && changes(&self.shown.plan) == changes(plan)
+        self.progress.is_empty() && changes(&self.snapshot.plan) == changes(plan)
     }
 
     pub fn record(&mut self, event: Event) {
@@ -111,21 +111,26 @@ impl PlanProgress {
     }
 
     pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
-        let Shown { plan, hosts, diffs, .. } = &*self.shown;
+        let PlanSnapshot { plan, hosts, diffs, .. } = &*self.snapshot;
         let planned = plan.steps.iter().zip(diffs).map(|(step, diffs)| {
-            let view = self.step(&step.id, &step.component, step.host.as_str(), texts);
+            let view = self.step_view(&step.id, &step.component, step.host.as_str(), texts);
             let blocked = step.blocked.as_ref().filter(|_| view.state == StepState::Pending);
             StepView {
                 disruptive: step.disturbs,
                 detail: blocked.map(|note| texts.note(note)).or(view.detail),
-                changes: step.changes.iter().zip(diffs).map(|(it, diff)| change(it, diff.clone(), texts)).collect(),
+                changes: step
+                    .changes
+                    .iter()
+                    .zip(diffs)
+                    .map(|(it, diff)| change_view(it, diff.clone(), texts))
+                    .collect(),
                 ..view
             }
         });
         let known: BTreeSet<_> = plan.steps.iter().map(|step| &step.id).collect();
         let added = self.progress.keys().filter(|id| !known.contains(id)).map(|id| {
             let mut parts = id.split('/');
-            self.step(id, parts.next().unwrap_or_default(), parts.next().unwrap_or_default(), texts)
+            self.step_view(id, parts.next().unwrap_or_default(), parts.next().unwrap_or_default(), texts)
         });
         let mut blocks: Vec<_> = words::introduction(plan, *hosts, texts).into_iter().map(block).collect();
         let remarks = words::remarks(plan, texts).into_iter();
@@ -134,8 +139,9 @@ impl PlanProgress {
         } else {
             // The steps may be collapsed, so their reasons are repeated where the operator confirms.
             let blocked = plan.steps.iter().filter(|step| !self.progress.contains_key(&step.id));
-            let blocked =
-                blocked.filter_map(|step| Some(Line::of(Tone::Bad, step.blocked.as_ref()?, texts).about(&step.id)));
+            let blocked = blocked.filter_map(|step| {
+                Some(Line::from_note(Tone::Bad, step.blocked.as_ref()?, texts).with_subject(&step.id))
+            });
             // The page shows the totals itself, except for the number of blocked steps.
             let total = words::total(plan, texts).filter(|_| plan.steps.iter().any(|step| step.blocked.is_some()));
             blocks.push(Block::Plan {
@@ -146,7 +152,7 @@ impl PlanProgress {
         blocks
     }
 
-    fn step(&self, id: &str, component: &str, host: &str, texts: &Texts) -> StepView {
+    fn step_view(&self, id: &str, component: &str, host: &str, texts: &Texts) -> StepView {
         let (state, detail, took_ms) = match self.progress.get(id) {
             None => (StepState::Pending, None, None),
             Some(Progress::Running(notes)) => {
@@ -170,7 +176,7 @@ impl PlanProgress {
     }
 }
 
-fn change(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> ChangeView {
+fn change_view(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> ChangeView {
     ChangeView {
         kind: Named { id: words::kind_id(change.kind).to_owned(), title: words::verb(change, texts) },
         resource: change.key.clone(),
@@ -181,7 +187,7 @@ fn change(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> Change
 }
 
 /// The hosts and steps that a run has left unfinished, except the hosts that its plan has `announced`.
-pub fn incomplete(report: &Report, announced: &[HostName]) -> impl Fn(&Texts) -> Vec<Line> + use<> {
+pub fn incomplete_work_renderer(report: &Report, announced: &[HostName]) -> impl Fn(&Texts) -> Vec<Line> + use<> {
     let (mut absent, mut outcomes) = (report.absent.clone(), report.outcomes.clone());
     absent.retain(|host, _| !announced.contains(host));
     outcomes.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));

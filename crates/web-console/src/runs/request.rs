@@ -28,12 +28,12 @@ pub enum Request {
 
 /// The request, and the equivalent command for the cluster file at `path`.
 pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Failure> {
-    let mut args = Words::default();
+    let mut args = CommandArgs::default();
     let request = match operation {
-        Operation::Connect => args.then("status", Request::Connect),
-        Operation::Apply => args.then("apply", Request::Apply),
-        Operation::Handover => args.then("handover", Request::Handover),
-        Operation::Backup => args.then("db backup", Request::Backup),
+        Operation::Connect => args.verb_for("status", Request::Connect),
+        Operation::Apply => args.verb_for("apply", Request::Apply),
+        Operation::Handover => args.verb_for("handover", Request::Handover),
+        Operation::Backup => args.verb_for("db backup", Request::Backup),
         Operation::EnterMaintenance { hosts } => {
             Request::EnterMaintenance(args.verb("maintenance enter").hosts(hosts)?)
         }
@@ -105,7 +105,7 @@ pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
     let trials = cluster.map(|cluster| drill::trials(cluster, 1, true, drill::AllowedMethods::default()));
     let members = cluster.filter(|cluster| is_replicated(cluster)).map(Cluster::database_members);
     OperationChoices {
-        roles: Role::ALL.map(|role| role.word().to_owned()).into(),
+        roles: Role::ALL.map(|role| role.as_str().to_owned()).into(),
         faults: trials.into_iter().flatten().map(|trial| trial.name).collect(),
         switchover_targets: members.into_iter().flatten().map(|host| host.name.to_string()).collect(),
         has_backups: cluster.is_some_and(|cluster| ops::backup::require_configured(cluster).is_ok()),
@@ -117,27 +117,27 @@ fn is_replicated(cluster: &Cluster) -> bool {
     cluster.database.as_ref().is_some_and(|database| matches!(database.mode, DatabaseMode::Replication(_)))
 }
 
-fn invalid(value: &str) -> Failure {
+fn invalid_value_error(value: &str) -> Failure {
     Failure::input(Note::new("console-run-bad-value").with("value", value.escape_debug()))
 }
 
 /// A name that the CLI would read as exactly one host.
 fn host_name(name: &str) -> Result<HostName, Failure> {
     let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
-    if is_plain && name.starts_with(char::is_alphanumeric) { Ok(name.into()) } else { Err(invalid(name)) }
+    if is_plain && name.starts_with(char::is_alphanumeric) { Ok(name.into()) } else { Err(invalid_value_error(name)) }
 }
 
 /// The unquoted arguments of a command.
 #[derive(Default)]
-struct Words(Vec<String>);
+struct CommandArgs(Vec<String>);
 
-impl Words {
+impl CommandArgs {
     fn verb(&mut self, command: &str) -> &mut Self {
         self.0.extend(command.split(' ').map(str::to_owned));
         self
     }
 
-    fn then(&mut self, verb: &str, request: Request) -> Request {
+    fn verb_for(&mut self, verb: &str, request: Request) -> Request {
         self.verb(verb);
         request
     }
@@ -149,7 +149,7 @@ impl Words {
 
     fn positional(&mut self, value: &str) -> Result<&mut Self, Failure> {
         if !value.starts_with(char::is_alphanumeric) || value.contains(char::is_control) {
-            return Err(invalid(value));
+            return Err(invalid_value_error(value));
         }
         self.0.push(value.to_owned());
         Ok(self)
@@ -158,7 +158,7 @@ impl Words {
     fn options<'a>(&mut self, name: &str, values: impl IntoIterator<Item = &'a String>) -> Result<&mut Self, Failure> {
         for value in values {
             if value.contains(char::is_control) {
-                return Err(invalid(value));
+                return Err(invalid_value_error(value));
             }
             // A separate word that starts with a dash would be read as an option.
             match value.starts_with(char::is_alphanumeric) {

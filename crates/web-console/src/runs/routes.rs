@@ -75,7 +75,7 @@ async fn start_run(
         let (request, command) = request::parse(&operation, &runs.workspace.path)?;
         let file = runs.workspace.load()?;
         request.check(&file)?;
-        texts.name_services_of(&file.cluster);
+        texts.set_service_names(&file.cluster);
         let workflow = async move |context: &Context| workflow::perform(request, context, &texts).await;
         runs.start((operation, command), file, workflow)
     };

@@ -29,7 +29,7 @@ pub struct Run {
     /// For the names of its services.
     cluster: Cluster,
     started_ms: i64,
-    answer_limit: Duration,
+    answer_timeout: Duration,
     status: watch::Sender<Status>,
     transcript: watch::Sender<Transcript>,
     /// The open question's ID, and the channel for its reply.
@@ -66,7 +66,7 @@ pub enum Prompt {
 }
 
 impl Prompt {
-    pub fn of(question: &Question, operation: &Operation) -> Self {
+    pub fn from_question(question: &Question, operation: &Operation) -> Self {
         let kind = match question {
             Question::TrustHostKeys(keys) => {
                 let views = keys.iter().map(|key| HostKeyView {
@@ -121,7 +121,7 @@ impl Run {
             refusal: OnceLock::new(),
             cluster,
             started_ms: now_ms(),
-            answer_limit,
+            answer_timeout: answer_limit,
             status: watch::Sender::default(),
             transcript: watch::Sender::default(),
             reply: Mutex::default(),
@@ -154,12 +154,12 @@ impl Run {
     }
 
     /// Waits until no event stream follows this run.
-    pub async fn unwatched(&self) {
+    pub async fn wait_for_no_subscribers(&self) {
         self.status.closed().await;
     }
 
     pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
-        texts.name_services_of(&self.cluster);
+        texts.set_service_names(&self.cluster);
         self.transcript.borrow().outcome(texts)
     }
 
@@ -188,8 +188,8 @@ impl Run {
             biased;
             () = self.cancellation.cancelled() => Ok(None),
             reply = receiver => reply.ok().flatten().map(Some).ok_or_else(|| Note::new("console-run-declined")),
-            () = tokio::time::sleep(self.answer_limit), if expires => {
-                Err(Note::new("console-run-expired").with("minutes", self.answer_limit.as_secs() / 60))
+            () = tokio::time::sleep(self.answer_timeout), if expires => {
+                Err(Note::new("console-run-expired").with("minutes", self.answer_timeout.as_secs() / 60))
             }
         };
         self.status.send_modify(|status| status.question = None);
@@ -234,7 +234,7 @@ impl Run {
         // The status is read first: a question or an end is then never shown without the preceding entries.
         let status = self.status.borrow().clone();
         let transcript = self.transcript.borrow().clone();
-        texts.name_services_of(&self.cluster);
+        texts.set_service_names(&self.cluster);
         RunView {
             summary: self.summary_at(&status),
             stopping: status.end.is_none() && self.cancellation.is_cancelled(),

@@ -8,13 +8,13 @@ use secret::Secret;
 use crate::workspace::{Purpose, Workspace};
 
 /// The answers of earlier runs. A wrong passphrase is asked for again at once, but a wrong password only fails the run.
-pub struct Remembered {
+pub struct SecretCache {
     workspace: Arc<Workspace>,
     /// The passwords that were accepted, and after which no run has failed.
     trusted: Mutex<BTreeSet<Purpose>>,
 }
 
-impl Remembered {
+impl SecretCache {
     pub fn new(workspace: Arc<Workspace>) -> Self {
         Self { workspace, trusted: Mutex::default() }
     }

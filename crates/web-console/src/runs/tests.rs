@@ -15,7 +15,7 @@ use crate::workspace::Purpose;
 
 fn runs(answer_limit: Duration) -> Arc<Runs> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/three-node.yaml");
-    Runs::with_answer_limit(Arc::new(Workspace::new(path, Settings::from_environment())), answer_limit)
+    Runs::with_answer_timeout(Arc::new(Workspace::new(path, Settings::from_environment())), answer_limit)
 }
 
 /// Starts the workflow, and returns every event of its stream.
@@ -27,14 +27,14 @@ async fn follow(
     routes::views(started.ok().unwrap(), Texts::choose(Some("en"))).collect().await
 }
 
-fn ending(views: &[RunView]) -> (RunState, Vec<&str>) {
+fn final_state(views: &[RunView]) -> (RunState, Vec<&str>) {
     let last = views.last().unwrap();
     (last.summary.state, last.errors.iter().map(|error| error.code.as_str()).collect())
 }
 
 #[tokio::test]
 async fn a_panic_fails_the_run_and_ends_its_tasks() {
-    let (runs, held) = (runs(ANSWER_LIMIT), Arc::new(()));
+    let (runs, held) = (runs(ANSWER_TIMEOUT), Arc::new(()));
     let for_task = Arc::clone(&held);
     let crash = async move |_: &Context| {
         tokio::spawn(async move {
@@ -44,8 +44,8 @@ async fn a_panic_fails_the_run_and_ends_its_tasks() {
         panic!("on purpose")
     };
     let views = follow(&runs, crash).await;
-    assert_eq!(ending(&views), (RunState::Failed, vec!["console-run-crashed", "no-changes"]));
-    assert_eq!((Arc::strong_count(&held), runs.running()), (1, None));
+    assert_eq!(final_state(&views), (RunState::Failed, vec!["console-run-crashed", "no-changes"]));
+    assert_eq!((Arc::strong_count(&held), runs.running_command()), (1, None));
 }
 
 #[tokio::test]
@@ -56,7 +56,7 @@ async fn an_unanswered_question_is_declined() {
         workflow::perform(request, context, &Texts::choose(Some("en"))).await
     };
     let views = follow(&runs(Duration::from_millis(50)), drill).await;
-    assert_eq!(ending(&views), (RunState::Cancelled, vec!["console-run-expired", "no-changes"]));
+    assert_eq!(final_state(&views), (RunState::Cancelled, vec!["console-run-expired", "no-changes"]));
 }
 
 #[tokio::test]
@@ -69,14 +69,14 @@ async fn events_are_coalesced() {
         Ok(Outcome::Succeeded)
     };
     let begun = std::time::Instant::now();
-    let views = follow(&runs(ANSWER_LIMIT), flood).await;
+    let views = follow(&runs(ANSWER_TIMEOUT), flood).await;
     assert!(views.len() as u128 <= begun.elapsed().as_millis() / 200 + 2, "{}", views.len());
     assert_eq!(views.last().unwrap().blocks.len(), 200);
 }
 
 #[tokio::test]
 async fn old_runs_are_dropped_and_none_starts_after_the_shutdown() {
-    let runs = runs(ANSWER_LIMIT);
+    let runs = runs(ANSWER_TIMEOUT);
     for _ in 0..=MAX_RUNS {
         follow(&runs, async |_: &Context| Ok(Outcome::Succeeded)).await;
     }
@@ -107,7 +107,7 @@ async fn an_answer_is_reused_only_for_the_same_secret() {
         text: "Password",
         origin: SecretOrigin { cluster, key, repetition },
     };
-    let (runs, login) = (runs(ANSWER_LIMIT), prompt("shop", "ssh.passwordFrom", 0));
+    let (runs, login) = (runs(ANSWER_TIMEOUT), prompt("shop", "ssh.passwordFrom", 0));
     runs.remembered.keep(&Purpose::of(login), &secret::Secret::new("entered".to_owned()));
     let browser = frontend::Browser::new(idle_run(&runs), Arc::clone(&runs.remembered));
     assert_eq!(browser.secret(login).unwrap().expose(), "entered");
@@ -122,8 +122,8 @@ async fn an_answer_is_reused_only_for_the_same_secret() {
 
 #[tokio::test]
 async fn the_root_ca_distribution_prompt_does_not_time_out() {
-    let run = idle_run(&runs(ANSWER_LIMIT));
-    let reply = run.ask(Prompt::of(&Question::RootDistributed, &run.operation));
+    let run = idle_run(&runs(ANSWER_TIMEOUT));
+    let reply = run.ask(Prompt::from_question(&Question::RootDistributed, &run.operation));
     assert!(tokio::time::timeout(Duration::from_millis(50), reply).await.is_err());
 }
 
@@ -131,7 +131,7 @@ async fn the_root_ca_distribution_prompt_does_not_time_out() {
 fn replacing_a_lost_host_needs_a_dangerous_confirmation() {
     for lost in [false, true] {
         let [old, name, address] = Default::default();
-        let prompt = Prompt::of(&Question::Proceed, &Operation::ReplaceHost { old, name, address, lost });
+        let prompt = Prompt::from_question(&Question::Proceed, &Operation::ReplaceHost { old, name, address, lost });
         assert_eq!(matches!(prompt, Prompt::Confirm { kind: QuestionKind::ConfirmDangerous, .. }), lost);
     }
 }
@@ -163,12 +163,12 @@ fn plan_remarks_list_the_blocked_steps() {
 async fn suggested_commands_keep_the_cluster_file_in_every_language() {
     use axum::extract::FromRequestParts;
 
-    let revised = Texts::choose(Some("en")).revised(|text| text.replace("status`", "status shop.yaml`"));
+    let revised = Texts::choose(Some("en")).with_rewrite(|text| text.replace("status`", "status shop.yaml`"));
     let request = axum::http::Request::builder().header("accept-language", "zh-CN").extension(revised);
     let (mut parts, ()) = request.body(()).unwrap().into_parts();
     let texts = crate::language::Language::from_request_parts(&mut parts, &()).await.unwrap().0;
     let note = Note::new("console-run-crashed").with("error", "-").with("lines", "quorate status");
-    let message = crate::api::Message::of(&note, &texts);
+    let message = crate::api::Message::from_note(&note, &texts);
     assert!(!texts.is_english() && message.text.contains("`quorate status shop.yaml`"), "{}", message.text);
     assert_eq!(message.commands, ["quorate status shop.yaml"]);
 }

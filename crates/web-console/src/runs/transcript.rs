@@ -21,11 +21,11 @@ const ENTRY_BYTES: usize = 1024;
 const KEY_NOTES: [&str; 3] = ["key-made-root", "key-made-backup", "secret-backup-key-rotated"];
 
 /// Renders captured data in the given language.
-type Wording = Arc<dyn Fn(&Texts) -> Vec<Block> + Send + Sync>;
+type Renderer = Arc<dyn Fn(&Texts) -> Vec<Block> + Send + Sync>;
 
 #[derive(Clone)]
 enum Entry {
-    Fixed(Wording),
+    Fixed(Renderer),
     Plan(PlanProgress),
     Drill(DrillProgress),
 }
@@ -39,7 +39,7 @@ pub struct Transcript {
     result: Option<usize>,
     pub phases: Vec<Phase>,
     /// The transfer in progress, which the next report replaces.
-    activity: Option<Wording>,
+    activity: Option<Renderer>,
     failure: Option<Arc<Failure>>,
     is_unchanged: bool,
 }
@@ -63,7 +63,7 @@ impl Transcript {
             Level::Info | Level::Paragraph | Level::Progress => Tone::Plain,
             Level::Caution | Level::Notice | Level::Warning => Tone::Warning,
         };
-        self.add_lines(move |texts| vec![Line::of(tone, &note, texts)]);
+        self.add_lines(move |texts| vec![Line::from_note(tone, &note, texts)]);
     }
 
     pub fn add_warnings(&mut self, cluster: Cluster) {
@@ -127,23 +127,23 @@ impl Transcript {
                 self.add(move |texts| {
                     let messages = if texts.is_english() { &english } else { &chinese };
                     let revised = messages.iter().map(|message| Message {
-                        text: texts.revise(&message.text),
+                        text: texts.apply_rewrite(&message.text),
                         commands: message.commands.iter().map(|command| texts.command(command)).collect(),
                         ..message.clone()
                     });
                     revised.map(|message| Block::Message { tone: api::Tone::Bad, message }).collect()
                 });
             }
-            Event::Unhealthy(health) => self.add(health::wording(health, &Default::default())),
-            Event::Executing(plan) => self.begin(plan),
+            Event::Unhealthy(health) => self.add(health::health_renderer(health, &Default::default())),
+            Event::Executing(plan) => self.begin_execution(plan),
             Event::Step(event) => self.record_step(event),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 if let Some(plan) = self.current_plan() {
                     report.outcomes.iter().for_each(|(step, outcome)| plan.end_step(step, outcome.clone()));
                 }
                 (self.executing, self.result) = (None, Some(self.entries.len()));
-                self.add_lines(plan::incomplete(report, announced));
-                self.add(health::wording(&report.health, &report::run::explained(report, deferred)));
+                self.add_lines(plan::incomplete_work_renderer(report, announced));
+                self.add(health::health_renderer(&report.health, &report::run::explained_components(report, deferred)));
                 let conclusion = report::run::Conclusion::of(report, explains_resumption);
                 self.add_lines(move |texts| vec![conclusion.line(texts)]);
             }
@@ -167,7 +167,7 @@ impl Transcript {
     }
 
     /// Selects the previewed plan for progress updates. A later phase's plan has no preview, so it is added.
-    fn begin(&mut self, plan: &Plan) {
+    fn begin_execution(&mut self, plan: &Plan) {
         self.result = None;
         let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
         self.executing = self.entries.iter().rposition(is_shown);
@@ -191,12 +191,12 @@ impl Transcript {
     fn record_step(&mut self, event: ops::run::StepEvent) {
         match event {
             ops::run::StepEvent::Resumed { entry } => {
-                let arguments = vec![("step", entry.step), ("at", messages::clock(entry.at_ms))];
+                let arguments = vec![("step", entry.step), ("at", messages::format_utc(entry.at_ms))];
                 self.add_text(Tone::Warning, "apply-resumed", arguments);
             }
             ops::run::StepEvent::Noted { note } => self.add_note(Level::Progress, note),
             ops::run::StepEvent::Transfers { step: None, notes } => {
-                let line = |note, texts: &Texts| block(Line::of(Tone::Plain, &note, texts));
+                let line = |note, texts: &Texts| block(Line::from_note(Tone::Plain, &note, texts));
                 self.activity =
                     Some(Arc::new(move |texts| notes.iter().map(|note| line(note.clone(), texts)).collect()));
             }
@@ -251,7 +251,7 @@ impl Transcript {
         // `Phase::Run` is displayed as planning, so hide it during execution.
         let is_executing = matches!(self.phases.last(), Some(Phase::Execute { .. }));
         let shown = self.phases.iter().filter(|phase| !is_executing || **phase != Phase::Run);
-        shown.map(|phase| named(phase, texts)).collect()
+        shown.map(|phase| phase_title(phase, texts)).collect()
     }
 
     /// The messages about the result, followed by the errors.
@@ -278,7 +278,7 @@ fn errors(failure: &Failure, texts: &Texts) -> Vec<Message> {
     all
 }
 
-fn named(phase: &Phase, texts: &Texts) -> Named {
+fn phase_title(phase: &Phase, texts: &Texts) -> Named {
     let (id, host) = match phase {
         Phase::Run => ("run", None),
         Phase::Execute { .. } => ("execute", None),

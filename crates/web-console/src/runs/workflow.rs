@@ -9,10 +9,10 @@ use messages::Texts;
 use ops::Action;
 use ops::Changes;
 use ops::drill::{DrillOptions, DrillOutcome, Trials};
-use ops::handover::Prepared;
+use ops::handover::PreparedHandover;
 use ops::maintenance::Purpose;
 use ops::node::RemoveOptions;
-use ops::{ClusterFile, Failure, Kind, Required, Session, Settings, Tolerance, UnknownHostKeys, comma_separated};
+use ops::{ClusterFile, Failure, Kind, RequiredHosts, Session, Settings, Tolerance, UnknownHostKeys, comma_separated};
 use planner::health::State;
 use report::{Line, Tone};
 use wire::Note;
@@ -21,7 +21,7 @@ use wire::history::Outcome;
 use super::frontend::Browser;
 use super::request::Request;
 use super::run::Run;
-use super::secrets::Remembered;
+use super::secrets::SecretCache;
 use crate::api::{Block, HandoverFile, Message, Operation, RunState};
 
 /// The same size as the CLI's main thread.
@@ -40,7 +40,7 @@ pub struct Context {
 pub fn spawn(
     run: Arc<Run>,
     settings: &Settings,
-    remembered: Arc<Remembered>,
+    remembered: Arc<SecretCache>,
     file: ClusterFile,
     workflow: impl AsyncFnOnce(&Context) -> Result<Outcome, Failure> + Send + 'static,
 ) -> Result<(), Failure> {
@@ -54,9 +54,9 @@ pub fn spawn(
         let browser = Arc::new(Browser::new(Arc::clone(&run), Arc::clone(&remembered)));
         let (action, changes) = (Action::new(&settings, &run.command), Changes::default());
         let session = Session::new(settings, browser.clone(), run.cancellation.clone());
-        let session = session.recording(action.clone()).tracking(changes.clone());
+        let session = session.with_action(action.clone()).with_changes(changes.clone());
         let context = Context { session, file, run: Arc::clone(&run) };
-        let result = isolated(async || workflow(&context).await, not_started);
+        let result = run_in_new_runtime(async || workflow(&context).await, not_started);
         let outcome = result.as_ref().map_or_else(|failure| outcome_of_failure(failure, &run, &changes), |it| *it);
         if action.has_changed_cluster() {
             let finish = async || {
@@ -64,7 +64,7 @@ pub fn spawn(
                 Ok(())
             };
             // The history is best effort.
-            let _ = isolated(finish, not_started);
+            let _ = run_in_new_runtime(finish, not_started);
         }
         if result.is_ok() {
             browser.keep_secrets()
@@ -73,7 +73,9 @@ pub fn spawn(
         }
         let is_read_only = matches!(run.operation, Operation::Connect | Operation::Handover);
         let is_unchanged = result.is_err() && !is_read_only && !changes.attempted();
-        run.write(|transcript| transcript.end(result.err().map(|failure| reworded(failure, &run)), is_unchanged));
+        run.write(|transcript| {
+            transcript.end(result.err().map(|failure| reword_for_browser(failure, &run)), is_unchanged)
+        });
         run.end(match outcome {
             Outcome::Succeeded => RunState::Succeeded,
             Outcome::Degraded | Outcome::Down => RunState::Degraded,
@@ -89,17 +91,17 @@ pub fn spawn(
         .map_err(not_started)
 }
 
-fn isolated<T>(
+fn run_in_new_runtime<T>(
     work: impl AsyncFnOnce() -> Result<T, Failure>,
     not_started: fn(std::io::Error) -> Failure,
 ) -> Result<T, Failure> {
     let runtime = tokio::runtime::Runtime::new().map_err(not_started)?;
     let result = catch_unwind(AssertUnwindSafe(|| runtime.block_on(Box::pin(work()))));
     runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
-    result.unwrap_or_else(|panic| Err(crashed(&*panic)))
+    result.unwrap_or_else(|panic| Err(panic_failure(&*panic)))
 }
 
-fn crashed(panic: &(dyn Any + Send)) -> Failure {
+fn panic_failure(panic: &(dyn Any + Send)) -> Failure {
     let text = panic.downcast_ref::<&str>().copied().or_else(|| panic.downcast_ref::<String>().map(String::as_str));
     Failure::failed(Note::new("console-run-crashed").with("error", text.unwrap_or("panic")))
 }
@@ -122,7 +124,7 @@ fn is_unanswered(failure: &Failure) -> bool {
 }
 
 /// Replaces the errors for a missing answer, whose advice applies only to a terminal.
-fn reworded(failure: Failure, run: &Run) -> Failure {
+fn reword_for_browser(failure: Failure, run: &Run) -> Failure {
     let is_implied = is_unanswered(&failure) || failure.note().is_some_and(|note| note.code == "workflow-stopped");
     match run.refusal.get().cloned() {
         Some(refusal) if is_implied => Failure::cancelled(refusal),
@@ -134,8 +136,8 @@ fn reworded(failure: Failure, run: &Run) -> Failure {
 
 fn outcome_of_run(report: &ops::run::Report) -> Outcome {
     match report.health.state {
-        _ if !report.complete() && report::run::only_stopped(&report.outcomes) => Outcome::Interrupted,
-        _ if !report.complete() => Outcome::Failed,
+        _ if !report.is_complete() && report::run::only_stopped(&report.outcomes) => Outcome::Interrupted,
+        _ if !report.is_complete() => Outcome::Failed,
         State::Healthy => Outcome::Succeeded,
         State::Degraded => Outcome::Degraded,
         State::Lost => Outcome::Down,
@@ -153,7 +155,7 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
         Request::Apply => {
             return match ops::apply::apply(session, file, &Default::default()).await? {
                 ops::apply::Outcome::Applied(report) => {
-                    if report.complete() {
+                    if report.is_complete() {
                         describe_console(context);
                     }
                     Ok(outcome_of_run(&report))
@@ -213,7 +215,7 @@ fn describe_console(Context { file, run, .. }: &Context) {
 }
 
 async fn connect(Context { session, file, run }: &Context) -> Result<Outcome, Failure> {
-    let (_, fleet) = session.connect_applied(file, Required::AllHosts, Default::default()).await?;
+    let (_, fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Default::default()).await?;
     if fleet.links.is_empty() {
         return Err(Failure::failed(fleet.explain(Note::new("console-run-unreachable"))));
     }
@@ -222,25 +224,26 @@ async fn connect(Context { session, file, run }: &Context) -> Result<Outcome, Fa
         (if fleet.absent.is_empty() { Outcome::Succeeded } else { Outcome::Degraded }, fleet.absent);
     run.write(|transcript| {
         transcript.add_lines(move |texts| {
-            let absent = absent.iter().map(|(host, note)| Line::of(Tone::Warning, note, texts).about(host));
-            absent.chain([Line::of(Tone::Good, &connected, texts)]).collect()
+            let absent =
+                absent.iter().map(|(host, note)| Line::from_note(Tone::Warning, note, texts).with_subject(host));
+            absent.chain([Line::from_note(Tone::Good, &connected, texts)]).collect()
         });
     });
     Ok(outcome)
 }
 
 async fn handover(Context { session, file, run }: &Context) -> Result<(), Failure> {
-    let Prepared { handover, findings } = ops::handover::prepare(session, file).await?;
+    let PreparedHandover { handover, findings } = ops::handover::prepare(session, file).await?;
     run.write(|transcript| {
         transcript.add_lines(move |texts| {
             let lines = findings.iter().map(|finding| Line {
                 subject: finding.host.as_ref().map(ToString::to_string),
-                ..Line::of(Tone::Warning, &finding.note, texts)
+                ..Line::from_note(Tone::Warning, &finding.note, texts)
             });
             lines.collect()
         });
         transcript.add(move |texts| {
-            let steps = handover.steps.iter().map(|step| Message::of(step, texts)).collect();
+            let steps = handover.steps.iter().map(|step| Message::from_note(step, texts)).collect();
             let files = handover.files.iter();
             let files = files.map(|(name, text)| HandoverFile { name: (*name).into(), content: text.expose().into() });
             vec![Block::Handover { steps, files: files.collect() }]
@@ -252,7 +255,7 @@ async fn handover(Context { session, file, run }: &Context) -> Result<(), Failur
 fn restored_lines(restored: &wire::backup::Restored, texts: &Texts) -> Vec<Line> {
     let sizes = restored.schemas.iter().map(|schema| {
         let arguments = [("tables", schema.tables.to_string()), ("rows", schema.rows.to_string())];
-        Line::new(Tone::Plain, "console-run-schema", &arguments, texts).about(&schema.name)
+        Line::new(Tone::Plain, "console-run-schema", &arguments, texts).with_subject(&schema.name)
     });
     sizes.chain(report::backup::restored(restored, texts)).collect()
 }

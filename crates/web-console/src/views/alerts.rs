@@ -13,21 +13,21 @@ use survival::alerts::{Alert, Level};
 use tokio::sync::watch;
 
 use super::down_since;
-use super::moment::{Moment, millis};
-use super::observer::{Seen, Shared, State};
+use super::moment::{DualClockInstant, millis};
+use super::observer::{Shared, State, TimedObservation};
 use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
 
 const INTERVALS_PER_EVALUATION: u32 = 3;
 /// After a longer gap between two evaluations, it is unknown whether a condition has held.
 const MAX_GAP: Duration = Duration::from_secs(30);
 /// How long the first evaluation waits for the history, whose start times distinguish pending from firing alerts.
-const FIRST_DATES_TIMEOUT: Duration = Duration::from_secs(5);
+const HISTORY_WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn severity(rule: &Rule) -> Severity {
     match rule {
         Rule::Members(Alert { level: Level::Reduced, .. }) => Severity::Info,
         Rule::Members(Alert { level: Level::Lost, .. }) => Severity::Critical,
-        Rule::Reading(alert) if alert.watch.critical => Severity::Critical,
+        Rule::Reading(alert) if alert.rule.critical => Severity::Critical,
         _ => Severity::Warning,
     }
 }
@@ -41,7 +41,7 @@ fn summary(rule: &Rule, texts: &Texts) -> String {
 
 pub(super) struct Evaluation {
     cluster: Arc<Cluster>,
-    started: Moment,
+    started: DualClockInstant,
     /// The rules whose condition holds, by name.
     active: BTreeMap<String, Active>,
 }
@@ -63,20 +63,20 @@ impl Evaluation {
 struct Onset {
     first_seen_ms: i64,
     /// Whether the previous evaluation found the condition false, so that `first_seen_ms` is its real start.
-    began_then: bool,
+    is_start_known: bool,
 }
 
 struct Evaluator {
     cluster: Arc<Cluster>,
     rules: RuleSet,
     /// The series of each rule, in the same order.
-    held: Vec<HoldTimers<Labels, Onset>>,
+    timers: Vec<HoldTimers<Labels, Onset>>,
     /// The identifiers in the rules' expressions. Metrics with other names are dropped.
-    words: BTreeSet<String>,
+    identifiers: BTreeSet<String>,
     metrics: Metrics,
     /// The names of the rules that fired in the previous evaluation.
     firing: BTreeSet<String>,
-    previous: Option<Moment>,
+    previous: Option<DualClockInstant>,
 }
 
 impl Evaluator {
@@ -86,30 +86,44 @@ impl Evaluator {
             tracing::error!("{error}");
         }
         let text: Vec<_> = rules.rules().map(Rule::expression).collect();
-        let words = text.iter().flat_map(|text| text.split(ends_name)).map(str::to_owned).collect();
+        let words = text.iter().flat_map(|text| text.split(is_name_delimiter)).map(str::to_owned).collect();
         let held = rules.rules().map(|_| HoldTimers::default()).collect();
-        Self { cluster, rules, held, words, metrics: Metrics::default(), firing: BTreeSet::new(), previous: None }
+        Self {
+            cluster,
+            rules,
+            timers: held,
+            identifiers: words,
+            metrics: Metrics::default(),
+            firing: BTreeSet::new(),
+            previous: None,
+        }
     }
 
-    fn continues(&self, cluster: &Cluster) -> bool {
+    fn is_valid_for(&self, cluster: &Cluster) -> bool {
         *self.cluster == *cluster && self.previous.is_some_and(|previous| previous.age() <= MAX_GAP)
     }
 
-    fn evaluate(&mut self, scraped: BTreeMap<HostName, String>, seen: &Seen, started: Moment) -> Evaluation {
+    fn evaluate(
+        &mut self,
+        scraped: BTreeMap<HostName, String>,
+        seen: &TimedObservation,
+        started: DualClockInstant,
+    ) -> Evaluation {
         let (now_ms, began_then) = (seen.now_ms(), self.previous.replace(started).is_some());
-        let is_used = |line: &&str| line.split(ends_name).next().is_some_and(|name| self.words.contains(name));
+        let is_used =
+            |line: &&str| line.split(is_name_delimiter).next().is_some_and(|name| self.identifiers.contains(name));
         let used =
             scraped.into_iter().map(|(host, text)| (host, text.lines().filter(is_used).collect::<Vec<_>>().join("\n")));
         self.metrics.record(used, u64::try_from(now_ms / 1000).unwrap_or_default());
         let mut active = BTreeMap::new();
-        for ((rule, series), held) in self.rules.evaluate(&self.metrics).zip(&mut self.held) {
-            held.update(series.into_keys(), Onset { first_seen_ms: now_ms, began_then });
+        for ((rule, series), held) in self.rules.evaluate(&self.metrics).zip(&mut self.timers) {
+            held.update(series.into_keys(), Onset { first_seen_ms: now_ms, is_start_known: began_then });
             let Some(oldest) = held.iter().map(|(_, onset)| onset).min_by_key(|it| it.first_seen_ms) else { continue };
-            let mut since_ms = oldest.began_then.then_some(oldest.first_seen_ms);
+            let mut since_ms = oldest.is_start_known.then_some(oldest.first_seen_ms);
             let hosts: BTreeSet<String> = match rule {
                 Rule::Members(alert) => {
                     let failed = failed_members(alert, &self.metrics);
-                    since_ms = since_ms.or_else(|| below_since_ms(alert, &failed, seen));
+                    since_ms = since_ms.or_else(|| below_threshold_since_ms(alert, &failed, seen));
                     failed.into_iter().map(ToString::to_string).collect()
                 }
                 Rule::Reading(_) => held.iter().filter_map(|(labels, _)| labels.get(INSTANCE).cloned()).collect(),
@@ -128,7 +142,7 @@ impl Evaluator {
     }
 }
 
-fn ends_name(c: char) -> bool {
+fn is_name_delimiter(c: char) -> bool {
     !(c.is_ascii_alphanumeric() || c == '_')
 }
 
@@ -142,8 +156,8 @@ fn failed_members<'a>(alert: &'a Alert, metrics: &Metrics) -> Vec<&'a HostName> 
 }
 
 /// When the failure occurred that left too few members, if the beginning of each member's failure is known.
-fn below_since_ms(alert: &Alert, failed: &[&HostName], seen: &Seen) -> Option<i64> {
-    let since_ms = |host: &&HostName| seen.down_since.get(&down_since::member(&alert.component, host)).copied();
+fn below_threshold_since_ms(alert: &Alert, failed: &[&HostName], seen: &TimedObservation) -> Option<i64> {
+    let since_ms = |host: &&HostName| seen.down_since.get(&down_since::member_key(&alert.component, host)).copied();
     let mut times: Vec<i64> = failed.iter().map(since_ms).collect::<Option<_>>()?;
     times.sort_unstable();
     times.get(alert.total.checked_sub(alert.below)?).copied()
@@ -153,20 +167,22 @@ fn below_since_ms(alert: &Alert, failed: &[&HostName], seen: &Seen) -> Option<i6
 pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<Arc<Evaluation>>>) {
     let (mut states, mut latest_evaluator) = (shared.state.subscribe(), None::<Evaluator>);
     loop {
-        let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.seen.clone());
+        let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.latest.clone());
         let Ok(Some(mut seen)) = observed else { return };
-        if seen.is_dating && !latest_evaluator.as_ref().is_some_and(|it| it.continues(&seen.observation.cluster)) {
-            let has_start_times = |state: &State| state.seen.as_ref().is_none_or(|seen| !seen.is_dating);
-            let _ = tokio::time::timeout(FIRST_DATES_TIMEOUT, states.wait_for(has_start_times)).await;
-            let Some(latest) = states.borrow().seen.clone() else { continue };
+        if seen.is_loading_start_times
+            && !latest_evaluator.as_ref().is_some_and(|it| it.is_valid_for(&seen.observation.cluster))
+        {
+            let has_start_times = |state: &State| state.latest.as_ref().is_none_or(|seen| !seen.is_loading_start_times);
+            let _ = tokio::time::timeout(HISTORY_WAIT_TIMEOUT, states.wait_for(has_start_times)).await;
+            let Some(latest) = states.borrow().latest.clone() else { continue };
             seen = latest;
         }
-        let started = Moment::now();
+        let started = DualClockInstant::now();
         if let Ok(scraped) = shared.source.metrics().await {
             let previous = latest_evaluator.take();
             let evaluated = tokio::task::spawn_blocking(move || {
                 let cluster = &seen.observation.cluster;
-                let previous = previous.filter(|evaluator| evaluator.continues(cluster));
+                let previous = previous.filter(|evaluator| evaluator.is_valid_for(cluster));
                 let mut evaluator = previous.unwrap_or_else(|| Evaluator::new(Arc::clone(cluster)));
                 (evaluator.evaluate(scraped, &seen, started), evaluator)
             });

@@ -13,14 +13,14 @@ use wire::backup::{ListedBackup, ListedFiles, ListedSnapshot};
 use wire::history::DAY_MS;
 
 use super::observer::Shared;
-use super::{MAX_PAGE, exclusively};
+use super::{MAX_PAGE, run_exclusively};
 use crate::api::{BackupView, BackupsView, Message, Named};
 use crate::error::messages;
 use crate::source::Observation;
 
 const COMPONENTS: [&str; 3] = ["backup", "files-backup", "kube-snapshots"];
 const DATABASE: &str = "database";
-const REPORTED_MS: i64 = 7 * DAY_MS;
+const HISTORY_LOOKBACK_MS: i64 = 7 * DAY_MS;
 
 pub(super) async fn read(
     shared: &Shared,
@@ -41,14 +41,14 @@ pub(super) async fn read(
     view.configured = true;
     view.warnings = findings(observation, texts);
     let source = Arc::clone(&shared.source);
-    let listing = exclusively(semaphore, async move { source.backups().await }).await.unwrap_or_else(|failure| {
+    let listing = run_exclusively(semaphore, async move { source.backups().await }).await.unwrap_or_else(|failure| {
         view.warnings.extend(messages(&failure, texts));
         None
     });
     if let Some(listing) = listing {
         add_listed(&mut view, &listing, texts);
     } else {
-        let since_ms = Some(observation.at_ms.saturating_sub(REPORTED_MS));
+        let since_ms = Some(observation.at_ms.saturating_sub(HISTORY_LOOKBACK_MS));
         let history = shared.history(Filter { since_ms, limit: Some(MAX_PAGE), ..Filter::default() }).await;
         view.warnings.extend(history.as_ref().err().into_iter().flat_map(|failure| messages(failure, texts)));
         add_reported(&mut view, &history.map(|report| report.content.events).unwrap_or_default(), observation, texts);
@@ -60,8 +60,8 @@ pub(super) async fn read(
 /// The warnings of `status` about backups, such as overdue ones.
 fn findings(Observation { health, .. }: &Observation, texts: &Texts) -> Vec<Message> {
     let components = health.components.iter().filter(|it| COMPONENTS.contains(&it.component.as_str()));
-    let notes = report::status::distinct(components.flat_map(|it| &it.notes), health, texts).into_iter();
-    notes.map(|(host, note, text)| Message { text, ..Message::of(note, texts).on(host) }).collect()
+    let notes = report::status::merge_similar(components.flat_map(|it| &it.notes), health, texts).into_iter();
+    notes.map(|(host, note, text)| Message { text, ..Message::from_note(note, texts).with_host(host) }).collect()
 }
 
 fn row(kind: &str, id: &str, taken_s: i64, texts: &Texts) -> BackupView {
@@ -96,7 +96,7 @@ fn add_listed(view: &mut BackupsView, listing: &Listing, texts: &Texts) {
     view.recoverable_until_ms = usable.filter_map(|backup| backup.reaches_s).max().map(|s| s.saturating_mul(1000));
     for backup in &listing.backups {
         let failed = backup.failed.as_ref().map(|failed| {
-            texts.get("backup-verified-failed", &[("at", clock(failed.at_s)), ("why", texts.note(&failed.why))])
+            texts.get("backup-verified-failed", &[("at", format_time(failed.at_s)), ("why", texts.note(&failed.why))])
         });
         let flags = [
             (backup.of_another, "backup-of-another"),
@@ -106,17 +106,18 @@ fn add_listed(view: &mut BackupsView, listing: &Listing, texts: &Texts) {
         let caveats = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, id)| texts.plain(id)).chain(failed);
         view.warnings.extend(caveats.map(|text| Message::plain(format!("{}: {text}", backup.record.name))));
     }
-    let gap = |(from, to)| Message::plain(texts.get("backup-hole", &[("from", clock(from)), ("to", clock(to))]));
+    let gap =
+        |(from, to)| Message::plain(texts.get("backup-hole", &[("from", format_time(from)), ("to", format_time(to))]));
     view.warnings.extend(backup::unrecoverable_periods(&listing.backups).into_iter().map(gap));
 }
 
-fn clock(at_s: i64) -> String {
-    ::messages::clock(at_s.saturating_mul(1000))
+fn format_time(at_s: i64) -> String {
+    ::messages::format_utc(at_s.saturating_mul(1000))
 }
 
 fn add_reported(view: &mut BackupsView, history: &[Entry], observation: &Observation, texts: &Texts) {
     view.complete = false;
-    view.warnings.push(Message::of(&Note::new("console-backups-reported"), texts));
+    view.warnings.push(Message::from_note(&Note::new("console-backups-reported"), texts));
     let recorded = history.iter().filter_map(|entry| {
         let kind = match entry.note.code.as_str() {
             "history-database-backup" => DATABASE,

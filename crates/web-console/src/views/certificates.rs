@@ -41,8 +41,8 @@ pub(super) fn view(observation: &Observation, texts: &Texts) -> Vec<CertificateV
 
 /// The remaining time below which the component's alert fires.
 fn alert_threshold_s(alerts: &[ReadingAlert], component: &str) -> Option<i64> {
-    let alert = alerts.iter().find(|alert| alert.component == component && alert.watch.name == "certificate")?;
-    alert.watch.expression.rsplit_once(" < ")?.1.parse().ok()
+    let alert = alerts.iter().find(|alert| alert.component == component && alert.rule.name == "certificate")?;
+    alert.rule.expression.rsplit_once(" < ")?.1.parse().ok()
 }
 
 /// The probe of an expired certificate reports only the date.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use components::Subject;
-use history::read::{Entry, Failed, Filter, Timeline, unresolved};
+use history::read::{Entry, FailedItem, Filter, Timeline, unresolved};
 use ops::Failure;
 use ops::history::Report;
 use planner::health::{CapabilityHealth, Health, State};
@@ -23,40 +23,40 @@ const FIRST_DELAY: Duration = Duration::from_secs(3);
 const MAX_DELAY: Duration = Duration::from_secs(300);
 /// The maximum delay during a partition, because only the history shows its end.
 const PARTITION_DELAY: Duration = Duration::from_secs(15);
-const SEARCHED_MS: i64 = 30 * DAY_MS;
-const SEARCHED_ENTRIES: usize = 2000;
+const LOOKBACK_MS: i64 = 30 * DAY_MS;
+const MAX_ENTRIES: usize = 2000;
 
 /// Omits failures whose start time is unknown.
-pub(super) type DownSince = BTreeMap<Failed, i64>;
+pub(super) type DownSince = BTreeMap<FailedItem, i64>;
 
 #[derive(Default)]
 pub(super) struct Tracker {
-    down: BTreeMap<Failed, Down>,
+    down: BTreeMap<FailedItem, OngoingFailure>,
     previous_ms: Option<i64>,
     /// The hosts that have a failure, and that the history shows as cut off.
     partitioned: BTreeSet<String>,
-    reading: JoinSet<Recorded>,
+    history_read: JoinSet<RecordedFailures>,
     read_at: Option<Instant>,
     delay: Duration,
 }
 
-struct Down {
+struct OngoingFailure {
     since_ms: Option<i64>,
-    worked_ms: Option<i64>,
+    last_healthy_ms: Option<i64>,
     is_recorded: bool,
 }
 
 /// The unresolved failures of the history.
 #[derive(Default)]
-struct Recorded {
+struct RecordedFailures {
     since: DownSince,
     partitioned: BTreeSet<String>,
 }
 
-impl Recorded {
-    fn of(entries: &[Entry]) -> Self {
+impl RecordedFailures {
+    fn from_entries(entries: &[Entry]) -> Self {
         let since = unresolved(entries);
-        let is_open = |host: &String, entry: &Entry| since.get(&Failed::Host(host.clone())) == Some(&entry.at_ms);
+        let is_open = |host: &String, entry: &Entry| since.get(&FailedItem::Host(host.clone())) == Some(&entry.at_ms);
         let partitions = entries.iter().filter(|entry| entry.note.code == "history-host-partitioned");
         let partitioned = partitions.filter_map(|it| it.host.clone().filter(|host| is_open(host, it))).collect();
         Self { since, partitioned }
@@ -78,35 +78,37 @@ impl Tracker {
         for failed in failing {
             self.down.entry(failed).or_insert_with(|| {
                 self.delay = FIRST_DELAY;
-                Down { since_ms: worked_ms.map(|_| *at_ms), worked_ms, is_recorded: false }
+                OngoingFailure { since_ms: worked_ms.map(|_| *at_ms), last_healthy_ms: worked_ms, is_recorded: false }
             });
         }
-        if let Some(Ok(recorded)) = self.reading.try_join_next() {
-            self.adopt(&recorded, health);
+        if let Some(Ok(recorded)) = self.history_read.try_join_next() {
+            self.merge_recorded(&recorded, health);
         }
         self.forget_recovered_hosts();
         let is_partitioned = !self.partitioned.is_empty();
         let delay = if is_partitioned { self.delay.min(PARTITION_DELAY) } else { self.delay };
-        let is_due = self.reading.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= delay);
+        let is_due = self.history_read.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= delay);
         if is_due && (is_partitioned || self.down.values().any(|down| !down.is_recorded)) {
             if self.read_at.replace(Instant::now()).is_some() {
                 self.delay = MAX_DELAY.min(self.delay * 2);
             }
-            let since_ms = Some(at_ms.saturating_sub(SEARCHED_MS));
-            let read = read_history(Filter { since_ms, limit: Some(SEARCHED_ENTRIES), ..Filter::default() });
-            self.reading.spawn(async { read.await.map(|it| Recorded::of(&it.content.events)).unwrap_or_default() });
+            let since_ms = Some(at_ms.saturating_sub(LOOKBACK_MS));
+            let read = read_history(Filter { since_ms, limit: Some(MAX_ENTRIES), ..Filter::default() });
+            self.history_read.spawn(async {
+                read.await.map(|it| RecordedFailures::from_entries(&it.content.events)).unwrap_or_default()
+            });
         }
     }
 
     /// Whether a history read is in progress that may supply a missing start time.
-    pub fn is_dating(&self) -> bool {
-        !self.reading.is_empty() && self.down.values().any(|down| down.since_ms.is_none())
+    pub fn is_loading_start_times(&self) -> bool {
+        !self.history_read.is_empty() && self.down.values().any(|down| down.since_ms.is_none())
     }
 
     /// Waits for the history read. After `limit`, it continues in the background.
-    pub async fn wait_for_dates(&mut self, health: &Health, limit: Duration) {
-        if let Ok(Some(Ok(recorded))) = tokio::time::timeout(limit, self.reading.join_next()).await {
-            self.adopt(&recorded, health);
+    pub async fn wait_for_start_times(&mut self, health: &Health, limit: Duration) {
+        if let Ok(Some(Ok(recorded))) = tokio::time::timeout(limit, self.history_read.join_next()).await {
+            self.merge_recorded(&recorded, health);
             self.forget_recovered_hosts();
         }
     }
@@ -116,22 +118,24 @@ impl Tracker {
     }
 
     /// The remark about the hosts that a network partition has cut off.
-    pub fn partition(&self) -> Option<Note> {
+    pub fn partition_remark(&self) -> Option<Note> {
         let hosts: Vec<_> = self.partitioned.iter().map(String::as_str).collect();
         (!hosts.is_empty()).then(|| Note::new(report::advice::PARTITIONED).with("hosts", hosts.join(", ")))
     }
 
     fn forget_recovered_hosts(&mut self) {
         self.partitioned.retain(|name| {
-            self.down.keys().any(|it| matches!(it, Failed::Host(host) | Failed::Member { host, .. } if host == name))
+            self.down
+                .keys()
+                .any(|it| matches!(it, FailedItem::Host(host) | FailedItem::Member { host, .. } if host == name))
         });
     }
 
-    fn adopt(&mut self, recorded: &Recorded, health: &Health) {
+    fn merge_recorded(&mut self, recorded: &RecordedFailures, health: &Health) {
         self.partitioned.clone_from(&recorded.partitioned);
         for (failed, down) in &mut self.down {
             // The end of an earlier failure may not have been recorded yet.
-            let is_plausible = |ms: &i64| down.worked_ms.is_none_or(|worked_ms| *ms >= worked_ms - TOLERANCE_MS);
+            let is_plausible = |ms: &i64| down.last_healthy_ms.is_none_or(|worked_ms| *ms >= worked_ms - TOLERANCE_MS);
             let times = causes(failed, health).into_iter().filter_map(|cause| recorded.since.get(&cause).copied());
             if let Some(ms) = times.filter(is_plausible).min() {
                 (down.since_ms, down.is_recorded) = (Some(down.since_ms.map_or(ms, |own| own.min(ms))), true);
@@ -141,34 +145,36 @@ impl Tracker {
 }
 
 /// A whole capability, or one of its services.
-pub(super) fn subject(health: &CapabilityHealth) -> Failed {
-    Failed::Subject(Subject { capability: health.capability, service: health.service.clone() }.id())
+pub(super) fn subject_key(health: &CapabilityHealth) -> FailedItem {
+    FailedItem::Subject(Subject { capability: health.capability, service: health.service.clone() }.id())
 }
 
-pub(super) fn member(component: &str, host: &model::HostName) -> Failed {
-    Failed::Member { component: component.to_owned(), host: host.to_string() }
+pub(super) fn member_key(component: &str, host: &model::HostName) -> FailedItem {
+    FailedItem::Member { component: component.to_owned(), host: host.to_string() }
 }
 
-fn failing(health: &Health) -> BTreeSet<Failed> {
-    let hosts = health.hosts.iter().filter(|host| !host.reached).map(|host| Failed::Host(host.host.to_string()));
+fn failing(health: &Health) -> BTreeSet<FailedItem> {
+    let hosts = health.hosts.iter().filter(|host| !host.reached).map(|host| FailedItem::Host(host.host.to_string()));
     let members = health
         .components
         .iter()
-        .flat_map(|component| component.failed.iter().map(|host| member(&component.component, host)));
+        .flat_map(|component| component.failed.iter().map(|host| member_key(&component.component, host)));
     let capabilities = health.capabilities.iter().flat_map(|parent| parent.parts.iter().chain([parent]));
-    hosts.chain(members).chain(capabilities.filter(|it| it.state == State::Lost).map(subject)).collect()
+    hosts.chain(members).chain(capabilities.filter(|it| it.state == State::Lost).map(subject_key)).collect()
 }
 
 /// The entries under which the history records a failure. It has none for the members on a lost host, or for a
 /// capability that is down because one of its services is.
-fn causes(failed: &Failed, health: &Health) -> Vec<Failed> {
+fn causes(failed: &FailedItem, health: &Health) -> Vec<FailedItem> {
     let mut all = vec![failed.clone()];
     match failed {
-        Failed::Host(_) => {}
-        Failed::Member { host, .. } => all.push(Failed::Host(host.clone())),
-        Failed::Subject(id) => {
+        FailedItem::Host(_) => {}
+        FailedItem::Member { host, .. } => all.push(FailedItem::Host(host.clone())),
+        FailedItem::Subject(id) => {
             let parent = health.capabilities.iter().filter(|parent| parent.capability.id() == id);
-            all.extend(parent.flat_map(|parent| &parent.parts).filter(|part| part.state == State::Lost).map(subject));
+            all.extend(
+                parent.flat_map(|parent| &parent.parts).filter(|part| part.state == State::Lost).map(subject_key),
+            );
         }
     }
     all

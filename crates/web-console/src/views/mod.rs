@@ -35,13 +35,13 @@ pub(crate) fn page_size(requested: Option<usize>) -> usize {
 }
 
 /// An empty value in a query selects everything.
-pub(crate) fn selected(value: Option<String>) -> Option<String> {
+pub(crate) fn non_empty(value: Option<String>) -> Option<String> {
     value.filter(|value| !value.is_empty())
 }
 
 /// Acquires a permit, and then runs `read` to completion even if the client disconnects. Abandoned requests can
 /// therefore neither pile up reads on the hosts nor interrupt a message on a shared connection.
-pub(crate) async fn exclusively<T: Send + 'static>(
+pub(crate) async fn run_exclusively<T: Send + 'static>(
     semaphore: Arc<Semaphore>,
     read: impl Future<Output = Result<T, Failure>> + Send + 'static,
 ) -> Result<T, Failure> {

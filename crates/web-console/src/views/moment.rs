@@ -4,9 +4,9 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// The monotonic clock stops while a laptop sleeps, and the wall clock can be set back. `age` returns the larger.
 #[derive(Clone, Copy)]
-pub(super) struct Moment(Instant, SystemTime);
+pub(super) struct DualClockInstant(Instant, SystemTime);
 
-impl Moment {
+impl DualClockInstant {
     pub fn now() -> Self {
         Self(Instant::now(), SystemTime::now())
     }

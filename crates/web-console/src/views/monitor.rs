@@ -14,7 +14,7 @@ use wire::Note;
 
 use super::alerts::{self, Evaluation};
 use super::moment::millis;
-use super::observer::{self, Seen, Shared, State};
+use super::observer::{self, Shared, State, TimedObservation};
 use super::{backups, certificates, status, timeline};
 use crate::api::{
     AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult, Stage,
@@ -33,7 +33,7 @@ pub struct Monitor {
     shared: Arc<Shared>,
     served_by: String,
     alerts: watch::Receiver<Option<Arc<Evaluation>>>,
-    backups_turn: Arc<Semaphore>,
+    backups_semaphore: Arc<Semaphore>,
     /// Dropping it stops the tasks.
     _tasks: JoinSet<()>,
 }
@@ -49,7 +49,7 @@ impl Monitor {
         let (evaluations, alerts) = watch::channel(None);
         tasks.spawn(observer::run(Arc::clone(&shared), idle_after));
         tasks.spawn(alerts::run(Arc::clone(&shared), evaluations));
-        Arc::new(Self { shared, served_by, alerts, backups_turn: Arc::new(Semaphore::new(1)), _tasks: tasks })
+        Arc::new(Self { shared, served_by, alerts, backups_semaphore: Arc::new(Semaphore::new(1)), _tasks: tasks })
     }
 
     /// The cluster of the latest observation.
@@ -59,7 +59,7 @@ impl Monitor {
 
     /// The current state. Counts as a request, which keeps the observation loop running or resumes it.
     fn state(&self) -> State {
-        self.shared.demand.send_replace(Instant::now());
+        self.shared.last_request.send_replace(Instant::now());
         self.shared.state.borrow().clone()
     }
 
@@ -77,16 +77,17 @@ impl Monitor {
     }
 
     /// The latest observation that succeeded, however old.
-    async fn last_seen(&self) -> Result<Arc<Seen>, Failure> {
+    async fn last_observation(&self) -> Result<Arc<TimedObservation>, Failure> {
         let state = self.settled_state().await;
-        state.seen.ok_or_else(|| unobserved(state.stage))
+        state.latest.ok_or_else(|| unobserved_error(state.stage))
     }
 
     /// The latest observation unless it is stale, for views that cannot show an age.
-    async fn current(&self) -> Result<Arc<Seen>, Failure> {
-        let State { stage, seen, .. } = self.settled_state().await;
-        let is_current = |seen: &Arc<Seen>| stage == Stage::Observed && seen.started.age() <= self.stale_after();
-        seen.filter(is_current).ok_or_else(|| unobserved(stage))
+    async fn fresh_observation(&self) -> Result<Arc<TimedObservation>, Failure> {
+        let State { stage, latest: seen, .. } = self.settled_state().await;
+        let is_current =
+            |seen: &Arc<TimedObservation>| stage == Stage::Observed && seen.started.age() <= self.stale_after();
+        seen.filter(is_current).ok_or_else(|| unobserved_error(stage))
     }
 
     fn live_view(&self, state: &State, with_cluster: bool, texts: &Texts) -> Live {
@@ -94,11 +95,11 @@ impl Monitor {
             stage: state.stage,
             served_by: self.served_by.clone(),
             now_ms: state.now_ms(),
-            age_ms: state.seen.as_ref().map(|seen| millis(seen.started.age())),
+            age_ms: state.latest.as_ref().map(|seen| millis(seen.started.age())),
             stale_after_ms: millis(self.stale_after()),
             errors: state.failure.as_ref().map(|failure| crate::error::messages(failure, texts)).unwrap_or_default(),
             revision: state.revision,
-            cluster: state.seen.as_ref().filter(|_| with_cluster).map(|seen| seen.status(texts)),
+            cluster: state.latest.as_ref().filter(|_| with_cluster).map(|seen| seen.status(texts)),
         }
     }
 
@@ -125,21 +126,21 @@ impl Monitor {
     }
 
     pub async fn probes(&self, query: ProbeQuery, texts: &Texts) -> Result<Vec<ProbeResult>, Failure> {
-        Ok(status::probes(&self.current().await?.observation, query, texts))
+        Ok(status::probes(&self.fresh_observation().await?.observation, query, texts))
     }
 
     pub async fn certificates(&self, texts: &Texts) -> Result<Vec<CertificateView>, Failure> {
-        Ok(certificates::view(&self.current().await?.observation, texts))
+        Ok(certificates::view(&self.fresh_observation().await?.observation, texts))
     }
 
     /// A control host has a copy of the history even if no agent answers.
     pub async fn history(&self, query: HistoryQuery, texts: &Texts) -> Result<HistoryView, Failure> {
         let state = self.settled_state().await;
         if ![Stage::Observed, Stage::Unavailable].contains(&state.stage) {
-            return Err(unobserved(state.stage));
+            return Err(unobserved_error(state.stage));
         }
         if let Some(cluster) = &state.cluster {
-            texts.name_services_of(cluster);
+            texts.set_service_names(cluster);
         }
         let filter = timeline::filter(query, state.now_ms());
         let limit = filter.limit;
@@ -147,7 +148,7 @@ impl Monitor {
     }
 
     pub async fn alerts(&self, texts: &Texts) -> Result<AlertsView, Failure> {
-        let seen = self.last_seen().await?;
+        let seen = self.last_observation().await?;
         let mut evaluations = self.alerts.clone();
         if self.state().stage == Stage::Observed {
             let is_recent = |it: &Option<Arc<Evaluation>>| it.as_ref().is_some_and(|it| it.is_recent());
@@ -158,12 +159,12 @@ impl Monitor {
     }
 
     pub async fn backups(&self, texts: &Texts) -> Result<BackupsView, Failure> {
-        let seen = self.current().await?;
-        Ok(backups::read(&self.shared, Arc::clone(&self.backups_turn), &seen.observation, texts).await)
+        let seen = self.fresh_observation().await?;
+        Ok(backups::read(&self.shared, Arc::clone(&self.backups_semaphore), &seen.observation, texts).await)
     }
 }
 
-fn unobserved(stage: Stage) -> Failure {
+fn unobserved_error(stage: Stage) -> Failure {
     Failure::failed(match stage {
         Stage::Connecting => Note::new("console-not-observed"),
         Stage::NoFile => Note::new("console-no-file"),

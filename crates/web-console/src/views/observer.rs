@@ -14,23 +14,23 @@ use tokio::time::Instant;
 use wire::Note;
 
 use super::down_since::{DownSince, Tracker};
-use super::moment::{Moment, local_ms, millis};
-use super::{exclusively, status};
+use super::moment::{DualClockInstant, local_ms, millis};
+use super::{run_exclusively, status};
 use crate::api::{ClusterStatus, Stage};
-use crate::source::{Observation, Source, Unobserved};
+use crate::source::{Observation, ObserveError, Source};
 
 /// The first observation waits half an interval, within these bounds, for start times from the history. On a
 /// control host that has just taken over the virtual IP, this wait delays the display of the failure.
-const MIN_FIRST_DATES: Duration = Duration::from_millis(250);
-const MAX_FIRST_DATES: Duration = Duration::from_secs(1);
+const MIN_HISTORY_WAIT: Duration = Duration::from_millis(250);
+const MAX_HISTORY_WAIT: Duration = Duration::from_secs(1);
 
 /// State shared by the background tasks and the requests.
 pub(super) struct Shared {
     pub source: Arc<dyn Source>,
     pub state: watch::Sender<State>,
-    pub demand: watch::Sender<Instant>,
+    pub last_request: watch::Sender<Instant>,
     /// One read of the history at a time bounds the memory that clients can demand.
-    history_turn: Arc<Semaphore>,
+    history_semaphore: Arc<Semaphore>,
 }
 
 #[derive(Clone)]
@@ -39,22 +39,22 @@ pub(super) struct State {
     pub failure: Option<Arc<Failure>>,
     pub revision: u64,
     /// The latest observation that succeeded.
-    pub seen: Option<Arc<Seen>>,
+    pub latest: Option<Arc<TimedObservation>>,
     /// Unlike `latest`, it is kept while the loop is idle.
     pub cluster: Option<Arc<Cluster>>,
 }
 
-pub(super) struct Seen {
+pub(super) struct TimedObservation {
     pub observation: Observation,
     pub down_since: DownSince,
     /// Whether a later observation may add entries to `down_since`.
-    pub is_dating: bool,
+    pub is_loading_start_times: bool,
     /// No part of the observation is older.
-    pub started: Moment,
-    received: Moment,
+    pub started: DualClockInstant,
+    received: DualClockInstant,
 }
 
-impl Seen {
+impl TimedObservation {
     /// Cluster time.
     pub fn now_ms(&self) -> i64 {
         self.observation.at_ms.saturating_add_unsigned(millis(self.received.age()))
@@ -67,26 +67,26 @@ impl Seen {
 
 impl State {
     pub fn now_ms(&self) -> i64 {
-        self.seen.as_ref().map_or_else(local_ms, |seen| seen.now_ms())
+        self.latest.as_ref().map_or_else(local_ms, |seen| seen.now_ms())
     }
 }
 
 impl Shared {
     pub fn new(source: Arc<dyn Source>) -> Self {
-        let state = State { stage: Stage::Connecting, failure: None, revision: 0, seen: None, cluster: None };
+        let state = State { stage: Stage::Connecting, failure: None, revision: 0, latest: None, cluster: None };
         let (state, demand) = (watch::Sender::new(state), watch::Sender::new(Instant::now()));
-        Self { source, state, demand, history_turn: Arc::new(Semaphore::new(1)) }
+        Self { source, state, last_request: demand, history_semaphore: Arc::new(Semaphore::new(1)) }
     }
 
     pub fn history(&self, filter: Filter) -> impl Future<Output = Result<Report<Timeline>, Failure>> + Send + use<> {
         let source = Arc::clone(&self.source);
-        exclusively(Arc::clone(&self.history_turn), async move { source.history(filter).await })
+        run_exclusively(Arc::clone(&self.history_semaphore), async move { source.history(filter).await })
     }
 }
 
 /// Observes until no client has sent a request for `idle_after`, and resumes on the next request.
 pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
-    let mut demand = shared.demand.subscribe();
+    let mut demand = shared.last_request.subscribe();
     let mut observer = Observer { shared: &shared, tracker: Tracker::default(), rendered: None };
     loop {
         let is_idle = demand.borrow_and_update().elapsed() >= idle_after;
@@ -97,7 +97,7 @@ pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
                 return;
             }
         }
-        let (next, started) = (Instant::now() + shared.source.interval(), Moment::now());
+        let (next, started) = (Instant::now() + shared.source.interval(), DualClockInstant::now());
         if shared.source.is_paused() {
             observer.publish_gap(Stage::Connecting, None);
         } else {
@@ -117,7 +117,7 @@ struct Observer<'s> {
 
 impl Observer<'_> {
     /// A missing file or key is reported at once. So a source that is still busy at `due` has begun to connect.
-    async fn observe(&mut self, due: Instant) -> Result<Observation, Unobserved> {
+    async fn observe(&mut self, due: Instant) -> Result<Observation, ObserveError> {
         let shared = self.shared;
         let mut observing = shared.source.observe();
         if let Ok(outcome) = tokio::time::timeout_at(due, &mut observing).await {
@@ -130,39 +130,45 @@ impl Observer<'_> {
         observing.await
     }
 
-    async fn publish(&mut self, outcome: Result<Observation, Unobserved>, started: Moment) {
+    async fn publish(&mut self, outcome: Result<Observation, ObserveError>, started: DualClockInstant) {
         let (stage, failure) = match outcome {
             Ok(Observation { health, .. }) if health.state == Verdict::Lost && report::status::is_unknown(&health) => {
                 (Stage::Unavailable, Some(no_host_reached(&health)))
             }
             Ok(observation) => return self.publish_observation(observation, started).await,
-            Err(Unobserved::NoFile(failure)) => (Stage::NoFile, failure),
-            Err(Unobserved::NotConnected(failure)) => (Stage::NotConnected, Some(failure)),
-            Err(Unobserved::NotDeployed) => (Stage::NotDeployed, None),
-            Err(Unobserved::Failed(failure)) => (Stage::Unavailable, Some(failure)),
+            Err(ObserveError::NoFile(failure)) => (Stage::NoFile, failure),
+            Err(ObserveError::NotConnected(failure)) => (Stage::NotConnected, Some(failure)),
+            Err(ObserveError::NotDeployed) => (Stage::NotDeployed, None),
+            Err(ObserveError::Failed(failure)) => (Stage::Unavailable, Some(failure)),
         };
         self.publish_gap(stage, failure);
     }
 
-    async fn publish_observation(&mut self, mut observation: Observation, started: Moment) {
-        let received = Moment::now();
+    async fn publish_observation(&mut self, mut observation: Observation, started: DualClockInstant) {
+        let received = DualClockInstant::now();
         self.tracker.update(&observation, |filter| self.shared.history(filter));
         let is_first = self.rendered.is_none();
-        if is_first && self.tracker.is_dating() {
-            let limit = (self.shared.source.interval() / 2).clamp(MIN_FIRST_DATES, MAX_FIRST_DATES);
-            self.tracker.wait_for_dates(&observation.health, limit).await;
+        if is_first && self.tracker.is_loading_start_times() {
+            let limit = (self.shared.source.interval() / 2).clamp(MIN_HISTORY_WAIT, MAX_HISTORY_WAIT);
+            self.tracker.wait_for_start_times(&observation.health, limit).await;
             // The clients that wait for this observation are not idle.
-            self.shared.demand.send_replace(Instant::now());
+            self.shared.last_request.send_replace(Instant::now());
         }
-        observation.health.remarks.extend(self.tracker.partition());
-        let (down_since, is_dating) = (self.tracker.down_since(), self.tracker.is_dating());
-        let seen = Arc::new(Seen { observation, down_since, is_dating, started, received });
+        observation.health.remarks.extend(self.tracker.partition_remark());
+        let (down_since, is_dating) = (self.tracker.down_since(), self.tracker.is_loading_start_times());
+        let seen = Arc::new(TimedObservation {
+            observation,
+            down_since,
+            is_loading_start_times: is_dating,
+            started,
+            received,
+        });
         let rendered = Some(seen.status(&Texts::choose(Some("en"))));
         let has_changed = std::mem::replace(&mut self.rendered, rendered) != self.rendered;
         self.shared.state.send_modify(|state| {
             let (revision, cluster) = (state.revision + u64::from(has_changed), Arc::clone(&seen.observation.cluster));
             *state =
-                State { stage: Stage::Observed, failure: None, revision, seen: Some(seen), cluster: Some(cluster) };
+                State { stage: Stage::Observed, failure: None, revision, latest: Some(seen), cluster: Some(cluster) };
         });
     }
 
@@ -173,7 +179,7 @@ impl Observer<'_> {
             (state.stage, state.failure) = (stage, failure.map(Arc::new));
             if stage != Stage::Unavailable {
                 state.revision += u64::from(self.rendered.take().is_some());
-                state.seen = None;
+                state.latest = None;
                 state.cluster.take_if(|_| stage != Stage::Connecting);
             }
         });

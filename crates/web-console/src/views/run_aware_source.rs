@@ -12,7 +12,7 @@ use ops::Failure;
 use ops::backup::Listing;
 use ops::history::Report;
 
-use crate::source::{Observation, Source, Unobserved};
+use crate::source::{Observation, ObserveError, Source};
 
 /// Shorter than any run that logs in to a host.
 const RUN_CHECK_INTERVAL: Duration = Duration::from_millis(100);
@@ -27,7 +27,7 @@ pub struct RunAwareSource {
     /// Whether there was no cluster, or not even a file, at some time since a cluster was last seen.
     expects_no_cluster: AtomicBool,
     /// Whether `NotDeployed` was reported without observing, during a run that may deploy the cluster.
-    has_assumed: AtomicBool,
+    has_assumed_undeployed: AtomicBool,
     /// Whether the latest observation reached all hosts.
     has_reached_all: AtomicBool,
     /// Whether a run was active since the latest observation outside a run.
@@ -46,11 +46,11 @@ impl RunAwareSource {
             is_running: Box::new(is_running),
             has_seen_cluster: AtomicBool::new(false),
             expects_no_cluster: AtomicBool::new(false),
-            has_assumed: AtomicBool::new(false),
+            has_assumed_undeployed: AtomicBool::new(false),
             has_reached_all: AtomicBool::new(false),
             has_run: AtomicBool::new(false),
         });
-        tokio::spawn(notice_runs(Arc::downgrade(&this)));
+        tokio::spawn(poll_for_runs(Arc::downgrade(&this)));
         this
     }
 
@@ -58,7 +58,7 @@ impl RunAwareSource {
         Arc::clone(&self.source.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn notice_run(&self) -> bool {
+    fn check_for_run(&self) -> bool {
         let is_running = (self.is_running)();
         self.has_run.fetch_or(is_running, Relaxed);
         is_running
@@ -66,8 +66,8 @@ impl RunAwareSource {
 }
 
 /// A run can begin and end between two observations.
-async fn notice_runs(source: Weak<RunAwareSource>) {
-    while source.upgrade().map(|source| source.notice_run()).is_some() {
+async fn poll_for_runs(source: Weak<RunAwareSource>) {
+    while source.upgrade().map(|source| source.check_for_run()).is_some() {
         tokio::time::sleep(RUN_CHECK_INTERVAL).await;
     }
 }
@@ -78,26 +78,26 @@ impl Source for RunAwareSource {
     }
 
     fn is_paused(&self) -> bool {
-        if self.notice_run() {
+        if self.check_for_run() {
             !self.has_seen_cluster.load(Relaxed) && !self.expects_no_cluster.load(Relaxed)
         } else {
             // Pause once to clear the assumed `NotDeployed`: the first observation after the run can take a while.
-            self.has_assumed.swap(false, Relaxed)
+            self.has_assumed_undeployed.swap(false, Relaxed)
         }
     }
 
-    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
-            let is_running = self.notice_run();
+            let is_running = self.check_for_run();
             if is_running && !self.has_seen_cluster.load(Relaxed) && self.expects_no_cluster.load(Relaxed) {
-                self.has_assumed.store(true, Relaxed);
-                return Err(Unobserved::NotDeployed);
+                self.has_assumed_undeployed.store(true, Relaxed);
+                return Err(ObserveError::NotDeployed);
             }
             let run_has_ended = !is_running && self.has_run.swap(false, Relaxed);
             let starts_over = run_has_ended && !self.has_reached_all.load(Relaxed);
             let mut source = if starts_over { (self.new_source)() } else { self.source() };
             let mut outcome = source.observe().await;
-            if starts_over && matches!(outcome, Err(Unobserved::NoFile(Some(_)))) {
+            if starts_over && matches!(outcome, Err(ObserveError::NoFile(Some(_)))) {
                 // Only the previous source has the last valid file.
                 source = self.source();
                 outcome = source.observe().await;
@@ -106,10 +106,10 @@ impl Source for RunAwareSource {
             *self.source.lock().unwrap_or_else(PoisonError::into_inner) = source;
             let hosts = outcome.as_ref().map(|it| it.health.hosts.as_slice()).unwrap_or_default();
             self.has_reached_all.store(outcome.is_ok() && hosts.iter().all(|host| host.reached), Relaxed);
-            if hosts.iter().any(|host| host.reached) || matches!(outcome, Err(Unobserved::NotDeployed)) {
+            if hosts.iter().any(|host| host.reached) || matches!(outcome, Err(ObserveError::NotDeployed)) {
                 self.has_seen_cluster.store(outcome.is_ok(), Relaxed);
             }
-            if outcome.is_ok() || matches!(outcome, Err(Unobserved::NotDeployed | Unobserved::NoFile(None))) {
+            if outcome.is_ok() || matches!(outcome, Err(ObserveError::NotDeployed | ObserveError::NoFile(None))) {
                 self.expects_no_cluster.store(outcome.is_err(), Relaxed);
             }
             outcome

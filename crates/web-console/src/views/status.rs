@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use history::read::Failed;
+use history::read::FailedItem;
 use messages::Texts;
 use model::{Endpoint, EndpointKind, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth, Health, HostHealth, State};
@@ -10,7 +10,7 @@ use report::advice::{Advice, advice, is_caveat};
 use wire::{Note, ProbeReport};
 
 use super::down_since::{self, DownSince};
-use super::{FILE_INVALID, database, maintenance, selected};
+use super::{FILE_INVALID, database, maintenance, non_empty};
 use crate::api::{
     CapabilityStatus, ClusterStatus, ComponentStatus, Condition, EndpointStatus, HostStatus, MemberStatus, Message,
     Named, PlannedEndpoint, ProbeQuery, ProbeResult,
@@ -21,7 +21,7 @@ use crate::survey::planned_endpoint;
 /// The notes of members that run, but do not count until they have caught up.
 const CATCHING_UP: [&str; 3] = ["replication-lags", wire::COPYING, wire::HEALING];
 
-struct Mapping<'a> {
+struct StatusMapper<'a> {
     observation: &'a Observation,
     hosts: BTreeMap<&'a HostName, &'a HostHealth>,
     down_since: &'a DownSince,
@@ -30,17 +30,20 @@ struct Mapping<'a> {
 
 pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Texts) -> ClusterStatus {
     let Observation { cluster, health, .. } = observation;
-    texts.name_services_of(cluster);
+    texts.set_service_names(cluster);
     let hosts = health.hosts.iter().map(|host| (&host.host, host)).collect();
-    let mapping = Mapping { observation, hosts, down_since, texts };
+    let mapping = StatusMapper { observation, hosts, down_since, texts };
     let capabilities = health
         .capabilities
         .iter()
         .flat_map(|parent| [parent].into_iter().chain(parent.parts.iter().filter(|part| part.service.is_some())));
     let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
-    let message =
-        |Advice { host, note, text }| Message { host: host.map(|host| host.0), text, ..Message::of(&note, texts) };
-    let remarks = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| remark(it, texts));
+    let message = |Advice { host, note, text }| Message {
+        host: host.map(|host| host.0),
+        text,
+        ..Message::from_note(&note, texts)
+    };
+    let remarks = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| localize_file_error(it, texts));
     let remarks: Vec<_> = remarks.chain(health.placement.iter().flat_map(report::placement::summary)).collect();
     ClusterStatus {
         name: health.cluster.clone(),
@@ -56,7 +59,7 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
     }
 }
 
-fn remark(note: &Note, texts: &Texts) -> Note {
+fn localize_file_error(note: &Note, texts: &Texts) -> Note {
     match note.args.get(texts.language_tag()) {
         Some(error) if note.code == FILE_INVALID => Note::new(FILE_INVALID).with("error", error),
         _ => note.clone(),
@@ -71,11 +74,11 @@ fn condition(state: State) -> Condition {
     }
 }
 
-impl Mapping<'_> {
+impl StatusMapper<'_> {
     /// Removes duplicates, because several probes can fail for one reason.
     fn messages<'n>(&self, notes: impl IntoIterator<Item = &'n Note>) -> Vec<Message> {
         let mut listed = BTreeSet::new();
-        notes.into_iter().filter(|note| listed.insert(*note)).map(|note| Message::of(note, self.texts)).collect()
+        notes.into_iter().filter(|note| listed.insert(*note)).map(|note| Message::from_note(note, self.texts)).collect()
     }
 
     fn capability(&self, health: &CapabilityHealth) -> CapabilityStatus {
@@ -92,7 +95,7 @@ impl Mapping<'_> {
             external: health.external,
             down_since_ms: self
                 .down_since
-                .get(&down_since::subject(health))
+                .get(&down_since::subject_key(health))
                 .copied()
                 .filter(|_| health.state == State::Lost),
             messages: self.messages(&health.notes),
@@ -114,7 +117,7 @@ impl Mapping<'_> {
         ComponentStatus {
             id,
             title,
-            state: condition(report::status::condition(health).max(minimum_state)),
+            state: condition(report::status::component_state(health).max(minimum_state)),
             healthy: health.healthy,
             total: health.total,
             members: hosts.map(|host| self.member(health, host, failed.contains(host))).collect(),
@@ -136,7 +139,7 @@ impl Mapping<'_> {
         MemberStatus {
             host: name.to_string(),
             state,
-            down_since_ms: self.down_since.get(&down_since::member(&health.component, name)).copied(),
+            down_since_ms: self.down_since.get(&down_since::member_key(&health.component, name)).copied(),
             messages: self.messages(notes),
         }
     }
@@ -148,16 +151,17 @@ impl Mapping<'_> {
 
     fn host(&self, host: &HostHealth) -> HostStatus {
         let Observation { cluster, health, .. } = self.observation;
-        let maintenance = report::status::maintenance(health).find(|note| note.args.get("host") == Some(&host.host.0));
+        let maintenance =
+            report::status::maintenance_remarks(health).find(|note| note.args.get("host") == Some(&host.host.0));
         HostStatus {
             name: host.host.to_string(),
             address: host.address.clone(),
-            roles: host.roles.iter().map(|role| role.word().to_owned()).collect(),
+            roles: host.roles.iter().map(|role| role.as_str().to_owned()).collect(),
             domains: cluster.host(&host.host).map(|host| host.failure_domain.clone()).unwrap_or_default(),
             state: condition(host.state),
             reachable: host.reached,
             maintenance: maintenance.is_some(),
-            down_since_ms: self.down_since.get(&Failed::Host(host.host.to_string())).copied(),
+            down_since_ms: self.down_since.get(&FailedItem::Host(host.host.to_string())).copied(),
             leads: host.leads.iter().map(|id| Named { id: id.clone(), title: self.role(id) }).collect(),
             messages: self.messages(maintenance.into_iter().chain(&host.notes)),
         }
@@ -176,14 +180,14 @@ fn endpoint(planned: PlannedEndpoint, endpoint: &Endpoint, health: &Health) -> E
 }
 
 pub(super) fn probes(observation: &Observation, query: ProbeQuery, texts: &Texts) -> Vec<ProbeResult> {
-    let (host, component) = (selected(query.host), selected(query.component));
+    let (host, component) = (non_empty(query.host), non_empty(query.component));
     let result = |(host, report): (&HostName, &ProbeReport)| ProbeResult {
         host: host.to_string(),
         component: Named::component(&report.component, texts),
         name: report.name.clone(),
         ok: report.ok,
         took_ms: report.took_ms,
-        message: report.note.as_ref().map(|note| Message::of(note, texts)),
+        message: report.note.as_ref().map(|note| Message::from_note(note, texts)),
     };
     let hosts = observation.reports.iter().filter(|(name, _)| host.as_ref().is_none_or(|host| *host == name.0));
     let all = hosts.flat_map(|(name, reports)| reports.iter().map(move |report| (name, report)));

@@ -7,7 +7,7 @@ use report::timeline::{self, Emphasis};
 use wire::Note;
 use wire::history::DAY_MS;
 
-use super::{LATEST_TIME_MS, page_size, selected};
+use super::{LATEST_TIME_MS, non_empty, page_size};
 use crate::api::{HistoryEntry, HistoryQuery, HistoryView, IncidentView, Message, Named, OutageView, Tone};
 
 const DEFAULT_PERIOD_MS: i64 = 7 * DAY_MS;
@@ -16,8 +16,8 @@ pub(super) fn filter(query: HistoryQuery, now_ms: i64) -> Filter {
     Filter {
         since_ms: Some(query.since_ms.unwrap_or(now_ms.saturating_sub(DEFAULT_PERIOD_MS)).clamp(0, LATEST_TIME_MS)),
         until_ms: None,
-        hosts: selected(query.host).into_iter().collect(),
-        components: selected(query.component).into_iter().collect(),
+        hosts: non_empty(query.host).into_iter().collect(),
+        components: non_empty(query.component).into_iter().collect(),
         limit: Some(page_size(query.limit)),
     }
 }
@@ -30,7 +30,7 @@ pub(super) fn view(report: &Report<Timeline>, limit: Option<usize>, texts: &Text
     HistoryView {
         incidents: report.content.incidents.iter().rev().map(|it| incident(it, texts)).collect(),
         entries: report.content.events.iter().rev().map(|it| entry(it, texts)).collect(),
-        warnings: warnings.map(|note| Message::of(&note, texts)).collect(),
+        warnings: warnings.map(|note| Message::from_note(&note, texts)).collect(),
     }
 }
 

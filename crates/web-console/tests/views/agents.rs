@@ -7,7 +7,7 @@ use history::protocol::Overview;
 use history::record::{Evidence, Snapshot, assess, client_probes};
 use model::{Cluster, HostName};
 use planner::health::{Health, State, probes};
-use web_console::cluster::{Contact, Contacts, observation};
+use web_console::cluster::{PollResult, PollResults, observation};
 use wire::maintenance::Maintenance;
 use wire::{Probe, ProbeReport};
 
@@ -54,21 +54,21 @@ fn overview(cluster: &Cluster, host: &model::Host, fault: Fault) -> Overview {
     }
 }
 
-fn contacts(peers: [Peer; 2], fault: Fault) -> Contacts {
+fn contacts(peers: [Peer; 2], fault: Fault) -> PollResults {
     let cluster = cluster();
-    let answered = |overview| Contact::Answered(Arc::new(overview), tokio::time::Instant::now());
+    let answered = |overview| PollResult::Answered(Arc::new(overview), tokio::time::Instant::now());
     let contact = |host: &model::Host, peer| match peer {
         Peer::Working => answered(overview(&cluster, host, fault)),
         Peer::Starting => answered(Overview { snapshot: None, ..overview(&cluster, host, fault) }),
-        Peer::Stopped => Contact::Refused,
-        Peer::Paused => Contact::Unresponsive,
-        Peer::Dead => Contact::Unreachable,
+        Peer::Stopped => PollResult::Refused,
+        Peer::Paused => PollResult::Unresponsive,
+        Peer::Dead => PollResult::Unreachable,
     };
     let hosts = cluster.hosts.iter().zip([Peer::Working, peers[0], peers[1]]);
     hosts.map(|(host, peer)| (host.name.clone(), contact(host, peer))).collect()
 }
 
-fn shown(peers: [Peer; 2], fault: Fault) -> Health {
+fn console_health(peers: [Peer; 2], fault: Fault) -> Health {
     observation(cluster(), &"node1".into(), &contacts(peers, fault)).unwrap().health
 }
 
@@ -82,7 +82,8 @@ fn recorded_outages(peers: [Peer; 2], fault: Fault) -> BTreeSet<String> {
     let agentless = others.filter(|(_, peer)| matches!(peer, Peer::Stopped | Peer::Starting)).map(|it| it.0).collect();
     let as_client = &contacts[&HostName::from("node1")].overview().unwrap().as_client;
     let subjects =
-        assess(&cluster(), None, Evidence { snapshots: &snapshots, agentless: &agentless, as_client }).subjects;
+        assess(&cluster(), None, Evidence { snapshots: &snapshots, agentless: &agentless, client_reports: as_client })
+            .subjects;
     subjects.into_iter().filter(|(_, works)| !works).map(|(subject, _)| subject).collect()
 }
 
@@ -103,7 +104,7 @@ fn a_stopped_agent_is_no_evidence_of_an_outage() {
         ([Stopped, Stopped], Fault::Endpoints, &["database", "ingress"]),
     ];
     for (peers, fault, expected) in cases {
-        let health = shown(peers, fault);
+        let health = console_health(peers, fault);
         let lost = health.capabilities.iter().filter(|it| it.state == State::Lost);
         let lost: BTreeSet<_> = lost.map(|it| it.capability.id()).collect();
         assert_eq!(Vec::from_iter(lost), expected, "{peers:?} {fault:?}");
@@ -134,7 +135,7 @@ fn the_history_records_only_real_outages() {
 #[test]
 fn the_writer_is_shown() {
     for (fault, expected) in [(Fault::Nothing, [true, false, false]), (Fault::NoWriter, [false; 3])] {
-        let health = shown([Peer::Working; 2], fault);
+        let health = console_health([Peer::Working; 2], fault);
         assert_eq!(Vec::from_iter(health.hosts.iter().map(|host| host.leads.contains(history::WRITER))), expected);
     }
 }
@@ -143,7 +144,7 @@ fn the_writer_is_shown() {
 fn the_first_advice_is_to_restart_the_stopped_agent() {
     for (second, hosts) in [(Peer::Working, "node3"), (Peer::Stopped, "node2, node3")] {
         for language in ["en", "zh-CN"] {
-            let health = shown([second, Peer::Stopped], Fault::Nothing);
+            let health = console_health([second, Peer::Stopped], Fault::Nothing);
             let advice = report::advice::advice(&cluster(), &health, &messages::Texts::choose(Some(language)));
             let first = &advice[0];
             assert_eq!(first.note.code, "console-start-agent");

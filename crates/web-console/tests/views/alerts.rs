@@ -5,12 +5,12 @@ use survival::alerts::{Alert, alerts, reading_alerts};
 use web_console::api::AlertState;
 use wire::history::{Event, Record};
 
-use crate::support::{GALERA, NOW_MS, Scene, english, start};
+use crate::support::{GALERA, NOW_MS, Scenario, english, start};
 
 #[tokio::test]
 async fn a_condition_of_unknown_age_fires_without_a_start_time() {
     for (dead, state) in [(vec![], AlertState::Inactive), (vec!["node2"], AlertState::Firing)] {
-        let view = start(Scene::new(GALERA, &dead)).1.alerts(&english()).await.unwrap();
+        let view = start(Scenario::new(GALERA, &dead)).1.alerts(&english()).await.unwrap();
         let alert = |name: &str| view.alerts.iter().find(|it| it.name == name).unwrap();
         let no_margin = alert("QuorateEtcdNoMargin");
         assert_eq!((no_margin.state, no_margin.since_ms), (state, None));
@@ -22,9 +22,9 @@ async fn a_condition_of_unknown_age_fires_without_a_start_time() {
 
 #[tokio::test]
 async fn a_condition_that_began_recently_is_pending() {
-    let (source, monitor) = start(Scene::new(GALERA, &[]));
+    let (source, monitor) = start(Scenario::new(GALERA, &[]));
     monitor.alerts(&english()).await.unwrap();
-    source.scene.send_replace(Scene::new(GALERA, &["node2"]));
+    source.scenario.send_replace(Scenario::new(GALERA, &["node2"]));
     for _ in 0..3000 {
         let view = monitor.alerts(&english()).await.unwrap();
         let alert = view.alerts.iter().find(|it| it.name == "QuorateEtcdNoMargin").unwrap();
@@ -41,7 +41,7 @@ async fn a_condition_that_began_recently_is_pending() {
 async fn the_first_evaluation_takes_start_times_from_the_history() {
     let event = Event::MemberFailed { component: "etcd".into(), reason: None };
     let history = Some(vec![(0, Record { at_ms: NOW_MS - 1000, host: "node2".into(), event })]);
-    let view = start(Scene { history, ..Scene::new(GALERA, &["node2"]) }).1.alerts(&english()).await.unwrap();
+    let view = start(Scenario { history, ..Scenario::new(GALERA, &["node2"]) }).1.alerts(&english()).await.unwrap();
     let alert = view.alerts.iter().find(|it| it.name == "QuorateEtcdNoMargin").unwrap();
     assert_eq!((alert.state, alert.since_ms), (AlertState::Pending, Some(NOW_MS - 1000)));
 }

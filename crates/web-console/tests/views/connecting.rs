@@ -8,7 +8,7 @@ use web_console::api::Stage;
 use web_console::source::Source;
 use web_console::views::{Monitor, RunAwareSource};
 
-use crate::support::{GALERA, Scene, english, eventually, scripted, start};
+use crate::support::{GALERA, Scenario, english, eventually, scripted, start};
 
 /// Reads the event stream, because a single request waits while the console is connecting.
 async fn until_connecting(monitor: &Arc<Monitor>) {
@@ -18,16 +18,17 @@ async fn until_connecting(monitor: &Arc<Monitor>) {
 
 #[tokio::test]
 async fn a_slow_first_connection_is_not_shown_as_missing_keys() {
-    let (source, monitor) = start(Scene { lacks_keys: true, ..Scene::default() });
+    let (source, monitor) = start(Scenario { lacks_keys: true, ..Scenario::default() });
     eventually(&monitor, |live| live.stage == Stage::NotConnected).await;
-    source.scene.send_modify(|scene| scene.hangs = true);
+    source.scenario.send_modify(|scene| scene.hangs = true);
     until_connecting(&monitor).await;
 }
 
 #[tokio::test]
 async fn observation_pauses_during_the_first_run_and_resumes_without_back_off() {
     // The first source never connects, as during a long back-off.
-    let (stuck, fresh) = (scripted(Scene { lacks_keys: true, ..Scene::default() }), scripted(Scene::new(GALERA, &[])));
+    let (stuck, fresh) =
+        (scripted(Scenario { lacks_keys: true, ..Scenario::default() }), scripted(Scenario::new(GALERA, &[])));
     let (sources, is_used) = ([Arc::clone(&stuck), fresh], AtomicBool::new(false));
     let new_source = move || -> Arc<dyn Source> { sources[usize::from(is_used.swap(true, SeqCst))].clone() };
     let running = Arc::new(AtomicBool::new(false));
@@ -50,7 +51,7 @@ async fn observation_pauses_during_the_first_run_and_resumes_without_back_off() 
 
 #[tokio::test]
 async fn the_stage_stays_not_deployed_until_the_first_run_ends() {
-    let hosts = scripted(Scene { is_undeployed: true, ..Scene::default() });
+    let hosts = scripted(Scenario { is_undeployed: true, ..Scenario::default() });
     let (shared, running) = (Arc::clone(&hosts), Arc::new(AtomicBool::new(false)));
     let is_running = Arc::clone(&running);
     let source = RunAwareSource::start(move || -> Arc<dyn Source> { shared.clone() }, move || is_running.load(SeqCst));
@@ -63,7 +64,7 @@ async fn the_stage_stays_not_deployed_until_the_first_run_ends() {
     assert_eq!(monitor.live(&english()).await.stage, Stage::NotDeployed);
     assert_eq!(hosts.observations.load(SeqCst), observations);
 
-    hosts.scene.send_modify(|scene| scene.hangs = true);
+    hosts.scenario.send_modify(|scene| scene.hangs = true);
     running.store(false, SeqCst);
     until_connecting(&monitor).await;
 }

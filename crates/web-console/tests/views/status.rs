@@ -6,9 +6,9 @@ use web_console::api::{ClusterStatus, Tone};
 use wire::Note;
 use wire::history::{Event, Record};
 
-use crate::support::{GALERA, NOW_MS, Scene, english, start};
+use crate::support::{GALERA, NOW_MS, Scenario, english, start};
 
-async fn status(scene: Scene, language: &str) -> ClusterStatus {
+async fn status(scene: Scenario, language: &str) -> ClusterStatus {
     start(scene).1.live(&Texts::choose(Some(language))).await.cluster.unwrap()
 }
 
@@ -20,7 +20,7 @@ async fn dead_hosts_show_with_their_impact_and_remedy() {
         (vec!["node1", "node2"], Down, None, None, vec!["advice-bring-back-outage", "advice-last-resort"]),
     ];
     for (dead, state, tolerance, primary, advice) in cases {
-        let status = status(Scene::new(GALERA, &dead), "en").await;
+        let status = status(Scenario::new(GALERA, &dead), "en").await;
         let database = status.capabilities.iter().find(|it| it.id == "database").unwrap();
         assert_eq!((status.state, database.state), (state, state), "{status:#?}");
         assert_eq!((database.tolerance, database.planned_tolerance), (tolerance, Some(1)));
@@ -43,7 +43,7 @@ async fn maintenance_shows_the_tolerance_once_the_host_is_stopped() {
         (wire::code::HOST_DRAINED, vec![], None),
     ] {
         let remarks = vec![Note::new(code).with("host", "node3").with("by", "ann").with("since", "noon")];
-        let status = status(Scene { remarks, ..Scene::new(GALERA, &dead) }, "en").await;
+        let status = status(Scenario { remarks, ..Scenario::new(GALERA, &dead) }, "en").await;
         assert_eq!(status.after_stop.map(|it| it.tolerance), expected, "{code} {dead:?}");
     }
 }
@@ -51,7 +51,7 @@ async fn maintenance_shows_the_tolerance_once_the_host_is_stopped() {
 #[tokio::test]
 async fn recovery_advice_suggests_the_surviving_host_in_both_languages() {
     for (language, is_chinese) in [("en", false), ("zh-CN", true)] {
-        let status = status(Scene::new(GALERA, &["node1", "node2"]), language).await;
+        let status = status(Scenario::new(GALERA, &["node1", "node2"]), language).await;
         let last = status.advice.last().unwrap();
         assert_eq!(last.commands[..2], ["quorate db status", "quorate apply --recover-with node3"]);
         assert!(last.text.contains("`quorate db status`"), "{}", last.text);
@@ -64,14 +64,14 @@ async fn recovery_advice_suggests_the_surviving_host_in_both_languages() {
 #[tokio::test]
 async fn a_survivor_without_a_database_is_not_offered_for_recovery() {
     let file = include_str!("../../../../examples/galera-arbitrator.yaml");
-    let status = status(Scene::new(file, &["node1", "node2"]), "en").await;
+    let status = status(Scenario::new(file, &["node1", "node2"]), "en").await;
     assert!(status.advice.last().unwrap().text.contains("docs/total-loss.md"), "{:#?}", status.advice);
     assert!(status.advice.iter().flat_map(|it| &it.commands).all(|command| !command.contains("--recover-with")));
 }
 
 #[tokio::test]
 async fn a_lagging_replica_is_degraded_and_shows_its_lag() {
-    let mut scene = Scene::new(include_str!("../../../../examples/replication.yaml"), &[]);
+    let mut scene = Scenario::new(include_str!("../../../../examples/replication.yaml"), &[]);
     scene.adjust = Some(|host, report| {
         if (report.component.as_str(), report.name.as_str()) == ("replication", "member") {
             report.readings.insert("role".into(), if host == "node1" { "primary" } else { "replica" }.into());
@@ -93,7 +93,7 @@ async fn a_lagging_replica_is_degraded_and_shows_its_lag() {
 
 #[tokio::test]
 async fn a_service_is_listed_under_its_capability() {
-    let mut scene = Scene::new(include_str!("../../../../examples/services.yaml"), &[]);
+    let mut scene = Scenario::new(include_str!("../../../../examples/services.yaml"), &[]);
     scene.adjust = Some(|_, report| report.ok = report.component != "service/shop");
     let status = status(scene, "en").await;
     let shop = status.capabilities.iter().find(|it| it.id == "control/shop").unwrap();
@@ -104,7 +104,7 @@ async fn a_service_is_listed_under_its_capability() {
 
 #[tokio::test]
 async fn certificate_expiry_warnings_use_the_alert_threshold() {
-    let mut scene = Scene::new(GALERA, &[]);
+    let mut scene = Scenario::new(GALERA, &[]);
     scene.adjust = Some(|host, report| {
         if report.component == "identity" {
             let days = [("node1", 31), ("node2", 29), ("node3", 0)].iter().find(|it| it.0 == host).unwrap().1;
@@ -122,7 +122,7 @@ async fn certificate_expiry_warnings_use_the_alert_threshold() {
 #[tokio::test]
 async fn advice_announces_a_writer_takeover_only_with_a_quorum() {
     for (dead, is_promised) in [(vec!["node1"], true), (vec!["node1", "node2"], false)] {
-        let mut scene = Scene::new(GALERA, &dead);
+        let mut scene = Scenario::new(GALERA, &dead);
         scene.adjust = Some(|_, report| {
             if report.component == "agent" {
                 (report.ok, report.note) = (false, Some(Note::new("agent-no-writer")));

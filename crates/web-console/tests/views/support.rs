@@ -15,7 +15,7 @@ use ops::history::Report;
 use planner::health::{ClusterReports, health, probes};
 use tokio::sync::watch;
 use web_console::api::Live;
-use web_console::source::{Observation, Source, Unobserved};
+use web_console::source::{Observation, ObserveError, Source};
 use web_console::views::Monitor;
 use wire::history::Record;
 use wire::{Note, ProbeReport};
@@ -24,7 +24,7 @@ pub const GALERA: &str = include_str!("../../../../examples/three-node.yaml");
 pub const NOW_MS: i64 = 1_800_000_000_000;
 
 #[derive(Clone, Default)]
-pub struct Scene {
+pub struct Scenario {
     pub file: String,
     pub dead: Vec<&'static str>,
     pub remarks: Vec<Note>,
@@ -35,12 +35,12 @@ pub struct Scene {
     pub lacks_keys: bool,
     pub is_undeployed: bool,
     /// Whether the source omits records of the history.
-    pub cuts_history: bool,
+    pub truncates_history: bool,
     /// If `None`, reads of the history never return.
     pub history: Option<Vec<(u64, Record)>>,
 }
 
-impl Scene {
+impl Scenario {
     pub fn new(file: &str, dead: &[&'static str]) -> Self {
         Self { file: file.to_owned(), dead: dead.to_vec(), ..Self::default() }
     }
@@ -71,33 +71,34 @@ impl Scene {
         let reports = live.iter().enumerate().map(host_reports).collect();
         let unreachable = Note::new("host-unreachable").with("error", "timeout");
         let absent = self.dead.iter().map(|host| (HostName::from(*host), unreachable.clone())).collect();
-        let mut health = health(ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None });
+        let mut health =
+            health(ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, overlap: None });
         health.remarks.extend(self.remarks.iter().cloned());
         Observation { cluster: Arc::new(cluster), health, reports, at_ms: NOW_MS }
     }
 }
 
-pub struct Scripted {
-    pub scene: watch::Sender<Scene>,
+pub struct ScriptedSource {
+    pub scenario: watch::Sender<Scenario>,
     pub observations: AtomicUsize,
 }
 
-impl Source for Scripted {
+impl Source for ScriptedSource {
     fn interval(&self) -> Duration {
         Duration::from_millis(20)
     }
 
-    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
-            let mut scenes = self.scene.subscribe();
-            let scene = Scene::clone(&scenes.wait_for(|scene| !scene.hangs).await.unwrap());
+            let mut scenes = self.scenario.subscribe();
+            let scene = Scenario::clone(&scenes.wait_for(|scene| !scene.hangs).await.unwrap());
             self.observations.fetch_add(1, Ordering::SeqCst);
             if scene.lacks_keys {
-                Err(Unobserved::NotConnected(Failure::failed("no keys".to_owned())))
+                Err(ObserveError::NotConnected(Failure::failed("no keys".to_owned())))
             } else if scene.is_undeployed {
-                Err(Unobserved::NotDeployed)
+                Err(ObserveError::NotDeployed)
             } else if scene.fails {
-                Err(Unobserved::Failed(Failure::failed("broken".to_owned())))
+                Err(ObserveError::Failed(Failure::failed("broken".to_owned())))
             } else {
                 Ok(scene.observation())
             }
@@ -108,14 +109,14 @@ impl Source for Scripted {
         let sample = |it: &ProbeReport| {
             format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} {}\n", it.component, it.name, u8::from(it.ok))
         };
-        let reports = self.scene.borrow().observation().reports.into_iter();
+        let reports = self.scenario.borrow().observation().reports.into_iter();
         Box::pin(std::future::ready(Ok(reports.map(|(host, all)| (host, all.iter().map(sample).collect())).collect())))
     }
 
     fn history(&self, filter: Filter) -> BoxFuture<'_, Result<Report<Timeline>, Failure>> {
-        let Some(records) = self.scene.borrow().history.clone() else { return Box::pin(std::future::pending()) };
+        let Some(records) = self.scenario.borrow().history.clone() else { return Box::pin(std::future::pending()) };
         let mut content = timeline(&Records::new(&records, BTreeMap::new()), &filter);
-        content.truncated |= self.scene.borrow().cuts_history;
+        content.truncated |= self.scenario.borrow().truncates_history;
         Box::pin(std::future::ready(Ok(Report { cluster: "demo".to_owned(), content, unreachable: BTreeMap::new() })))
     }
 
@@ -124,15 +125,15 @@ impl Source for Scripted {
     }
 }
 
-pub fn scripted(scene: Scene) -> Arc<Scripted> {
-    Arc::new(Scripted { scene: watch::Sender::new(scene), observations: AtomicUsize::new(0) })
+pub fn scripted(scene: Scenario) -> Arc<ScriptedSource> {
+    Arc::new(ScriptedSource { scenario: watch::Sender::new(scene), observations: AtomicUsize::new(0) })
 }
 
-pub fn start(scene: Scene) -> (Arc<Scripted>, Arc<Monitor>) {
+pub fn start(scene: Scenario) -> (Arc<ScriptedSource>, Arc<Monitor>) {
     start_with_idle_time(scene, Duration::from_secs(3600))
 }
 
-pub fn start_with_idle_time(scene: Scene, idle_after: Duration) -> (Arc<Scripted>, Arc<Monitor>) {
+pub fn start_with_idle_time(scene: Scenario, idle_after: Duration) -> (Arc<ScriptedSource>, Arc<Monitor>) {
     let source = scripted(scene);
     (source.clone(), Monitor::start_with_idle_time(source, "node1".to_owned(), idle_after))
 }

@@ -19,10 +19,10 @@ pub const AGENT_ACCOUNT: &str = "quorate_agent";
 /// In the data directory: the identity of the data, written by the agent.
 pub const DATA_FILE: &str = "quorate-data";
 /// The agent's nftables table, which controls access to the server's ports.
-pub const GATE: &str = "quorate_database";
+pub const NFTABLES_TABLE: &str = "quorate_database";
 
 /// The prefix of all the agents' keys in etcd.
-pub const KEYS: &str = "quorate/database/";
+pub const KEY_PREFIX: &str = "quorate/database/";
 /// The key of the record that names the primary, and the prefix of the hosts' reports.
 pub const RECORD_KEY: &str = "quorate/database/record";
 pub const REPORT_KEYS: &str = "quorate/database/hosts/";
@@ -177,13 +177,17 @@ impl Status {
 
     /// The host's log position after a forced failover: the sum of all domains' last sequence numbers. A forced
     /// failover discards what a stopped applier has not applied.
-    pub fn furthest(&self) -> u64 {
-        last(&self.server.position).max(if self.server.sql { last(&self.server.received) } else { 0 })
+    pub fn log_position(&self) -> u64 {
+        gtid_sequence_sum(&self.server.position).max(if self.server.sql {
+            gtid_sequence_sum(&self.server.received)
+        } else {
+            0
+        })
     }
 }
 
 /// The sum of the last sequence numbers of all domains in a GTID position.
-pub fn last(position: &str) -> u64 {
+pub fn gtid_sequence_sum(position: &str) -> u64 {
     position.split(',').filter_map(|gtid| gtid.rsplit('-').next()?.trim().parse::<u64>().ok()).sum()
 }
 

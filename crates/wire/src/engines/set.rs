@@ -35,7 +35,7 @@ impl ImageSet {
 
     /// The image for this architecture, or else another one, which has the same engines. A run refuses a host without an
     /// image before it plans, so the substitute is only ever used to compare versions and contents.
-    pub fn nearest(&self, architecture: Architecture) -> &Image {
+    pub fn get_or_first(&self, architecture: Architecture) -> &Image {
         self.get(architecture).unwrap_or(&self.first)
     }
 }

@@ -22,13 +22,13 @@ pub use names::{
 };
 pub use nodes::{AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint};
 pub use pki::{
-    AUTHORITIES, CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, PKI, SERVER_SIGNER, SIGNING,
-    WITH_SNAPSHOTS, pki_file, secret,
+    CA, CA_STEMS, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, PKI, SERVER_SIGNER,
+    SNAPSHOT_PKI_FILES, TOKEN_SIGNING_KEYS, pki_file, secret_name,
 };
 pub use release::{
-    CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, list_images_arguments, minor, nested,
-    program,
+    BINARIES, CURRENT, FOLDER, PACKAGES, PAUSE, RELEASES, Release, binary_path, images, list_images_arguments, minor,
+    nested_coredns_image,
 };
 pub use settings::{Addons, ControlPlaneNode, FailoverTiming, Node, Proxy, Roles};
 pub use suspension::{SUSPENSION, Suspension};
-pub use work::Work;
+pub use work::NodeOperation;

@@ -7,7 +7,7 @@ pub const RELEASES: &str = "/usr/local/lib/quorate-kubernetes";
 /// In [`RELEASES`]: a link to the release whose kubelet runs.
 pub const CURRENT: &str = "current";
 /// The binaries that Quorate downloads for a release.
-pub const PROGRAMS: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
+pub const BINARIES: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
 /// Debian's packages that a node needs.
 pub const PACKAGES: [&str; 7] =
     ["ca-certificates", "containerd", "containernetworking-plugins", "conntrack", "iproute2", "iptables", "nftables"];
@@ -31,7 +31,7 @@ pub fn minor(version: &str) -> Option<u32> {
 }
 
 /// The relative path of a binary, in the layout of Kubernetes' download site.
-pub fn program(version: &str, architecture: &str, name: &str) -> String {
+pub fn binary_path(version: &str, architecture: &str, name: &str) -> String {
     format!("{version}/bin/linux/{architecture}/{name}")
 }
 
@@ -51,7 +51,7 @@ pub fn images(listed: &str, repository: &str, is_control_plane: bool) -> Vec<Str
 }
 
 /// The alternative name of the CoreDNS image. kubeadm uses it only with its default registry, but mirrors have it too.
-pub fn nested(image: &str) -> Option<String> {
+pub fn nested_coredns_image(image: &str) -> Option<String> {
     let (repository, tag) =
         image.rsplit_once("/coredns:").filter(|(repository, _)| !repository.ends_with("/coredns"))?;
     Some(format!("{repository}/coredns/coredns:{tag}"))
@@ -68,7 +68,10 @@ mod tests {
         let worker_images = images(listed, "m:5000", false);
         assert_eq!(worker_images, ["m:5000/kube-proxy:v1", "m:5000/coredns:v2", "m:5000/pause:3.9"]);
         assert_eq!(images(listed, "m:5000", true).len(), 4);
-        let others: Vec<_> = worker_images.iter().filter_map(|image| nested(image)).collect();
-        assert_eq!((others.as_slice(), nested(&others[0])), (&["m:5000/coredns/coredns:v2".to_owned()][..], None));
+        let others: Vec<_> = worker_images.iter().filter_map(|image| nested_coredns_image(image)).collect();
+        assert_eq!(
+            (others.as_slice(), nested_coredns_image(&others[0])),
+            (&["m:5000/coredns/coredns:v2".to_owned()][..], None)
+        );
     }
 }

@@ -13,7 +13,7 @@ use crate::resource::IssuedCertificate;
 /// An operation on a node. Each one first checks how far an earlier attempt got.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Work {
+pub enum NodeOperation {
     /// Downloads binaries and images, without affecting anything that is running.
     Fetch { release: Release, from: String },
     /// The kubelet gets a client certificate and a serving certificate.
@@ -101,7 +101,7 @@ pub enum Work {
     Leave { node: String },
 }
 
-impl Work {
+impl NodeOperation {
     /// The resource key that a plan shows.
     pub fn key(&self) -> String {
         match self {

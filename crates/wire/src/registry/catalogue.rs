@@ -113,7 +113,7 @@ impl Catalogue {
     }
 
     /// The images and files that need any of these blobs.
-    pub fn needing(&self, blobs: &BTreeSet<Digest>) -> Vec<String> {
+    pub fn items_using(&self, blobs: &BTreeSet<Digest>) -> Vec<String> {
         let images = self.images.iter().filter(|(_, image)| image.blobs().any(|blob| blobs.contains(blob)));
         let files = self.files.iter().filter(|(_, blob)| blobs.contains(blob));
         images.map(|(name, _)| name).chain(files.map(|(path, _)| path)).cloned().collect()

@@ -22,7 +22,7 @@ pub const RUNTIME: &str = "/run/quorate-bootstrap";
 /// In [`RUNTIME`]: the [`DaemonStatus`].
 pub const STATUS: &str = "standing.json";
 /// In [`RUNTIME`]: a flag file. nginx serves the generation only while it exists.
-pub const SERVES: &str = "serves";
+pub const SERVING_FLAG: &str = "serves";
 /// In [`RUNTIME`]: the zone file record for the service name, as the bootstrap daemon has selected it.
 pub const RECORD: &str = "record";
 /// In a generation's directory: the [`Generation`].
@@ -39,7 +39,7 @@ pub const ANONYMOUS: &str = "anonymous";
 /// The bootstrap daemon's [`Settings`].
 pub const SETTINGS: &str = "/etc/quorate/bootstrap/keeper.json";
 /// The CA with which every host verifies the pair.
-pub const AUTHORITY: &str = "/etc/quorate/pki/ca.crt";
+pub const CA_FILE: &str = "/etc/quorate/pki/ca.crt";
 /// On a witness: the highest [`Revision`] that both bootstrap hosts have reached.
 pub const WITNESS_RECORD: &str = "/var/lib/quorate/witness/revision.json";
 
@@ -160,7 +160,7 @@ pub struct Member {
 /// How the service name is routed to the active host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Front {
+pub enum NameRouting {
     Vip(IpAddr),
     /// By updates to this DNS server, signed with the key in this file.
     Dns {
@@ -180,7 +180,7 @@ pub struct Settings {
     pub me: Member,
     pub peer: Option<Member>,
     pub primary: String,
-    pub front: Front,
+    pub front: NameRouting,
     /// Additional hosts that know the newest generation and upload count while the peer is unreachable.
     pub witnesses: Vec<IpAddr>,
 }
@@ -277,7 +277,7 @@ pub fn abbreviated_list(names: &[String]) -> String {
 }
 
 /// The name for a reverse DNS lookup of an address.
-pub fn reverse(address: IpAddr) -> String {
+pub fn ptr_name(address: IpAddr) -> String {
     match address {
         IpAddr::V4(v4) => v4.octets().iter().rev().map(|part| format!("{part}.")).collect::<String>() + "in-addr.arpa",
         IpAddr::V6(v6) => {
@@ -293,7 +293,7 @@ mod tests {
 
     #[test]
     fn ptr_names_are_built_for_ipv4_and_ipv6() {
-        assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
-        assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
+        assert_eq!(ptr_name([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
+        assert_eq!(ptr_name("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
     }
 }

@@ -77,7 +77,7 @@ impl Uploads {
 
     /// The entries that add an image. It is also named by its digest, so it stays available when its tag moves.
     #[must_use]
-    pub fn with(&self, repository: &str, tag: Option<&str>, is: &Uploaded, now_ms: i64) -> Self {
+    pub fn entries_to_add(&self, repository: &str, tag: Option<&str>, is: &Uploaded, now_ms: i64) -> Self {
         let pinned = format!("{repository}@{}", is.image.manifest);
         let before = self.0.get(&pinned).and_then(|upload| upload.is.as_ref());
         let is = Uploaded { tagged: tag.is_some() || before.is_some_and(|before| before.tagged), ..is.clone() };
@@ -87,7 +87,7 @@ impl Uploads {
     /// The tombstones that delete a name; empty if it does not exist. Deleting a digest also deletes its tags, and the
     /// manifests of its platforms that never had a tag.
     #[must_use]
-    pub fn without(&self, name: &str, now_ms: i64) -> Self {
+    pub fn entries_to_delete(&self, name: &str, now_ms: i64) -> Self {
         let Some(deleted) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
         let (repository, tag) = Image::split(name);
         let in_repository = self.live().filter(|(other, _)| Image::split(other).0 == repository);
@@ -126,14 +126,17 @@ mod tests {
     #[test]
     fn uploads_merge_in_any_order_and_the_last_write_wins_despite_clock_skew() {
         let none = Uploads::default();
-        let (first, rival) =
-            (none.with("a", Some("x"), &image(1, &[]), 9), none.with("a", Some("x"), &image(2, &[]), 9));
+        let (first, rival) = (
+            none.entries_to_add("a", Some("x"), &image(1, &[]), 9),
+            none.entries_to_add("a", Some("x"), &image(2, &[]), 9),
+        );
         assert_eq!(merged(&[&first, &rival]), merged(&[&rival, &first]));
-        let deleted = first.without("a:x", 0);
+        let deleted = first.entries_to_delete("a:x", 0);
         assert_eq!(merged(&[&first, &deleted]), merged(&[&deleted, &first, &first]));
         assert_eq!(names(&merged(&[&deleted, &first])), ["a@1"]);
-        let kept =
-            |later| merged(&[&first, &deleted, &none.with("b", None, &image(2, &[]), later)]).without_old_tombstones();
+        let kept = |later| {
+            merged(&[&first, &deleted, &none.entries_to_add("b", None, &image(2, &[]), later)]).without_old_tombstones()
+        };
         assert_eq!([1 << 30, 1 << 32].map(|later| kept(later).0.len()), [3, 2]);
     }
 
@@ -141,17 +144,17 @@ mod tests {
     fn deleting_a_digest_deletes_its_tags_and_its_never_tagged_platforms() {
         let none = Uploads::default();
         let all = merged(&[
-            &none.with("a", None, &image(1, &[]), 0),
-            &none.with("a", Some("y"), &image(2, &[]), 0),
-            &none.with("a", Some("x"), &image(3, &[1, 2]), 0),
-            &none.with("b", Some("x"), &image(3, &[1, 2]), 0),
+            &none.entries_to_add("a", None, &image(1, &[]), 0),
+            &none.entries_to_add("a", Some("y"), &image(2, &[]), 0),
+            &none.entries_to_add("a", Some("x"), &image(3, &[1, 2]), 0),
+            &none.entries_to_add("b", Some("x"), &image(3, &[1, 2]), 0),
         ]);
         let index = format!("a@{}", Digest::new([3; 32]));
-        let untagged = merged(&[&all, &all.without("a:y", 0)]);
-        let again = merged(&[&untagged, &untagged.with("a", None, &image(2, &[]), 0)]);
-        assert_eq!(names(&merged(&[&again, &again.without(&index, 0)])), ["a@2", "b:x", "b@3"]);
-        let deleted = all.without(&index, 0);
+        let untagged = merged(&[&all, &all.entries_to_delete("a:y", 0)]);
+        let again = merged(&[&untagged, &untagged.entries_to_add("a", None, &image(2, &[]), 0)]);
+        assert_eq!(names(&merged(&[&again, &again.entries_to_delete(&index, 0)])), ["a@2", "b:x", "b@3"]);
+        let deleted = all.entries_to_delete(&index, 0);
         assert_eq!(names(&merged(&[&all, &deleted])), ["a:y", "a@2", "b:x", "b@3"]);
-        assert_eq!(all.without("a:z", 0), none);
+        assert_eq!(all.entries_to_delete("a:z", 0), none);
     }
 }

@@ -52,7 +52,7 @@ pub const NAMES_MARKER: &str = "shared storage";
 
 /// While this file exists, the host does not mount the volume, even after a reboot. It contains [`STOPPED`] once the
 /// volume is unmounted.
-pub const HELD: &str = "/var/lib/quorate/mount-held";
+pub const MOUNT_HOLD_FILE: &str = "/var/lib/quorate/mount-held";
 pub const STOPPED: &str = "stopped\n";
 
 /// The name of the brick at this place, as clients and the other bricks' metadata use it.
@@ -61,19 +61,19 @@ pub fn subvolume(place: usize) -> String {
 }
 
 /// In [`BRICK_DIR`]: the volume file with only the brick at this place, used to compare the local brick with it.
-pub fn alone(place: usize) -> String {
+pub fn single_brick_volfile(place: usize) -> String {
     format!("{}.vol", subvolume(place))
 }
 
 /// The name under which mounts look up the brick at this place, in a domain for which no name server answers.
-pub fn name(place: usize) -> String {
+pub fn brick_host_name(place: usize) -> String {
     format!("brick-{}.quorate.invalid", place + 1)
 }
 
 /// The configuration of a brick's or a mount's watcher.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Watch {
+pub struct WatcherConfig {
     pub host: String,
     /// The hosts with a brick, indexed by place. Empty for external storage.
     pub bricks: Vec<String>,
@@ -91,7 +91,7 @@ pub struct Watch {
     pub arbiters: Vec<usize>,
 }
 
-impl Watch {
+impl WatcherConfig {
     pub fn place_of(&self, host: &str) -> Option<usize> {
         self.bricks.iter().position(|brick| brick == host)
     }
@@ -165,7 +165,7 @@ pub struct NewBrick {
 /// An operation on a host when replica sets are added to the volume.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Growth {
+pub enum VolumeExpansion {
     /// A brick of the only set adds the directory attributes that a volume with several sets needs.
     Mark { directory: PathBuf },
     /// Records the new sets in a brick's [`PLACE`], so that it is never served without them.
@@ -176,7 +176,7 @@ pub enum Growth {
     Release,
 }
 
-impl Growth {
+impl VolumeExpansion {
     /// The resource key that a plan shows.
     pub fn key(&self) -> String {
         match self {

@@ -52,7 +52,7 @@ pub struct ExportFacts {
     pub version: String,
     /// Root is not squashed: it owns the files that it creates, and can change their owner.
     pub root_stays: bool,
-    pub locks: Locks,
+    pub locks: LockTestResult,
     pub disk: Disk,
     /// The fastest of several round trips, in microseconds.
     pub round_trip_us: u64,
@@ -60,7 +60,7 @@ pub struct ExportFacts {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Locks {
+pub enum LockTestResult {
     /// The partner's lock blocked this host.
     Exclusive,
     /// This host and the partner held the same lock at once.

@@ -2,20 +2,20 @@
 
 use proptest::prelude::*;
 
-use super::simulation::{ALTER_DELAYS, ALTER_DURATION, Event, SETTLE, STEP, Simulation};
+use super::simulation::{ALTER_DELAYS, ALTER_DURATION, Event, STEP, Simulation, VIEW_CHANGE_DELAY};
 
 fn event() -> impl Strategy<Value = Event> {
     (0..11u8, 0..3usize, 0..4u8).prop_map(|(kind, h, delay_index)| match kind {
-        0 => Event::Cut(h),
+        0 => Event::Partition(h),
         1 => Event::Heal(h),
         2 => Event::Freeze(h),
         3 => Event::Thaw(h),
         4 => Event::Stall(h),
-        5 => Event::Alter(h, ALTER_DELAYS[usize::from(delay_index)]),
-        6 => Event::Leave(h),
-        7 => Event::Stay(h),
-        8 => Event::Pause,
-        9 => Event::Send(h),
+        5 => Event::AlterTable(h, ALTER_DELAYS[usize::from(delay_index)]),
+        6 => Event::StartYielding(h),
+        7 => Event::StopYielding(h),
+        8 => Event::FlowControl,
+        9 => Event::SendLargeWriteSet(h),
         _ => Event::Restart(h),
     })
 }
@@ -40,7 +40,7 @@ proptest! {
                 check(&simulation)?;
             }
         }
-        let mut won: Vec<_> = simulation.hosts.iter().flat_map(|h| h.won.clone()).collect();
+        let mut won: Vec<_> = simulation.hosts.iter().flat_map(|h| h.won_epochs.clone()).collect();
         won.sort_unstable();
         let win_count = won.len();
         won.dedup();
@@ -49,9 +49,9 @@ proptest! {
         for h in 0..3 {
             simulation.inject(Event::Heal(h));
             simulation.inject(Event::Thaw(h));
-            simulation.inject(Event::Stay(h));
+            simulation.inject(Event::StopYielding(h));
         }
-        let stalled_until = simulation.hosts.iter().map(|h| h.stalled_until.max(h.sends_until).max(simulation.paused)).max().unwrap();
+        let stalled_until = simulation.hosts.iter().map(|h| h.stalled_until.max(h.sends_until).max(simulation.paused_until)).max().unwrap();
         let stalled_until = stalled_until.saturating_sub(simulation.now);
         for _ in 0..((stalled_until + 9000) / STEP) {
             simulation.step();
@@ -68,10 +68,10 @@ proptest! {
     /// No member can write during DDL on a large table, so there is no failover and clients stay connected.
     #[test]
     fn long_ddl_does_not_trigger_a_failover(slowest in 0..3usize, delay_index in 0..4usize, idle_steps in 60..160u64) {
-        let mut simulation = Simulation::after(idle_steps);
+        let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
-        simulation.inject(Event::Alter(slowest, ALTER_DELAYS[delay_index]));
+        simulation.inject(Event::AlterTable(slowest, ALTER_DELAYS[delay_index]));
         for _ in 0..(45_000 / STEP) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
@@ -81,9 +81,9 @@ proptest! {
     /// During flow control, no other member could write either.
     #[test]
     fn a_flow_control_pause_does_not_trigger_a_failover(idle_steps in 60..160u64) {
-        let mut simulation = Simulation::after(idle_steps);
+        let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
-        simulation.inject(Event::Pause);
+        simulation.inject(Event::FlowControl);
         for _ in 0..(25_000 / STEP) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
@@ -92,9 +92,9 @@ proptest! {
 
     #[test]
     fn a_writer_keeps_its_role_during_a_large_commit_unless_it_then_hangs(idle_steps in 60..160u64) {
-        let mut simulation = Simulation::after(idle_steps);
+        let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
-        simulation.inject(Event::Send(writer[0]));
+        simulation.inject(Event::SendLargeWriteSet(writer[0]));
         for _ in 0..(ALTER_DURATION / STEP - 1) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
@@ -107,9 +107,9 @@ proptest! {
     /// A yielding writer first fails its check. Another host takes over once no clients are routed to the old one.
     #[test]
     fn a_switchover_takes_about_two_seconds(idle_steps in 60..160u64) {
-        let mut simulation = Simulation::after(idle_steps);
+        let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
-        simulation.inject(Event::Leave(writer[0]));
+        simulation.inject(Event::StartYielding(writer[0]));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();
@@ -117,7 +117,7 @@ proptest! {
         }
         prop_assert!(simulation.writers().len() == 1 && simulation.writers() != writer);
         prop_assert!((1500..=2500).contains(&gap), "no writer for {gap} ms");
-        simulation.inject(Event::Stay(writer[0]));
+        simulation.inject(Event::StopYielding(writer[0]));
         let next = simulation.writers();
         for _ in 0..(6000 / STEP) {
             simulation.step();
@@ -129,10 +129,10 @@ proptest! {
     /// change.
     #[test]
     fn a_partition_causes_one_short_interruption(victim in 0..3usize, idle_steps in 60..160u64) {
-        let mut simulation = Simulation::after(idle_steps);
+        let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
-        simulation.inject(Event::Cut(victim));
+        simulation.inject(Event::Partition(victim));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();
@@ -146,6 +146,6 @@ proptest! {
         if writer[0] != victim {
             prop_assert_eq!(&after, &writer, "the writer was not partitioned");
         }
-        prop_assert!(gap <= SETTLE + 1000, "no writer for {gap} ms");
+        prop_assert!(gap <= VIEW_CHANGE_DELAY + 1000, "no writer for {gap} ms");
     }
 }

@@ -5,7 +5,7 @@ use super::*;
 /// A fault or recovery that is injected into the simulation.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Event {
-    Cut(usize),
+    Partition(usize),
     Heal(usize),
     /// The agent hangs, and its last verdict becomes stale.
     Freeze(usize),
@@ -14,14 +14,14 @@ pub(super) enum Event {
     Restart(usize),
     /// The member applies and acknowledges nothing for several seconds, as with a slow disk.
     Stall(usize),
-    Leave(usize),
-    Stay(usize),
+    StartYielding(usize),
+    StopYielding(usize),
     /// A member falls behind, and the cluster waits for it.
-    Pause,
+    FlowControl,
     /// DDL on a large table stalls all members, and this one for the given additional time.
-    Alter(usize, u64),
+    AlterTable(usize, u64),
     /// Only the sending member's other writes wait for the write set.
-    Send(usize),
+    SendLargeWriteSet(usize),
 }
 
 /// A simulated Galera member and its agent.
@@ -31,13 +31,13 @@ pub(super) struct Host {
     frozen: bool,
     must_yield: bool,
     /// When Galera's timers let its member notice a partition, or the end of one.
-    settles: u64,
+    view_changes_at: u64,
     primary: bool,
     /// The number of log entries that the member has applied.
     applied: usize,
     /// When the last passing verdict expires.
     passes_until: u64,
-    pub won: Vec<u64>,
+    pub won_epochs: Vec<u64>,
     in_flight: Option<(Action, u64)>,
     /// The outcome of its write in flight, once Galera has ordered it.
     ordered: Option<Outcome>,
@@ -51,10 +51,10 @@ pub(super) struct Host {
 
 pub(super) const STEP: u64 = 50;
 const ROUND: u64 = 200;
-pub(super) const SETTLE: u64 = 1500;
+pub(super) const VIEW_CHANGE_DELAY: u64 = 1500;
 /// Other members apply a log entry this much later.
-const LAG: u64 = 100;
-const STALE: u64 = 2000;
+const REPLICATION_LAG: u64 = 100;
+const STALE_AFTER: u64 = 2000;
 /// The duration of DDL on a large table.
 pub(super) const ALTER_DURATION: u64 = 15_000;
 /// How much longer one member may need for that DDL.
@@ -62,10 +62,10 @@ pub(super) const ALTER_DELAYS: [u64; 4] = [0, 1000, 5000, 12_000];
 
 pub(super) struct Simulation {
     pub hosts: Vec<Host>,
-    pub log: Vec<(Row, u64)>,
+    pub log: Vec<(ElectionRow, u64)>,
     pub now: u64,
     /// The end of the flow control pause, during which members can read but not write.
-    pub paused: u64,
+    pub paused_until: u64,
 }
 
 impl Simulation {
@@ -75,11 +75,11 @@ impl Simulation {
             reachable: true,
             frozen: false,
             must_yield: false,
-            settles: 0,
+            view_changes_at: 0,
             primary: true,
             applied: 1,
             passes_until: 0,
-            won: vec![],
+            won_epochs: vec![],
             in_flight: None,
             ordered: None,
             stalled_until: 0,
@@ -88,10 +88,15 @@ impl Simulation {
             grant: None,
             granted: None,
         };
-        Self { hosts: hosts().iter().map(host).collect(), log: vec![(Row::default(), 0)], now: 0, paused: 0 }
+        Self {
+            hosts: hosts().iter().map(host).collect(),
+            log: vec![(ElectionRow::default(), 0)],
+            now: 0,
+            paused_until: 0,
+        }
     }
 
-    pub fn after(idle_steps: u64) -> Self {
+    pub fn after_idle_steps(idle_steps: u64) -> Self {
         let mut simulation = Self::new();
         (0..idle_steps).for_each(|_| simulation.step());
         simulation
@@ -100,18 +105,18 @@ impl Simulation {
     pub fn inject(&mut self, event: Event) {
         let now = self.now;
         match event {
-            Event::Cut(h) if self.hosts.iter().filter(|h| h.reachable).count() == 3 => {
+            Event::Partition(h) if self.hosts.iter().filter(|h| h.reachable).count() == 3 => {
                 self.hosts[h].reachable = false;
-                self.hosts.iter_mut().for_each(|h| h.settles = now + SETTLE);
+                self.hosts.iter_mut().for_each(|h| h.view_changes_at = now + VIEW_CHANGE_DELAY);
             }
             Event::Heal(h) if !self.hosts[h].reachable => {
                 self.hosts[h].reachable = true;
-                self.hosts.iter_mut().for_each(|h| h.settles = now + SETTLE);
+                self.hosts.iter_mut().for_each(|h| h.view_changes_at = now + VIEW_CHANGE_DELAY);
             }
             Event::Freeze(h) => self.hosts[h].frozen = true,
             Event::Thaw(h) => self.hosts[h].frozen = false,
-            Event::Leave(h) => self.hosts[h].must_yield = true,
-            Event::Stay(h) => self.hosts[h].must_yield = false,
+            Event::StartYielding(h) => self.hosts[h].must_yield = true,
+            Event::StopYielding(h) => self.hosts[h].must_yield = false,
             Event::Restart(h) => {
                 let name = hosts()[h].clone();
                 // The server may still commit the write in flight.
@@ -120,9 +125,9 @@ impl Simulation {
                 (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].catch_up_target) = (None, None, None);
             }
             Event::Stall(h) => self.hosts[h].stalled_until = self.hosts[h].stalled_until.max(now + 6000),
-            Event::Send(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
-            Event::Pause => self.paused = now + ALTER_DURATION,
-            Event::Alter(slowest, extra_delay) => {
+            Event::SendLargeWriteSet(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
+            Event::FlowControl => self.paused_until = now + ALTER_DURATION,
+            Event::AlterTable(slowest, extra_delay) => {
                 self.hosts
                     .iter_mut()
                     .filter(|h| h.primary)
@@ -137,19 +142,19 @@ impl Simulation {
     fn view(&self, h: usize) -> Vec<String> {
         let same_partition =
             |o: &usize| self.hosts[*o].reachable == self.hosts[h].reachable && (self.hosts[h].reachable || *o == h);
-        let settled = self.now >= self.hosts[h].settles;
+        let settled = self.now >= self.hosts[h].view_changes_at;
         (0..3).filter(|o| !settled || same_partition(o)).map(|o| hosts()[o].clone()).collect()
     }
 
     pub fn step(&mut self) {
         self.now += STEP;
         for h in 0..3 {
-            let settled = self.now >= self.hosts[h].settles;
+            let settled = self.now >= self.hosts[h].view_changes_at;
             if settled {
                 self.hosts[h].primary = self.hosts[h].reachable;
             }
             if self.hosts[h].reachable && settled && self.now >= self.hosts[h].stalled_until {
-                let visible = self.log.iter().take_while(|(_, at)| at + LAG <= self.now).count();
+                let visible = self.log.iter().take_while(|(_, at)| at + REPLICATION_LAG <= self.now).count();
                 self.hosts[h].applied = self.hosts[h].applied.max(visible);
             }
             self.execute_write(h, settled);
@@ -164,9 +169,9 @@ impl Simulation {
                 must_yield,
                 now: ms(self.now),
                 fitness: if self.hosts[h].primary { Fitness::Synced } else { Fitness::Unfit },
-                view: View { hosts: self.view(h), unknown_members: 0 },
+                view: GaleraView { hosts: self.view(h), unknown_members: 0 },
                 row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
-                paused: self.now < self.paused,
+                paused: self.now < self.paused_until,
                 backlog: self.hosts[h].applied < self.log.len(),
                 sending: self.now < self.hosts[h].sends_until,
                 granted: self.hosts[h].granted.clone(),
@@ -179,11 +184,11 @@ impl Simulation {
             if let Some(epoch) = decision.request_grants {
                 self.request_grants(h, epoch);
             }
-            if let Reason::Other(writer) = &decision.reason {
+            if let Reason::OtherWriter(writer) = &decision.reason {
                 self.query_writer(h, hosts().iter().position(|name| name == writer).unwrap());
             }
-            let until = decision.until.map_or(0, |until| u64::try_from(until.as_millis()).unwrap());
-            self.hosts[h].passes_until = until.min(self.now + STALE);
+            let until = decision.expires_at.map_or(0, |until| u64::try_from(until.as_millis()).unwrap());
+            self.hosts[h].passes_until = until.min(self.now + STALE_AFTER);
             if let Some(action) = decision.action {
                 self.hosts[h].in_flight = Some((action, self.now));
                 self.hosts[h].ordered = None;
@@ -228,8 +233,8 @@ impl Simulation {
         let Some((action, sent)) = self.hosts[h].in_flight else { return };
         let outcome = if let Some(outcome) = self.hosts[h].ordered {
             outcome
-        } else if !settled || self.now < self.paused.max(self.hosts[h].sends_until) {
-            if self.now < sent + STALE {
+        } else if !settled || self.now < self.paused_until.max(self.hosts[h].sends_until) {
+            if self.now < sent + STALE_AFTER {
                 return;
             }
             Outcome::Unknown
@@ -241,14 +246,14 @@ impl Simulation {
             let me = hosts()[h].clone();
             let next = match action {
                 Action::Claim { seen, beat } if row.epoch == seen && row.beat == beat => {
-                    self.hosts[h].won.push(seen + 1);
-                    Some(Row { host: me, epoch: seen + 1, beat: row.beat + 1 })
+                    self.hosts[h].won_epochs.push(seen + 1);
+                    Some(ElectionRow { host: me, epoch: seen + 1, beat: row.beat + 1 })
                 }
-                Action::Beat { epoch } if row.epoch == epoch && row.host == me => {
-                    Some(Row { beat: row.beat + 1, ..row })
+                Action::Heartbeat { epoch } if row.epoch == epoch && row.host == me => {
+                    Some(ElectionRow { beat: row.beat + 1, ..row })
                 }
                 Action::Resign { epoch } if row.epoch == epoch && row.host == me => {
-                    Some(Row { host: String::new(), beat: row.beat + 1, ..row })
+                    Some(ElectionRow { host: String::new(), beat: row.beat + 1, ..row })
                 }
                 _ => None,
             };
@@ -268,7 +273,7 @@ impl Simulation {
         } else {
             // The write is ordered, and is acknowledged when the member resumes.
             self.hosts[h].ordered = Some(outcome);
-            if self.now < sent + STALE {
+            if self.now < sent + STALE_AFTER {
                 return;
             }
             Outcome::Unknown
@@ -284,6 +289,7 @@ impl Simulation {
 
     /// Whether the host's member acknowledges writes: it has quorum, and no view change is in progress.
     pub fn acknowledges(&self, h: usize) -> bool {
-        self.hosts[h].primary && self.now >= self.hosts[h].settles.max(self.hosts[h].stalled_until).max(self.paused)
+        self.hosts[h].primary
+            && self.now >= self.hosts[h].view_changes_at.max(self.hosts[h].stalled_until).max(self.paused_until)
     }
 }

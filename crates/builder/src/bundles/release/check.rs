@@ -8,7 +8,7 @@ use components::release;
 use model::Cluster;
 use wire::Note;
 
-use super::{Platform, find_image, native_helm_platform, path, read_file, read_list, verify};
+use super::{Platform, bundle_path, find_image, native_helm_platform, read_file, read_image_list, verify};
 
 /// Fails with a list of the platform's files and images that the bundle lacks. Returns a warning if the chart could not
 /// be rendered. Helm runs in a temporary directory under `work_dir`.
@@ -17,8 +17,8 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, work_dir: &Path) -> Re
     let paths = platform.paths(platform.version);
     let mut files = BTreeSet::new();
     if platform.install.helm_from.is_none() {
-        let assets = bundle.platforms.iter().map(|machine| platform.helm(machine));
-        files.extend(assets.flat_map(|asset| [path(&asset.path), path(&asset.checksums)]));
+        let assets = bundle.platforms.iter().map(|machine| platform.helm_asset(machine));
+        files.extend(assets.flat_map(|asset| [bundle_path(&asset.path), bundle_path(&asset.checksums)]));
     }
     if platform.install.chart.is_none() {
         files.extend([paths.chart, paths.checksum]);
@@ -28,7 +28,7 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, work_dir: &Path) -> Re
     let rendered = render(platform, bundle, work_dir)?;
     let warning =
         rendered.is_none().then(|| Note::new("bundle-platform-unrendered").with("machine", native_helm_platform()));
-    let images = rendered.or(read_list(bundle, &paths.images)?).unwrap_or_default();
+    let images = rendered.or(read_image_list(bundle, &paths.images)?).unwrap_or_default();
     let absent = images.iter().filter(|image| find_image(&bundle.catalogue, image).is_none());
     let missing: Vec<_> = files.iter().chain(absent).map(String::as_str).collect();
     if !missing.is_empty() {
@@ -41,7 +41,7 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, work_dir: &Path) -> Re
 
 /// The values may have changed since the bundle was created, so its own list of images is only a fallback.
 fn render(platform: Platform<'_>, bundle: &Bundle, work_dir: &Path) -> Result<Option<BTreeSet<String>>, Note> {
-    let helm = read_file(bundle, &path(&platform.helm(&native_helm_platform()).path))?;
+    let helm = read_file(bundle, &bundle_path(&platform.helm_asset(&native_helm_platform()).path))?;
     let Some(helm) = helm.filter(|_| platform.install.inputs.is_some()) else { return Ok(None) };
     let (release, name) = (release::preview(platform.cluster)?, platform.paths(platform.version).chart);
     let chart = if platform.has_local_chart() {

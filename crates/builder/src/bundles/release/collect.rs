@@ -13,8 +13,8 @@ use wire::Note;
 use wire::platform::{Chart, Release, Source};
 use wire::upstream::HELM_ORIGIN;
 
-use super::{MAX_BYTES, Platform, native_helm_platform, path, verify};
-use crate::bundles::cluster::mirror;
+use super::{MAX_BYTES, Platform, bundle_path, native_helm_platform, verify};
+use crate::bundles::cluster::mirror_url;
 use crate::bundles::collector::{Collector, verify_digest};
 use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::upstream;
@@ -27,8 +27,8 @@ pub fn add(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTre
     }
     let (release, paths) = (release::preview(platform.cluster)?, platform.paths(platform.version));
     let helm = add_helm(collector, platform)?;
-    let chart = chart(collector, platform, &release)?;
-    let images = platform.images(&release, &helm, &chart.files, &collector.work)?;
+    let chart = fetch_chart(collector, platform, &release)?;
+    let images = platform.images(&release, &helm, &chart.files, &collector.work_dir)?;
     let mut files =
         vec![(paths.images, images.iter().flat_map(|image| [image, "\n"]).collect::<String>().into_bytes())];
     if !platform.has_local_chart() {
@@ -51,13 +51,13 @@ pub fn add(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTre
 /// Adds Helm for the hosts and for the operators' machines, and returns the archive for this machine.
 fn add_helm(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>, Note> {
     let sources = &collector.options.recipe.platform;
-    let from = sources.helm_from.clone().or_else(|| mirror(platform.install.helm_from.as_deref()));
+    let from = sources.helm_from.clone().or_else(|| mirror_url(platform.install.helm_from.as_deref()));
     let from = from.as_deref().unwrap_or(HELM_ORIGIN).trim_end_matches('/');
     let operators: BTreeSet<_> =
-        sources.helm_for.iter().map(|it| oci::platform(it)).chain([native_helm_platform()]).collect();
+        sources.helm_for.iter().map(|it| oci::normalize_platform(it)).chain([native_helm_platform()]).collect();
     let mut native_archive = Vec::new();
     for machine in &operators | &collector.platforms.iter().cloned().collect() {
-        let asset = platform.helm(&machine);
+        let asset = platform.helm_asset(&machine);
         let source = format!("{from}/{}", asset.path);
         let fetched = upstream::fetch_checksums(collector, &asset, from).and_then(|(checksums, checksum)| {
             let archive = if is_url(from) {
@@ -70,9 +70,9 @@ fn add_helm(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec
         let (checksums, archive) = fetched.map_err(|why| with_source(&source, why))?;
         let blob =
             if operators.contains(&machine) { collector.store_blob(&archive) } else { collector.add_bytes(&archive) }?;
-        collector.register_file(path(&asset.path), blob)?;
+        collector.register_file(bundle_path(&asset.path), blob)?;
         let blob = collector.add_bytes(&checksums)?;
-        collector.register_file(path(&asset.checksums), blob)?;
+        collector.register_file(bundle_path(&asset.checksums), blob)?;
         if machine == native_helm_platform() {
             native_archive = archive;
         }
@@ -80,7 +80,7 @@ fn add_helm(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec
     Ok(native_archive)
 }
 
-fn chart(collector: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<VerifiedChart, Note> {
+fn fetch_chart(collector: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<VerifiedChart, Note> {
     let from = |source| Chart { source, ..release.chart.clone() };
     match collector.options.recipe.platform.chart.as_deref() {
         _ if platform.has_local_chart() => platform.local_chart(release),

@@ -46,7 +46,7 @@ struct Paths {
 
 impl<'c> Platform<'c> {
     pub fn for_cluster(cluster: &'c Cluster) -> Option<Self> {
-        let ((definition, version), install) = release::of(cluster).zip(cluster.install())?;
+        let ((definition, version), install) = release::definition_of(cluster).zip(cluster.install())?;
         Some(Self { cluster, install, definition, version })
     }
 
@@ -55,7 +55,7 @@ impl<'c> Platform<'c> {
     }
 
     fn paths(self, version: Version) -> Paths {
-        let chart = path(&release::bundled_chart(self.definition.profile().id, version));
+        let chart = bundle_path(&release::bundled_chart(self.definition.profile().id, version));
         let images = format!("{}.images", chart.trim_end_matches(".tgz"));
         Paths { checksum: format!("{chart}.sha256"), images, chart }
     }
@@ -70,7 +70,7 @@ impl<'c> Platform<'c> {
     }
 
     /// `machine` is an operating system and an architecture, such as `linux/amd64`.
-    fn helm(self, machine: &str) -> Asset {
+    fn helm_asset(self, machine: &str) -> Asset {
         let mut parts = machine.split('/');
         let (system, architecture) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
         Asset::helm(&self.install.helm.to_string(), system, architecture)
@@ -114,7 +114,7 @@ fn registry_of(image: &str) -> &str {
     image.split('/').next().unwrap_or_default()
 }
 
-fn path(name: &str) -> String {
+fn bundle_path(name: &str) -> String {
     format!("{FILES}{FOLDER}/{name}")
 }
 
@@ -134,7 +134,7 @@ fn verify(chart: &Chart, name: &str, archive: &[u8]) -> Result<VerifiedChart, No
 
 fn read_blob(bundle: &Bundle, digest: &Digest) -> Result<Vec<u8>, Note> {
     let bytes = bundle.blob(digest).and_then(|blob| read_limited(MAX_BYTES, blob).ok());
-    let names = || bundle.catalogue.needing(&[digest.clone()].into()).join(", ");
+    let names = || bundle.catalogue.items_using(&[digest.clone()].into()).join(", ");
     bytes
         .and_then(|it| verify_digest(it, Some(digest)).ok())
         .ok_or_else(|| Note::new("bundle-damaged").with("names", names()))
@@ -146,14 +146,14 @@ fn read_file(bundle: &Bundle, path: &str) -> Result<Option<Vec<u8>>, Note> {
     digest.map(|digest| read_blob(bundle, digest)).transpose()
 }
 
-fn read_list(bundle: &Bundle, path: &str) -> Result<Option<BTreeSet<String>>, Note> {
+fn read_image_list(bundle: &Bundle, path: &str) -> Result<Option<BTreeSet<String>>, Note> {
     Ok(read_file(bundle, path)?.map(|list| String::from_utf8_lossy(&list).lines().map(str::to_owned).collect()))
 }
 
 /// The entry that the bootstrap pair serves when a node pulls this image.
 fn find_image<'c>(catalogue: &'c Catalogue, image: &str) -> Option<(&'c String, &'c Image)> {
     let reference = Reference::parse(image).ok()?;
-    let repository = reference.place();
+    let repository = reference.served_repository();
     catalogue.images.iter().find(|(name, image)| {
         let (entry_repository, tag) = Image::split(name);
         let has_digest = |digest| image.manifests().any(|manifest| manifest == digest);

@@ -4,7 +4,7 @@
 use net::oci::{Descriptor, Manifest};
 use wire::Note;
 
-use super::{Paths, Platform, find_image, read_blob, read_file, read_list};
+use super::{Paths, Platform, find_image, read_blob, read_file, read_image_list};
 use crate::bundles::collector::Collector;
 
 /// Must run after the images are added, because a tag that both versions use gets the new content.
@@ -13,7 +13,7 @@ pub fn keep_previous(collector: &mut Collector<'_>, platform: Platform<'_>) -> R
     let versions = platform.versions(previous_bundle.catalogue.files.keys());
     let Some(&previous) = versions.range(..platform.version).next_back() else { return Ok(()) };
     let Paths { chart, checksum, images } = platform.paths(previous);
-    for listed in read_list(previous_bundle, &images)?.unwrap_or_default() {
+    for listed in read_image_list(previous_bundle, &images)?.unwrap_or_default() {
         let found =
             find_image(&previous_bundle.catalogue, &listed).filter(|(name, _)| !collector.images.contains_key(*name));
         let Some((name, image)) = found else { continue };
@@ -24,7 +24,7 @@ pub fn keep_previous(collector: &mut Collector<'_>, platform: Platform<'_>) -> R
             collector.reuse_blob(digest);
         }
         let top = read_blob(previous_bundle, &image.manifest)?;
-        let descriptor = Descriptor::new(Manifest::read(&top)?.kind(), collector.store_blob(&top)?);
+        let descriptor = Descriptor::new(Manifest::read(&top)?.effective_media_type(), collector.store_blob(&top)?);
         collector.register_image(name.clone(), descriptor)?;
     }
     for path in [chart, checksum, images] {

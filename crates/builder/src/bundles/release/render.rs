@@ -66,7 +66,7 @@ impl Platform<'_> {
             for (key, value) in self.install.inputs.iter().flat_map(|inputs| &inputs.values).flatten() {
                 secrets.add(key, value);
             }
-            let stderr = secrets.quote(&String::from_utf8_lossy(&output.stderr));
+            let stderr = secrets.redacted_excerpt(&String::from_utf8_lossy(&output.stderr));
             return Err(Note::new("bundle-helm-failed").with("said", stderr));
         }
         let objects = objects::parse_and_patch(&String::from_utf8_lossy(&output.stdout), &release.patches)?;

@@ -9,7 +9,8 @@ use crate::shared::placement;
 /// MaxScale's account for monitoring and for loading user accounts.
 pub const MAXSCALE: &str = "quorate-maxscale";
 /// The tables that MaxScale must read to authenticate clients as the members do.
-const LOGINS: [&str; 7] = ["user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"];
+const GRANT_TABLES: [&str; 7] =
+    ["user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"];
 /// The account with which the installer creates a schema and an account for each of the platform's services.
 pub const INSTALLER: &str = "quorate-installer";
 
@@ -17,7 +18,7 @@ pub const INSTALLER: &str = "quorate-installer";
 pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
     let grant = |privileges: &str, on: String| Grant { privileges: privileges.to_owned(), on };
     let mut grants = vec![grant("REPLICATION CLIENT, SHOW DATABASES", "*.*".to_owned())];
-    grants.extend(LOGINS.map(|table| grant("SELECT", format!("mysql.{table}"))));
+    grants.extend(GRANT_TABLES.map(|table| grant("SELECT", format!("mysql.{table}"))));
     mode::uses_maxscale(cluster).then(|| Resource::SqlAccount {
         user: MAXSCALE.to_owned(),
         host: "%".to_owned(),

@@ -69,7 +69,7 @@ pub fn external(cluster: &Cluster) -> Option<ExternalServer> {
 }
 
 /// Adds the password and the CA from the cluster's secrets before the settings are sent to a host.
-pub fn fill_server(server: &mut ExternalServer, secrets: &BTreeMap<String, Secret>) {
+pub fn add_server_secrets(server: &mut ExternalServer, secrets: &BTreeMap<String, Secret>) {
     server.password = secrets.get(&server.user).cloned();
     if let (Some(verification), Some(ca)) = (&mut server.verify, secrets.get(DatabaseTls::CA_SECRET)) {
         verification.ca = ca.expose().to_owned();

@@ -25,9 +25,9 @@ const DESCRIPTOR: Descriptor = Descriptor {
     engine: Some(Engine {
         package: "haproxy",
         oldest: (2, 0),
-        run: &[(2, 6), (3, 0)],
-        steps: UpgradePath::Any,
-        noted: &[],
+        tested: &[(2, 6), (3, 0)],
+        upgrade_path: UpgradePath::Any,
+        version_files: &[],
     }),
     packages: &[packages::HAPROXY],
     order: Order {
@@ -140,7 +140,7 @@ fn connection_limit(server_limit: u32) -> u32 {
 
 /// The endpoints that a host's HAProxy serves while it holds their addresses.
 fn candidate_endpoints<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip)> {
-    cluster.balanced().filter(|(_, vip)| vip.candidates.contains(&host.name))
+    cluster.balanced_endpoints().filter(|(_, vip)| vip.candidates.contains(&host.name))
 }
 
 /// HAProxy's listen addresses for an endpoint. Empty if the host is not a candidate for it.

@@ -23,10 +23,10 @@ const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
 pub const CA_FILE: &str = "/etc/quorate/external-database-ca.crt";
 
 /// The state of the server as one host sees it, or why the host cannot use it.
-pub type Answer = Result<Box<ExternalFacts>, ExternalError>;
+pub type ExternalQueryResult = Result<Box<ExternalFacts>, ExternalError>;
 
 /// The preflight query for a host that uses the external database.
-pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
+pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<ExternalQueryResult>> {
     let server = mode::external(cluster)?;
     let runs_here = External.hosts(cluster).iter().any(|h| h.name == host.name);
     let schemas = || cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
@@ -65,10 +65,10 @@ impl Component for External {
         let resources = database.schemas.iter().map(|schema| Resource::ExternalSchema {
             server: server.clone(),
             name: schema.name.clone(),
-            charset: schema.charset.word().to_owned(),
+            charset: schema.charset.as_str().to_owned(),
             collation: schema.collation.clone(),
         });
-        Some(ClusterResources { through: through.name.clone(), resources: resources.collect() })
+        Some(ClusterResources { via_host: through.name.clone(), resources: resources.collect() })
     }
 }
 

@@ -13,7 +13,7 @@ pub enum Family {
     MySql,
     MariaDb,
     /// Another product that speaks MySQL's protocol.
-    Lookalike(&'static str),
+    Compatible(&'static str),
 }
 
 /// The product and version that a server reports.
@@ -28,15 +28,15 @@ pub struct Server {
 pub enum Support {
     Allowed,
     /// The documentation does not mention it. Holds the documented servers.
-    Unnamed(&'static str),
+    Undocumented(&'static str),
     /// It is known not to work, or the documentation allows only others. Holds the documented servers.
     Refused(&'static str),
     /// Depends on the platform's version, which the cluster file does not specify.
-    Depends,
+    DependsOnVersion,
 }
 
 /// Products that report a MySQL version, with the substring that identifies each.
-const LOOKALIKES: [(&str, &str); 5] = [
+const COMPATIBLE_PRODUCTS: [(&str, &str); 5] = [
     ("tidb", "TiDB"),
     ("oceanbase", "OceanBase"),
     ("vitess", "Vitess"),
@@ -48,10 +48,10 @@ const MARIADB_PREFIX: &str = "5.5.5-";
 
 impl Server {
     /// Parses `@@version` and `@@version_comment`; `None` if the version does not begin with numbers.
-    pub fn of(version: &str, comment: &str) -> Option<Self> {
+    pub fn parse(version: &str, comment: &str) -> Option<Self> {
         let text = format!("{version} {comment}").to_ascii_lowercase();
-        let family = match LOOKALIKES.iter().find(|(marker, _)| text.contains(marker)) {
-            Some((_, name)) => Family::Lookalike(name),
+        let family = match COMPATIBLE_PRODUCTS.iter().find(|(marker, _)| text.contains(marker)) {
+            Some((_, name)) => Family::Compatible(name),
             None if version.to_ascii_lowercase().contains("mariadb") => Family::MariaDb,
             None if version.starts_with(MARIADB_PREFIX) || comment.to_ascii_lowercase().contains("mariadb") => {
                 Family::MariaDb
@@ -70,9 +70,9 @@ impl Server {
     }
 }
 
-pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
-    use Family::{Lookalike, MariaDb, MySql};
-    use Support::{Allowed, Depends, Refused, Unnamed};
+pub fn platform_support(platform: Option<Platform>, server: Server) -> Support {
+    use Family::{Compatible, MariaDb, MySql};
+    use Support::{Allowed, DependsOnVersion, Refused, Undocumented};
     /// The default without a documented requirement: versions that have utf8mb4 and are not long obsolete.
     const DEFAULT_SERVERS: &str = "MySQL 5.6+, MariaDB 10+";
     const MYSQL_5_6_OR_5_7: &str = "MySQL 5.6, 5.7";
@@ -91,9 +91,9 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
                 (5, 7) => Allowed,
                 (5, 6) if old => Allowed,
                 (8, 0) if new => Allowed,
-                (5, 6) | (8, 0) if !old && !new => Depends,
+                (5, 6) | (8, 0) if !old && !new => DependsOnVersion,
                 // Rainbond 6 ships MySQL 8.0, and does not exclude later versions.
-                (8.., _) if platform.is_some_and(Platform::is_rainbond_6) => Unnamed(MYSQL_5_7_OR_8_0),
+                (8.., _) if platform.is_some_and(Platform::is_rainbond_6) => Undocumented(MYSQL_5_7_OR_8_0),
                 _ if old => Refused(MYSQL_5_6_OR_5_7),
                 _ if new => Refused(MYSQL_5_7_OR_8_0),
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
@@ -101,21 +101,21 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
         }
         // The vendor does not list it, but it has been tested.
         (_, MariaDb) if platform.is_some_and(Platform::is_rainbond_6) && version == (10, 11) => Allowed,
-        (Some(PlatformKind::Rainbond), MariaDb | Lookalike(_)) => {
-            Unnamed(if profile == Some((5, 1)) { MYSQL_5_6_OR_5_7 } else { MYSQL_5_7_OR_8_0 })
+        (Some(PlatformKind::Rainbond), MariaDb | Compatible(_)) => {
+            Undocumented(if profile == Some((5, 1)) { MYSQL_5_6_OR_5_7 } else { MYSQL_5_7_OR_8_0 })
         }
         (Some(PlatformKind::Rancher), MySql) if version.0 >= 8 => Refused(RANCHER),
         (Some(PlatformKind::Rancher), MySql) if version >= (5, 6) => Allowed,
         (Some(PlatformKind::Rancher), MariaDb) if version.0 == 10 => Allowed,
         (Some(PlatformKind::Rancher), MySql) => Refused(RANCHER),
-        (Some(PlatformKind::Rancher), _) => Unnamed(RANCHER),
+        (Some(PlatformKind::Rancher), _) => Undocumented(RANCHER),
         (Some(PlatformKind::Cloudpods), MariaDb) if version >= (5, 5) => Allowed,
         (Some(PlatformKind::Cloudpods), MySql) if [(5, 7), (8, 0)].contains(&version) => Allowed,
-        (Some(PlatformKind::Cloudpods), _) => Unnamed(CLOUDPODS),
+        (Some(PlatformKind::Cloudpods), _) => Undocumented(CLOUDPODS),
         (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql) if version >= (5, 6) => Allowed,
         (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MariaDb) if version.0 >= 10 => Allowed,
         (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql | MariaDb) => Refused(DEFAULT_SERVERS),
-        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, Lookalike(_)) => Unnamed(DEFAULT_SERVERS),
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, Compatible(_)) => Undocumented(DEFAULT_SERVERS),
     }
 }
 
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn servers_are_identified_by_their_version_strings() {
-        use Family::{Lookalike, MariaDb, MySql};
+        use Family::{Compatible, MariaDb, MySql};
         let cases = [
             ("5.5.5-10.11.6-MariaDB-0+deb12u1", "Debian 12", MariaDb, (10, 11)),
             ("10.11.6-MariaDB-log", "mariadb.org binary distribution", MariaDb, (10, 11)),
@@ -139,16 +139,16 @@ mod tests {
             ("8.0.mysql_aurora.3.04.0", "", MySql, (8, 0)),
             ("5.6.16-log", "Source distribution", MySql, (5, 6)),
             ("8.4.0", "MySQL Community Server - GPL", MySql, (8, 4)),
-            ("5.7.25-TiDB-v6.5.0", "TiDB Server", Lookalike("TiDB"), (5, 7)),
-            ("8.0.11-TiDB-v7.5.0", "TiDB Server", Lookalike("TiDB"), (8, 0)),
-            ("5.7.25-OceanBase-v4.2.1.0", "OceanBase", Lookalike("OceanBase"), (5, 7)),
-            ("8.0.30-Vitess", "", Lookalike("Vitess"), (8, 0)),
+            ("5.7.25-TiDB-v6.5.0", "TiDB Server", Compatible("TiDB"), (5, 7)),
+            ("8.0.11-TiDB-v7.5.0", "TiDB Server", Compatible("TiDB"), (8, 0)),
+            ("5.7.25-OceanBase-v4.2.1.0", "OceanBase", Compatible("OceanBase"), (5, 7)),
+            ("8.0.30-Vitess", "", Compatible("Vitess"), (8, 0)),
         ];
         for (version, comment, family, numbers) in cases {
-            assert_eq!(Server::of(version, comment), Some(Server { family, version: numbers }), "{version}");
+            assert_eq!(Server::parse(version, comment), Some(Server { family, version: numbers }), "{version}");
         }
-        assert_eq!(Server::of("", ""), None);
-        assert_eq!(Server::of("unknown", "x"), None);
+        assert_eq!(Server::parse("", ""), None);
+        assert_eq!(Server::parse("unknown", "x"), None);
     }
 
     #[test]
@@ -156,11 +156,11 @@ mod tests {
         use PlatformKind::{Cloudpods, Kubernetes, Rainbond, Rancher};
         let support_of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
             let platform = platform.map(|(kind, version)| Platform { kind, version, patch: None });
-            match verdict(platform, Server::of(version, "").unwrap()) {
+            match platform_support(platform, Server::parse(version, "").unwrap()) {
                 Support::Allowed => "allowed",
-                Support::Unnamed(_) => "unnamed",
+                Support::Undocumented(_) => "unnamed",
                 Support::Refused(_) => "refused",
-                Support::Depends => "depends",
+                Support::DependsOnVersion => "depends",
             }
         };
         let servers = [

@@ -42,16 +42,16 @@ pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) 
     if reached.iter().any(|(_, p)| p.primary) {
         return None;
     }
-    let absent = view.absent(&mode::galera_members(view.cluster));
+    let absent = view.unreachable_hosts(&mode::galera_members(view.cluster));
     // A host that refuses the login or has another host key is running, and its member may be serving clients.
     let refuses = |host: &&Host| unreachable.get(&host.name).is_some_and(|note| note.code == code::HOST_REFUSES);
-    if let Some(hosts) = names(absent.iter().copied().filter(refuses)) {
+    if let Some(hosts) = join_names(absent.iter().copied().filter(refuses)) {
         let advice = Note::new("galera-advice-refused").with("hosts", hosts);
         return Some(Recovery { most_advanced: None, recover_with: None, advice, risks: vec![] });
     }
-    let absent = names(absent);
+    let absent = join_names(absent);
     let select = |wanted: &dyn Fn(&Host, &GaleraPosition) -> bool| {
-        names(reached.iter().filter(|(host, p)| wanted(host, p)).map(|(host, _)| *host))
+        join_names(reached.iter().filter(|(host, p)| wanted(host, p)).map(|(host, _)| *host))
     };
     let is_unranked = |p: &GaleraPosition| can_bootstrap(p) && (p.uuid.is_none() || p.seqno.is_none());
     let empty = select(&|host, p| !p.formed && !p.given_up && view.has_ever_started(&host.name, UNIT));
@@ -94,7 +94,7 @@ pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) 
 fn etcd_risk(cluster: &Cluster, host: &HostName) -> Option<Note> {
     let members = cluster.etcd_members();
     let is_member = members.iter().any(|member| member.name == *host);
-    let members = names(members)?;
+    let members = join_names(members)?;
     Some(if is_member {
         Note::new("galera-risk-etcd-forced").with("host", host)
     } else {
@@ -106,7 +106,7 @@ fn forced_bootstrap_member(view: ClusterFacts<'_>, ranked: &ReachableMembers<'_>
     if ranked.is_empty() { Err(Note::new("galera-advice-none")) } else { bootstrap_member(view, ranked) }
 }
 
-fn names<'h>(hosts: impl IntoIterator<Item = &'h Host>) -> Option<String> {
+fn join_names<'h>(hosts: impl IntoIterator<Item = &'h Host>) -> Option<String> {
     let names: Vec<_> = hosts.into_iter().map(|host| host.name.as_str()).collect();
     (!names.is_empty()).then(|| names.join(", "))
 }
@@ -234,9 +234,9 @@ mod tests {
             };
             let (first, _) =
                 stop(&|name| advice.code == "galera-advice-stop" && advice.args["hosts"].contains(name.as_str()));
-            let (starts, is_stopped) = stop(&|name| matches!(first.get(name), Some(Start::Clear(_))));
+            let (starts, is_stopped) = stop(&|name| matches!(first.get(name), Some(Start::Prepare(_))));
             assert!(is_stopped, "a member that runs cannot bootstrap: {members}");
-            assert!(matches!(&starts[&host], Start::With { flags, .. } if !flags.is_empty()), "{members}");
+            assert!(matches!(&starts[&host], Start::WithFlags { flags, .. } if !flags.is_empty()), "{members}");
             followed += 1;
         }
         assert!(followed > 1000, "{followed}");

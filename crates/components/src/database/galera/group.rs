@@ -7,7 +7,7 @@ use crate::database::{mode, server};
 pub const GROUP_PORT: u16 = 4567;
 
 /// The note of a Galera member whose primary component has fewer members than the cluster file.
-pub const REDUCED_GROUP: &str = "galera-cluster-small";
+pub const REDUCED_GROUP_CODE: &str = "galera-cluster-small";
 
 /// If a member that reaches only one peer suspects the other, the reachable peer evicts both, and the quorum is lost.
 /// Behind an MTU black hole, a member must therefore lose its direct and its relayed connection before it suspects a
@@ -19,9 +19,9 @@ pub(crate) const TIMING_OPTIONS: &str = "evs.keepalive_period=PT0.3S;evs.inactiv
 /// Identifies an option file written by an earlier release with the 1 s suspect timeout.
 pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
 
-const SETTINGS: &str = "90-quorate-galera.cnf";
+const OPTION_FILE_NAME: &str = "90-quorate-galera.cnf";
 /// The environment file with options for the unit's next start. `BOOTSTRAP_OPTION` in it requests a bootstrap.
-pub const FLAG: &str = "/run/quorate/galera-bootstrap.env";
+pub const BOOTSTRAP_ENV_FILE: &str = "/run/quorate/galera-bootstrap.env";
 pub(crate) const BOOTSTRAP_OPTION: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
 
 /// Provider options that encrypt group traffic and require a cluster certificate.
@@ -50,5 +50,5 @@ pub fn node_name<'m>(host: &str, mut members: impl Iterator<Item = &'m str>) -> 
 }
 
 pub(super) fn settings_path() -> String {
-    format!("{}/{SETTINGS}", server::OPTIONS)
+    format!("{}/{OPTION_FILE_NAME}", server::OPTIONS_DIR)
 }

@@ -4,12 +4,12 @@
 //! an unreachable member may be serving. If no member has ever been in a cluster, all are seeded together. Otherwise
 //! the member with the highest position bootstraps and the others join it.
 
-use failover::galera::{Position, candidates};
+use failover::galera::{Position, bootstrap_candidates};
 use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
-use super::group::{BOOTSTRAP_OPTION, FLAG, FORMER_TIMEOUT, settings_path};
+use super::group::{BOOTSTRAP_ENV_FILE, BOOTSTRAP_OPTION, FORMER_TIMEOUT, settings_path};
 use crate::component::{COPY_TIMEOUT_S, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
@@ -43,7 +43,7 @@ fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
 /// Decides how each reachable member starts.
 pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
-    let absent = view.absent(&members);
+    let absent = view.unreachable_hosts(&members);
     let reached = reachable_members(view);
     let mut settings = members.iter().filter_map(|host| view.fact(&host.name, &super::settings_file())?.as_ref());
     let has_former_timeouts = settings.any(|text| text.contains(FORMER_TIMEOUT));
@@ -62,7 +62,7 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
         same_start_for_all(
             &reached,
-            &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))),
+            &Start::Deferred(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))),
         )
     } else if reached.iter().all(|(_, p)| !p.formed) {
         match former_single_server(view, &reached) {
@@ -81,14 +81,14 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     };
     // The writer restarts last, so that clients fail over only once.
     let writer = reached.iter().find_map(|(_, p)| p.writer.as_deref()).map(HostName::from);
-    MembershipPlan { starts, last: writer, remarks, ..MembershipPlan::default() }
+    MembershipPlan { starts, disrupted_last: writer, remarks, ..MembershipPlan::default() }
 }
 
 /// A member that joins a serving cluster may need a full state transfer. Members that only wait for each other copy
 /// nothing: they connect quickly or are stuck.
 pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
     let joins_later = match start {
-        Start::With { after, .. } => !after.is_empty(),
+        Start::WithFlags { after, .. } => !after.is_empty(),
         Start::Plain => false,
         _ => return None,
     };
@@ -127,7 +127,7 @@ fn join(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
         _ => {
             let after = joining.clone();
             joining.push(member.0.name.clone());
-            if after.is_empty() { Start::Plain } else { Start::With { flags: vec![], after } }
+            if after.is_empty() { Start::Plain } else { Start::WithFlags { flags: vec![], after } }
         }
     };
     reached.iter().map(|member| (member.0.name.clone(), start(member))).collect()
@@ -150,7 +150,7 @@ fn seed_all(members: &[&Host], reached: &ReachableMembers<'_>) -> Starts {
     let seed = |host: &Host| Resource::GaleraSeed { member: host.name.to_string(), members: names.clone(), seed: None };
     reached
         .iter()
-        .map(|(host, _)| (host.name.clone(), Start::With { flags: vec![seed(host)], after: vec![] }))
+        .map(|(host, _)| (host.name.clone(), Start::WithFlags { flags: vec![seed(host)], after: vec![] }))
         .collect()
 }
 
@@ -161,8 +161,8 @@ fn restart_stuck(reached: &ReachableMembers<'_>) -> Starts {
         .iter()
         .map(|(host, position)| {
             let start = match (stuck, is_waiting(position)) {
-                (true, true) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
-                (true, false) => Start::Waits(Note::new("galera-recovery-follows")),
+                (true, true) => Start::Prepare(vec![Resource::Kill { unit: UNIT.to_owned() }]),
+                (true, false) => Start::Deferred(Note::new("galera-recovery-follows")),
                 (false, _) => Start::Plain,
             };
             (host.name.clone(), start)
@@ -190,9 +190,11 @@ fn recover_with(leader: &HostName, reached: &ReachableMembers<'_>) -> Starts {
     if reached.iter().any(|(_, p)| p.unit_active) {
         let start = |p: &GaleraPosition| match (p.unit_active, p.running) {
             // A non-primary member still answers, has its data open, and stops gracefully.
-            (true, true) => Start::Clear(vec![Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false }]),
-            (true, false) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
-            (false, _) => Start::Waits(Note::new("galera-recovery-follows")),
+            (true, true) => {
+                Start::Prepare(vec![Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false }])
+            }
+            (true, false) => Start::Prepare(vec![Resource::Kill { unit: UNIT.to_owned() }]),
+            (false, _) => Start::Deferred(Note::new("galera-recovery-follows")),
         };
         return reached.iter().map(|(host, p)| (host.name.clone(), start(p))).collect();
     }
@@ -202,7 +204,7 @@ fn recover_with(leader: &HostName, reached: &ReachableMembers<'_>) -> Starts {
 /// No member is running: the one with the highest position bootstraps, and the others join it.
 fn recover(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
     match bootstrap_member(view, reached) {
-        Err(note) => same_start_for_all(reached, &Start::Waits(note)),
+        Err(note) => same_start_for_all(reached, &Start::Deferred(note)),
         Ok(leader) => bootstrap_from(&leader, false, reached),
     }
 }
@@ -212,16 +214,16 @@ fn bootstrap_from(leader: &HostName, anew: bool, reached: &ReachableMembers<'_>)
 }
 
 fn bootstrap_flag() -> Resource {
-    Resource::Flag { path: FLAG.into(), content: BOOTSTRAP_OPTION.to_owned() }
+    Resource::Flag { path: BOOTSTRAP_ENV_FILE.into(), content: BOOTSTRAP_OPTION.to_owned() }
 }
 
 /// The others join one at a time, because a view change can abort a member that is catching up.
 fn join_in_order(leader: &HostName, flags: Vec<Resource>, reached: &ReachableMembers<'_>) -> Starts {
     let followers = reached.iter().map(|(host, _)| &host.name).filter(|name| *name != leader);
     let mut before = vec![leader.clone()];
-    let mut starts = Starts::from([(leader.clone(), Start::With { flags, after: vec![] })]);
+    let mut starts = Starts::from([(leader.clone(), Start::WithFlags { flags, after: vec![] })]);
     for follower in followers {
-        starts.insert(follower.clone(), Start::With { flags: vec![], after: before.clone() });
+        starts.insert(follower.clone(), Start::WithFlags { flags: vec![], after: before.clone() });
         before.push(follower.clone());
     }
     starts
@@ -238,7 +240,7 @@ pub(super) fn bootstrap_member(view: ClusterFacts<'_>, reached: &ReachableMember
         })
         .collect();
     let named: Vec<_> = positions.iter().map(|(name, position)| (name.as_str(), position)).collect();
-    candidates(&named).map(|chosen| HostName::from(chosen.first().copied().unwrap_or_default()))
+    bootstrap_candidates(&named).map(|chosen| HostName::from(chosen.first().copied().unwrap_or_default()))
 }
 
 /// The member on which accounts are created: one that is in the primary component, or will be.
@@ -248,7 +250,7 @@ pub fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
         return Some(host.name.clone());
     }
     let starts = decide(view).starts;
-    let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+    let bootstraps = |start: &Start| matches!(start, Start::WithFlags { flags, .. } if !flags.is_empty());
     members
         .iter()
         .find(|h| starts.get(&h.name).is_some_and(bootstraps))

@@ -9,7 +9,7 @@ mod monitoring;
 
 use std::net::IpAddr;
 
-use group::{BOOTSTRAP_OPTION, FLAG, settings_path};
+use group::{BOOTSTRAP_ENV_FILE, BOOTSTRAP_OPTION, settings_path};
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
 use monitoring::MEMBER;
@@ -18,10 +18,10 @@ use wire::reach::ElectionGroup;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{
-    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports, units,
-    writer_election,
+    self, CERTIFICATE_DIR, DATA_DIR, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports,
+    units, writer_election,
 };
-use super::tables::Tables;
+use super::tables::TableEngineCheck;
 use super::{accounts, mode, settings, time_zone};
 use crate::backup::placement;
 use crate::component::*;
@@ -34,16 +34,16 @@ declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Mon
 
 /// The table in which the members elect the writer.
 const WRITER_TABLE: &str = "writer";
-pub const UNREPLICATED_TABLES: Tables =
-    Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
+pub const NON_INNODB_TABLES: TableEngineCheck =
+    TableEngineCheck { engine_condition: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// Holds replaced data, inside the data directory. A state transfer does not delete names with this suffix.
-pub const PRESERVED: &str = ".quorate-old.sst";
+pub const PRESERVED_DATA_DIR: &str = ".quorate-old.sst";
 /// Within [`PRESERVED_DATA_DIR`]: hard links to the data, until it is known whether a state transfer has replaced it.
-pub const PENDING: &str = "pending";
+pub const PENDING_DATA_DIR: &str = "pending";
 /// Marks a member that lost an inconsistency vote, and holds whether it was the writer. A state transfer deletes it.
-pub const EVICTED: &str = "quorate-evicted";
+pub const EVICTED_MARKER: &str = "quorate-evicted";
 /// The environment file that names the preferred donors for the next start.
-pub const DONORS: &str = "/run/quorate/galera-donors.env";
+pub const DONORS_ENV_FILE: &str = "/run/quorate/galera-donors.env";
 
 /// Whether a host's server can briefly serve stale reads after a freeze or a partition. `unit` is the frozen unit, or
 /// `None` for the whole host. A Galera member does so until it notices its eviction, because unlike a replicated
@@ -54,7 +54,7 @@ pub fn may_serve_stale_reads(cluster: &Cluster, host: &HostName, unit: Option<&s
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
-    engine: Some(Engine { steps: UpgradePath::WithoutCopies, ..server::ENGINE }),
+    engine: Some(Engine { upgrade_path: UpgradePath::NoStateTransfer, ..server::ENGINE }),
     packages: server::PACKAGES,
     order: Order { after: &[ids::NAMES, ids::IDENTITY], before_everywhere: &[ids::SERVICE], ..Order::ANY },
     replacement_joins_later: true,
@@ -83,20 +83,20 @@ impl Component for Galera {
         let voters: Vec<_> = group::voters(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let name = group::node_name(at.host.name.as_str(), self.hosts(at.cluster).iter().map(|h| h.name.as_str()));
         let mut resources = packages();
-        resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
+        resources.push(directory(CERTIFICATE_DIR, "root", "mysql", 0o755));
         resources.push(certificate(at, true));
         resources.push(deferred_file(
             &settings_path(),
             render(
                 include_str!("90-quorate-galera.cnf.j2"),
                 context! {
-                    cluster => at.cluster.name.as_str(), name, preserved => PRESERVED,
+                    cluster => at.cluster.name.as_str(), name, preserved => PRESERVED_DATA_DIR,
                     address => at.host.address.to_string(), port => PORT, votes => voters.join(","),
-                    certificates => CERTIFICATES, buffer_pool => settings.buffer_pool_mib,
+                    certificates => CERTIFICATE_DIR, buffer_pool => settings.buffer_pool_mib,
                     gcache => settings.gcache_mib, max_connections => settings.max_connections,
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
-                    binlogs => binlogs(at), times => group::TIMING_OPTIONS,
-                    encryption => group::encryption_options(CERTIFICATES, server::CERTIFICATE),
+                    binlogs => gtid_domains(at), times => group::TIMING_OPTIONS,
+                    encryption => group::encryption_options(CERTIFICATE_DIR, server::CERTIFICATE_NAME),
                 },
             ),
             restart(),
@@ -110,15 +110,15 @@ impl Component for Galera {
             render(
                 include_str!("start.conf.j2"),
                 context! {
-                    data => DATA, program => wire::PROGRAM, donors => DONORS,
-                    evicted => EVICTED, preserved => PRESERVED, pending => PENDING,
+                    data => DATA_DIR, program => wire::PROGRAM, donors => DONORS_ENV_FILE,
+                    evicted => EVICTED_MARKER, preserved => PRESERVED_DATA_DIR, pending => PENDING_DATA_DIR,
                 },
             ),
             vec![],
         ));
         resources.push(plain_file(
             &format!("{}/quorate.conf", server::DROP_IN_DIR),
-            render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
+            render(include_str!("mariadb.service.j2"), context! { flag => BOOTSTRAP_ENV_FILE }),
             restart(),
         ));
         resources.extend(settings::files(at));
@@ -135,7 +135,7 @@ impl Component for Galera {
         let mut resources = vec![
             Resource::SqlSchema {
                 name: OWN_SCHEMA.to_owned(),
-                charset: Charset::default().word().to_owned(),
+                charset: Charset::default().as_str().to_owned(),
                 collation: None,
                 held: false,
             },
@@ -147,7 +147,7 @@ impl Component for Galera {
         resources.extend(self.hosts(view.cluster).into_iter().map(|host| server::checksum_account(view.cluster, host)));
         resources.extend(accounts::maxscale(view.cluster));
         resources.extend(application_accounts(view.cluster));
-        Some(ClusterResources { through, resources })
+        Some(ClusterResources { via_host: through, resources })
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
@@ -159,11 +159,11 @@ impl Component for Galera {
 
 impl Preflight for Galera {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![UNREPLICATED_TABLES.query().into(), FactQuery::InheritedOptions]
+        vec![NON_INNODB_TABLES.query().into(), FactQuery::InheritedOptions]
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        UNREPLICATED_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+        NON_INNODB_TABLES.finding(at).into_iter().chain(server::inherited_options_warning(at)).collect()
     }
 
     fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
@@ -213,7 +213,7 @@ impl FailureModel for Galera {
 
     fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         let setting = Fault::Setting { variable: "innodb_flush_log_at_trx_commit".to_owned(), value: 2 };
-        unit_failures(UNIT, Some(DATA)).into_iter().chain([Fault::ReadLock, setting]).collect()
+        unit_failures(UNIT, Some(DATA_DIR)).into_iter().chain([Fault::ReadLock, setting]).collect()
     }
 }
 
@@ -221,7 +221,7 @@ impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
         let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::voters(cluster).len() });
-        let capacity_probes = [capacity::disk(ID, DATA), capacity::connections(ID)];
+        let capacity_probes = [capacity::disk_probe(ID, DATA_DIR), capacity::connections_probe(ID)];
         std::iter::once(member).chain(capacity_probes).chain(server::content_probes(ID, cluster)).collect()
     }
 
@@ -235,7 +235,7 @@ impl Monitoring for Galera {
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        monitoring::compare(&self.hosts(cluster), reports)
+        monitoring::cross_member_faults(&self.hosts(cluster), reports)
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
@@ -245,7 +245,7 @@ impl Monitoring for Galera {
 }
 
 /// The GTID domains of the group and of this member's unreplicated writes. `None` without binary logs.
-fn binlogs(at: HostFacts<'_>) -> Option<minijinja::Value> {
+fn gtid_domains(at: HostFacts<'_>) -> Option<minijinja::Value> {
     const GROUP: u32 = 100;
     // Keep an existing domain ID, or adding and removing hosts would restart the other members.
     let text = at.fact(&settings_file()).and_then(Option::as_ref);

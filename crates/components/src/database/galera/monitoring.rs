@@ -20,10 +20,10 @@ const MAX_HEARTBEAT_LAG: u64 = 5;
 pub(super) const MEMBER: &str = "member";
 
 /// Reports members that are in another group or miss writes, and foreign members.
-pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+pub fn cross_member_faults(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
     let seen: Vec<_> = members
         .iter()
-        .filter_map(|h| Some((&h.name, reports.get(&h.name)?.iter().find(|r| is_member(r) && r.ok)?)))
+        .filter_map(|h| Some((&h.name, reports.get(&h.name)?.iter().find(|r| is_member_probe(r) && r.ok)?)))
         .collect();
     let mut notes = check_single_group(&seen);
     notes.extend(check_heartbeats(&seen));
@@ -43,7 +43,7 @@ fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note
 }
 
 /// The component has other probes too, such as the disk's.
-fn is_member(report: &ProbeReport) -> bool {
+fn is_member_probe(report: &ProbeReport) -> bool {
     report.component == ids::GALERA && report.name == MEMBER
 }
 
@@ -126,7 +126,7 @@ mod tests {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let hosts: Vec<&Host> = cluster.hosts.iter().collect();
         let reports = hosts.iter().zip(reports).map(|(h, (u, c, b))| (h.name.clone(), report(u, c, b))).collect();
-        compare(&hosts, &reports).into_iter().map(|(host, note)| format!("{host} {note}")).collect()
+        cross_member_faults(&hosts, &reports).into_iter().map(|(host, note)| format!("{host} {note}")).collect()
     }
 
     #[test]
@@ -166,6 +166,6 @@ mod tests {
         let failed = &mut host_reports[0];
         failed.ok = false;
         failed.readings.insert("uuid".to_owned(), "v".to_owned());
-        assert!(compare(&hosts, &reports).is_empty());
+        assert!(cross_member_faults(&hosts, &reports).is_empty());
     }
 }

@@ -4,7 +4,7 @@ use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger, query};
 
-use super::server::{self, MAX_CONNECTIONS};
+use super::server::{self, DEFAULT_MAX_CONNECTIONS};
 use super::{settings, time_zone};
 use crate::backup::placement;
 use crate::component::*;
@@ -44,18 +44,18 @@ impl Component for Mariadb {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let mut resources = vec![
             Resource::package("mariadb-server"),
-            directory(server::CERTIFICATES, "root", "mysql", 0o755),
+            directory(server::CERTIFICATE_DIR, "root", "mysql", 0o755),
             server::certificate(at, false),
             directory(server::DROP_IN_DIR, "root", "root", 0o755),
             server::reload_drop_in(false),
         ];
         resources.push(plain_file(
-            &format!("{}/90-quorate.cnf", server::OPTIONS),
+            &format!("{}/90-quorate.cnf", server::OPTIONS_DIR),
             render(
                 include_str!("90-quorate.cnf.j2"),
                 context! {
                     address => at.host.address.to_string(), port => server::PORT,
-                    binlogs => placement::wants_binlogs(at.cluster), max_connections => MAX_CONNECTIONS,
+                    binlogs => placement::wants_binlogs(at.cluster), max_connections => DEFAULT_MAX_CONNECTIONS,
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
                 },
             ),
@@ -75,7 +75,7 @@ impl Component for Mariadb {
         view.facts.contains_key(&through).then(|| {
             let mut resources = server::agent_accounts(&self.hosts(view.cluster), &[]);
             resources.extend(server::application_accounts(view.cluster));
-            ClusterResources { through, resources }
+            ClusterResources { via_host: through, resources }
         })
     }
 
@@ -90,7 +90,7 @@ impl Preflight for Mariadb {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        server::inherited_options(at).into_iter().collect()
+        server::inherited_options_warning(at).into_iter().collect()
     }
 
     /// Also applies to Galera and replication, which store their data the same way.
@@ -114,7 +114,7 @@ impl Membership for Mariadb {
         };
         let hosts = self.hosts(view.cluster);
         let starts = hosts.iter().filter_map(refused).collect();
-        MembershipPlan { starts, last: hosts.first().map(|h| h.name.clone()), ..MembershipPlan::default() }
+        MembershipPlan { starts, disrupted_last: hosts.first().map(|h| h.name.clone()), ..MembershipPlan::default() }
     }
 }
 
@@ -131,14 +131,14 @@ impl FailureModel for Mariadb {
     }
 
     fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
-        unit_failures(server::UNIT, Some(server::DATA))
+        unit_failures(server::UNIT, Some(server::DATA_DIR))
     }
 }
 
 impl Monitoring for Mariadb {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
-        let capacity_probes = [capacity::disk(ID, server::DATA), capacity::connections(ID)];
+        let capacity_probes = [capacity::disk_probe(ID, server::DATA_DIR), capacity::connections_probe(ID)];
         std::iter::once(server).chain(capacity_probes).chain(server::content_probes(ID, cluster)).collect()
     }
 

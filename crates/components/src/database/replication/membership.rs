@@ -63,12 +63,12 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     // etcd.
     let etcd_recovers = view.recover_with.is_some() && !agents().any(|a| a.coordinated);
     let with_data: Vec<&str> = reached.iter().filter(|(_, f)| f.data).map(|(h, _)| h.as_str()).collect();
-    let absent: Vec<&str> = view.absent(&members).iter().map(|h| h.name.as_str()).collect();
+    let absent: Vec<&str> = view.unreachable_hosts(&members).iter().map(|h| h.name.as_str()).collect();
     let single = former_single_server(view);
     let foreign = |host: &HostName, facts| foreign_schemas(facts).filter(|_| single.as_ref() != Some(host));
     let foreign_refusal = reached.iter().find_map(|(host, f)| Some(foreign_data_refusal(host, &foreign(host, f)?)));
 
-    let mut membership = MembershipPlan { last: primary(view), ..MembershipPlan::default() };
+    let mut membership = MembershipPlan { disrupted_last: primary(view), ..MembershipPlan::default() };
     if let Some(host) = &single {
         membership.remarks.push(Note::new("plan-single-replicated").with("host", host));
     }
@@ -77,42 +77,42 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         let start = if let Some(schemas) = foreign(host, facts) {
             foreign_data_refusal(host, &schemas)
         } else if etcd_recovers && !with_data.is_empty() {
-            Start::Waits(Note::new("replication-after-etcd"))
+            Start::Deferred(Note::new("replication-after-etcd"))
         } else if recorded {
             Start::Plain
         } else if !with_data.is_empty() {
             if unrecorded {
-                Start::Waits(Note::new("replication-no-record").with("hosts", with_data.join(", ")))
+                Start::Deferred(Note::new("replication-no-record").with("hosts", with_data.join(", ")))
             } else {
                 // No agent has reached etcd yet, and they do nothing until they do.
                 Start::Plain
             }
         } else if !absent.is_empty() {
-            Start::Waits(Note::new("replication-founding-needs-all").with("absent", absent.join(", ")))
+            Start::Deferred(Note::new("replication-founding-needs-all").with("absent", absent.join(", ")))
         } else if let Some(refusal) = &foreign_refusal {
             refusal.clone()
         } else if initial_member.as_ref() == Some(*host) {
-            Start::With {
+            Start::WithFlags {
                 flags: vec![Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() }],
                 after: vec![],
             }
         } else {
-            Start::With { flags: vec![], after: initial_member.iter().cloned().collect() }
+            Start::WithFlags { flags: vec![], after: initial_member.iter().cloned().collect() }
         };
         membership.starts.insert((*host).clone(), start);
     }
-    let unread = reached.iter().find(|(_, facts)| facts.data && facts.furthest().is_none());
+    let unread = reached.iter().find(|(_, facts)| facts.data && facts.log_position().is_none());
     if let Some((host, _)) = unread.filter(|_| unrecorded && view.recover_with.is_some()) {
         // A host whose log position is unknown may have writes that no other host has.
         let note = Note::new("replication-log-unread").with("host", host);
-        membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
+        membership.starts.values_mut().for_each(|start| *start = Start::Deferred(note.clone()));
     } else if let Some((host, _)) =
         view.recover_with.filter(|_| unrecorded).and_then(|named| most_advanced(named, &reached))
     {
         // The log positions decide, whichever host the operator named.
         let flag = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
         membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
-        membership.then.insert(host.clone(), vec![flag]);
+        membership.after_start.insert(host.clone(), vec![flag]);
         membership.remarks.push(Note::new("plan-database-recovers").with("host", host));
     }
     membership
@@ -121,7 +121,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
 /// The host with the most advanced log. A diverged replica comes last, unless the operator has named it.
 fn most_advanced<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
     let with_data = reached.iter().filter(|(_, facts)| facts.data);
-    let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.furthest()?)));
+    let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.log_position()?)));
     let diverged =
         |host: &HostName| reached.iter().any(|(h, f)| *h == host && f.agent.as_ref().is_some_and(|a| a.has_bad_data()));
     // A tie goes to the first in the cluster file.
@@ -141,7 +141,7 @@ pub(super) fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
     };
     primary(view).or_else(last).or_else(|| {
         let starts = decide(view).starts;
-        let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+        let bootstraps = |start: &Start| matches!(start, Start::WithFlags { flags, .. } if !flags.is_empty());
         // Data left by a rolled-back cluster: its primary is known only once it runs, and has that cluster's passwords.
         let serves = |start: &Start| matches!(start, Start::Plain);
         let first = |predicate: &dyn Fn(&Start) -> bool| {

@@ -18,8 +18,8 @@ use wire::reach::ElectionGroup;
 use wire::relocation::HostMove;
 use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
-use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
-use super::tables::Tables;
+use super::server::{self, DATA_DIR, PORT, SOCKET_UNIT, UNIT};
+use super::tables::TableEngineCheck;
 use super::{mode, settings, time_zone};
 use crate::component::*;
 use crate::etcd::relocation::rename_in_keys;
@@ -32,7 +32,8 @@ use monitoring::MEMBER;
 pub struct Replication;
 declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
-const MEMORY_TABLES: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
+const MEMORY_TABLES: TableEngineCheck =
+    TableEngineCheck { engine_condition: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// The port on which agents transfer full copies of the data.
 const COPY_PORT: u16 = 9347;
 const HANDOVER_UNIT: &str = "quorate-database-handover.service";
@@ -102,17 +103,17 @@ impl Component for Replication {
             server::reload_drop_in(false),
         ];
         resources.extend(["mariadb-server", "mariadb-backup", "nftables"].map(Resource::package));
-        resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o755));
+        resources.push(directory(server::CERTIFICATE_DIR, "root", "mysql", 0o755));
         resources.push(server::certificate(at, false));
         resources.push(file(
-            &format!("{}/90-quorate-replication.cnf", server::OPTIONS),
+            &format!("{}/90-quorate-replication.cnf", server::OPTIONS_DIR),
             render(
                 include_str!("90-quorate-replication.cnf.j2"),
                 context! {
                     bind => if at.host.address.is_ipv4() { "0.0.0.0" } else { "::" }, port => PORT,
                     replication_port => REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS, max_connections => settings.max_connections,
                     buffer_pool => settings.buffer_pool_mib, server_id => at.host.server_id(),
-                    log_seconds => BINLOG_RETENTION_S, certificates => server::CERTIFICATES,
+                    log_seconds => BINLOG_RETENTION_S, certificates => server::CERTIFICATE_DIR,
                 },
             ),
         ));
@@ -136,7 +137,7 @@ impl Component for Replication {
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         self.hosts(view.cluster).first()?;
         let through = membership::account_host(view)?;
-        Some(ClusterResources { through, resources: server::application_accounts(view.cluster) })
+        Some(ClusterResources { via_host: through, resources: server::application_accounts(view.cluster) })
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
@@ -152,7 +153,7 @@ impl Preflight for Replication {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        MEMORY_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+        MEMORY_TABLES.finding(at).into_iter().chain(server::inherited_options_warning(at)).collect()
     }
 
     fn version_warning(&self, _cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
@@ -227,7 +228,7 @@ impl FailureModel for Replication {
         vec![
             Fault::Kill { unit: unit() },
             Fault::Freeze { unit: unit() },
-            Fault::Fill { directory: DATA.into() },
+            Fault::Fill { directory: DATA_DIR.into() },
             Fault::ReadLock,
             Fault::Setting { variable: "rpl_semi_sync_master_timeout".to_owned(), value: 1000 },
         ]
@@ -237,7 +238,7 @@ impl FailureModel for Replication {
 impl Monitoring for Replication {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = self.readiness_probes(cluster, host);
-        probes.extend([capacity::disk(ID, DATA), capacity::connections(ID)]);
+        probes.extend([capacity::disk_probe(ID, DATA_DIR), capacity::connections_probe(ID)]);
         probes.extend(server::content_probes(ID, cluster));
         // While the virtual IP changes, probe the former one too: clients use it until DNS points to the new one.
         probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| {
@@ -256,7 +257,7 @@ impl Monitoring for Replication {
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        monitoring::compare(&self.hosts(cluster), reports)
+        monitoring::cross_member_faults(&self.hosts(cluster), reports)
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
@@ -303,6 +304,6 @@ pub(crate) fn agent_settings(at: HostFacts<'_>) -> Option<agent_config::Replicat
         replication_port: REPLICATION_PORT,
         copy_port: COPY_PORT,
         unit: UNIT.to_owned(),
-        data_dir: DATA.into(),
+        data_dir: DATA_DIR.into(),
     })
 }

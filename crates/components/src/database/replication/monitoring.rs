@@ -11,7 +11,7 @@ pub(super) const MEMBER: &str = "member";
 
 /// Reports hosts that claim the primary role at the same time. A former primary must close its port gate before it
 /// learns of its successor, so this is a fault.
-pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
+pub(super) fn cross_member_faults(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
         let report = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
         (report.text(reading::ROLE) == Some("primary")).then(|| host.clone())

@@ -15,10 +15,10 @@ const NEGLIGIBLE_LAG_MS: u64 = 2_000;
 pub struct Replicas<'a> {
     hosts: Vec<HostName>,
     /// Whether writes block when no replica is left.
-    blocks: bool,
+    blocks_writes: bool,
     durability: Durability,
     statuses: &'a BTreeMap<HostName, Status>,
-    maintained: &'a [MaintenanceEntry],
+    maintenance: &'a [MaintenanceEntry],
     lost_links: &'a [HostName],
 }
 
@@ -28,13 +28,13 @@ impl<'a> Replicas<'a> {
         let mode = cluster.database.as_ref().map(|d| &d.mode);
         let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
         let durability = crate::database::mode::replication(cluster).map(|it| it.durability).unwrap_or_default();
-        Self { hosts, blocks, durability, statuses, maintained: &[], lost_links: &[] }
+        Self { hosts, blocks_writes: blocks, durability, statuses, maintenance: &[], lost_links: &[] }
     }
 
     /// Adds the hosts that are in maintenance or drained. If promoted, they switch over immediately.
     #[must_use]
     pub fn with_maintenance(self, maintained: &'a [MaintenanceEntry]) -> Self {
-        Self { maintained, ..self }
+        Self { maintenance: maintained, ..self }
     }
 
     /// Adds the hosts whose link for the primary's virtual IP is down. Clients cannot reach them.
@@ -44,12 +44,12 @@ impl<'a> Replicas<'a> {
     }
 
     fn maintenance_of(&self, host: &HostName) -> Option<&'a MaintenanceEntry> {
-        self.maintained.iter().find(|entry| entry.host == host.0)
+        self.maintenance.iter().find(|entry| entry.host == host.0)
     }
 
     /// If false, the primary continues alone when no replica is left.
-    pub fn blocks(&self) -> bool {
-        self.blocks
+    pub fn blocks_writes(&self) -> bool {
+        self.blocks_writes
     }
 
     pub fn durability(&self) -> Durability {
@@ -83,7 +83,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// The error of a command that needs the primary, if no host has answered as the primary.
-    pub fn missing_primary(&self) -> Note {
+    pub fn missing_primary_error(&self) -> Note {
         match self.unreachable_primary() {
             Some(host) => Note::new("db-primary-unreachable").with("host", host),
             None => Note::new("db-no-primary"),
@@ -99,7 +99,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// Whether a replica is connected to the primary. One that keeps reconnecting also follows, but has no known lag.
-    pub fn receives(&self, host: &HostName) -> bool {
+    pub fn is_connected(&self, host: &HostName) -> bool {
         self.follows(host) && self.statuses.get(host).is_some_and(|status| status.server.lag_ms.is_some())
     }
 
@@ -135,7 +135,7 @@ impl<'a> Replicas<'a> {
         let other = self.hosts.iter().find(|h| **h != *host && h.0 != record.primary && self.follows(h));
         match other {
             Some(other) => Note::new("db-fate-replaced").with("other", other),
-            None if self.blocks => Note::new("db-fate-waits"),
+            None if self.blocks_writes => Note::new("db-fate-waits"),
             None => Note::new("db-fate-alone").with("primary", &record.primary),
         }
     }
@@ -168,8 +168,8 @@ impl<'a> Replicas<'a> {
     }
 
     /// Validates a switchover, and returns the current primary and its successor.
-    pub fn switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
-        let primary = self.primary().ok_or_else(|| self.missing_primary())?;
+    pub fn check_switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
+        let primary = self.primary().ok_or_else(|| self.missing_primary_error())?;
         let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
         let to = match to {
             Some(name) => self.member(name)?,
@@ -240,7 +240,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// The target of a forced promotion: the named host, or the intact one with the most advanced log.
-    pub fn force(&self, to: Option<&str>) -> Result<HostName, Note> {
+    pub fn forced_promotion_target(&self, to: Option<&str>) -> Result<HostName, Note> {
         if let Some(primary) = self.primary() {
             return Err(Note::new("db-has-primary").with("host", primary));
         }
@@ -251,14 +251,13 @@ impl<'a> Replicas<'a> {
         // A stopped synchronous replica applies the acknowledged writes in its relay log when it starts.
         let will_replay =
             |host: &HostName, s: &Status| !s.server.up && self.record().is_some_and(|r| r.sync.contains(&host.0));
-        let chosen = match to {
-            Some(to) => self.statuses.get_key_value(&self.member(to)?),
-            None => self
-                .statuses
-                .iter()
-                .filter(|(h, _)| self.hosts.contains(h))
-                .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), will_replay(host, s), s.furthest())),
-        };
+        let chosen =
+            match to {
+                Some(to) => self.statuses.get_key_value(&self.member(to)?),
+                None => self.statuses.iter().filter(|(h, _)| self.hosts.contains(h)).max_by_key(|(host, s)| {
+                    (!s.has_bad_data(), is_ahead(host), will_replay(host, s), s.log_position())
+                }),
+            };
         let Some((host, status)) = chosen else {
             return Err(Note::new("db-host-silent").with("host", to.unwrap_or("-")));
         };
@@ -271,15 +270,15 @@ impl<'a> Replicas<'a> {
 
     /// An intact host that has more writes than `host`. `None` also if the server on `host` is down.
     pub fn ahead_of(&self, host: &HostName) -> Option<&'a HostName> {
-        let own = self.statuses.get(host).filter(|status| status.server.up)?.furthest();
-        let ahead = self.statuses.iter().filter(|(_, status)| !status.has_bad_data() && status.furthest() > own);
-        ahead.max_by_key(|(_, status)| status.furthest()).map(|(host, _)| host)
+        let own = self.statuses.get(host).filter(|status| status.server.up)?.log_position();
+        let ahead = self.statuses.iter().filter(|(_, status)| !status.has_bad_data() && status.log_position() > own);
+        ahead.max_by_key(|(_, status)| status.log_position()).map(|(host, _)| host)
     }
 
     /// Checks that the host's data may be discarded and copied again.
-    pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
+    pub fn check_reinit(&self, host: &str) -> Result<HostName, Note> {
         let host = self.member(host)?;
-        let source = self.source().ok_or_else(|| self.missing_primary())?;
+        let source = self.copy_source().ok_or_else(|| self.missing_primary_error())?;
         if *source == host || self.record().is_some_and(|r| r.primary == host.0) {
             return Err(Note::new("db-reinit-primary").with("host", &host));
         }
@@ -288,7 +287,7 @@ impl<'a> Replicas<'a> {
 
     /// The source for a copy: the primary, or the last primary while it rejects clients until a replica has every
     /// write.
-    fn source(&self) -> Option<&'a HostName> {
+    fn copy_source(&self) -> Option<&'a HostName> {
         let last = |host: &HostName| self.record().is_some_and(|r| r.primary == host.0);
         let waits = |s: &Status| s.state == MemberState::Promoting && s.why.as_deref() == Some("synchronous");
         self.primary().or_else(|| self.statuses.iter().find(|(h, s)| last(h) && waits(s)).map(|(host, _)| host))

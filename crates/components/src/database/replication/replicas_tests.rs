@@ -40,9 +40,9 @@ fn replicas(statuses: &BTreeMap<HostName, Status>) -> Replicas<'_> {
     Replicas {
         durability: Durability::default(),
         hosts: ["a", "b", "c"].map(HostName::from).to_vec(),
-        blocks: false,
+        blocks_writes: false,
         statuses,
-        maintained: &[],
+        maintenance: &[],
         lost_links: &[],
     }
 }
@@ -62,7 +62,10 @@ fn the_effect_of_losing_a_host_depends_on_its_role() {
     assert_eq!(loss_effect(&[A, B, C], &["b"], "c"), "db-fate-nothing");
     assert_eq!(loss_effect(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
     let blocked = statuses(&[A, B], &["b"]);
-    assert_eq!(Replicas { blocks: true, ..replicas(&blocked) }.loss_effect(&"b".into()).to_string(), "db-fate-waits");
+    assert_eq!(
+        Replicas { blocks_writes: true, ..replicas(&blocked) }.loss_effect(&"b".into()).to_string(),
+        "db-fate-waits"
+    );
     assert_eq!(loss_effect(&[A, C], &[], "a"), "db-fate-down host=a");
     // Listed as synchronous, but unreachable.
     assert_eq!(loss_effect(&[A, C], &["b"], "a"), "db-fate-down host=a");
@@ -104,47 +107,50 @@ fn unsafe_switchovers_promotions_and_reinits_are_refused() {
     let all = statuses(&[A, B, C], &["b"]);
     let all = replicas(&all);
     let code = |note: Note| note.code;
-    assert_eq!(all.switchover(None), Ok(("a".into(), "b".into())));
-    assert_eq!(all.switchover(Some("c")), Ok(("a".into(), "c".into())));
-    assert_eq!(all.switchover(Some("a")).map_err(code), Err("db-already-primary".into()));
-    assert_eq!(all.switchover(Some("x")).map_err(code), Err("db-no-such-host".into()));
-    assert_eq!(all.force(None).map_err(code), Err("db-has-primary".into()));
-    assert_eq!(all.reinit("a").map_err(code), Err("db-reinit-primary".into()));
-    assert_eq!(all.reinit("b"), Ok("b".into()));
+    assert_eq!(all.check_switchover(None), Ok(("a".into(), "b".into())));
+    assert_eq!(all.check_switchover(Some("c")), Ok(("a".into(), "c".into())));
+    assert_eq!(all.check_switchover(Some("a")).map_err(code), Err("db-already-primary".into()));
+    assert_eq!(all.check_switchover(Some("x")).map_err(code), Err("db-no-such-host".into()));
+    assert_eq!(all.forced_promotion_target(None).map_err(code), Err("db-has-primary".into()));
+    assert_eq!(all.check_reinit("a").map_err(code), Err("db-reinit-primary".into()));
+    assert_eq!(all.check_reinit("b"), Ok("b".into()));
 
     let alone = statuses(&[A], &[]);
-    assert_eq!(replicas(&alone).switchover(None).map_err(code), Err("db-no-synchronous".into()));
-    assert_eq!(replicas(&alone).switchover(Some("b")).map_err(code), Err("db-does-not-follow".into()));
+    assert_eq!(replicas(&alone).check_switchover(None).map_err(code), Err("db-no-synchronous".into()));
+    assert_eq!(replicas(&alone).check_switchover(Some("b")).map_err(code), Err("db-does-not-follow".into()));
 
     let lost = statuses(&[B, C], &[]);
     let lost = replicas(&lost);
-    assert_eq!(lost.force(None), Ok("b".into()));
-    assert_eq!(lost.force(Some("c")), Ok("c".into()));
-    assert_eq!(lost.force(Some("a")).map_err(code), Err("db-host-silent".into()));
-    assert_eq!(lost.reinit("c").map_err(code), Err("db-primary-unreachable".into()));
+    assert_eq!(lost.forced_promotion_target(None), Ok("b".into()));
+    assert_eq!(lost.forced_promotion_target(Some("c")), Ok("c".into()));
+    assert_eq!(lost.forced_promotion_target(Some("a")).map_err(code), Err("db-host-silent".into()));
+    assert_eq!(lost.check_reinit("c").map_err(code), Err("db-primary-unreachable".into()));
 
     // The last primary rejects clients until a replica has every write, so it needs this copy.
     let mut waits = statuses(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
-    assert_eq!(replicas(&waits).reinit("c").map_err(code), Err("db-no-primary".into()));
+    assert_eq!(replicas(&waits).check_reinit("c").map_err(code), Err("db-no-primary".into()));
     waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
-    assert_eq!(replicas(&waits).reinit("c"), Ok("c".into()));
-    assert_eq!(replicas(&waits).reinit("a").map_err(code), Err("db-reinit-primary".into()));
+    assert_eq!(replicas(&waits).check_reinit("c"), Ok("c".into()));
+    assert_eq!(replicas(&waits).check_reinit("a").map_err(code), Err("db-reinit-primary".into()));
 
     let mut without_etcd = statuses(&[B, C], &[]);
     without_etcd.values_mut().for_each(|s| s.coordinated = false);
     assert_eq!(
-        replicas(&without_etcd).force(None).map_err(code),
+        replicas(&without_etcd).forced_promotion_target(None).map_err(code),
         Err("db-force-no-etcd".into()),
         "the election needs etcd"
     );
-    assert_eq!(replicas(&without_etcd).force(Some("c")).map_err(code), Err("db-force-no-etcd".into()));
+    assert_eq!(
+        replicas(&without_etcd).forced_promotion_target(Some("c")).map_err(code),
+        Err("db-force-no-etcd".into())
+    );
 }
 
 #[test]
 fn forced_promotion_prefers_a_stopped_sync_replica_to_an_async_one() {
     let mut restarted = statuses(&[B, C], &["b"]);
     restarted.get_mut(&"b".into()).unwrap().server = Server::default();
-    assert_eq!(replicas(&restarted).force(None), Ok("b".into()));
+    assert_eq!(replicas(&restarted).forced_promotion_target(None), Ok("b".into()));
 }
 
 #[test]
@@ -154,7 +160,7 @@ fn forced_promotion_ignores_writes_that_a_replica_cannot_apply() {
         let server = &mut statuses.get_mut(&host.into()).unwrap().server;
         (server.position, server.received, server.sql) = (position.into(), "0-1-81".into(), sql);
     }
-    assert_eq!(replicas(&statuses).force(None), Ok("c".into()));
+    assert_eq!(replicas(&statuses).forced_promotion_target(None), Ok("c".into()));
     assert_eq!(["b", "c"].map(|host| replicas(&statuses).ahead_of(&host.into())), [Some(&"c".into()), None]);
 }
 
@@ -162,7 +168,7 @@ fn forced_promotion_ignores_writes_that_a_replica_cannot_apply() {
 fn a_reconnecting_replica_is_not_reported_as_connected() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.lag_ms = None;
-    assert_eq!(["a", "b", "c"].map(|host| replicas(&statuses).receives(&host.into())), [false, true, false]);
+    assert_eq!(["a", "b", "c"].map(|host| replicas(&statuses).is_connected(&host.into())), [false, true, false]);
 }
 
 #[test]
@@ -175,7 +181,7 @@ fn forced_promotion_avoids_a_replica_that_had_a_replication_filter() {
     };
     let filtered = Some(Note::new(wire::database::replication::WAS_FILTERED));
     let statuses = [replica("node2", "0-1-8", None), replica("node3", "0-1-9", filtered)].into();
-    assert_eq!(Replicas::new(&cluster, &statuses).force(None).unwrap().as_str(), "node2");
+    assert_eq!(Replicas::new(&cluster, &statuses).forced_promotion_target(None).unwrap().as_str(), "node2");
 }
 
 #[test]
@@ -208,8 +214,8 @@ fn a_switchover_timeout_reports_the_lag() {
 fn a_switchover_to_a_replica_with_a_full_disk_is_refused() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.out_of_space = true;
-    assert_eq!(replicas(&statuses).switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
-    assert!(replicas(&statuses).switchover(Some("b")).is_ok());
+    assert_eq!(replicas(&statuses).check_switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
+    assert!(replicas(&statuses).check_switchover(Some("b")).is_ok());
 }
 
 #[test]
@@ -223,7 +229,7 @@ fn the_primarys_copy_of_the_record_takes_precedence() {
 fn a_switchover_refusal_is_transient_while_the_replica_reconnects() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     let is_transient = |statuses: &_, to| {
-        replicas(statuses).is_transient_refusal(&replicas(statuses).switchover(Some(to)).unwrap_err())
+        replicas(statuses).is_transient_refusal(&replicas(statuses).check_switchover(Some(to)).unwrap_err())
     };
     statuses.get_mut(&"c".into()).unwrap().server.source = None;
     assert!(is_transient(&statuses, "c") && !is_transient(&statuses, "a") && !is_transient(&statuses, "x"));
@@ -241,7 +247,7 @@ fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
         ("the successor is unknown", vec![A, B], "x", "c", false),
     ] {
         let statuses = statuses(&answered, &["b"]);
-        let refusal = replicas(&statuses).switchover(Some(to)).unwrap_err();
+        let refusal = replicas(&statuses).check_switchover(Some(to)).unwrap_err();
         assert_eq!(replicas(&statuses).awaits_agent(&refusal, &[&HostName::from(late)]), expected, "{case}");
     }
 }
@@ -268,11 +274,11 @@ fn planned_switchovers_avoid_hosts_in_maintenance() {
         let replicas = replicas(&statuses).with_maintenance(&maintained);
         for to in [None, Some("b")] {
             assert_eq!(
-                replicas.switchover(to),
+                replicas.check_switchover(to),
                 Err(Note::new("db-successor-rests").with("host", "b").with("ends", command))
             );
         }
-        assert_eq!(replicas.switchover(Some("c")), Ok(("a".into(), "c".into())));
+        assert_eq!(replicas.check_switchover(Some("c")), Ok(("a".into(), "c".into())));
         assert_eq!(replicas.successor(&"a".into(), &["a".into()]), Ok(Some("c".into())));
         assert_eq!(replicas.successor(&"a".into(), &["a".into(), "c".into()]), Ok(Some("b".into())));
     }
@@ -286,7 +292,7 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
         let mut statuses = statuses(&[A, B, C], &["b"]);
         let replica = statuses.get_mut(&"c".into()).unwrap();
         (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
-        let refusal = replicas(&statuses).switchover(Some("c")).unwrap_err();
+        let refusal = replicas(&statuses).check_switchover(Some("c")).unwrap_err();
         assert_eq!(refusal.code, "db-does-not-follow");
         assert_eq!(refusal.inner("why"), Some(Note::new(code)));
     }
@@ -301,11 +307,11 @@ fn an_unreachable_primary_with_connected_replicas_is_not_reported_down() {
         let mut statuses = statuses(&[B, C], &["b"]);
         statuses.get_mut(&"b".into()).unwrap().server.io = connected;
         assert_eq!(replicas(&statuses).loss_effect(&"a".into()).to_string(), loss_effect);
-        assert_eq!(replicas(&statuses).switchover(None).unwrap_err().to_string(), refusal);
+        assert_eq!(replicas(&statuses).check_switchover(None).unwrap_err().to_string(), refusal);
     }
     let mut reconnecting = statuses(&[B, C], &["b"]);
     reconnecting.values_mut().for_each(|status| status.server.lag_ms = None);
-    assert_eq!(replicas(&reconnecting).missing_primary().code, "db-no-primary");
+    assert_eq!(replicas(&reconnecting).missing_primary_error().code, "db-no-primary");
 }
 
 #[test]
@@ -321,8 +327,11 @@ fn planned_switchovers_avoid_hosts_without_their_service_link() {
     ];
     for (down, to, expected) in cases {
         let lost: Vec<_> = down.iter().map(|host| HostName::from(*host)).collect();
-        let chosen =
-            replicas(&statuses).with_lost_links(&lost).switchover(to).map(|(_, to)| to.0).map_err(|note| note.code);
+        let chosen = replicas(&statuses)
+            .with_lost_links(&lost)
+            .check_switchover(to)
+            .map(|(_, to)| to.0)
+            .map_err(|note| note.code);
         assert_eq!(chosen, expected.map(str::to_owned).map_err(str::to_owned), "{down:?}");
     }
     let lost = [HostName::from("b")];

@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 
 use model::Cluster;
 use pki::kubernetes::{
-    Subject, find_ca_by_key, issue, issue_member, issue_serving, new_authority, new_signing_key, public_key,
+    Subject, find_ca_by_key, issue, issue_etcd_member, issue_serving, new_authority, new_signing_key, public_key,
 };
 use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::kubernetes::{
-    AUTHORITIES, CA, CLIENT_CA, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
+    CA, CA_STEMS, CLIENT_CA, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, NodeOperation, SNAPSHOT_PKI_FILES,
+    TOKEN_SIGNING_KEYS, pki_file, secret_name,
 };
 use wire::resource::{Certificate, IssuedCertificate};
 use wire::state::ClusterSecrets;
@@ -25,12 +26,12 @@ use crate::component::HostWork;
 pub struct Authorities(BTreeMap<String, Secret>);
 
 impl Authorities {
-    pub fn of(secrets: &ClusterSecrets) -> Option<Self> {
-        Self::gather(|name| secrets.passwords.get(&secret(name)).cloned())
+    pub fn from_secrets(secrets: &ClusterSecrets) -> Option<Self> {
+        Self::gather(|name| secrets.passwords.get(&secret_name(name)).cloned())
     }
 
     /// `None` if a file is missing, or a key does not match its certificate.
-    pub fn read(text: &Secret) -> Option<Self> {
+    pub fn from_json(text: &Secret) -> Option<Self> {
         let files: BTreeMap<String, String> = serde_json::from_str(text.expose()).ok()?;
         Self::gather(|name| files.get(name).cloned().map(Secret::new))
     }
@@ -38,40 +39,49 @@ impl Authorities {
     /// During a rotation, selects the issuing CA and the active signing key.
     fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
         let entry = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
-        let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(entry).collect::<Option<_>>()?;
+        let mut all: BTreeMap<_, _> = SNAPSHOT_PKI_FILES.into_iter().map(entry).collect::<Option<_>>()?;
         for stem in [CA, CLIENT_CA, FRONT_PROXY_CA] {
             let [certificate, key] = ["crt", "key"].map(|kind| format!("{stem}.{kind}"));
             let issuer = find_ca_by_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
             all.insert(certificate, Secret::new(issuer.certificate));
         }
-        let public = public_key(all.get(SIGNING[0])?)?;
-        all.insert(SIGNING[1].to_owned(), Secret::new(public.clone()))?.expose().contains(&public).then_some(Self(all))
+        let public = public_key(all.get(TOKEN_SIGNING_KEYS[0])?)?;
+        all.insert(TOKEN_SIGNING_KEYS[1].to_owned(), Secret::new(public.clone()))?
+            .expose()
+            .contains(&public)
+            .then_some(Self(all))
     }
 
-    pub fn text(&self) -> Secret {
+    pub fn to_json(&self) -> Secret {
         let files: BTreeMap<_, _> = self.0.iter().map(|(name, text)| (name, text.expose())).collect();
         Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default())
     }
 
     /// The PEM line with the CA's serial number. It occurs in every snapshot of a cluster with these CAs, and in no
     /// other.
-    pub fn mark(&self) -> &str {
-        self.0.get(WITH_SNAPSHOTS[0]).and_then(|pem| marks(pem.expose()).next()).unwrap_or_default()
+    pub fn fingerprint(&self) -> &str {
+        self.0.get(SNAPSHOT_PKI_FILES[0]).and_then(|pem| fingerprints(pem.expose()).next()).unwrap_or_default()
     }
 
     /// The files in the form that [`complete`] takes.
-    pub fn given(&self) -> impl Iterator<Item = (String, Secret)> {
-        self.0.iter().map(|(name, text)| (secret(name), text.clone()))
+    pub fn to_secrets(&self) -> impl Iterator<Item = (String, Secret)> {
+        self.0.iter().map(|(name, text)| (secret_name(name), text.clone()))
     }
 }
 
-fn marks(certificates: &str) -> impl Iterator<Item = &str> {
+fn fingerprints(certificates: &str) -> impl Iterator<Item = &str> {
     certificates.split("-----BEGIN CERTIFICATE-----\n").skip(1).filter_map(|rest| rest.lines().next())
 }
 
 /// The [fingerprints](Authorities::fingerprint) of the cluster's former CAs.
-pub fn former_marks(secrets: &ClusterSecrets) -> Vec<String> {
-    secrets.passwords.get(&secret(FORMER_CAS)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
+pub fn former_fingerprints(secrets: &ClusterSecrets) -> Vec<String> {
+    secrets
+        .passwords
+        .get(&secret_name(FORMER_CAS))
+        .iter()
+        .flat_map(|all| fingerprints(all.expose()))
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Generates missing CAs. A snapshot's CAs, if `supplied`, replace the cluster's. Like the etcd data, they are kept
@@ -86,7 +96,7 @@ pub fn complete(
     if cluster.kubernetes.is_some() {
         super::encryption::complete(secrets, supplied);
     }
-    let supplied = WITH_SNAPSHOTS.iter().filter_map(|name| supplied.get_key_value(&secret(name)));
+    let supplied = SNAPSHOT_PKI_FILES.iter().filter_map(|name| supplied.get_key_value(&secret_name(name)));
     secrets.passwords.extend(supplied.map(|(name, text)| (name.clone(), text.clone())));
     Ok(())
 }
@@ -99,15 +109,15 @@ fn generate_missing(cluster: &Cluster, secrets: &mut ClusterSecrets, now: Offset
         store_ca(secrets, CLIENT_CA, clients);
         secrets
             .passwords
-            .entry(secret(FORMER_CAS))
+            .entry(secret_name(FORMER_CAS))
             .or_insert_with(|| Secret::new("# Authorities that count no more.\n".to_owned()));
     }
     Ok(())
 }
 
 fn store_ca(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
-    secrets.passwords.insert(secret(&format!("{stem}.crt")), Secret::new(authority.certificate));
-    secrets.passwords.insert(secret(&format!("{stem}.key")), authority.key);
+    secrets.passwords.insert(secret_name(&format!("{stem}.crt")), Secret::new(authority.certificate));
+    secrets.passwords.insert(secret_name(&format!("{stem}.key")), authority.key);
 }
 
 fn new_ca(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
@@ -119,19 +129,21 @@ fn generate_all(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime
         store_ca(secrets, stem, new_ca(cluster, stem, now)?);
     }
     let (key, public) = new_signing_key()?;
-    secrets.passwords.extend([(secret(SIGNING[0]), key), (secret(SIGNING[1]), Secret::new(public))]);
+    secrets
+        .passwords
+        .extend([(secret_name(TOKEN_SIGNING_KEYS[0]), key), (secret_name(TOKEN_SIGNING_KEYS[1]), Secret::new(public))]);
     Ok(())
 }
 
 /// Prepares the nodes for different CAs: the next run issues a new certificate to every kubelet.
 pub fn unenrol(cluster: &Cluster) -> Vec<HostWork> {
-    let work = |host: &model::Host| Resource::Kubernetes(Work::Unenrol { node: host.name.to_string() });
+    let work = |host: &model::Host| Resource::Kubernetes(NodeOperation::Unenrol { node: host.name.to_string() });
     cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
 }
 
 /// A CA by its file stem. During a rotation, its PEM contains a second certificate.
 pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
-    let stored = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret(name)));
+    let stored = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret_name(name)));
     Some(Intermediate { certificate: stored("crt")?.expose().to_owned(), key: stored("key")?.clone() })
 }
 
@@ -143,29 +155,29 @@ pub fn client(
 ) -> Result<(IssuedCertificate, String), Note> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
     let (ca, clients) = ca.zip(clients).ok_or_else(|| Note::new("kubernetes-none"))?;
-    Ok((issue(&clients, subject, None, now).map_err(not_issued)?, ca.certificate))
+    Ok((issue(&clients, subject, None, now).map_err(issue_error)?, ca.certificate))
 }
 
-fn not_issued(error: Error) -> Note {
+fn issue_error(error: Error) -> Note {
     Note::new("certificate-not-issued").with("error", error)
 }
 
 /// Issues a kubelet's first certificates, and those of etcd members.
 pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
     match resource {
-        Resource::Kubernetes(Work::Enrol { node, address, issued, serving, .. }) => {
+        Resource::Kubernetes(NodeOperation::Enrol { node, address, issued, serving, .. }) => {
             let user = format!("system:node:{node}");
             let subject = Subject::client(&user, Some("system:nodes"));
             *issued = Some(client(secrets, subject, now)?.0);
             let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
             let subjects: Vec<_> = address.iter().map(ToString::to_string).chain([node.clone()]).collect();
-            *serving = Some(issue_serving(&ca, Subject { subjects: &subjects, ..subject }, now).map_err(not_issued)?);
+            *serving = Some(issue_serving(&ca, Subject { alt_names: &subjects, ..subject }, now).map_err(issue_error)?);
         }
         Resource::Certificate(Certificate { authority: Some(stem), common_name, subjects, issued, .. })
-            if AUTHORITIES.contains(&stem.as_str()) =>
+            if CA_STEMS.contains(&stem.as_str()) =>
         {
             let issuer = authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
-            *issued = Some(issue_member(&issuer, (common_name, subjects), None, now).map_err(not_issued)?);
+            *issued = Some(issue_etcd_member(&issuer, (common_name, subjects), None, now).map_err(issue_error)?);
         }
         _ => {}
     }

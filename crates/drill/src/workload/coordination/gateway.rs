@@ -71,11 +71,11 @@ impl Gateway {
     }
 
     /// The host of the member that receives the next request.
-    pub fn member(&self) -> Option<String> {
+    pub fn current_member(&self) -> Option<String> {
         self.members.get(self.current).map(|(name, _)| name.clone())
     }
 
-    pub fn members(&self) -> usize {
+    pub fn member_count(&self) -> usize {
         self.members.len()
     }
 
@@ -99,7 +99,7 @@ impl Gateway {
     }
 
     /// All values under the prefix, each with its number of puts.
-    pub fn all(&mut self, prefix: &str) -> Result<Vec<(Value, u64)>, CallError> {
+    pub fn all_values(&mut self, prefix: &str) -> Result<Vec<(Value, u64)>, CallError> {
         self.values(prefix, prefix.to_owned(), &range_end(prefix))
     }
 
@@ -251,7 +251,7 @@ mod tests {
             Gateway { agent: ureq::Agent::new_with_defaults(), members, current: 0, failures: vec![0; 3] };
         let (unreachable, slow) = (Some(&CallError::NotSent(String::new())), Some(&CallError::Unknown(String::new())));
         let queried = [unreachable, slow, None, slow, slow, slow, slow, slow, slow, None].map(|error| {
-            let member = gateway.member().unwrap();
+            let member = gateway.current_member().unwrap();
             gateway.record_result(error);
             member
         });

@@ -52,19 +52,19 @@ impl Agent {
     }
 
     /// Takes the tasks that the server's exit has interrupted.
-    pub fn interrupted(&mut self) -> Vec<Task> {
+    pub fn take_interrupted_tasks(&mut self) -> Vec<Task> {
         std::mem::take(&mut self.unanswered).into_iter().chain(self.starting.take()).collect()
     }
 }
 
 impl World {
-    fn runs(&self, host: usize, incarnation: u32) -> bool {
+    fn is_agent_running(&self, host: usize, incarnation: u32) -> bool {
         let h = &self.hosts[host];
         h.powered && h.agent.alive && h.agent.incarnation == incarnation
     }
 
-    pub(super) fn turn(&mut self, host: usize, incarnation: u32) {
-        if !self.runs(host, incarnation) {
+    pub(super) fn tick_agent(&mut self, host: usize, incarnation: u32) {
+        if !self.is_agent_running(host, incarnation) {
             return;
         }
         let sent = self.now;
@@ -80,11 +80,11 @@ impl World {
             self.enqueue(Step::Probe { host, incarnation, as_of: sent });
         }
         self.receive(host, Event::Tick);
-        self.enqueue_after(Step::Turn { host, incarnation }, interval);
+        self.enqueue_after(Step::Tick { host, incarnation }, interval);
     }
 
     pub(super) fn deliver(&mut self, host: usize, incarnation: u32, event: Event) {
-        if !self.runs(host, incarnation) {
+        if !self.is_agent_running(host, incarnation) {
             return;
         }
         let agent = &mut self.hosts[host].agent;
@@ -97,7 +97,7 @@ impl World {
         self.receive(host, event);
     }
 
-    pub(super) fn ask_peers(&mut self, host: usize, incarnation: u32, sent: Duration) {
+    pub(super) fn request_confirmations(&mut self, host: usize, incarnation: u32, sent: Duration) {
         let mut confirmed = BTreeMap::new();
         for peer in (0..self.hosts.len()).filter(|peer| *peer != host) {
             // The request needs a TCP connection.
@@ -106,19 +106,19 @@ impl World {
             if !connects || h.legacy || !h.agent.alive || h.agent.paused || !h.agent.outbox.is_empty() {
                 continue;
             }
-            let valid_for = match self.setup.broken {
+            let valid_for = match self.setup.mutation {
                 Some(Mutation::BreaksPromise) => h.agent.node.clone().confirm_primary(self.now),
                 _ => h.agent.node.confirm_primary(self.now),
             };
-            if self.setup.broken != Some(Mutation::ForgetsPromise) {
+            if self.setup.mutation != Some(Mutation::ForgetsPromise) {
                 h.promised_until = h.agent.node.promised_until();
             }
-            confirmed.extend(valid_for.map(|valid_for| (super::name(peer), valid_for)));
+            confirmed.extend(valid_for.map(|valid_for| (super::host_name(peer), valid_for)));
         }
         if confirmed.len() + 1 == self.hosts.len() {
             self.ledger.confirmed_until = sent + self.setup.timing.fence;
         }
-        self.answer(host, incarnation, Event::PeersAnswered { sent, confirmed });
+        self.enqueue_event(host, incarnation, Event::PeersAnswered { sent, confirmed });
     }
 
     fn receive(&mut self, host: usize, event: Event) {
@@ -128,13 +128,13 @@ impl World {
 
     /// Passes events to the state machine until one produces actions.
     fn process_inbox(&mut self, host: usize) {
-        let (now, broken, legacy) = (self.now, self.setup.broken, self.hosts[host].legacy);
+        let (now, broken, legacy) = (self.now, self.setup.mutation, self.hosts[host].legacy);
         let agent = &mut self.hosts[host].agent;
         while agent.outbox.is_empty()
             && let Some(mut event) = agent.inbox.pop_front()
         {
             if let Some(broken) = broken {
-                mutants::mutate_event(broken, now, &super::name(host), &agent.node, &mut event);
+                mutants::mutate_event(broken, now, &super::host_name(host), &agent.node, &mut event);
             }
             let mut actions =
                 if legacy { takeover::legacy_step(&mut agent.node, now, event) } else { agent.node.step(now, event) };
@@ -151,7 +151,7 @@ impl World {
 
     /// Executes the pending actions. It sometimes stops early, so that the agent can stall between two of them.
     pub(super) fn execute_actions(&mut self, host: usize, incarnation: u32, entropy: u32) {
-        if !self.runs(host, incarnation) {
+        if !self.is_agent_running(host, incarnation) {
             return;
         }
         while let Some(action) = self.hosts[host].agent.outbox.pop_front() {
@@ -168,9 +168,9 @@ impl World {
     }
 
     /// Ends the agent's process, and schedules its restart.
-    pub fn end_agent(&mut self, host: usize) {
+    pub fn kill_agent(&mut self, host: usize) {
         // Operations that had not left the agent are lost.
-        self.ops.retain(|op| !(op.held && op.what.initiator() == Some(host)));
+        self.ops.retain(|op| !(op.is_blocked && op.step.initiator() == Some(host)));
         let agent = &mut self.hosts[host].agent;
         agent.incarnation += 1;
         agent.alive = false;
@@ -191,6 +191,6 @@ impl World {
             incarnation,
             ..Agent::new(Node::new(settings(setup, host), h.persisted_lease).with_promise(h.promised_until))
         };
-        self.enqueue(Step::Turn { host, incarnation });
+        self.enqueue(Step::Tick { host, incarnation });
     }
 }

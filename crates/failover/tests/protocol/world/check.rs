@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use failover::Record;
 
-use super::{World, Write, index, name};
+use super::{World, Write, host_index, host_name};
 
 /// The writes that were acknowledged to clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -15,8 +15,8 @@ pub struct Ledger {
     /// The operator has accepted a loss.
     pub forcing: bool,
     /// etcd has lost the record. The operator's new bootstrap counts as a forced failover.
-    pub forgotten: bool,
-    forced: Option<String>,
+    pub is_record_lost: bool,
+    forced_host: Option<String>,
     /// The end of the detection window of a fault that bypasses the synchronous replica.
     pub undetected_until: Duration,
     /// Lease deadlines up to this time rely on the replicas' failsafe promises, not on the leader key.
@@ -24,12 +24,12 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    pub fn next(&mut self) -> u32 {
+    pub fn next_write_id(&mut self) -> u32 {
         self.last += 1;
         self.last
     }
 
-    pub fn acknowledged(&mut self, writes: Vec<Write>) {
+    pub fn record_acks(&mut self, writes: Vec<Write>) {
         self.acked.extend(writes);
     }
 
@@ -37,17 +37,17 @@ impl Ledger {
         &self.acked
     }
 
-    pub fn acked(&self) -> usize {
+    pub fn acked_count(&self) -> usize {
         self.acked.len()
     }
 
     pub(super) fn note_record(&mut self, record: &Record) {
-        if std::mem::take(&mut self.forgotten) {
-            self.forced = Some(record.primary.host.clone());
+        if std::mem::take(&mut self.is_record_lost) {
+            self.forced_host = Some(record.primary.host.clone());
         }
         if self.forcing && record.sync.len() == 1 {
             self.forcing = false;
-            self.forced = record.sync.first().map(|m| m.host.clone());
+            self.forced_host = record.sync.first().map(|m| m.host.clone());
         }
     }
 }
@@ -55,30 +55,30 @@ impl Ledger {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     pub rule: &'static str,
-    pub what: String,
+    pub message: String,
 }
 
 fn violation(rule: &'static str, what: impl Into<String>) -> Result<(), Violation> {
-    Err(Violation { rule, what: what.into() })
+    Err(Violation { rule, message: what.into() })
 }
 
 impl World {
     pub fn check(&mut self) -> Result<(), Violation> {
-        if let Some(host) = self.ledger.forced.take() {
+        if let Some(host) = self.ledger.forced_host.take() {
             // A forced failover gives up the writes that the forced host lacks, and no others.
-            let host = &self.hosts[index(&host)];
+            let host = &self.hosts[host_index(&host)];
             let received_ids: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
             self.ledger.acked.retain(|w| received_ids.contains(&w.id));
         }
-        if self.clocks {
-            self.one_writer()?;
+        if self.has_accurate_clocks {
+            self.check_single_writer()?;
         }
-        self.fenced_before_takeover()?;
-        self.nothing_lost()
+        self.check_fenced_before_takeover()?;
+        self.check_no_lost_writes()
     }
 
     /// I1, with its margin: a takeover leaves as much time after the holder's deadline as an expiry in etcd does.
-    fn fenced_before_takeover(&self) -> Result<(), Violation> {
+    fn check_fenced_before_takeover(&self) -> Result<(), Violation> {
         let Some((epoch, deposed)) = self.store.deposed else { return Ok(()) };
         let margin = self.setup.timing.ttl - self.setup.timing.fence;
         match self.hosts.iter().filter_map(|host| host.last_lease).find(|lease| lease.epoch == epoch) {
@@ -90,8 +90,8 @@ impl World {
     }
 
     /// I1: at most one server accepts writes from clients.
-    fn one_writer(&self) -> Result<(), Violation> {
-        let writers: Vec<String> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).map(name).collect();
+    fn check_single_writer(&self) -> Result<(), Violation> {
+        let writers: Vec<String> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).map(host_name).collect();
         if writers.len() > 1 {
             return violation("I1", format!("{} take writes at once", writers.join(" and ")));
         }
@@ -99,30 +99,30 @@ impl World {
     }
 
     /// I2, and with it I3 to I7: every host that could be promoted automatically has every acknowledged write.
-    fn nothing_lost(&self) -> Result<(), Violation> {
+    fn check_no_lost_writes(&self) -> Result<(), Violation> {
         let Some((record, _)) = &self.store.record else {
-            return if self.ledger.acked.is_empty() || self.ledger.forgotten {
+            return if self.ledger.acked.is_empty() || self.ledger.is_record_lost {
                 Ok(())
             } else {
                 violation("I2", "no record")
             };
         };
-        let primary = &self.hosts[index(&record.primary.host)];
-        if primary.disk.data != record.primary.data {
+        let primary = &self.hosts[host_index(&record.primary.host)];
+        if primary.disk.data_id != record.primary.data {
             return violation("I2", format!("{}: the last primary's data are gone", record.primary.host));
         }
-        self.has_all(&record.primary.host, |w| at(&primary.disk.log, w))?;
+        self.check_has_all_writes(&record.primary.host, |w| log_contains(&primary.disk.log, w))?;
         match record.sync.as_slice() {
             [] => Ok(()),
             _ if self.now < self.ledger.undetected_until => Ok(()),
             [replica] => match self.is_instance_running(&replica.host, &replica.instance) {
-                true => self.has_all(&replica.host, |w| self.received(&replica.host, w)),
+                true => self.check_has_all_writes(&replica.host, |w| self.received(&replica.host, w)),
                 false => Ok(()),
             },
             both => {
                 if both.iter().all(|m| self.is_instance_running(&m.host, &m.instance)) {
                     let any = |w| both.iter().any(|m| self.received(&m.host, w));
-                    self.has_all("either synchronous host", any)?;
+                    self.check_has_all_writes("either synchronous host", any)?;
                 }
                 Ok(())
             }
@@ -130,19 +130,19 @@ impl World {
     }
 
     fn is_instance_running(&self, host: &str, instance: &str) -> bool {
-        self.hosts[index(host)].process.as_ref().is_some_and(|p| p.instance == instance)
+        self.hosts[host_index(host)].process.as_ref().is_some_and(|p| p.instance == instance)
     }
 
     fn received(&self, host: &str, write: Write) -> bool {
-        let h = &self.hosts[index(host)];
-        if at(&h.disk.log, write) {
+        let h = &self.hosts[host_index(host)];
+        if log_contains(&h.disk.log, write) {
             return true;
         }
-        let relay = h.process.as_ref().and_then(|p| p.copy.as_ref()).map_or(&[][..], |c| c.relay.as_slice());
+        let relay = h.process.as_ref().and_then(|p| p.replica.as_ref()).map_or(&[][..], |c| c.relay.as_slice());
         relay.iter().any(|w| w.id == write.id)
     }
 
-    fn has_all(&self, host: &str, has: impl Fn(Write) -> bool) -> Result<(), Violation> {
+    fn check_has_all_writes(&self, host: &str, has: impl Fn(Write) -> bool) -> Result<(), Violation> {
         match self.ledger.acked.iter().rev().find(|w| !has(**w)) {
             Some(w) => violation(
                 "I2",
@@ -154,10 +154,10 @@ impl World {
 
     /// Returns the primary if the cluster is healthy: it accepts writes, one replica is synchronous, all replicas
     /// follow, and all logs are equal.
-    pub fn settled(&self) -> Result<usize, String> {
+    pub fn healthy_primary(&self) -> Result<usize, String> {
         let leader = self.store.leader.as_ref().ok_or("nobody leads")?;
         let (record, _) = self.store.record.as_ref().ok_or("no record")?;
-        let primary = index(&leader.host);
+        let primary = host_index(&leader.host);
         if record.epoch != leader.epoch {
             return Err(format!("{} leads and does not own the record", leader.host));
         }
@@ -174,12 +174,12 @@ impl World {
         let log = &self.hosts[primary].disk.log;
         for host in (0..self.hosts.len()).filter(|h| *h != primary) {
             let h = &self.hosts[host];
-            let copy = h.process.as_ref().and_then(|p| p.copy.as_ref());
+            let copy = h.process.as_ref().and_then(|p| p.replica.as_ref());
             if !copy.is_some_and(|c| c.from == primary && c.io && c.sql) {
-                return Err(format!("{} does not follow {}", name(host), leader.host));
+                return Err(format!("{} does not follow {}", host_name(host), leader.host));
             }
             if h.disk.log != *log {
-                return Err(format!("{}'s log is not {}'s", name(host), leader.host));
+                return Err(format!("{}'s log is not {}'s", host_name(host), leader.host));
             }
         }
         match self.hosts[primary].process.as_ref().is_some_and(|p| p.waiting.is_empty()) {
@@ -189,6 +189,6 @@ impl World {
     }
 }
 
-fn at(log: &[Write], write: Write) -> bool {
-    log.get(write.place).is_some_and(|w| w.id == write.id)
+fn log_contains(log: &[Write], write: Write) -> bool {
+    log.get(write.log_index).is_some_and(|w| w.id == write.id)
 }

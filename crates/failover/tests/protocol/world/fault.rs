@@ -80,21 +80,21 @@ impl World {
             Fault::KillServer(host) => {
                 self.end_process(host, entropy);
                 let incarnation = self.hosts[host].agent.incarnation;
-                for task in self.hosts[host].agent.interrupted() {
+                for task in self.hosts[host].agent.take_interrupted_tasks() {
                     let event = failover::Event::TaskEnded { task, ended: failover::TaskOutcome::Failed };
                     self.enqueue(Step::Deliver { host, incarnation, event: Box::new(event) });
                 }
             }
             Fault::Freeze(host) => self.with_server(host, |p| p.frozen = true),
             Fault::Thaw(host) => self.thaw(host),
-            Fault::BlockWrites(host) => self.with_server(host, |p| p.stuck = true),
+            Fault::BlockWrites(host) => self.with_server(host, |p| p.is_disk_stuck = true),
             Fault::Lock(host) => self.with_server(host, |p| p.locked = true),
-            Fault::Alter(host) => self.hosts[host].disk.altered = true,
+            Fault::Alter(host) => self.hosts[host].disk.has_schema_change = true,
             Fault::PowerOff(host) => {
                 self.end_process(host, entropy);
                 self.drop_page_cache(host, entropy);
                 self.hosts[host].powered = false;
-                self.end_agent(host);
+                self.kill_agent(host);
                 let h = &mut self.hosts[host];
                 h.open_until = None;
                 h.persisted_lease = None;
@@ -110,7 +110,7 @@ impl World {
             }
             Fault::CrashAgent { host, server } => {
                 if self.hosts[host].powered {
-                    self.end_agent(host);
+                    self.kill_agent(host);
                     if server {
                         self.end_process(host, entropy);
                     }
@@ -121,27 +121,27 @@ impl World {
                     self.hosts[host].agent.paused = true;
                     // Operations that have left the agent continue, and the others wait.
                     let mut entropy = entropy;
-                    for op in self.ops.iter_mut().filter(|op| op.what.initiator() == Some(host)) {
+                    for op in self.ops.iter_mut().filter(|op| op.step.initiator() == Some(host)) {
                         let is_in_flight =
-                            !matches!(op.what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. });
+                            !matches!(op.step, Step::Tick { .. } | Step::Execute { .. } | Step::Deliver { .. });
                         entropy = entropy.rotate_left(1);
-                        op.held = !(is_in_flight && entropy.is_multiple_of(2));
+                        op.is_blocked = !(is_in_flight && entropy.is_multiple_of(2));
                     }
                 }
             }
             Fault::Resume(host) => {
                 self.hosts[host].agent.paused = false;
                 let now = self.now;
-                for op in self.ops.iter_mut().filter(|op| op.held && op.what.initiator() == Some(host)) {
-                    op.held = false;
+                for op in self.ops.iter_mut().filter(|op| op.is_blocked && op.step.initiator() == Some(host)) {
+                    op.is_blocked = false;
                     op.due = op.due.max(now);
                 }
             }
             Fault::Cut(from, to) => {
-                self.cuts.insert((from, to));
+                self.blocked_links.insert((from, to));
             }
             Fault::Join(from, to) => {
-                self.cuts.remove(&(from, to));
+                self.blocked_links.remove(&(from, to));
             }
             Fault::EtcdDown => self.store.quorum = false,
             Fault::EtcdUp => {
@@ -149,23 +149,23 @@ impl World {
                 self.store.expires = self.now + self.setup.timing.ttl + ELECTION_TIMEOUT;
             }
             Fault::RefuseWrites(host) => {
-                self.store.refuses.insert(host);
+                self.store.write_blocked_hosts.insert(host);
             }
             Fault::AcceptWrites(host) => {
-                self.store.refuses.remove(&host);
+                self.store.write_blocked_hosts.remove(&host);
             }
             Fault::EtcdLosesData => {
-                self.store.forget();
-                self.ledger.forgotten = true;
+                self.store.lose_data();
+                self.ledger.is_record_lost = true;
             }
             Fault::LoseLease => {
-                self.clocks = false;
+                self.has_accurate_clocks = false;
                 if self.store.quorum && self.store.leader.take().is_some() {
                     self.store.revision += 1;
                 }
             }
             Fault::BreakApplier(host) => self.with_server(host, |p| {
-                if let Some(copy) = &mut p.copy {
+                if let Some(copy) = &mut p.replica {
                     copy.sql = false;
                 }
             }),
@@ -190,13 +190,13 @@ impl World {
             Fault::ForeignReplica(host, connected) => self.bypass_replica(host, |p| p.foreign_replica = connected),
             Fault::ReadOnly(host, on) => self.with_server(host, |p| p.writable = !on),
             Fault::StopAgent(host) => {
-                self.end_agent(host);
-                self.fresh
+                self.kill_agent(host);
+                self.unscheduled
                     .retain(|(step, _)| !matches!(step, Step::RestartAgent { host: other, .. } if *other == host));
             }
             Fault::EtcdUpWithoutElection => self.store.quorum = true,
-            Fault::Order(host, command) => self.order(host, command),
-            Fault::Rest(host) => self.rest(host),
+            Fault::Order(host, command) => self.send_command(host, command),
+            Fault::Rest(host) => self.enter_maintenance(host),
         }
         self.enqueue_possible_steps();
     }
@@ -219,8 +219,8 @@ impl World {
             self.inject(&Fault::Resume(host), 0);
             self.inject(&Fault::PowerOn(host), 0);
         }
-        self.cuts.clear();
-        self.store.refuses.clear();
+        self.blocked_links.clear();
+        self.store.write_blocked_hosts.clear();
         if !self.store.quorum {
             self.inject(&Fault::EtcdUp, 0);
         }
@@ -231,8 +231,8 @@ impl World {
     pub fn schedule(&mut self, step: Step, due: std::time::Duration, entropy: u32, delivery: Delivery) {
         let held = step.initiator().is_some_and(|h| {
             self.hosts[h].agent.paused
-                && matches!(step, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. })
+                && matches!(step, Step::Tick { .. } | Step::Execute { .. } | Step::Deliver { .. })
         });
-        self.ops.push(Op { what: step, due, entropy, delivery, held });
+        self.ops.push(Op { step, due, entropy, delivery, is_blocked: held });
     }
 }

@@ -20,7 +20,7 @@ use failover::{Action, Event, Lease, Node, OnReplicaLoss, OperatorCommand, Setti
 use crate::mutants::Mutation;
 use agent::Agent;
 use check::Ledger;
-use server::{Copying, Disk, Process, Write, execute, local};
+use server::{Disk, Process, ReplicaState, Write, execute, probe_server};
 use store::{Request, Store};
 use stream::Stream;
 
@@ -38,21 +38,21 @@ pub struct Setup {
     pub timing: Timing,
     pub policy: OnReplicaLoss,
     /// The rule that the agents break.
-    pub broken: Option<Mutation>,
+    pub mutation: Option<Mutation>,
 }
 
-pub fn name(host: usize) -> String {
+pub fn host_name(host: usize) -> String {
     ["a", "b", "c"][host].to_owned()
 }
 
-pub fn index(name: &str) -> usize {
+pub fn host_index(name: &str) -> usize {
     usize::from(name.as_bytes()[0] - b'a')
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
     /// An agent's timer.
-    Turn {
+    Tick {
         host: usize,
         incarnation: u32,
     },
@@ -80,7 +80,7 @@ pub enum Step {
         incarnation: u32,
         as_of: Duration,
     },
-    Serve {
+    RunTask {
         host: usize,
         incarnation: u32,
         task: Task,
@@ -110,7 +110,7 @@ pub enum Step {
         host: usize,
     },
     /// The next transaction of a stream arrives.
-    Flow {
+    Transmit {
         stream: u32,
     },
     /// The next acknowledgement arrives.
@@ -118,7 +118,7 @@ pub enum Step {
         stream: u32,
     },
     /// One end of a stream detects the disconnect.
-    Notice {
+    DetectDisconnect {
         stream: u32,
         source: bool,
     },
@@ -129,7 +129,7 @@ pub enum Step {
     /// etcd expires the lease if its TTL has passed.
     Expire,
     /// A client writes to any host that accepts writes.
-    Client,
+    ClientWrite,
     RestartAgent {
         host: usize,
         incarnation: u32,
@@ -140,12 +140,12 @@ impl Step {
     /// The host whose agent initiates this step.
     pub fn initiator(&self) -> Option<usize> {
         match self {
-            Self::Turn { host, .. }
+            Self::Tick { host, .. }
             | Self::Execute { host, .. }
             | Self::Deliver { host, .. }
             | Self::Request { host, .. }
             | Self::Probe { host, .. }
-            | Self::Serve { host, .. }
+            | Self::RunTask { host, .. }
             | Self::Kill { host, .. }
             | Self::AskPeers { host, .. }
             | Self::Admit { host, .. } => Some(*host),
@@ -170,13 +170,13 @@ pub enum Delivery {
 /// A scheduled simulation step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    pub what: Step,
+    pub step: Step,
     pub due: Duration,
     /// A random value for the choices made when the step runs.
     pub entropy: u32,
     pub delivery: Delivery,
     /// It is blocked until its paused agent resumes.
-    pub held: bool,
+    pub is_blocked: bool,
 }
 
 /// One database host.
@@ -187,7 +187,7 @@ pub struct Host {
     pub disk: Disk,
     pub process: Option<Process>,
     /// The number of server starts, which identifies the current process.
-    pub processes: u32,
+    pub start_count: u32,
     /// The deadline of the open client port.
     pub open_until: Option<Duration>,
     pub admitted: BTreeSet<String>,
@@ -215,17 +215,17 @@ pub struct World {
     pub store: Store,
     pub streams: Vec<Stream>,
     /// Blocked links, as (from, to). etcd's index follows the last host's.
-    pub cuts: BTreeSet<(usize, usize)>,
+    pub blocked_links: BTreeSet<(usize, usize)>,
     pub ledger: Ledger,
     /// Whether clients write. Otherwise, there is only the agent's own write, once a second.
-    pub clients: bool,
+    pub has_clients: bool,
     /// Whether leases last for their full TTL.
-    pub clocks: bool,
+    pub has_accurate_clocks: bool,
     /// If `None`, no relay log survives a restart. The invariants must hold even then.
     pub durability: Option<relay::Durability>,
     pub ops: Vec<Op>,
     /// Steps that are not scheduled yet, each with its minimum delay.
-    pub fresh: Vec<(Step, Duration)>,
+    pub unscheduled: Vec<(Step, Duration)>,
     next_stream: u32,
     next_instance: u32,
 }
@@ -237,9 +237,9 @@ impl World {
             .map(|host| Host {
                 powered: true,
                 agent: Agent::new(Node::new(settings(setup, host), None)),
-                disk: Disk { data: format!("{}0", name(host)), ..Disk::default() },
+                disk: Disk { data_id: format!("{}0", host_name(host)), ..Disk::default() },
                 process: None,
-                processes: 0,
+                start_count: 0,
                 open_until: None,
                 admitted: BTreeSet::new(),
                 persisted_lease: None,
@@ -257,20 +257,20 @@ impl World {
             hosts,
             store: Store::new(),
             streams: vec![],
-            cuts: BTreeSet::new(),
+            blocked_links: BTreeSet::new(),
             ledger: Ledger::default(),
-            clients: true,
-            clocks: true,
+            has_clients: true,
+            has_accurate_clocks: true,
             durability: None,
             ops: vec![],
-            fresh: vec![],
+            unscheduled: vec![],
             next_stream: 0,
             next_instance: 0,
         };
         for host in 0..setup.hosts {
-            world.enqueue(Step::Turn { host, incarnation: 0 });
+            world.enqueue(Step::Tick { host, incarnation: 0 });
         }
-        world.enqueue(Step::Client);
+        world.enqueue(Step::ClientWrite);
         world
     }
 
@@ -280,67 +280,70 @@ impl World {
 
     pub fn can_reach(&self, from: usize, to: usize) -> bool {
         let powered = |end: usize| end == self.etcd() || self.hosts[end].powered;
-        powered(from) && powered(to) && !self.cuts.contains(&(from, to))
+        powered(from) && powered(to) && !self.blocked_links.contains(&(from, to))
     }
 
     pub fn enqueue(&mut self, step: Step) {
-        self.fresh.push((step, Duration::ZERO));
+        self.unscheduled.push((step, Duration::ZERO));
     }
 
     fn enqueue_after(&mut self, step: Step, delay: Duration) {
-        self.fresh.push((step, delay));
+        self.unscheduled.push((step, delay));
     }
 
     /// Whether the host's client port is open.
-    pub fn open(&self, host: usize) -> bool {
+    pub fn is_gate_open(&self, host: usize) -> bool {
         let h = &self.hosts[host];
         h.powered && h.open_until.is_some_and(|until| self.now < until)
     }
 
     pub fn takes_writes(&self, host: usize) -> bool {
-        self.open(host)
-            && self.hosts[host].process.as_ref().is_some_and(|p| p.works() && p.writable && !p.stuck && !p.busy)
+        self.is_gate_open(host)
+            && self.hosts[host]
+                .process
+                .as_ref()
+                .is_some_and(|p| p.is_responsive() && p.writable && !p.is_disk_stuck && !p.busy)
     }
 
     /// Runs one step and its immediate consequences.
     pub fn run_step(&mut self, op: Op) {
-        let Op { what, entropy, delivery, .. } = op;
+        let Op { step: what, entropy, delivery, .. } = op;
         match what {
-            Step::Turn { host, incarnation } => self.turn(host, incarnation),
+            Step::Tick { host, incarnation } => self.tick_agent(host, incarnation),
             Step::Execute { host, incarnation } => self.execute_actions(host, incarnation, entropy),
             Step::Deliver { host, incarnation, event } => self.deliver(host, incarnation, *event),
             Step::Request { host, incarnation, sent, request, answered } => {
                 self.request(host, incarnation, sent, request, answered, delivery);
             }
             Step::Probe { host, incarnation, as_of } => self.probe(host, incarnation, as_of),
-            Step::Serve { host, incarnation, task } => self.serve(host, incarnation, task, entropy, delivery),
+            Step::RunTask { host, incarnation, task } => self.run_task(host, incarnation, task, entropy, delivery),
             Step::Kill { host, incarnation } => self.kill(host, incarnation, entropy),
             Step::Admit { host, incarnation, hosts } => {
                 if self.hosts[host].powered && self.hosts[host].agent.incarnation == incarnation {
-                    let all = self.setup.broken == Some(Mutation::AdmitsAll);
-                    let admitted = if all { (0..self.setup.hosts).map(name).collect() } else { hosts.clone() };
+                    let all = self.setup.mutation == Some(Mutation::AdmitsAll);
+                    let admitted = if all { (0..self.setup.hosts).map(host_name).collect() } else { hosts.clone() };
                     self.hosts[host].admitted = admitted;
-                    self.answer(host, incarnation, Event::Admitted(hosts));
+                    self.enqueue_event(host, incarnation, Event::ReplicasAdmitted(hosts));
                 }
             }
-            Step::AskPeers { host, incarnation, sent } => self.ask_peers(host, incarnation, sent),
+            Step::AskPeers { host, incarnation, sent } => self.request_confirmations(host, incarnation, sent),
             Step::Started { host, process } => {
                 let h = &mut self.hosts[host];
-                if h.processes == process
+                if h.start_count == process
                     && let Some(p) = &mut h.process
                 {
                     p.starting = false;
                     let incarnation = h.agent.incarnation;
                     let task = h.agent.starting.take();
                     if let Some(task) = task {
-                        self.answer(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Done });
+                        self.enqueue_event(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Done });
                     }
                 }
             }
             Step::Connect { host } => self.connect(host),
-            Step::Flow { stream } => self.flow(stream),
+            Step::Transmit { stream } => self.transmit(stream),
             Step::Acknowledge { stream } => self.acknowledge(stream),
-            Step::Notice { stream, source } => self.notice(stream, source),
+            Step::DetectDisconnect { stream, source } => self.detect_disconnect(stream, source),
             Step::Apply { host } => self.apply(host),
             Step::Expire => {
                 if self.store.quorum && self.now >= self.store.expires {
@@ -348,17 +351,17 @@ impl World {
                     self.store.leader = None;
                 }
             }
-            Step::Client => {
-                self.client(entropy);
-                self.enqueue(Step::Client);
+            Step::ClientWrite => {
+                self.write_to_any_host(entropy);
+                self.enqueue(Step::ClientWrite);
             }
             Step::RestartAgent { host, incarnation } => self.restart_agent(host, incarnation),
         }
-        self.send_answers();
+        self.send_replies();
         self.enqueue_possible_steps();
     }
 
-    fn answer(&mut self, host: usize, incarnation: u32, event: Event) {
+    fn enqueue_event(&mut self, host: usize, incarnation: u32, event: Event) {
         self.enqueue(Step::Deliver { host, incarnation, event: Box::new(event) });
     }
 
@@ -371,12 +374,12 @@ impl World {
         answered: bool,
         delivery: Delivery,
     ) {
-        let refused = request.writes() && self.store.refuses.contains(&host);
+        let refused = request.is_write() && self.store.write_blocked_hosts.contains(&host);
         let arrives = self.can_reach(host, self.etcd()) && self.store.quorum && delivery != Delivery::Lost && !refused;
         let returns = self.can_reach(self.etcd(), host) && delivery != Delivery::ReplyLost && answered;
         let late = matches!(delivery, Delivery::Late) && request != Request::Read;
         if late || !arrives || !returns {
-            if answered && let Some(event) = Store::unknown(sent, &request) {
+            if answered && let Some(event) = Store::unknown_outcome(sent, &request) {
                 self.enqueue_after(
                     Step::Deliver { host, incarnation, event: Box::new(event) },
                     ms(if late { 0 } else { 400 }),
@@ -393,20 +396,20 @@ impl World {
             return;
         }
         let before = self.store.record.clone();
-        let event = self.store.execute(self.now, self.setup.timing.ttl, &name(host), sent, &request);
+        let event = self.store.execute(self.now, self.setup.timing.ttl, &host_name(host), sent, &request);
         if before != self.store.record {
             self.record_changed();
         }
         if returns {
-            self.answer(host, incarnation, event);
+            self.enqueue_event(host, incarnation, event);
         }
     }
 
     fn probe(&mut self, host: usize, incarnation: u32, as_of: Duration) {
-        let acknowledging = self.streams.iter().filter(|s| s.from == host && s.source_end && s.semi).count();
+        let acknowledging = self.streams.iter().filter(|s| s.from == host && s.is_source_open && s.semi).count();
         let h = &self.hosts[host];
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
-        let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
+        let local = probe_server(&h.disk, h.process.as_ref(), acknowledging, host_name);
         let delay = if local.server == failover::Server::Unresponsive { ms(300) } else { ms(0) };
         self.enqueue_after(
             Step::Deliver { host, incarnation, event: Box::new(Event::ServerFacts { local, as_of }) },
@@ -414,13 +417,14 @@ impl World {
         );
     }
 
-    fn serve(&mut self, host: usize, incarnation: u32, task: Task, entropy: u32, delivery: Delivery) {
+    fn run_task(&mut self, host: usize, incarnation: u32, task: Task, entropy: u32, delivery: Delivery) {
         if !self.hosts[host].powered || self.hosts[host].agent.incarnation != incarnation {
             return;
         }
-        let mut instance = format!("{}/{}", name(host), self.next_instance);
-        match (self.setup.broken, &task) {
-            (Some(Mutation::SameAfterRestart), Task::Start(_)) | (Some(Mutation::SameAfterPurge), Task::Follow(_)) => {
+        let mut instance = format!("{}/{}", host_name(host), self.next_instance);
+        match (self.setup.mutation, &task) {
+            (Some(Mutation::KeepsInstanceAfterRestart), Task::Start(_))
+            | (Some(Mutation::KeepsInstanceAfterPurge), Task::Follow(_)) => {
                 instance.clone_from(&self.hosts[host].instance);
             }
             (_, Task::Start(_) | Task::Follow(_)) => self.hosts[host].instance.clone_from(&instance),
@@ -434,15 +438,15 @@ impl World {
                     self.next_instance += 1;
                     let role = h.disk.replay(*role);
                     if !h.disk.recover(role) {
-                        return self.answer(
+                        return self.enqueue_event(
                             host,
                             incarnation,
                             Event::TaskEnded { task, ended: TaskOutcome::RecoveryFailed },
                         );
                     }
-                    h.processes += 1;
+                    h.start_count += 1;
                     let mut process = Process::starting(instance);
-                    process.copy = h.disk.copies_from.map(|from| Copying {
+                    process.replica = h.disk.source.map(|from| ReplicaState {
                         from,
                         io: false,
                         sql: false,
@@ -452,24 +456,26 @@ impl World {
                     });
                     h.process = Some(process);
                     h.agent.starting = Some(task);
-                    let process = h.processes;
+                    let process = h.start_count;
                     self.enqueue(Step::Started { host, process });
                     return;
                 }
                 false
             }
             Task::Rebuild(from) => {
-                let from = index(from);
-                let source = self.hosts[from].process.as_ref().is_some_and(|p| p.works() && p.copy.is_none());
+                let from = host_index(from);
+                let source =
+                    self.hosts[from].process.as_ref().is_some_and(|p| p.is_responsive() && p.replica.is_none());
                 if source && reachable(from) && delivery != Delivery::Lost {
                     self.end_process(host, entropy);
-                    let copied = self.hosts[from].disk.log[..self.hosts[from].disk.engine].to_vec();
+                    let copied = self.hosts[from].disk.log[..self.hosts[from].disk.committed_len].to_vec();
                     let reset_at = self.hosts[from].disk.reset_at;
                     self.next_instance += 1;
                     let h = &mut self.hosts[host];
                     h.rebuilds += 1;
                     let engine = copied.len();
-                    h.disk = Disk { data: instance, log: copied, reset_at, engine, ..Disk::default() };
+                    h.disk =
+                        Disk { data_id: instance, log: copied, reset_at, committed_len: engine, ..Disk::default() };
                     true
                 } else {
                     false
@@ -480,7 +486,7 @@ impl World {
                 let h = &mut self.hosts[host];
                 match &mut h.process {
                     // The caller blocks until the server responds or exits.
-                    Some(p) if !p.works() => {
+                    Some(p) if !p.is_responsive() => {
                         h.agent.unanswered.push(task);
                         return;
                     }
@@ -489,8 +495,8 @@ impl World {
                         if matches!(task, Task::Follow(_)) {
                             self.next_instance += 1;
                         }
-                        let outcome = execute(&task, now, &mut h.disk, process, || instance, index);
-                        self.answered(host, &outcome.answered);
+                        let outcome = execute(&task, now, &mut h.disk, process, || instance, host_index);
+                        self.queue_replies(host, &outcome.answered);
                         if matches!(task, Task::RestartLog { .. }) {
                             self.disconnect_replicas(host);
                         }
@@ -504,19 +510,19 @@ impl World {
             }
         };
         let ended = if done { TaskOutcome::Done } else { TaskOutcome::Failed };
-        self.answer(host, incarnation, Event::TaskEnded { task, ended });
+        self.enqueue_event(host, incarnation, Event::TaskEnded { task, ended });
     }
 
     /// Resumes a frozen server, and runs the tasks that waited for it.
     pub fn thaw(&mut self, host: usize) {
         if let Some(p) = &mut self.hosts[host].process {
             p.frozen = false;
-            p.stuck = false;
+            p.is_disk_stuck = false;
             p.busy = false;
         }
         for task in std::mem::take(&mut self.hosts[host].agent.unanswered) {
             let incarnation = self.hosts[host].agent.incarnation;
-            self.serve(host, incarnation, task, 0, Delivery::Normal);
+            self.run_task(host, incarnation, task, 0, Delivery::Normal);
         }
     }
 
@@ -526,48 +532,48 @@ impl World {
         }
         self.hosts[host].kills += u32::from(self.hosts[host].process.is_some());
         self.end_process(host, entropy);
-        for task in self.hosts[host].agent.interrupted() {
-            self.answer(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Failed });
+        for task in self.hosts[host].agent.take_interrupted_tasks() {
+            self.enqueue_event(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Failed });
         }
-        self.answer(host, incarnation, Event::Killed);
+        self.enqueue_event(host, incarnation, Event::Killed);
     }
 
     pub fn end_process(&mut self, host: usize, entropy: u32) {
         let h = &mut self.hosts[host];
         if let Some(process) = h.process.take() {
-            h.disk.end(&process, entropy.is_multiple_of(2));
+            h.disk.crash(&process, entropy.is_multiple_of(2));
             h.disk.keep_relay(&process);
         }
         for stream in &mut self.streams {
-            stream.source_end &= stream.from != host;
-            stream.replica_end &= stream.to != host;
+            stream.is_source_open &= stream.from != host;
+            stream.is_replica_open &= stream.to != host;
         }
     }
 
     fn disconnect_replicas(&mut self, host: usize) {
-        self.streams.iter_mut().for_each(|stream| stream.source_end &= stream.from != host);
+        self.streams.iter_mut().for_each(|stream| stream.is_source_open &= stream.from != host);
     }
 
     /// Queues the replies to commits. Clients receive them once the client port is open.
-    fn answered(&mut self, host: usize, writes: &[Write]) {
+    fn queue_replies(&mut self, host: usize, writes: &[Write]) {
         if let Some(process) = &mut self.hosts[host].process {
             process.unsent.extend(writes);
         }
     }
 
-    fn send_answers(&mut self) {
+    fn send_replies(&mut self) {
         for host in 0..self.hosts.len() {
-            if self.open(host)
+            if self.is_gate_open(host)
                 && let Some(process) = &mut self.hosts[host].process
-                && process.works()
+                && process.is_responsive()
             {
                 let answered = std::mem::take(&mut process.unsent);
-                self.ledger.acknowledged(answered);
+                self.ledger.record_acks(answered);
             }
         }
     }
 
-    fn client(&mut self, entropy: u32) {
+    fn write_to_any_host(&mut self, entropy: u32) {
         let writers: Vec<usize> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).collect();
         if let Some(host) = writers.get(entropy as usize % writers.len().max(1)) {
             self.write(*host);
@@ -577,30 +583,30 @@ impl World {
     pub fn write(&mut self, host: usize) {
         let h = &mut self.hosts[host];
         let Some(process) = h.process.as_mut().filter(|p| p.waiting.len() < MAX_WAITING_IN_LOG) else { return };
-        let id = self.ledger.next();
+        let id = self.ledger.next_write_id();
         let place = h.disk.log.len();
         let write = match h.disk.log.last() {
-            Some(last) if process.log_failed => Write { id, place, logged: false, ..*last },
-            _ => Write { server: host, sequence: h.disk.next_sequence(), id, place, logged: true },
+            Some(last) if process.log_failed => Write { id, log_index: place, logged: false, ..*last },
+            _ => Write { server: host, sequence: h.disk.next_sequence(), id, log_index: place, logged: true },
         };
         h.disk.log.push(write);
         if process.semi_primary && write.logged && !process.foreign_replica {
             process.waiting.push(write);
         } else {
-            h.disk.engine = h.disk.log.len();
-            self.answered(host, &[write]);
+            h.disk.committed_len = h.disk.log.len();
+            self.queue_replies(host, &[write]);
         }
     }
 
-    pub fn order(&mut self, host: usize, command: OperatorCommand) {
+    pub fn send_command(&mut self, host: usize, command: OperatorCommand) {
         let incarnation = self.hosts[host].agent.incarnation;
-        self.answer(host, incarnation, Event::Ordered(command));
+        self.enqueue_event(host, incarnation, Event::Command(command));
     }
 
-    pub fn rest(&mut self, host: usize) {
+    pub fn enter_maintenance(&mut self, host: usize) {
         for other in 0..self.hosts.len() {
             let incarnation = self.hosts[other].agent.incarnation;
-            self.answer(other, incarnation, Event::InMaintenance([name(host)].into()));
+            self.enqueue_event(other, incarnation, Event::InMaintenance([host_name(host)].into()));
         }
     }
 
@@ -612,8 +618,8 @@ impl World {
 
 pub fn settings(setup: Setup, host: usize) -> Settings {
     Settings {
-        me: name(host),
-        hosts: (0..setup.hosts).map(name).collect(),
+        me: host_name(host),
+        hosts: (0..setup.hosts).map(host_name).collect(),
         timing: setup.timing,
         on_replica_loss: setup.policy,
     }
@@ -642,13 +648,13 @@ impl World {
             Action::Kill => return self.enqueue(Step::Kill { host, incarnation }),
             Action::RunTask(task) => {
                 self.hosts[host].agent.task = Some(task.clone());
-                return self.enqueue(Step::Serve { host, incarnation, task });
+                return self.enqueue(Step::RunTask { host, incarnation, task });
             }
             Action::RequestConfirmations => return self.enqueue(Step::AskPeers { host, incarnation, sent }),
             Action::Claim { record } => Request::Claim { record },
             Action::Renew => match self.hosts[host].persisted_lease {
                 Some(lease) => Request::Renew { epoch: lease.epoch },
-                None => return self.answer(host, incarnation, Event::NotRenewed { gone: true }),
+                None => return self.enqueue_event(host, incarnation, Event::RenewalFailed { gone: true }),
             },
             Action::Release { epoch } => Request::Release { epoch },
             Action::Depose { epoch, unchanged } => Request::Depose { epoch, unchanged },

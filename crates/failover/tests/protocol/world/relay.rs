@@ -19,7 +19,7 @@ impl World {
     pub fn set_durability(&mut self, durability: Durability) {
         self.durability = Some(durability);
         for host in &mut self.hosts {
-            if host.process.as_ref().is_some_and(|process| process.semi_replica && process.copy.is_some()) {
+            if host.process.as_ref().is_some_and(|process| process.semi_replica && process.replica.is_some()) {
                 host.disk.relay.get_or_insert_default();
             }
         }
@@ -29,8 +29,8 @@ impl World {
     pub(super) fn mark_relay(&mut self, host: usize, task: &Task) {
         let relay = &mut self.hosts[host].disk.relay;
         match task {
-            Task::SemiReplica(true) if self.durability.is_some() => *relay = Some(vec![]),
-            Task::SemiReplica(false) | Task::Follow(_) | Task::Detach => *relay = None,
+            Task::SetSemiSyncReplica(true) if self.durability.is_some() => *relay = Some(vec![]),
+            Task::SetSemiSyncReplica(false) | Task::Follow(_) | Task::Detach => *relay = None,
             _ => {}
         }
     }
@@ -48,7 +48,7 @@ impl World {
 impl Disk {
     /// Saves the relay log of an exited process to the disk.
     pub(super) fn keep_relay(&mut self, process: &Process) {
-        if let (Some(relay), Some(copy)) = (&mut self.relay, &process.copy) {
+        if let (Some(relay), Some(copy)) = (&mut self.relay, &process.replica) {
             relay.clone_from(&copy.relay);
         }
     }

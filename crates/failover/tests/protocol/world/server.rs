@@ -18,7 +18,7 @@ pub struct Write {
     pub sequence: u64,
     pub id: u32,
     /// Its index in [`Disk::log`] on every complete copy.
-    pub place: usize,
+    pub log_index: usize,
     /// If false, the write is only in the tables, and has the GTID of its predecessor or of an empty log.
     pub logged: bool,
 }
@@ -32,16 +32,16 @@ impl Write {
 /// The server state that survives a power loss.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    pub data: String,
+    pub data_id: String,
     pub log: Vec<Write>,
     /// The index at which the binary log was last reset. Earlier writes are only in the tables.
     pub reset_at: Option<usize>,
     /// How many entries of `log` are certainly committed in the engine. The rest are prepared.
-    pub engine: usize,
+    pub committed_len: usize,
     /// The prepared tail is followed by a schema change.
-    pub altered: bool,
+    pub has_schema_change: bool,
     pub out_of_space: bool,
-    pub copies_from: Option<usize>,
+    pub source: Option<usize>,
     /// The unapplied part of the relay log, while that log is marked as holding acknowledged writes.
     pub relay: Option<Vec<Write>>,
 }
@@ -54,7 +54,7 @@ pub struct Process {
     /// Unresponsive, because it is stopped by a signal or hangs.
     pub frozen: bool,
     /// Its disk takes no writes.
-    pub stuck: bool,
+    pub is_disk_stuck: bool,
     /// A client's transaction blocks the applier.
     pub locked: bool,
     /// Its table checksums differ from its source's.
@@ -72,7 +72,7 @@ pub struct Process {
     /// Its log has a transaction that its source never sent.
     pub unaudited: bool,
     pub semi_replica: bool,
-    pub copy: Option<Copying>,
+    pub replica: Option<ReplicaState>,
     pub waiting: Vec<Write>,
     pub acknowledged: u64,
     /// Replies that the closed client port holds back.
@@ -80,7 +80,7 @@ pub struct Process {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Copying {
+pub struct ReplicaState {
     pub from: usize,
     pub io: bool,
     pub sql: bool,
@@ -96,7 +96,7 @@ impl Process {
         Self {
             starting: true,
             frozen: false,
-            stuck: false,
+            is_disk_stuck: false,
             locked: false,
             rows_differ: false,
             busy: false,
@@ -109,14 +109,14 @@ impl Process {
             fallbacks: 0,
             unaudited: false,
             semi_replica: false,
-            copy: None,
+            replica: None,
             waiting: vec![],
             acknowledged: 0,
             unsent: vec![],
         }
     }
 
-    pub fn works(&self) -> bool {
+    pub fn is_responsive(&self) -> bool {
         !self.starting && !self.frozen
     }
 }
@@ -132,18 +132,18 @@ pub fn position(log: &[Write]) -> Position {
 impl Disk {
     /// The binary log, followed by the relay log.
     pub fn received<'a>(&'a self, process: Option<&'a Process>) -> impl Iterator<Item = Write> + 'a {
-        let relay = process.and_then(|p| p.copy.as_ref()).map_or(&[][..], |c| c.relay.as_slice());
+        let relay = process.and_then(|p| p.replica.as_ref()).map_or(&[][..], |c| c.relay.as_slice());
         self.log.iter().chain(relay).copied()
     }
 
     /// The last of `received`.
     pub fn last_received(&self, process: Option<&Process>) -> Option<Write> {
-        let relay = process.and_then(|p| p.copy.as_ref()).and_then(|c| c.relay.last());
+        let relay = process.and_then(|p| p.replica.as_ref()).and_then(|c| c.relay.last());
         relay.or(self.log.last()).copied()
     }
 
     /// The index at which a replica resumes after `last`; `None` if this log lacks that transaction (error 1236).
-    pub fn resume(&self, last: Option<Write>) -> Option<usize> {
+    pub fn resume_index(&self, last: Option<Write>) -> Option<usize> {
         let Some(last) = last else { return self.reset_at.is_none().then_some(0) };
         let first = self.reset_at.unwrap_or(0);
         self.log[first..].iter().rposition(|w| w.same_gtid(last)).map(|place| first + place + 1)
@@ -156,64 +156,69 @@ impl Disk {
     /// Deletes the binary log. The next transaction follows this sequence number.
     pub fn reset_log(&mut self, sequence: u64) {
         let place = self.log.len();
-        self.log.push(Write { server: 0, sequence, id: 0, place, logged: false });
-        (self.reset_at, self.engine) = (Some(place), place + 1);
+        self.log.push(Write { server: 0, sequence, id: 0, log_index: place, logged: false });
+        (self.reset_at, self.committed_len) = (Some(place), place + 1);
     }
 
     /// The process crashes. The engine may lose its last commit, although that was acknowledged.
-    pub fn end(&mut self, process: &Process, loses_last_commit: bool) {
+    pub fn crash(&mut self, process: &Process, loses_last_commit: bool) {
         let unanswered = process.waiting.len();
         let committed = self.log.len() - unanswered;
         let durable = if loses_last_commit { committed.saturating_sub(1) } else { committed };
-        self.engine = self.engine.max(durable);
+        self.committed_len = self.committed_len.max(durable);
     }
 
     /// Runs crash recovery, and returns whether the server starts.
     pub fn recover(&mut self, role: Role) -> bool {
         if role == Role::Replica {
-            if self.altered && self.engine < self.log.len() {
+            if self.has_schema_change && self.committed_len < self.log.len() {
                 return false;
             }
-            self.log.truncate(self.engine);
+            self.log.truncate(self.committed_len);
         }
-        self.engine = self.log.len();
-        self.altered = false;
+        self.committed_len = self.log.len();
+        self.has_schema_change = false;
         true
     }
 }
 
 /// The result of a probe of the server.
-pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: impl Fn(usize) -> String) -> LocalState {
+pub fn probe_server(
+    disk: &Disk,
+    process: Option<&Process>,
+    acknowledging: u32,
+    name: impl Fn(usize) -> String,
+) -> LocalState {
     let server = match process {
         None => Server::Stopped,
-        Some(p) if !p.works() => Server::Unresponsive,
+        Some(p) if !p.is_responsive() => Server::Unresponsive,
         Some(p) => Server::Up(Box::new(ServerStatus {
             instance: p.instance.clone(),
             writable: p.writable,
-            source: p.copy.as_ref().map(|c| Source {
+            source: p.replica.as_ref().map(|c| Source {
                 host: name(c.from),
-                io: c.io,
-                sql: c.sql,
+                io_running: c.io,
+                sql_running: c.sql,
                 received: position(&disk.last_received(process).into_iter().collect::<Vec<_>>()),
                 diverged: c.diverged,
                 unaudited: p.unaudited,
                 rows_differ: p.rows_differ,
             }),
             written: position(&disk.log),
-            semi_primary: p.semi_primary,
-            semi_replica: p.semi_replica,
-            acknowledging: acknowledging + u32::from(p.foreign_replica),
-            waiting: u32::try_from(p.waiting.len()).unwrap_or(u32::MAX),
-            acknowledged: p.acknowledged,
+            semi_sync_primary: p.semi_primary,
+            semi_sync_replica: p.semi_replica,
+            acking_replicas: acknowledging + u32::from(p.foreign_replica),
+            waiting_commits: u32::try_from(p.waiting.len()).unwrap_or(u32::MAX),
+            acked_commits: p.acknowledged,
             fallbacks: p.fallbacks,
-            canary: p.writable.then_some(!p.stuck && !p.busy && p.waiting.is_empty()),
+            canary: p.writable.then_some(!p.is_disk_stuck && !p.busy && p.waiting.is_empty()),
             log: if p.log_failed { BinaryLog::Failed } else { BinaryLog::Complete },
             out_of_space: disk.out_of_space,
             settings_changed: p.short_timeout,
             foreign_replica: p.foreign_replica,
         })),
     };
-    LocalState { data: Some(disk.data.clone()), server, busy: process.is_some_and(|p| p.busy) }
+    LocalState { data_id: Some(disk.data_id.clone()), server, busy: process.is_some_and(|p| p.busy) }
 }
 
 /// The result of a task.
@@ -238,20 +243,21 @@ pub fn execute(
         Task::Follow(host) => {
             let from = index(host);
             process.instance = fresh_instance();
-            disk.copies_from = Some(from);
-            process.copy = Some(Copying { from, io: true, sql: true, diverged: false, relay: vec![], stream: None });
+            disk.source = Some(from);
+            process.replica =
+                Some(ReplicaState { from, io: true, sql: true, diverged: false, relay: vec![], stream: None });
         }
         Task::StopIo => {
-            if let Some(copy) = &mut process.copy {
+            if let Some(copy) = &mut process.replica {
                 copy.io = false;
                 copy.stream = None;
             }
         }
-        Task::StartIo => match &mut process.copy {
+        Task::StartIo => match &mut process.replica {
             Some(copy) if copy.sql && !copy.diverged => copy.io = true,
             _ => outcome.done = false,
         },
-        Task::SemiReplica(on) => match &mut process.copy {
+        Task::SetSemiSyncReplica(on) => match &mut process.replica {
             Some(copy) if copy.sql && !copy.diverged => {
                 process.semi_replica = *on;
                 copy.io = true;
@@ -259,27 +265,27 @@ pub fn execute(
             }
             _ => outcome.done = false,
         },
-        Task::SemiPrimary(on) => {
+        Task::SetSemiSyncPrimary(on) => {
             process.fallbacks += u64::from(process.semi_primary && !on);
             process.semi_primary = *on;
             // A stuck server does not release its waiting commits.
-            if !on && !process.stuck {
+            if !on && !process.is_disk_stuck {
                 outcome.answered = std::mem::take(&mut process.waiting);
             }
         }
-        Task::Confirm(received) => {
+        Task::ReleaseWaitingCommits(received) => {
             outcome.done = received.covers(&position(&disk.log));
-            if outcome.done && !process.stuck {
+            if outcome.done && !process.is_disk_stuck {
                 outcome.answered = std::mem::take(&mut process.waiting);
             }
         }
         Task::CloseSessions => process.locked = false,
         Task::Detach => {
-            process.copy = None;
+            process.replica = None;
             process.semi_replica = false;
-            disk.copies_from = None;
+            disk.source = None;
         }
-        Task::Writable { until } => {
+        Task::AcceptWrites { until } => {
             if now <= *until {
                 process.writable = true;
             } else {
@@ -289,7 +295,7 @@ pub fn execute(
         Task::Quiesce => {
             process.locked = false;
             process.waiting.clear();
-            disk.engine = disk.log.len();
+            disk.committed_len = disk.log.len();
             process.writable = false;
         }
         Task::RestoreSettings => process.short_timeout = false,

@@ -16,7 +16,7 @@ pub struct Store {
     pub reports: BTreeMap<String, (Report, u64)>,
     pub quorum: bool,
     /// Hosts whose writes fail, while their reads and keep-alives succeed.
-    pub refuses: BTreeSet<usize>,
+    pub write_blocked_hosts: BTreeSet<usize>,
     /// The last epoch whose leader key a replica deleted, and when. Its lease still exists.
     pub deposed: Option<(u64, Duration)>,
 }
@@ -33,7 +33,7 @@ pub enum Request {
 }
 
 impl Request {
-    pub fn writes(&self) -> bool {
+    pub fn is_write(&self) -> bool {
         !matches!(self, Self::Read | Self::Renew { .. })
     }
 }
@@ -47,13 +47,13 @@ impl Store {
             record: None,
             reports: BTreeMap::new(),
             quorum: true,
-            refuses: BTreeSet::new(),
+            write_blocked_hosts: BTreeSet::new(),
             deposed: None,
         }
     }
 
     /// Simulates recovery from one member's data: an older revision, without the database's keys.
-    pub fn forget(&mut self) {
+    pub fn lose_data(&mut self) {
         (self.leader, self.record, self.deposed) = (None, None, None);
         self.reports.clear();
         self.revision = self.revision.saturating_sub(5).max(1);
@@ -101,7 +101,7 @@ impl Store {
                 } else if self.deposed.is_some_and(|(deposed, _)| deposed == *epoch) {
                     Event::Renewed { sent }
                 } else {
-                    Event::NotRenewed { gone: true }
+                    Event::RenewalFailed { gone: true }
                 }
             }
             Request::Release { epoch } => {
@@ -146,11 +146,11 @@ impl Store {
     }
 
     /// The event for a request whose outcome is unknown. A read produces none.
-    pub fn unknown(sent: Duration, request: &Request) -> Option<Event> {
+    pub fn unknown_outcome(sent: Duration, request: &Request) -> Option<Event> {
         Some(match request {
             Request::Read => return None,
             Request::Claim { .. } => Event::Claimed { stored: WriteOutcome::Unknown, sent },
-            Request::Renew { .. } => Event::NotRenewed { gone: false },
+            Request::Renew { .. } => Event::RenewalFailed { gone: false },
             Request::Release { .. } | Request::Depose { .. } => Event::Released,
             Request::Amend(_) => Event::RecordUpdated(WriteOutcome::Unknown),
             Request::Tell { .. } => Event::ReportPublished(WriteOutcome::Unknown),

@@ -11,37 +11,37 @@ pub struct Stream {
     pub semi: bool,
     /// The index of the next entry to send from the source's log.
     pub next: usize,
-    pub flight: Vec<Write>,
+    pub in_flight: Vec<Write>,
     /// Acknowledgements in flight.
     pub acks: Vec<u64>,
     /// Whether the connection is still open at the source, and at the replica.
-    pub source_end: bool,
-    pub replica_end: bool,
+    pub is_source_open: bool,
+    pub is_replica_open: bool,
 }
 
 impl World {
-    fn stream(&self, id: u32) -> Option<usize> {
+    fn stream_index(&self, id: u32) -> Option<usize> {
         self.streams.iter().position(|s| s.id == id)
     }
 
     /// Whether a stream's packets pass the network and the source's firewall.
-    fn carries(&self, from: usize, to: usize, is_downstream: bool) -> bool {
-        let admitted = self.hosts[from].admitted.contains(&super::name(to));
+    fn is_link_open(&self, from: usize, to: usize, is_downstream: bool) -> bool {
+        let admitted = self.hosts[from].admitted.contains(&super::host_name(to));
         admitted && if is_downstream { self.can_reach(from, to) } else { self.can_reach(to, from) }
     }
 
-    fn works(&self, host: usize) -> bool {
-        self.hosts[host].process.as_ref().is_some_and(super::Process::works)
+    fn is_responsive(&self, host: usize) -> bool {
+        self.hosts[host].process.as_ref().is_some_and(super::Process::is_responsive)
     }
 
     pub(super) fn connect(&mut self, to: usize) {
-        let Some(from) = self.wants_to_connect(to) else { return };
+        let Some(from) = self.connectable_source(to) else { return };
         let last = self.hosts[to].disk.last_received(self.hosts[to].process.as_ref());
-        let resume = self.hosts[from].disk.resume(last);
+        let resume = self.hosts[from].disk.resume_index(last);
         let id = self.next_stream;
         let Some(process) = &mut self.hosts[to].process else { return };
         let semi = process.semi_replica;
-        let Some(copy) = &mut process.copy else { return };
+        let Some(copy) = &mut process.replica else { return };
         let Some(next) = resume else {
             copy.diverged = true;
             copy.io = false;
@@ -51,8 +51,8 @@ impl World {
         self.next_stream += 1;
         // The source closes its earlier connections from this replica.
         for stream in self.streams.iter_mut().filter(|s| s.to == to) {
-            stream.source_end &= stream.from != from;
-            stream.replica_end = false;
+            stream.is_source_open &= stream.from != from;
+            stream.is_replica_open = false;
         }
         self.streams.push(Stream {
             id,
@@ -60,42 +60,43 @@ impl World {
             to,
             semi,
             next,
-            flight: vec![],
+            in_flight: vec![],
             acks: vec![],
-            source_end: true,
-            replica_end: true,
+            is_source_open: true,
+            is_replica_open: true,
         });
     }
 
-    fn wants_to_connect(&self, to: usize) -> Option<usize> {
-        let process = self.hosts[to].process.as_ref().filter(|p| p.works())?;
-        let copy = process.copy.as_ref().filter(|c| c.io && !c.diverged && c.stream.is_none())?;
+    fn connectable_source(&self, to: usize) -> Option<usize> {
+        let process = self.hosts[to].process.as_ref().filter(|p| p.is_responsive())?;
+        let copy = process.replica.as_ref().filter(|c| c.io && !c.diverged && c.stream.is_none())?;
         let from = copy.from;
-        let reachable = self.carries(from, to, true) && self.carries(from, to, false) && self.works(from);
+        let reachable =
+            self.is_link_open(from, to, true) && self.is_link_open(from, to, false) && self.is_responsive(from);
         (reachable && from != to).then_some(from)
     }
 
-    fn can_flow(&self, stream: &Stream) -> bool {
+    fn can_transmit(&self, stream: &Stream) -> bool {
         let Stream { from, to, .. } = *stream;
-        let more = !stream.flight.is_empty()
-            || (stream.source_end && self.works(from) && stream.next < self.hosts[from].disk.log.len());
-        more && stream.replica_end && self.works(to) && self.carries(from, to, true)
+        let more = !stream.in_flight.is_empty()
+            || (stream.is_source_open && self.is_responsive(from) && stream.next < self.hosts[from].disk.log.len());
+        more && stream.is_replica_open && self.is_responsive(to) && self.is_link_open(from, to, true)
     }
 
-    pub(super) fn flow(&mut self, id: u32) {
-        let Some(position) = self.stream(id).filter(|p| self.can_flow(&self.streams[*p])) else { return };
+    pub(super) fn transmit(&mut self, id: u32) {
+        let Some(position) = self.stream_index(id).filter(|p| self.can_transmit(&self.streams[*p])) else { return };
         let stream = &mut self.streams[position];
-        if stream.source_end
+        if stream.is_source_open
             && let Some(process) = &self.hosts[stream.from].process
-            && process.works()
+            && process.is_responsive()
         {
             let log = &self.hosts[stream.from].disk.log;
-            stream.flight.extend(&log[stream.next.min(log.len())..]);
+            stream.in_flight.extend(&log[stream.next.min(log.len())..]);
             stream.next = log.len();
         }
-        let write = stream.flight.remove(0);
+        let write = stream.in_flight.remove(0);
         let Some(process) = &mut self.hosts[stream.to].process else { return };
-        let Some(copy) = process.copy.as_mut().filter(|c| c.stream == Some(id)) else { return };
+        let Some(copy) = process.replica.as_mut().filter(|c| c.stream == Some(id)) else { return };
         if !write.logged {
             return;
         }
@@ -107,13 +108,13 @@ impl World {
 
     fn can_acknowledge(&self, stream: &Stream) -> bool {
         !stream.acks.is_empty()
-            && stream.source_end
-            && self.works(stream.from)
-            && self.carries(stream.from, stream.to, false)
+            && stream.is_source_open
+            && self.is_responsive(stream.from)
+            && self.is_link_open(stream.from, stream.to, false)
     }
 
     pub(super) fn acknowledge(&mut self, id: u32) {
-        let Some(position) = self.stream(id).filter(|p| self.can_acknowledge(&self.streams[*p])) else { return };
+        let Some(position) = self.stream_index(id).filter(|p| self.can_acknowledge(&self.streams[*p])) else { return };
         let up_to = self.streams[position].acks.remove(0);
         let from = self.streams[position].from;
         let Some(process) = &mut self.hosts[from].process else { return };
@@ -121,27 +122,33 @@ impl World {
         process.waiting = waiting;
         let done: Vec<Write> = done;
         process.acknowledged += done.len() as u64;
-        self.answered(from, &done);
+        self.queue_replies(from, &done);
     }
 
     /// Whether this end can detect the disconnect now, from a packet or by a timeout.
-    fn can_notice(&self, stream: &Stream, source: bool) -> bool {
-        let (is_open, is_peer_open) =
-            if source { (stream.source_end, stream.replica_end) } else { (stream.replica_end, stream.source_end) };
-        let is_blocked = !self.carries(stream.from, stream.to, !source);
-        let drained = if source { stream.acks.is_empty() } else { stream.flight.is_empty() };
+    fn can_detect_disconnect(&self, stream: &Stream, source: bool) -> bool {
+        let (is_open, is_peer_open) = if source {
+            (stream.is_source_open, stream.is_replica_open)
+        } else {
+            (stream.is_replica_open, stream.is_source_open)
+        };
+        let is_blocked = !self.is_link_open(stream.from, stream.to, !source);
+        let drained = if source { stream.acks.is_empty() } else { stream.in_flight.is_empty() };
         let host = if source { stream.from } else { stream.to };
-        is_open && self.works(host) && (is_blocked || (!is_peer_open && drained))
+        is_open && self.is_responsive(host) && (is_blocked || (!is_peer_open && drained))
     }
 
-    pub(super) fn notice(&mut self, id: u32, source: bool) {
-        let Some(position) = self.stream(id).filter(|p| self.can_notice(&self.streams[*p], source)) else { return };
+    pub(super) fn detect_disconnect(&mut self, id: u32, source: bool) {
+        let Some(position) = self.stream_index(id).filter(|p| self.can_detect_disconnect(&self.streams[*p], source))
+        else {
+            return;
+        };
         let stream = &mut self.streams[position];
         if source {
-            stream.source_end = false;
+            stream.is_source_open = false;
         } else {
-            stream.replica_end = false;
-            if let Some(copy) = self.hosts[stream.to].process.as_mut().and_then(|p| p.copy.as_mut())
+            stream.is_replica_open = false;
+            if let Some(copy) = self.hosts[stream.to].process.as_mut().and_then(|p| p.replica.as_mut())
                 && copy.stream == Some(id)
             {
                 copy.stream = None;
@@ -150,8 +157,8 @@ impl World {
     }
 
     fn can_apply(&self, host: usize) -> bool {
-        let process = self.hosts[host].process.as_ref().filter(|p| p.works() && !p.stuck && !p.locked);
-        process.and_then(|p| p.copy.as_ref()).is_some_and(|c| c.sql && !c.relay.is_empty())
+        let process = self.hosts[host].process.as_ref().filter(|p| p.is_responsive() && !p.is_disk_stuck && !p.locked);
+        process.and_then(|p| p.replica.as_ref()).is_some_and(|c| c.sql && !c.relay.is_empty())
     }
 
     pub(super) fn apply(&mut self, host: usize) {
@@ -159,11 +166,11 @@ impl World {
             return;
         }
         let h = &mut self.hosts[host];
-        let Some(copy) = h.process.as_mut().and_then(|p| p.copy.as_mut()) else { return };
+        let Some(copy) = h.process.as_mut().and_then(|p| p.replica.as_mut()) else { return };
         let write = copy.relay.remove(0);
         // gtid_strict_mode: an identifier out of order stops the applier.
         if write.sequence == h.disk.next_sequence() {
-            h.disk.engine = h.disk.log.len();
+            h.disk.committed_len = h.disk.log.len();
             h.disk.log.push(write);
         } else {
             copy.relay.insert(0, write);
@@ -177,20 +184,20 @@ impl World {
         let mut possible = Vec::new();
         for stream in &self.streams {
             let id = stream.id;
-            if self.can_flow(stream) {
-                possible.push(Step::Flow { stream: id });
+            if self.can_transmit(stream) {
+                possible.push(Step::Transmit { stream: id });
             }
             if self.can_acknowledge(stream) {
                 possible.push(Step::Acknowledge { stream: id });
             }
             for source in [false, true] {
-                if self.can_notice(stream, source) {
-                    possible.push(Step::Notice { stream: id, source });
+                if self.can_detect_disconnect(stream, source) {
+                    possible.push(Step::DetectDisconnect { stream: id, source });
                 }
             }
         }
         for host in 0..self.hosts.len() {
-            if self.wants_to_connect(host).is_some() {
+            if self.connectable_source(host).is_some() {
                 possible.push(Step::Connect { host });
             }
             if self.can_apply(host) {
@@ -201,7 +208,7 @@ impl World {
             possible.push(Step::Expire);
         }
         for step in possible {
-            if !self.ops.iter().any(|op| op.what == step) && !self.fresh.iter().any(|(w, _)| *w == step) {
+            if !self.ops.iter().any(|op| op.step == step) && !self.unscheduled.iter().any(|(w, _)| *w == step) {
                 self.enqueue(step);
             }
         }
@@ -210,9 +217,9 @@ impl World {
     /// Closes the replica ends that their servers no longer use, and removes closed streams.
     fn end_streams(&mut self) {
         for stream in &mut self.streams {
-            let copy = self.hosts[stream.to].process.as_ref().and_then(|p| p.copy.as_ref());
-            stream.replica_end &= copy.is_some_and(|c| c.stream == Some(stream.id));
+            let copy = self.hosts[stream.to].process.as_ref().and_then(|p| p.replica.as_ref());
+            stream.is_replica_open &= copy.is_some_and(|c| c.stream == Some(stream.id));
         }
-        self.streams.retain(|s| s.source_end || (s.replica_end && self.hosts[s.to].powered));
+        self.streams.retain(|s| s.is_source_open || (s.is_replica_open && self.hosts[s.to].powered));
     }
 }

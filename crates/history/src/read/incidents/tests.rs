@@ -19,7 +19,7 @@ fn entry(&(second, kind, subject, _): &Row) -> Entry {
     let note = Note::new("history-member-failed");
     let entry = Entry { component: non_empty(component), ..Entry::new(second * 1000, kind, note.clone()) };
     match kind {
-        Failover | RoleAcquired => Entry { note: note.with("from", host), ..entry }.on("successor"),
+        Failover | RoleAcquired => Entry { note: note.with("from", host), ..entry }.with_host("successor"),
         _ => Entry { host: non_empty(host), ..entry },
     }
 }
@@ -183,7 +183,7 @@ fn an_outage_during_a_command_is_not_attributed_to_a_resolved_failure() {
         entries.extend(command_second.map(|second: i64| Entry::new(second * 1000, ActionStarted, note)));
         entries.sort_by_key(|entry| entry.at_ms);
         let commands = causes::running_commands(&entries);
-        causes::explain(&mut entries, &commands);
+        causes::attach_causes(&mut entries, &commands);
         let incidents = group(&mut entries, &commands, &Filter::default());
         assert_eq!(Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len()))), expected, "{name}");
     }
@@ -216,7 +216,7 @@ fn a_killed_command_does_not_hide_the_reason_for_a_failure() {
     let note = Note::new("history-action-started").with("action", "1").with("command", "quorate db pause");
     let mut entries = [Entry::new(0, ActionStarted, note), entry(&(40, MemberFailed, "a/replication", 0))];
     let commands = causes::running_commands(&entries);
-    causes::explain(&mut entries, &commands);
+    causes::attach_causes(&mut entries, &commands);
     assert_eq!(entries[1].note.code, "history-member-failed");
 }
 
@@ -270,7 +270,7 @@ fn an_open_incident_does_not_collect_the_effects_of_a_later_command() {
         let note = Note::new("history-action-started").with("command", "apply");
         entries.insert(1, Entry::new(10_000, ActionStarted, note));
         let commands = causes::running_commands(&entries);
-        causes::explain(&mut entries, &commands);
+        causes::attach_causes(&mut entries, &commands);
         assert_eq!(group(&mut entries, &commands, &Filter::default()).len(), 1, "{name}");
         assert_eq!(entries.last().unwrap().incident.is_some(), joins, "{name}");
     }

@@ -22,7 +22,7 @@ fn started(second: i64, host: &'static str) -> Row {
 
 /// The phases begin after 20 healthy seconds.
 fn simulate(phases: &[(i64, World)], rows: Vec<Row>) -> (Simulation, Timeline) {
-    let mut cluster = Simulation::at(0);
+    let mut cluster = Simulation::starting_at(0);
     cluster.run(20, HEALTHY);
     phases.iter().for_each(|(seconds, world)| cluster.run(*seconds, *world));
     rows.into_iter().for_each(|(second, host, event)| cluster.record(second * 1000, host, event));
@@ -53,7 +53,7 @@ fn downtime_is_measured_between_heartbeats() {
         let summary = |it: &Incident| ((it.outages[0].duration_ms.unwrap() + 500) / 1000, it.cause.note.code.clone());
         let wanted = expected.map(|(seconds, cause)| (seconds, format!("history-writer-{cause}")));
         assert_eq!(Vec::from_iter(incidents.iter().map(summary)), Vec::from_iter(wanted), "{name}");
-        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], expected.map_or(0, |(seconds, _)| seconds), "{name}");
+        assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], expected.map_or(0, |(seconds, _)| seconds), "{name}");
     }
 }
 
@@ -64,7 +64,7 @@ fn a_kill_stops_writes_before_the_lease_of_a_stopped_agent_expires() {
         let kill = Event::Notice { topic: Topic::Repair, component: Some("replication".into()), note };
         let rows = vec![stopped(20, AgentDown, 4), (second, host, kill), started(28, "b")];
         let (cluster, _) = simulate(&[(8, OFF), (10, HEALTHY)], rows);
-        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], seconds, "{host} at {second}");
+        assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], seconds, "{host} at {second}");
     }
 }
 
@@ -82,7 +82,7 @@ fn an_mtu_black_hole_between_vip_and_writer_is_downtime_from_its_start() {
             started(25, "b"),
         ];
         let (cluster, _) = simulate(&[(5, DOWN), (10, HEALTHY)], rows);
-        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], seconds, "{holder} {fault:?}");
+        assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], seconds, "{holder} {fault:?}");
     }
 }
 
@@ -106,13 +106,13 @@ fn a_long_power_failure_is_one_incident_with_one_gap() {
     assert_eq!((cluster.lines(&[0, 1, 2]), incidents.len()), (expected.map(str::to_owned).to_vec(), 1));
 }
 
-fn awaiting(second: i64) -> (i64, &'static str, Event) {
+fn awaiting_replica(second: i64) -> (i64, &'static str, Event) {
     (second, "a", Event::WritesBlocked(Note::new(wire::code::REPLICATION_AWAITING_REPLICA)))
 }
 
 #[test]
 fn a_short_wait_for_a_replica_explains_its_outage() {
-    let (_, Timeline { incidents, .. }) = simulate(&[(2, DOWN), (10, HEALTHY)], vec![awaiting(20)]);
+    let (_, Timeline { incidents, .. }) = simulate(&[(2, DOWN), (10, HEALTHY)], vec![awaiting_replica(20)]);
     assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [Kind::WritesBlocked]);
 }
 
@@ -139,8 +139,8 @@ fn an_outage_and_its_failover_have_the_most_specific_cause() {
         ("a lock", vec![blocked(24)], Kind::WritesBlocked),
         ("an earlier lock", vec![blocked(5)], Kind::WritesStopped),
         ("a lock that fails a probe", vec![failed(21, note()), blocked(22)], Kind::WritesBlocked),
-        ("a failed replica", vec![awaiting(20), failed(22, note())], Kind::MemberFailed),
-        ("a lock after a wait for a replica", vec![awaiting(20), blocked(24)], Kind::WritesBlocked),
+        ("a failed replica", vec![awaiting_replica(20), failed(22, note())], Kind::MemberFailed),
+        ("a lock after a wait for a replica", vec![awaiting_replica(20), blocked(24)], Kind::WritesBlocked),
         ("a kill", vec![repair(25), failed(25, note())], Kind::Repair),
         ("a fence", vec![repair(19), failed(20, note())], Kind::Repair),
         ("a symptom before the kill", vec![failed(21, Note::new("agent-no-writer")), repair(25)], Kind::Repair),

@@ -6,9 +6,9 @@ use rusty_s3::S3Action;
 use ureq::BodyReader;
 
 use super::http::{ErrorResponse, Response};
-use super::{SIGNED_FOR, Store};
+use super::{SIGNATURE_VALIDITY, Store};
 
-pub(super) const RANGE: u64 = 16 << 20;
+pub(super) const RANGE_BYTES: u64 = 16 << 20;
 
 pub(super) struct Download<'a> {
     store: &'a Store,
@@ -60,16 +60,18 @@ impl<'a> Download<'a> {
             },
         };
         let mut bytes = Vec::new();
-        stream.by_ref().take(RANGE).read_to_end(&mut bytes)?;
+        stream.by_ref().take(RANGE_BYTES).read_to_end(&mut bytes)?;
         self.stream = Some(stream);
         Ok(bytes)
     }
 
     fn request(&self) -> io::Result<Response> {
         let store = self.store;
-        let url = store.bucket().get_object(Some(&store.credentials), &self.key).sign(SIGNED_FOR);
-        let end = (self.offset + RANGE).min(self.size.unwrap_or(u64::MAX));
-        store.check(store.agent.get(url.as_str()).header("range", format!("bytes={}-{}", self.offset, end - 1)).call())
+        let url = store.bucket().get_object(Some(&store.credentials), &self.key).sign(SIGNATURE_VALIDITY);
+        let end = (self.offset + RANGE_BYTES).min(self.size.unwrap_or(u64::MAX));
+        store.check_status(
+            store.agent.get(url.as_str()).header("range", format!("bytes={}-{}", self.offset, end - 1)).call(),
+        )
     }
 
     fn read_partial(&mut self, response: Response) -> io::Result<Vec<u8>> {
@@ -82,7 +84,7 @@ impl<'a> Download<'a> {
         }
         self.size = self.size.or(size);
         let mut bytes = Vec::new();
-        response.into_body().into_reader().take(RANGE).read_to_end(&mut bytes)?;
+        response.into_body().into_reader().take(RANGE_BYTES).read_to_end(&mut bytes)?;
         if bytes.is_empty() && self.size.is_some_and(|size| self.offset < size) {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use net::sanitize_line;
 use net::web::retry::{Backoff, is_transient, retry_after};
-use net::web::{TlsFailure, explain, redact_error};
+use net::web::{TlsFailure, redact_error, redact_error_with_proxy};
 
 use super::Store;
 
@@ -23,14 +23,14 @@ const NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
 pub(super) type Response = ureq::http::Response<ureq::Body>;
 
 pub(super) struct RetryPolicy {
-    pub outage: Duration,
+    pub outage_timeout: Duration,
     /// The limit for the next request. It is zero after an outage, so that each cleanup step does not wait again.
     limit: Mutex<Duration>,
 }
 
 impl Default for RetryPolicy {
     fn default() -> Self {
-        Self { outage: OUTAGE_TIMEOUT, limit: Mutex::new(FIRST_CONTACT_TIMEOUT) }
+        Self { outage_timeout: OUTAGE_TIMEOUT, limit: Mutex::new(FIRST_CONTACT_TIMEOUT) }
     }
 }
 
@@ -41,14 +41,15 @@ impl Store {
         let mut backoff = Backoff::default();
         loop {
             let error = match operation() {
-                Err(error) if may_recover(&error) => error,
+                Err(error) if is_retryable(&error) => error,
                 result => {
-                    *limit() = self.retries.outage;
+                    *limit() = self.retries.outage_timeout;
                     return result;
                 }
             };
             let requested = ErrorResponse::from_io(&error).and_then(|response| response.retry_after);
-            let allowed = if requested.is_some() && !limit().is_zero() { self.retries.outage } else { *limit() };
+            let allowed =
+                if requested.is_some() && !limit().is_zero() { self.retries.outage_timeout } else { *limit() };
             let Some(pause) = backoff.next_pause(allowed, requested) else {
                 *limit() = Duration::ZERO;
                 return Err(error);
@@ -58,22 +59,26 @@ impl Store {
         }
     }
 
-    pub(super) fn attempt(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<Response> {
-        self.retry(|| self.check(request()))
+    pub(super) fn request_with_retries(
+        &self,
+        request: impl Fn() -> Result<Response, ureq::Error>,
+    ) -> io::Result<Response> {
+        self.retry(|| self.check_status(request()))
     }
 
     /// Turns an unsuccessful status into an error.
-    pub(super) fn check(&self, result: Result<Response, ureq::Error>) -> io::Result<Response> {
-        let response = result.map_err(|error| explain(error, self.agent.config().proxy()))?;
+    pub(super) fn check_status(&self, result: Result<Response, ureq::Error>) -> io::Result<Response> {
+        let response = result.map_err(|error| redact_error_with_proxy(error, self.agent.config().proxy()))?;
         if response.status().is_success() {
             return Ok(response);
         }
         let (status, retry_after) = (response.status().as_u16(), retry_after(response.headers()));
-        Err(ErrorResponse { retry_after, ..ErrorResponse::read(status, &text(response).unwrap_or_default()) }.into())
+        Err(ErrorResponse { retry_after, ..ErrorResponse::parse(status, &read_body(response).unwrap_or_default()) }
+            .into())
     }
 }
 
-fn may_recover(error: &io::Error) -> bool {
+fn is_retryable(error: &io::Error) -> bool {
     match ErrorResponse::from_io(error) {
         // Amazon reports a failed completion with 200, a stalled upload with 400 and a conflicting one with 409.
         Some(ErrorResponse { status, code, .. }) => {
@@ -83,7 +88,7 @@ fn may_recover(error: &io::Error) -> bool {
     }
 }
 
-pub(super) fn text(mut response: Response) -> io::Result<String> {
+pub(super) fn read_body(mut response: Response) -> io::Result<String> {
     response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().map_err(redact_error)
 }
 
@@ -97,7 +102,7 @@ pub(super) struct ErrorResponse {
 }
 
 impl ErrorResponse {
-    pub fn read(status: u16, body: &str) -> Self {
+    pub fn parse(status: u16, body: &str) -> Self {
         let part = |tag| sanitize_line(element(body, tag).unwrap_or_default());
         Self { status, code: part("Code"), message: part("Message"), retry_after: None }
     }
@@ -132,7 +137,7 @@ pub(super) fn element<'a>(body: &'a str, name: &str) -> Option<&'a str> {
 }
 
 /// Sets Amazon's XML namespace on a response: other stores use their own, or none.
-pub(super) fn in_one_namespace(body: &str) -> String {
+pub(super) fn normalize_namespace(body: &str) -> String {
     let root = body.match_indices('<').map(|(at, _)| at).find(|at| body[at + 1..].starts_with(char::is_alphabetic));
     let Some((before, rest)) = root.map(|at| body.split_at(at)) else { return body.to_owned() };
     let Some((tag, rest)) = rest.split_once('>') else { return body.to_owned() };

@@ -22,18 +22,18 @@ use wire::backup::Credentials;
 
 use super::Object;
 use download::Download;
-use http::{ErrorResponse, RESPONSE_TIMEOUT, Response, RetryPolicy, in_one_namespace, text};
+use http::{ErrorResponse, RESPONSE_TIMEOUT, Response, RetryPolicy, normalize_namespace, read_body};
 use upload::Upload;
 
 /// How long a signed request may be used; longer than any one takes.
-const SIGNED_FOR: Duration = Duration::from_secs(900);
+const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
 /// The error codes of stores that require virtual-hosted URLs: Alibaba's OSS, and Tencent's COS for buckets since 2024.
 const VIRTUAL_HOST_REQUIRED: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];
 
 pub struct Store {
     /// The bucket with path-style URLs and, if possible, with virtual-hosted ones.
-    path: Bucket,
-    hosted: Option<Bucket>,
+    path_style: Bucket,
+    virtual_hosted: Option<Bucket>,
     /// The style that the store accepts, detected on first use.
     url_style: OnceLock<UrlStyle>,
     credentials: rusty_s3::Credentials,
@@ -61,8 +61,8 @@ impl Store {
             Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| invalid(&e))
         };
         Ok(Self {
-            path: with_style(UrlStyle::Path)?,
-            hosted: with_style(UrlStyle::VirtualHost).ok(),
+            path_style: with_style(UrlStyle::Path)?,
+            virtual_hosted: with_style(UrlStyle::VirtualHost).ok(),
             url_style: OnceLock::new(),
             credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
             prefix,
@@ -75,11 +75,11 @@ impl Store {
     /// certificate for the bucket. The others reject it with a specific error code.
     fn bucket(&self) -> &Bucket {
         let style = self.url_style.get_or_init(|| {
-            let mut action = ListObjectsV2::new(&self.path, Some(&self.credentials));
+            let mut action = ListObjectsV2::new(&self.path_style, Some(&self.credentials));
             action.with_max_keys(1);
-            let url = action.sign(SIGNED_FOR);
+            let url = action.sign(SIGNATURE_VALIDITY);
             // The actual request reports any other error.
-            let error = self.attempt(|| self.agent.get(url.as_str()).call()).err();
+            let error = self.request_with_retries(|| self.agent.get(url.as_str()).call()).err();
             let code = error.as_ref().and_then(ErrorResponse::from_io).map(|r| r.code.as_str());
             if code.is_some_and(|c| VIRTUAL_HOST_REQUIRED.contains(&c)) {
                 UrlStyle::VirtualHost
@@ -87,9 +87,9 @@ impl Store {
                 UrlStyle::Path
             }
         });
-        match (style, &self.hosted) {
+        match (style, &self.virtual_hosted) {
             (UrlStyle::VirtualHost, Some(hosted)) => hosted,
-            _ => &self.path,
+            _ => &self.path_style,
         }
     }
 
@@ -105,9 +105,9 @@ impl Store {
             if let Some(token) = token.take() {
                 action.with_continuation_token(token);
             }
-            let url = action.sign(SIGNED_FOR);
+            let url = action.sign(SIGNATURE_VALIDITY);
             let body = self.send(|| self.agent.get(url.as_str()).call())?;
-            let page = ListObjectsV2::parse_response(&in_one_namespace(&body))
+            let page = ListObjectsV2::parse_response(&normalize_namespace(&body))
                 .map_err(|e| io::Error::other(format!("cannot parse the bucket listing: {e}")))?;
             names.extend(page.contents.iter().filter_map(|o| o.key.strip_prefix(&self.prefix)).map(str::to_owned));
             token = page.next_continuation_token;
@@ -127,7 +127,7 @@ impl Store {
 
     pub fn remove(&self, name: &str) -> io::Result<()> {
         let key = self.key(name);
-        let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNED_FOR);
+        let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNATURE_VALIDITY);
         match self.send(|| self.agent.delete(url.as_str()).call()) {
             // Amazon succeeds if the object does not exist; Google returns 404.
             Err(e) if ErrorResponse::from_io(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
@@ -137,12 +137,12 @@ impl Store {
 
     /// Sends a request with retries, and returns the response body.
     fn send(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
-        self.retry(|| text(self.check(request())?))
+        self.retry(|| read_body(self.check_status(request())?))
     }
 }
 
 impl fmt::Display for Store {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.path.base_url().as_str().trim_end_matches('/'), self.prefix.trim_end_matches('/'))
+        write!(f, "{}/{}", self.path_style.base_url().as_str().trim_end_matches('/'), self.prefix.trim_end_matches('/'))
     }
 }

@@ -69,7 +69,7 @@ fn error(status: u16, code: &str, message: &str) -> MockResponse {
 }
 
 /// A client of a mock store, and the requests that the mock received.
-fn store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
+fn mock_store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     let requests = Arc::new(Mutex::new(Vec::new()));
@@ -105,7 +105,7 @@ fn store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (
     (Store::new(&endpoint, "db", "lab/".to_owned(), "here", None, &credentials).unwrap(), requests)
 }
 
-const AMAZON: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
+const AMAZON_NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
 
 fn listing(namespace: &str, keys: &[&str]) -> String {
     let contents: String = keys.iter().map(|k| format!("<Contents><Key>{k}</Key><Size>1</Size></Contents>")).collect();
@@ -125,17 +125,17 @@ fn upload(store: &Store) -> std::io::Result<()> {
 }
 
 /// The responses that all stores give before an upload is completed.
-fn in_parts(request: &Request) -> MockResponse {
+fn default_response(request: &Request) -> MockResponse {
     match request.method.as_str() {
         "POST" if request.target.split(['?', '&']).any(|pair| pair == "uploads=") => respond(
             200,
             &format!(
-                "<InitiateMultipartUploadResult xmlns=\"{AMAZON}\"><Bucket>db</Bucket><Key>k</Key><UploadId>u1</UploadId>\
+                "<InitiateMultipartUploadResult xmlns=\"{AMAZON_NAMESPACE}\"><Bucket>db</Bucket><Key>k</Key><UploadId>u1</UploadId>\
                  </InitiateMultipartUploadResult>"
             ),
         ),
         "PUT" => Some((200, "etag: \"part\"\r\n".to_owned(), String::new())),
-        "GET" => respond(200, &listing(AMAZON, &[])),
+        "GET" => respond(200, &listing(AMAZON_NAMESPACE, &[])),
         _ => respond(204, ""),
     }
 }
@@ -145,10 +145,10 @@ const COMPLETED: &str = "<CompleteMultipartUploadResult><ETag>x</ETag></Complete
 #[test]
 fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
     for code in ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"] {
-        let (store, requests) = store(move |request, _| {
+        let (store, requests) = mock_store(move |request, _| {
             if request.host.starts_with("db.localhost") {
                 return if request.method == "GET" {
-                    respond(200, &listing(AMAZON, &["lab/base/a.json"]))
+                    respond(200, &listing(AMAZON_NAMESPACE, &["lab/base/a.json"]))
                 } else {
                     respond(200, "")
                 };
@@ -165,7 +165,7 @@ fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
 
 #[test]
 fn uploads_have_the_md5_that_object_lock_requires() {
-    let (store, requests) = store(|request, _| {
+    let (store, requests) = mock_store(|request, _| {
         let sum = base64::engine::general_purpose::STANDARD.encode(Md5::digest(&request.body));
         match request.method.as_str() {
             "PUT" if request.md5.as_ref() != Some(&sum) => error(
@@ -174,7 +174,7 @@ fn uploads_have_the_md5_that_object_lock_requires() {
                 "Content-MD5 HTTP header is required for Put Object requests with Object Lock",
             ),
             "POST" if request.target.contains("uploadId") => respond(200, COMPLETED),
-            _ => in_parts(request),
+            _ => default_response(request),
         }
     });
     store.write("base/a.json").unwrap().finish().unwrap();
@@ -185,8 +185,8 @@ fn uploads_have_the_md5_that_object_lock_requires() {
 
 #[test]
 fn googles_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
-    for namespace in ["http://doc.s3.amazonaws.com/2006-03-01", "", AMAZON] {
-        let (store, _) = store(move |request, _| match request.method.as_str() {
+    for namespace in ["http://doc.s3.amazonaws.com/2006-03-01", "", AMAZON_NAMESPACE] {
+        let (store, _) = mock_store(move |request, _| match request.method.as_str() {
             "DELETE" if request.target.contains("bucketless") => error(404, "NoSuchBucket", "no such bucket"),
             "DELETE" => error(404, "NoSuchKey", "The specified key does not exist."),
             _ => respond(200, &listing(namespace, &["lab/base/a.json", "lab/base/b.age"])),
@@ -199,23 +199,23 @@ fn googles_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
 
 #[test]
 fn completion_is_retried_after_an_error_with_status_200() {
-    let (store, _) = store(|request, earlier| match request.method.as_str() {
+    let (store, _) = mock_store(|request, earlier| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") && earlier < 3 => {
             error(200, "InternalError", "We encountered an internal error. Please try again.")
         }
         "POST" if request.target.contains("uploadId") => respond(200, &format!("   \n{COMPLETED}")),
-        _ => in_parts(request),
+        _ => default_response(request),
     });
     upload(&store).unwrap();
 }
 
 #[test]
 fn a_failed_completion_reports_the_error_and_aborts_the_upload() {
-    let (mut store, requests) = store(|request, _| match request.method.as_str() {
+    let (mut store, requests) = mock_store(|request, _| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") => error(200, "InternalError", "Try again."),
-        _ => in_parts(request),
+        _ => default_response(request),
     });
-    store.retries.outage = Duration::from_secs(1);
+    store.retries.outage_timeout = Duration::from_secs(1);
     assert_eq!(upload(&store).unwrap_err().to_string(), "it answered 200 InternalError: Try again.");
     assert!(requests.lock().unwrap().last().unwrap().is("DELETE", "uploadId=u1"));
 }
@@ -223,14 +223,14 @@ fn a_failed_completion_reports_the_error_and_aborts_the_upload() {
 #[test]
 fn an_upload_succeeds_if_only_the_completion_response_was_lost() {
     for is_stored in [true, false] {
-        let (store, _) = store(move |request, earlier| match request.method.as_str() {
+        let (store, _) = mock_store(move |request, earlier| match request.method.as_str() {
             "POST" if request.target.contains("uploadId") && earlier == 1 => None,
             "POST" if request.target.contains("uploadId") => {
                 error(404, "NoSuchUpload", "The specified upload does not exist.")
             }
             "HEAD" if is_stored => Some((200, "content-length: 17825792\r\n".to_owned(), String::new())),
             "HEAD" => respond(404, ""),
-            _ => in_parts(request),
+            _ => default_response(request),
         });
         match upload(&store) {
             Ok(()) => assert!(is_stored),
@@ -241,9 +241,9 @@ fn an_upload_succeeds_if_only_the_completion_response_was_lost() {
 
 #[test]
 fn old_interrupted_uploads_of_this_host_are_aborted() {
-    let (store, requests) = store(|request, _| {
+    let (store, requests) = mock_store(|request, _| {
         if !request.is("GET", "uploads=") {
-            return in_parts(request);
+            return default_response(request);
         }
         let upload = |key: &str, id: &str, day: u8| {
             format!(
@@ -261,7 +261,7 @@ fn old_interrupted_uploads_of_this_host_are_aborted() {
     assert!(aborted.len() == 1 && aborted[0].contains("uploadId=old"), "{aborted:?}");
 }
 
-const RANGE: usize = super::download::RANGE as usize;
+const RANGE: usize = super::download::RANGE_BYTES as usize;
 
 /// The pattern's length does not divide the range size, so a wrong offset is detected.
 fn content(size: usize) -> String {
@@ -279,11 +279,11 @@ fn download(store: &Store) -> std::io::Result<String> {
 #[test]
 fn later_ranges_never_pass_the_end_of_the_object() {
     for size in [0, 5, RANGE, RANGE + 5] {
-        let (store, requests) = store(move |request, _| match request.range {
+        let (store, requests) = mock_store(move |request, _| match request.range {
             Some((first, last)) if last < size => partial(&content(size), first, last),
             // As Alibaba's OSS does.
             Some(_) => respond(200, &content(size)),
-            None => in_parts(request),
+            None => default_response(request),
         });
         assert!(download(&store).unwrap() == content(size), "{size}");
         let ranges: Vec<_> = requests.lock().unwrap().iter().filter_map(|request| request.range).collect();
@@ -294,8 +294,8 @@ fn later_ranges_never_pass_the_end_of_the_object() {
 #[test]
 fn an_interrupted_download_resumes_on_a_store_that_ignores_ranges() {
     let size = RANGE + 500;
-    let (store, _) = store(move |request, earlier| match earlier {
-        0 => in_parts(request),
+    let (store, _) = mock_store(move |request, earlier| match earlier {
+        0 => default_response(request),
         1 => Some((200, format!("content-length: {size}\r\n"), content(size - 100))),
         _ => respond(200, &content(size)),
     });
@@ -305,24 +305,24 @@ fn an_interrupted_download_resumes_on_a_store_that_ignores_ranges() {
 #[test]
 fn a_short_range_is_continued_and_a_wrong_range_is_an_error() {
     for correct in [true, false] {
-        let (mut store, _) = store(move |request, _| match request.range {
+        let (mut store, _) = mock_store(move |request, _| match request.range {
             Some((first, _)) if correct => partial(&content(30), first, first + 9),
             Some(_) => partial(&content(30), 0, 9),
-            None => in_parts(request),
+            None => default_response(request),
         });
-        store.retries.outage = Duration::ZERO;
+        store.retries.outage_timeout = Duration::ZERO;
         assert_eq!(download(&store).ok(), correct.then(|| content(30)));
     }
 }
 
 #[test]
 fn an_upload_survives_a_restart_of_the_store() {
-    let (store, requests) = store(|request, earlier| match (request.method.as_str(), earlier) {
+    let (store, requests) = mock_store(|request, earlier| match (request.method.as_str(), earlier) {
         ("PUT", 1 | 2) => None,
         ("PUT", 3) => error(503, "XMinioServerNotInitialized", ""),
         ("PUT", 4) => error(400, "RequestTimeout", ""),
         ("POST", 1) => respond(200, COMPLETED),
-        _ => in_parts(request),
+        _ => default_response(request),
     });
     upload(&store).unwrap();
     assert_eq!(requests.lock().unwrap().iter().filter(|request| request.is("PUT", "partNumber=1")).count(), 1);
@@ -330,11 +330,11 @@ fn an_upload_survives_a_restart_of_the_store() {
 
 #[test]
 fn throttled_and_truncated_responses_are_retried_but_a_denial_is_not() {
-    let (store, requests) = store(|request, earlier| match earlier {
+    let (store, requests) = mock_store(|request, earlier| match earlier {
         1 => Some((503, "retry-after: 2\r\n".to_owned(), String::new())),
         2 => Some((200, "content-length: 500\r\n".to_owned(), "<ListBucket".to_owned())),
         4 => error(403, "AccessDenied", ""),
-        _ => in_parts(request),
+        _ => default_response(request),
     });
     let start = Instant::now();
     assert!(store.list("base/").unwrap().is_empty() && start.elapsed() >= Duration::from_secs(2));

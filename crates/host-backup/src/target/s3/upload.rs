@@ -13,8 +13,8 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::super::Object;
-use super::http::{ErrorResponse, element, in_one_namespace, text};
-use super::{SIGNED_FOR, Store};
+use super::http::{ErrorResponse, element, normalize_namespace, read_body};
+use super::{SIGNATURE_VALIDITY, Store};
 
 /// The size of the first parts. A store accepts 10,000 parts, so later ones grow, and 880 GB fit.
 const PART_BYTES: usize = 16 << 20;
@@ -28,38 +28,38 @@ pub(super) struct Upload<'a> {
     key: String,
     buffer: Vec<u8>,
     /// The multipart upload ID, once there is more than one part.
-    upload: Option<String>,
-    tags: Vec<String>,
+    upload_id: Option<String>,
+    etags: Vec<String>,
     /// Bytes in the parts that were sent.
-    sent: u64,
+    sent_bytes: u64,
 }
 
 impl<'a> Upload<'a> {
     pub fn new(store: &'a Store, key: String) -> Self {
-        Self { store, key, buffer: Vec::new(), upload: None, tags: Vec::new(), sent: 0 }
+        Self { store, key, buffer: Vec::new(), upload_id: None, etags: Vec::new(), sent_bytes: 0 }
     }
 
     fn part_size(&self) -> usize {
-        PART_BYTES * (1 + self.tags.len() / PARTS_PER_SIZE)
+        PART_BYTES * (1 + self.etags.len() / PARTS_PER_SIZE)
     }
 
     /// Sends the buffer as the next part.
-    fn send(&mut self) -> io::Result<()> {
+    fn send_part(&mut self) -> io::Result<()> {
         let (store, credentials) = (self.store, Some(&self.store.credentials));
-        let upload = match &self.upload {
+        let upload = match &self.upload_id {
             Some(upload) => upload.clone(),
             None => {
                 let body = store.start_upload(&self.key)?;
-                let answer = CreateMultipartUpload::parse_response(&in_one_namespace(&body))
+                let answer = CreateMultipartUpload::parse_response(&normalize_namespace(&body))
                     .map_err(|e| io::Error::other(format!("cannot parse the response: {e}")))?;
-                self.upload.insert(answer.upload_id().to_owned()).clone()
+                self.upload_id.insert(answer.upload_id().to_owned()).clone()
             }
         };
-        let number = u16::try_from(self.tags.len() + 1).map_err(|_| io::Error::other("the object is too large"))?;
+        let number = u16::try_from(self.etags.len() + 1).map_err(|_| io::Error::other("the object is too large"))?;
         let response = store.put(store.bucket().upload_part(credentials, &self.key, number, &upload), &self.buffer)?;
         let tag = response.headers().get("etag").and_then(|t| t.to_str().ok());
-        self.tags.push(tag.ok_or_else(|| io::Error::other("the response to a part upload has no ETag"))?.to_owned());
-        self.sent += self.buffer.len() as u64;
+        self.etags.push(tag.ok_or_else(|| io::Error::other("the response to a part upload has no ETag"))?.to_owned());
+        self.sent_bytes += self.buffer.len() as u64;
         self.buffer.clear();
         Ok(())
     }
@@ -68,15 +68,15 @@ impl<'a> Upload<'a> {
     /// succeed and the response is lost: a retry then finds no upload, but the object exists.
     fn complete(&self, upload: &str) -> io::Result<()> {
         let store = self.store;
-        let tags = self.tags.iter().map(String::as_str);
+        let tags = self.etags.iter().map(String::as_str);
         let action = CompleteMultipartUpload::new(store.bucket(), Some(&store.credentials), &self.key, upload, tags);
-        let (url, body) = (action.sign(SIGNED_FOR), action.body().map_err(io::Error::other)?);
+        let (url, body) = (action.sign(SIGNATURE_VALIDITY), action.body().map_err(io::Error::other)?);
         let mut attempts = 0;
         store.retry(|| {
             attempts += 1;
-            match store.check(store.agent.post(url.as_str()).send(body.as_str())).and_then(text) {
+            match store.check_status(store.agent.post(url.as_str()).send(body.as_str())).and_then(read_body) {
                 Ok(answer) if answer.contains("<CompleteMultipartUploadResult") => Ok(()),
-                Ok(answer) => Err(ErrorResponse::read(200, &answer).into()),
+                Ok(answer) => Err(ErrorResponse::parse(200, &answer).into()),
                 Err(error) if error.kind() == io::ErrorKind::NotFound && attempts > 1 && self.is_stored() => Ok(()),
                 Err(error) => Err(error),
             }
@@ -86,19 +86,19 @@ impl<'a> Upload<'a> {
     /// Whether the store has the complete object.
     fn is_stored(&self) -> bool {
         let store = self.store;
-        let url = store.bucket().head_object(Some(&store.credentials), &self.key).sign(SIGNED_FOR);
+        let url = store.bucket().head_object(Some(&store.credentials), &self.key).sign(SIGNATURE_VALIDITY);
         let length = store
-            .attempt(|| store.agent.head(url.as_str()).call())
+            .request_with_retries(|| store.agent.head(url.as_str()).call())
             .ok()
             .and_then(|r| r.headers().get("content-length")?.to_str().ok()?.parse().ok());
-        length == Some(self.sent)
+        length == Some(self.sent_bytes)
     }
 }
 
 impl Write for Upload<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.buffer.len() >= self.part_size() {
-            self.send()?;
+            self.send_part()?;
         }
         let taken = bytes.len().min(self.part_size() - self.buffer.len());
         self.buffer.extend_from_slice(&bytes[..taken]);
@@ -112,22 +112,22 @@ impl Write for Upload<'_> {
 
 impl Object for Upload<'_> {
     fn finish(mut self: Box<Self>) -> io::Result<()> {
-        let Some(upload) = self.upload.clone() else {
+        let Some(upload) = self.upload_id.clone() else {
             let (store, credentials) = (self.store, Some(&self.store.credentials));
             return store.put(store.bucket().put_object(credentials, &self.key), &self.buffer).map(|_| ());
         };
         if !self.buffer.is_empty() {
-            self.send()?;
+            self.send_part()?;
         }
         self.complete(&upload)?;
-        self.upload = None;
+        self.upload_id = None;
         Ok(())
     }
 }
 
 impl Drop for Upload<'_> {
     fn drop(&mut self) {
-        if let Some(upload) = &self.upload {
+        if let Some(upload) = &self.upload_id {
             let _ = self.store.abort(&self.key, upload);
         }
     }
@@ -138,8 +138,8 @@ impl Store {
     fn put<'a>(&'a self, mut action: impl S3Action<'a>, bytes: &[u8]) -> io::Result<super::Response> {
         let sum = STANDARD.encode(Md5::digest(bytes));
         action.headers_mut().insert("content-md5", sum.clone());
-        let url = action.sign(SIGNED_FOR);
-        self.attempt(|| self.agent.put(url.as_str()).header("content-md5", &sum).send(bytes))
+        let url = action.sign(SIGNATURE_VALIDITY);
+        self.request_with_retries(|| self.agent.put(url.as_str()).header("content-md5", &sum).send(bytes))
     }
 
     /// Sends `?uploads` without a value, as S3 specifies. The library's action sends `?uploads=1`, which some stores reject.
@@ -153,7 +153,7 @@ impl Store {
             credentials.secret(),
             credentials.token(),
             bucket.region(),
-            SIGNED_FOR.as_secs(),
+            SIGNATURE_VALIDITY.as_secs(),
             iter::once(("uploads", "")),
             iter::empty(),
         );
@@ -162,7 +162,7 @@ impl Store {
 
     fn abort(&self, key: &str, upload: &str) -> io::Result<()> {
         let action = self.bucket().abort_multipart_upload(Some(&self.credentials), key, upload);
-        let url = action.sign(SIGNED_FOR);
+        let url = action.sign(SIGNATURE_VALIDITY);
         self.send(|| self.agent.delete(url.as_str()).call()).map(|_| ())
     }
 
@@ -173,7 +173,7 @@ impl Store {
         let mut action = self.bucket().get_object(Some(&self.credentials), "");
         action.query_mut().insert("uploads", "");
         action.query_mut().insert("prefix", self.prefix.as_str());
-        let url = action.sign(SIGNED_FOR);
+        let url = action.sign(SIGNATURE_VALIDITY);
         let body = self.send(|| self.agent.get(url.as_str()).call())?;
         for upload in body.split("<Upload>").skip(1) {
             let part = |name| element(upload, name);

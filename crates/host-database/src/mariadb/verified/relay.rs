@@ -8,7 +8,7 @@ use std::os::unix::net::UnixStream;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use rustls::ClientConnection;
 
-const BUFFER: usize = 64 << 10;
+const BUFFER_BYTES: usize = 64 << 10;
 
 /// Runs until either side closes. It needs no timeout: the library has its own, and then closes its socket.
 ///
@@ -18,8 +18,8 @@ pub(super) fn run(mut client: &UnixStream, tls: &mut ClientConnection, mut serve
     server.set_nonblocking(true)?;
     tls.set_buffer_limit(None);
     // rustls alone would read 4 KiB at a time.
-    let mut from_server = BufReader::with_capacity(BUFFER, server);
-    let mut buffer = vec![0; BUFFER];
+    let mut from_server = BufReader::with_capacity(BUFFER_BYTES, server);
+    let mut buffer = vec![0; BUFFER_BYTES];
     loop {
         let sent = if tls.wants_write() {
             if_ready(tls.write_tls(&mut server))?.is_some()

@@ -12,7 +12,7 @@ use secret::Secret;
 use wire::{ExternalError, ExternalServer};
 
 use super::*;
-use crate::mariadb::external::{Limits, connect_within};
+use crate::mariadb::external::{Limits, connect_with_limits};
 
 const USER: &str = "the-user";
 const PASSWORD: &str = "the-password";
@@ -102,7 +102,7 @@ fn session(
     // The scope ends only if the relay closes the connection.
     let result = thread::scope(|scope| {
         scope.spawn(|| serve(&listener, config, &mut packets));
-        connect_within(&server, LIMITS).map(|(mut connection, _)| connection.query_drop(statement).unwrap())
+        connect_with_limits(&server, LIMITS).map(|(mut connection, _)| connection.query_drop(statement).unwrap())
     });
     (result, packets)
 }

@@ -8,13 +8,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use host_system::tls::{Trust, is_peer_valid_for};
+use host_system::tls::{TlsFiles, is_peer_valid_for};
 use host_system::{Error, command};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rustls::StreamOwned;
 
-use super::frames::{End, Head, IO_TIMEOUT, pump, write_frame, write_message};
+use super::frames::{End, Head, IO_TIMEOUT, copy_as_frames, write_frame, write_message};
 use super::{clone_size, logs};
 use crate::mariadb::{Session, SessionError, data_size};
 use crate::replication::Site;
@@ -28,7 +28,7 @@ static IS_DONATING: AtomicBool = AtomicBool::new(false);
 struct DonorGuard;
 
 impl DonorGuard {
-    fn take() -> Option<Self> {
+    fn try_acquire() -> Option<Self> {
         // Not `then_some`: it would drop a guard on a refusal too, and so release the clone in progress.
         if IS_DONATING.swap(true, Ordering::AcqRel) {
             return None;
@@ -44,10 +44,10 @@ impl Drop for DonorGuard {
 }
 
 /// Serves one connection. Blocks until the clone has ended.
-pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> {
+pub fn serve_clone(stream: TcpStream, trust: &TlsFiles, site: &Site) -> Result<(), Error> {
     let failed = Error::file("sending a data copy to", "another host");
     let peer = stream.peer_addr().map_err(failed)?.ip().to_canonical();
-    if !site.others().any(|a| a == peer) {
+    if !site.peer_addresses().any(|a| a == peer) {
         return Err(Error::Damaged(format!("{peer} requested a data copy but is not a database host")));
     }
     let serve = || -> Result<Result<(), Error>, io::Error> {
@@ -69,7 +69,7 @@ pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), 
             tls.conn.send_close_notify();
             return tls.flush().map(Ok);
         }
-        let Some(_guard) = DonorGuard::take() else {
+        let Some(_guard) = DonorGuard::try_acquire() else {
             write_message(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
             return Ok(Ok(()));
         };
@@ -101,7 +101,7 @@ pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), 
 
 /// Sends mariabackup's stream; the inner error is mariabackup's, the outer one the connection's.
 fn stream_backup(to: &mut impl Write, socket: &TcpStream) -> io::Result<Result<(), String>> {
-    let mut child = command::engine("mariabackup")
+    let mut child = command::build_command("mariabackup")
         .args(["--backup", "--stream=mbstream", "--target-dir=/tmp"])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -112,7 +112,7 @@ fn stream_backup(to: &mut impl Write, socket: &TcpStream) -> io::Result<Result<(
     let running = Mutex::new(Some(child.id()));
     let sent = std::thread::scope(|scope| {
         scope.spawn(|| supervise_backup(&running, socket));
-        let sent = out.map_or(Ok(()), |mut from| pump(&mut from, to));
+        let sent = out.map_or(Ok(()), |mut from| copy_as_frames(&mut from, to));
         running.lock().unwrap_or_else(PoisonError::into_inner).take();
         sent
     });
@@ -163,7 +163,7 @@ fn release_blocking_commits() -> Result<(), SessionError> {
             id,
             "a commit waiting for a semi-sync acknowledgement is blocking the data copy; killing its connection"
         );
-        match session.change(&format!("KILL HARD CONNECTION {id}")) {
+        match session.execute(&format!("KILL HARD CONNECTION {id}")) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(error) => return Err(error),
         }
@@ -181,10 +181,10 @@ mod tests {
 
     #[test]
     fn a_refused_clone_request_does_not_release_the_donor_guard() {
-        let first = DonorGuard::take().unwrap();
-        assert!(DonorGuard::take().is_none());
-        assert!(DonorGuard::take().is_none());
+        let first = DonorGuard::try_acquire().unwrap();
+        assert!(DonorGuard::try_acquire().is_none());
+        assert!(DonorGuard::try_acquire().is_none());
         drop(first);
-        assert!(DonorGuard::take().is_some());
+        assert!(DonorGuard::try_acquire().is_some());
     }
 }

@@ -71,7 +71,7 @@ pub fn read_message<W: for<'de> Deserialize<'de>>(from: &mut impl Read) -> io::R
     Ok(serde_json::from_slice(frame)?)
 }
 
-pub(super) fn pump(from: &mut impl Read, to: &mut impl Write) -> io::Result<()> {
+pub(super) fn copy_as_frames(from: &mut impl Read, to: &mut impl Write) -> io::Result<()> {
     let mut buffer = vec![0; MAX_FRAME_BYTES];
     loop {
         match from.read(&mut buffer)? {

@@ -7,14 +7,14 @@ use std::net::TcpStream;
 use std::path::PathBuf;
 
 use host_system::Error;
-use host_system::tls::Trust;
+use host_system::tls::TlsFiles;
 use rustls::StreamOwned;
 use serde::{Deserialize, Serialize};
 
 use super::Donor;
-use super::frames::{Head, IO_TIMEOUT, pump, read_frame, read_message, write_frame, write_message};
-use super::receive::{connect, failed};
-use crate::binlogs::{closed, is_current};
+use super::frames::{Head, IO_TIMEOUT, copy_as_frames, read_frame, read_message, write_frame, write_message};
+use super::receive::{connect, donor_error};
+use crate::binlogs::{is_current, rotate_and_list};
 use crate::mariadb::Session;
 
 /// The first byte of a request for logs. Any other value requests a clone.
@@ -55,7 +55,7 @@ pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
         // The server may have purged the file meanwhile.
         let Ok(mut file) = File::open(path) else { continue };
         write_message(to, &Some(log))?;
-        pump(&mut file, to)?;
+        copy_as_frames(&mut file, to)?;
         write_frame(to, &[])?;
     }
     write_message(to, &None::<Log>)
@@ -67,18 +67,18 @@ fn closed_logs() -> Result<Vec<(Log, PathBuf)>, Error> {
     if !is_current(&mut session)? {
         return Err(Error::Damaged("this server is not up to date either".to_owned()));
     }
-    let logs = closed(&mut session)?.unwrap_or_default();
+    let logs = rotate_and_list(&mut session)?.unwrap_or_default();
     Ok(logs.into_iter().map(|(from_s, sequence, to_s, path)| (Log { from_s, sequence, to_s }, path)).collect())
 }
 
 /// Requests logs from another host's agent, and passes each to `keep` as it arrives.
 pub fn fetch_logs(
     donor: &Donor,
-    trust: &Trust,
+    trust: &TlsFiles,
     wanted: LogSelection,
     mut keep: impl FnMut(Log, &mut dyn Read) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    let failed = |e: io::Error| failed("binary logs", donor, &e);
+    let failed = |e: io::Error| donor_error("binary logs", donor, &e);
     let stream: TcpStream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.client_connection(donor.address.ip())?, stream);
     tls.write_all(&[LOGS_REQUEST]).and_then(|()| write_message(&mut tls, &wanted)).map_err(failed)?;
@@ -88,29 +88,29 @@ pub fn fetch_logs(
         Head::Coming { .. } => return Err(failed(io::Error::other("its agent runs an older version"))),
     }
     while let Some(log) = read_message::<Option<Log>>(&mut tls).map_err(failed)? {
-        let mut content = Content { from: &mut tls, frame: Vec::new(), at: 0, ended: false };
+        let mut content = FrameReader { from: &mut tls, frame: Vec::new(), offset: 0, ended: false };
         keep(log, &mut content)?;
     }
     Ok(())
 }
 
 /// Reads the payload of consecutive frames, up to the empty one.
-struct Content<'t, T> {
+struct FrameReader<'t, T> {
     from: &'t mut T,
     frame: Vec<u8>,
-    at: usize,
+    offset: usize,
     ended: bool,
 }
 
-impl<T: Read> Read for Content<'_, T> {
+impl<T: Read> Read for FrameReader<'_, T> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if self.at == self.frame.len() && !self.ended {
+        if self.offset == self.frame.len() && !self.ended {
             self.ended = read_frame(self.from, &mut self.frame)?.is_empty();
-            self.at = 0;
+            self.offset = 0;
         }
-        let mut rest = self.frame.get(self.at..).unwrap_or_default();
+        let mut rest = self.frame.get(self.offset..).unwrap_or_default();
         let read = rest.read(buffer)?;
-        self.at += read;
+        self.offset += read;
         Ok(read)
     }
 }
@@ -140,7 +140,9 @@ mod tests {
         }
         let read = |mut from: &[u8]| {
             let mut all = String::new();
-            Content { from: &mut from, frame: vec![], at: 0, ended: false }.read_to_string(&mut all).map(|_| all)
+            FrameReader { from: &mut from, frame: vec![], offset: 0, ended: false }
+                .read_to_string(&mut all)
+                .map(|_| all)
         };
         assert_eq!(read(&wire).unwrap(), "abcde");
         assert!(read(&wire[..wire.len() - 4]).is_err());

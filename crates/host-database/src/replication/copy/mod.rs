@@ -21,11 +21,11 @@ pub use receive::receive;
 pub use swap::{repair, replace};
 
 /// The directory that receives a clone. It is inside the data directory, which may be a mount point.
-const NEW: &str = ".quorate-new";
+const INCOMING_DIR: &str = ".quorate-new";
 /// Holds the data that the last clone replaced.
-pub(super) const OLD: &str = ".quorate-old";
+pub(super) const REPLACED_DIR: &str = ".quorate-old";
 /// The file with a clone's GTID position. It exists until replication starts from that position.
-const POSITION: &str = "quorate-copied";
+const POSITION_FILE: &str = "quorate-copied";
 
 /// The host that serves a clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,12 +36,12 @@ pub struct Donor {
 
 /// The position of cloned data that has not replicated from a source yet.
 pub fn position(data: &Path) -> Option<Position> {
-    fs::read_to_string(data.join(POSITION)).ok()?.trim().parse().ok()
+    fs::read_to_string(data.join(POSITION_FILE)).ok()?.trim().parse().ok()
 }
 
 /// Deletes the clone's position file, because the server tracks its position from now on.
 pub fn remove_position(data: &Path) -> Result<(), Error> {
-    let path = data.join(POSITION);
+    let path = data.join(POSITION_FILE);
     match fs::remove_file(&path) {
         Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::file("removing", path)(e)),
         _ => Ok(()),
@@ -54,7 +54,7 @@ fn clone_size(directory: &Path) -> u64 {
     let entry_size = |entry: fs::DirEntry| {
         let name = entry.file_name();
         match entry.file_type() {
-            Ok(kind) if kind.is_dir() && name != NEW && name != OLD => clone_size(&entry.path()),
+            Ok(kind) if kind.is_dir() && name != INCOMING_DIR && name != REPLACED_DIR => clone_size(&entry.path()),
             Ok(kind) if kind.is_file() => entry.metadata().map_or(0, |m| m.len()),
             _ => 0,
         }

@@ -9,14 +9,14 @@ use std::process::{ChildStderr, Stdio};
 use std::time::Duration;
 
 use failover::Position;
-use host_system::tls::Trust;
+use host_system::tls::TlsFiles;
 use host_system::transfer::Meter;
 use host_system::{Error, command};
 use rustls::StreamOwned;
 use wire::transfer::Kind;
 
 use super::frames::{End, Head, read_frame, read_message};
-use super::{Donor, NEW, POSITION, retention};
+use super::{Donor, INCOMING_DIR, POSITION_FILE, retention};
 use crate::replication::data_identity;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -30,16 +30,16 @@ const RESERVED_BYTES: u64 = 64 << 20;
 const BINLOG_INFO_FILES: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
 /// Receives a clone without replacing the data. Returns the directory in which it is ready, and the connection to the donor.
-pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
-    let new = data.join(NEW);
+pub fn receive(donor: &Donor, trust: &TlsFiles, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
+    let new = data.join(INCOMING_DIR);
     clear(&new)?;
     let received = fetch(donor, trust, &new, data).and_then(|connection| prepare(&new, data).map(|()| connection));
     let connection = received.inspect_err(|_| drop(clear(&new)))?;
     Ok((new, connection))
 }
 
-fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStream, Error> {
-    let failed = |e: io::Error| failed("a copy", donor, &e);
+fn fetch(donor: &Donor, trust: &TlsFiles, new: &Path, data: &Path) -> Result<TcpStream, Error> {
+    let failed = |e: io::Error| donor_error("a copy", donor, &e);
     let stream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.client_connection(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
@@ -63,7 +63,7 @@ pub(super) fn connect(donor: &Donor) -> io::Result<TcpStream> {
     Ok(stream)
 }
 
-pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
+pub(super) fn donor_error(what: &str, donor: &Donor, error: &io::Error) -> Error {
     Error::Damaged(format!("{what} from {} at {}: {error}", donor.host, donor.address))
 }
 
@@ -83,7 +83,7 @@ fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
 }
 
 fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
-    let mut child = command::engine("mbstream")
+    let mut child = command::build_command("mbstream")
         .arg("-x")
         .arg("-C")
         .arg(new)
@@ -119,10 +119,11 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
 /// Makes a received clone startable: runs crash recovery, writes its position and identity, and sets its owner.
 fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     let target = format!("--target-dir={}", new.display());
-    command::succeed("mariabackup", &["--prepare", &target], PREPARE_TIMEOUT)?;
+    command::run_checked("mariabackup", &["--prepare", &target], PREPARE_TIMEOUT)?;
     let info = BINLOG_INFO_FILES.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
-    let position = gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
-    let path = new.join(POSITION);
+    let position =
+        parse_gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
+    let path = new.join(POSITION_FILE);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
     data_identity::assign(new)?;
     // Debian's packages read the version of the data from these files.
@@ -150,7 +151,7 @@ fn chown_recursively(path: &Path, owner: &fs::Metadata) -> io::Result<()> {
 }
 
 /// The third field of mariabackup's line: file, offset, GTID.
-fn gtid(info: &str) -> Option<Position> {
+fn parse_gtid(info: &str) -> Option<Position> {
     info.lines().next()?.split('\t').nth(2)?.trim().parse().ok()
 }
 
@@ -185,9 +186,9 @@ mod tests {
 
     #[test]
     fn the_gtid_is_parsed_from_mariabackup_binlog_info() {
-        assert_eq!(gtid("bin.000003\t1512\t0-2-12\n"), Some(Position::at(2, 12)));
-        assert_eq!(gtid("bin.000003\t1512\n"), None);
-        assert_eq!(gtid(""), None);
+        assert_eq!(parse_gtid("bin.000003\t1512\t0-2-12\n"), Some(Position::at(2, 12)));
+        assert_eq!(parse_gtid("bin.000003\t1512\n"), None);
+        assert_eq!(parse_gtid(""), None);
     }
 
     #[test]

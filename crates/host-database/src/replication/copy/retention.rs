@@ -6,17 +6,17 @@ use std::{fs, io};
 use host_system::history::record_repair;
 use wire::{Disk, Note};
 
-use super::{OLD, clone_size};
+use super::{REPLACED_DIR, clone_size};
 use crate::replication::COMPONENT;
 
 /// The prefix of the directories, inside the latest replaced data, that hold earlier generations.
-const EARLIER: &str = ".earlier-";
+const GENERATION_PREFIX: &str = ".earlier-";
 
 /// Moves the latest replaced data into a generation of its own.
 pub(super) fn archive(data: &Path) -> io::Result<()> {
-    let old = data.join(OLD);
+    let old = data.join(REPLACED_DIR);
     let (earlier, latest) = entries(&old);
-    let target = old.join(format!("{EARLIER}{}", earlier.last().map_or(1, |(number, _)| number + 1)));
+    let target = old.join(format!("{GENERATION_PREFIX}{}", earlier.last().map_or(1, |(number, _)| number + 1)));
     for path in latest {
         fs::create_dir_all(&target)?;
         fs::rename(&path, target.join(path.file_name().unwrap_or_default()))?;
@@ -29,7 +29,7 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
 pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_low_on_space =
         |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
-    let old = data.join(OLD);
+    let old = data.join(REPLACED_DIR);
     if disk().is_some_and(|disk| disk.free + clone_size(&old) < needed) {
         return Ok(());
     }
@@ -45,7 +45,7 @@ pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Dis
 fn entries(old: &Path) -> (Vec<(u64, PathBuf)>, Vec<PathBuf>) {
     let (mut earlier, mut latest) = (Vec::new(), Vec::new());
     for entry in fs::read_dir(old).into_iter().flatten().flatten() {
-        match entry.file_name().to_str().and_then(|name| name.strip_prefix(EARLIER)?.parse().ok()) {
+        match entry.file_name().to_str().and_then(|name| name.strip_prefix(GENERATION_PREFIX)?.parse().ok()) {
             Some(number) => earlier.push((number, entry.path())),
             None => latest.push(entry.path()),
         }
@@ -61,7 +61,7 @@ mod tests {
     #[test]
     fn replaced_data_is_deleted_only_for_space_and_oldest_first() {
         let data = tempfile::tempdir().unwrap();
-        let old = data.path().join(OLD);
+        let old = data.path().join(REPLACED_DIR);
         for content in ["a", "b", "c"] {
             archive(data.path()).unwrap();
             fs::create_dir_all(&old).unwrap();

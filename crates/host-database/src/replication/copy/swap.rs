@@ -9,14 +9,14 @@ use std::{fs, io};
 use atomic_file::sync_directory;
 use host_system::Error;
 
-use super::{NEW, OLD};
+use super::{INCOMING_DIR, REPLACED_DIR};
 
 const MARKER: &str = "quorate-swap";
 /// This directory belongs to the filesystem, and is never moved.
-const DISK: &str = "lost+found";
+const LOST_AND_FOUND: &str = "lost+found";
 
-const OUT: &str = "out";
-const IN: &str = "in";
+const PHASE_MOVE_OUT: &str = "out";
+const PHASE_MOVE_IN: &str = "in";
 
 /// Replaces `data` with the clone in `new`. The server must be stopped. The old data is kept in `.quorate-old`.
 pub fn replace(new: &Path, data: &Path) -> Result<(), Error> {
@@ -29,9 +29,9 @@ pub fn repair(data: &Path) -> Result<(), Error> {
 }
 
 fn swap(new: &Path, data: &Path) -> io::Result<()> {
-    debug_assert_eq!(new, data.join(NEW));
+    debug_assert_eq!(new, data.join(INCOMING_DIR));
     super::retention::archive(data)?;
-    mark(data, OUT)?;
+    write_phase(data, PHASE_MOVE_OUT)?;
     resume(data)
 }
 
@@ -42,12 +42,12 @@ fn resume(data: &Path) -> io::Result<()> {
         Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(()),
         Err(e) => return Err(e),
     };
-    let (new, old) = (data.join(NEW), data.join(OLD));
-    if phase == OUT {
+    let (new, old) = (data.join(INCOMING_DIR), data.join(REPLACED_DIR));
+    if phase == PHASE_MOVE_OUT {
         fs::create_dir_all(&old)?;
         move_all(data, &old)?;
         sync_directory(&old)?;
-        mark(data, IN)?;
+        write_phase(data, PHASE_MOVE_IN)?;
     }
     if new.exists() {
         move_all(&new, data)?;
@@ -62,14 +62,14 @@ fn move_all(from: &Path, to: &Path) -> io::Result<()> {
     for entry in fs::read_dir(from)? {
         let entry = entry?;
         let name = entry.file_name();
-        if ![NEW, OLD, MARKER, DISK].iter().any(|kept| name == *kept) {
+        if ![INCOMING_DIR, REPLACED_DIR, MARKER, LOST_AND_FOUND].iter().any(|kept| name == *kept) {
             fs::rename(entry.path(), to.join(&name))?;
         }
     }
     Ok(())
 }
 
-fn mark(data: &Path, phase: &str) -> io::Result<()> {
+fn write_phase(data: &Path, phase: &str) -> io::Result<()> {
     atomic_file::write(&data.join(MARKER), phase.as_bytes(), atomic_file::DEFAULT_MODE)
 }
 
@@ -85,21 +85,25 @@ mod tests {
         fn new(name: &str) -> Self {
             let path = std::env::temp_dir().join(format!("quorate-swap-{name}-{}", std::process::id()));
             let _ = fs::remove_dir_all(&path);
-            fs::create_dir_all(path.join(NEW).join("mysql")).unwrap();
+            fs::create_dir_all(path.join(INCOMING_DIR).join("mysql")).unwrap();
             fs::create_dir_all(path.join("mysql")).unwrap();
-            fs::create_dir_all(path.join(DISK)).unwrap();
+            fs::create_dir_all(path.join(LOST_AND_FOUND)).unwrap();
             fs::write(path.join("ibdata1"), "old").unwrap();
             fs::write(path.join("only-old"), "old").unwrap();
-            fs::write(path.join(NEW).join("ibdata1"), "new").unwrap();
+            fs::write(path.join(INCOMING_DIR).join("ibdata1"), "new").unwrap();
             Self(path)
         }
 
         fn check(&self) {
             assert_eq!(fs::read_to_string(self.0.join("ibdata1")).unwrap(), "new");
-            assert_eq!(fs::read_to_string(self.0.join(OLD).join("ibdata1")).unwrap(), "old");
-            assert!(self.0.join(OLD).join("only-old").exists() && !self.0.join("only-old").exists());
-            assert!(self.0.join("mysql").is_dir() && self.0.join(OLD).join("mysql").is_dir());
-            assert!(!self.0.join(NEW).exists() && !self.0.join(MARKER).exists() && self.0.join(DISK).exists());
+            assert_eq!(fs::read_to_string(self.0.join(REPLACED_DIR).join("ibdata1")).unwrap(), "old");
+            assert!(self.0.join(REPLACED_DIR).join("only-old").exists() && !self.0.join("only-old").exists());
+            assert!(self.0.join("mysql").is_dir() && self.0.join(REPLACED_DIR).join("mysql").is_dir());
+            assert!(
+                !self.0.join(INCOMING_DIR).exists()
+                    && !self.0.join(MARKER).exists()
+                    && self.0.join(LOST_AND_FOUND).exists()
+            );
         }
     }
 
@@ -112,7 +116,7 @@ mod tests {
     #[test]
     fn the_clone_replaces_the_data_and_the_old_data_is_kept() {
         let dir = Dir::new("whole");
-        replace(&dir.0.join(NEW), &dir.0).unwrap();
+        replace(&dir.0.join(INCOMING_DIR), &dir.0).unwrap();
         dir.check();
         repair(&dir.0).unwrap();
         dir.check();
@@ -123,16 +127,16 @@ mod tests {
         // Interrupted before any move, with half of the old data out, and with half of the new data in.
         for cut in 0..3 {
             let dir = Dir::new(&format!("cut{cut}"));
-            let (data, old) = (dir.0.clone(), dir.0.join(OLD));
-            mark(&data, OUT).unwrap();
+            let (data, old) = (dir.0.clone(), dir.0.join(REPLACED_DIR));
+            write_phase(&data, PHASE_MOVE_OUT).unwrap();
             fs::create_dir_all(&old).unwrap();
             if cut > 0 {
                 fs::rename(data.join("ibdata1"), old.join("ibdata1")).unwrap();
             }
             if cut > 1 {
                 move_all(&data, &old).unwrap();
-                mark(&data, IN).unwrap();
-                fs::rename(data.join(NEW).join("ibdata1"), data.join("ibdata1")).unwrap();
+                write_phase(&data, PHASE_MOVE_IN).unwrap();
+                fs::rename(data.join(INCOMING_DIR).join("ibdata1"), data.join("ibdata1")).unwrap();
             }
             repair(&data).unwrap();
             dir.check();

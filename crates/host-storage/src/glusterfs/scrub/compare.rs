@@ -11,7 +11,7 @@ use net::hash;
 use rustix::fs::{Advice, Mode, OFlags, fadvise, lgetxattr};
 use rustix::io::Errno;
 use wire::registry::Digest;
-use wire::storage::{DATA, Watch, subvolume};
+use wire::storage::{DATA, WatcherConfig, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, classify, unreadable};
 use crate::glusterfs::INTERNAL_PREFIX;
@@ -28,7 +28,7 @@ pub(super) enum Comparison {
 }
 
 pub(super) struct MountedSet {
-    pub watch: Watch,
+    pub watch: WatcherConfig,
     pub own: usize,
     pub data: PathBuf,
     pub points: PathBuf,
@@ -55,7 +55,7 @@ pub(super) fn walk(data: &Path, mut visit: impl FnMut(&Path, &Metadata) -> io::R
 }
 
 /// Whether GlusterFS has recorded an unfinished write or a pending heal on this copy.
-pub(super) fn has_pending(watch: &Watch, file: &Path) -> io::Result<bool> {
+pub(super) fn has_pending(watch: &WatcherConfig, file: &Path) -> io::Result<bool> {
     for name in watch.peers().into_iter().chain(watch.place()).map(subvolume).chain(["dirty".to_owned()]) {
         let mut counters = [0; 12];
         match lgetxattr(file, format!("trusted.afr.{name}"), &mut counters) {
@@ -68,8 +68,8 @@ pub(super) fn has_pending(watch: &Watch, file: &Path) -> io::Result<bool> {
 }
 
 /// The file's GFID hard link, if that is intact.
-pub(super) fn own_handle(data: &Path, file: &Path) -> Option<PathBuf> {
-    let handle = data.join(INTERNAL_PREFIX).join(handles::handle(file)?);
+pub(super) fn intact_gfid_link(data: &Path, file: &Path) -> Option<PathBuf> {
+    let handle = data.join(INTERNAL_PREFIX).join(handles::gfid_path(file)?);
     (fs::symlink_metadata(&handle).ok()?.ino() == fs::symlink_metadata(file).ok()?.ino()).then_some(handle)
 }
 
@@ -88,7 +88,7 @@ fn digest(file: &Path) -> io::Result<Digest> {
 
 impl MountedSet {
     /// `user` names a subdirectory for the mount points, so that concurrent callers do not collide.
-    pub fn mount(watch: &Watch, user: &str) -> io::Result<Self> {
+    pub fn mount(watch: &WatcherConfig, user: &str) -> io::Result<Self> {
         let points = Path::new("/run/quorate-brick/scrub").join(user);
         let mount = |position| Ok((position, TemporaryMount::of_brick(position, &points.join(subvolume(position)))?));
         let peers: Result<BTreeMap<_, _>, String> = watch.peers().into_iter().map(mount).collect();
@@ -104,7 +104,8 @@ impl MountedSet {
     /// Fails if a brick is disconnected.
     pub fn compare(&self, path: &Path) -> io::Result<Comparison> {
         self.compare_copies(path).or_else(|error| {
-            let reached = self.peers.iter().try_for_each(|(position, peer)| peer.reaches(&[subvolume(*position)]));
+            let reached =
+                self.peers.iter().try_for_each(|(position, peer)| peer.check_connected(&[subvolume(*position)]));
             reached.map_err(io::Error::other)?;
             if [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) {
                 return Ok(Comparison::Equal);
@@ -156,7 +157,7 @@ impl MountedSet {
     /// A mount reports the second half of the GFID as the inode number.
     fn local_inode(&self, file: &Path) -> Option<u64> {
         let mut id = [0; 16];
-        own_handle(&self.data, file)?;
+        intact_gfid_link(&self.data, file)?;
         lgetxattr(file, "trusted.gfid", &mut id).ok()?;
         id.last_chunk().copied().map(u64::from_be_bytes)
     }

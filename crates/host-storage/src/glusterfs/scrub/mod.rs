@@ -24,11 +24,11 @@ use host_system::{Error, store};
 use net::hash;
 use wire::Note;
 use wire::registry::Digest;
-use wire::storage::{BRICK_DIR, DATA, Watch};
+use wire::storage::{BRICK_DIR, DATA, WatcherConfig};
 
 use self::compare::{Comparison, MountedSet, walk};
 use self::summary::{SUMMARY, Summary};
-use self::verdict::{Replicas, Verdict, classify, places};
+use self::verdict::{Replicas, Verdict, classify, positions_where};
 use super::{brick, peers, refill};
 use crate::read_config;
 
@@ -63,7 +63,7 @@ fn add_suspect(path: &Path) -> io::Result<()> {
     store::replace(&Path::new(SUSPECTS).join(key(path)), path.as_os_str().as_bytes(), 0o600).map_err(io::Error::other)
 }
 
-fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
+fn divergence_note(watch: &WatcherConfig, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
     let names: Vec<_> = paths.take(MAX_NAMED).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
     let note = refill::command_note("brick-divergent").with("count", count).with("files", names.join(", "));
     note.with("path", watch.directory.join(DATA).display())
@@ -71,19 +71,19 @@ fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = Path
 
 impl Summary {
     /// The paths are included only for root, which can read the suspects.
-    pub fn note(&self, watch: &Watch) -> Option<Note> {
+    pub fn note(&self, watch: &WatcherConfig) -> Option<Note> {
         let paths = self.divergent.iter().filter_map(|key| suspect(key));
         (!self.divergent.is_empty()).then(|| divergence_note(watch, self.divergent.len(), paths))
     }
 }
 
 /// The configuration, if the bricks are in sync. Differences are expected while a brick is offline or healing.
-fn when_in_sync() -> Option<Watch> {
+fn when_in_sync() -> Option<WatcherConfig> {
     peers::local().filter(|report| report.in_sync).and_then(|_| read_config(BRICK_DIR).ok())
 }
 
 /// Compares the selected paths, and adds those that differ to the suspects.
-fn scan(watch: &Watch, user: &str, select: impl Fn(&Path, &Metadata) -> bool) -> io::Result<()> {
+fn scan(watch: &WatcherConfig, user: &str, select: impl Fn(&Path, &Metadata) -> bool) -> io::Result<()> {
     let (mut mounted, mut since) = (None, Instant::now());
     walk(&watch.directory.join(DATA), |path, metadata| {
         if select(path, metadata) {
@@ -103,7 +103,7 @@ fn scan(watch: &Watch, user: &str, select: impl Fn(&Path, &Metadata) -> bool) ->
     })
 }
 
-fn repeat(pause: Duration, mut work: impl FnMut(&Watch) -> io::Result<()> + Send + 'static) {
+fn repeat(pause: Duration, mut work: impl FnMut(&WatcherConfig) -> io::Result<()> + Send + 'static) {
     std::thread::spawn(move || {
         loop {
             sleep(pause);
@@ -143,12 +143,12 @@ pub(super) fn start() {
     repeat(ROUND_INTERVAL, resolve_suspects);
 }
 
-fn peer_summaries(watch: &Watch) -> BTreeMap<usize, Summary> {
+fn peer_summaries(watch: &WatcherConfig) -> BTreeMap<usize, Summary> {
     watch.peers().into_iter().filter_map(|position| Some((position, peers::fetch(watch, position)?.scrub))).collect()
 }
 
 /// Runs until no suspect is left or healing begins.
-fn resolve_suspects(watch: &Watch) -> io::Result<()> {
+fn resolve_suspects(watch: &WatcherConfig) -> io::Result<()> {
     let batch = || {
         let entries = fs::read_dir(SUSPECTS).into_iter().flatten().flatten();
         let keys: BTreeSet<_> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
@@ -258,9 +258,9 @@ pub fn keep_copy(given_path: &Path) -> Result<(), Error> {
     let healed = if set.watch.arbiters.contains(&set.own) {
         return Err(Error::Noted(Note::new("brick-has-no-data")));
     } else if replicas.values().all(|other| other.names.is_some()) {
-        set.heal_entries(path, &places(&replicas, |other| other != own))
+        set.heal_entries(path, &positions_where(&replicas, |other| other != own))
     } else if replicas.values().all(|other| other.inode == own.inode) {
-        let others = places(&replicas, |other| other.digest.is_some() && other != own);
+        let others = positions_where(&replicas, |other| other.digest.is_some() && other != own);
         others.into_iter().try_for_each(|position| set.heal_content(path, position))
     } else {
         return Err(Error::Noted(refill::command_note("brick-file-replaced").with("path", given_path.display())));

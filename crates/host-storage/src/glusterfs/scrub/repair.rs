@@ -8,11 +8,11 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use rustix::fs::{XattrFlags, lgetxattr, lsetxattr};
 use wire::registry::Digest;
-use wire::storage::{DATA, Watch, subvolume};
+use wire::storage::{DATA, WatcherConfig, subvolume};
 
-use super::compare::{MountedSet, has_pending, own_handle};
+use super::compare::{MountedSet, has_pending, intact_gfid_link};
 use crate::glusterfs::INTERNAL_PREFIX;
-use crate::glusterfs::changelog::{INDEX, waiting};
+use crate::glusterfs::changelog::{INDEX, pending_gfids};
 use crate::glusterfs::refill::PRESERVED_PREFIX;
 use crate::glusterfs::temporary_mount::TemporaryMount;
 
@@ -66,7 +66,7 @@ impl MountedSet {
     pub fn move_out(&self, path: &Path) -> io::Result<()> {
         let (file, backup) = (self.data.join(path), self.backup_path(&host_system::clock::now_ms().to_string(), path)?);
         let has_other_names = fs::symlink_metadata(&file)?.nlink() > 2;
-        let handle = own_handle(&self.data, &file).filter(|_| !has_other_names);
+        let handle = intact_gfid_link(&self.data, &file).filter(|_| !has_other_names);
         fs::rename(&file, &backup)?;
         tracing::warn!(?path, kept = ?backup, "moved a foreign file out of the brick");
         handle.map_or(Ok(()), fs::remove_file)
@@ -83,7 +83,7 @@ impl MountedSet {
     /// Records on the local copy that the brick at `position` has missed a write.
     pub fn heal_content(&self, path: &Path, position: usize) -> io::Result<()> {
         let (file, name) = (self.data.join(path), format!("trusted.afr.{}", subvolume(position)));
-        let handle = own_handle(&self.data, &file).ok_or(ErrorKind::NotFound)?;
+        let handle = intact_gfid_link(&self.data, &file).ok_or(ErrorKind::NotFound)?;
         let mut counters = [0; 12];
         let _ = lgetxattr(&handle, &name, &mut counters);
         counters[3] |= 1;
@@ -101,9 +101,9 @@ fn add_to_index(entry: &Path) -> io::Result<()> {
 }
 
 /// Removes Quorate's index entries for healed files. The brick caches its index, so it may not remove them itself.
-pub(super) fn clean_index(watch: &Watch) -> io::Result<()> {
+pub(super) fn clean_index(watch: &WatcherConfig) -> io::Result<()> {
     let data = watch.directory.join(DATA);
-    for id in waiting(&data) {
+    for id in pending_gfids(&data) {
         let (entry, Some(first), Some(second)) = (data.join(INDEX).join(&id), id.get(..2), id.get(2..4)) else {
             continue;
         };

@@ -43,7 +43,7 @@ fn majority<T: PartialEq + Copy>(values: impl Iterator<Item = T>) -> Option<T> {
     values.iter().copied().find(|value| values.iter().filter(|other| *other == value).count() * 2 > values.len())
 }
 
-pub(super) fn places(replicas: &Replicas, matches: impl Fn(&Replica) -> bool) -> Vec<usize> {
+pub(super) fn positions_where(replicas: &Replicas, matches: impl Fn(&Replica) -> bool) -> Vec<usize> {
     replicas.iter().filter(|(_, replica)| matches(replica)).map(|(position, _)| *position).collect()
 }
 
@@ -52,7 +52,8 @@ pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verd
     let all = || replicas.values();
     if all().any(|other| other.names != own.names) {
         let Some(names) = &own.names else { return Verdict::Undecided };
-        let lacking = places(replicas, |it| it.names.as_ref().is_some_and(|it| it != names && it.is_subset(names)));
+        let lacking =
+            positions_where(replicas, |it| it.names.as_ref().is_some_and(|it| it != names && it.is_subset(names)));
         let decided = majority(all()) == Some(own) && !lacking.is_empty();
         return if decided { Verdict::EntriesMissing(lacking) } else { Verdict::Undecided };
     }
@@ -67,7 +68,9 @@ pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verd
         _ if digests().min() == digests().max() => Verdict::Equal,
         None => Verdict::Undecided,
         Some(digest) if agreed.map_or(edited, |majority_digest| majority_digest != digest) => Verdict::Damaged,
-        Some(_) => Verdict::ContentDiffers(places(replicas, |it| it.digest.is_some() && it.digest != own.digest)),
+        Some(_) => {
+            Verdict::ContentDiffers(positions_where(replicas, |it| it.digest.is_some() && it.digest != own.digest))
+        }
     }
 }
 

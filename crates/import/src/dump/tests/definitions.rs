@@ -36,7 +36,7 @@ fn mysqldump_definitions_match_show_create_output() {
 
 #[test]
 fn keys_that_phpmyadmin_adds_afterwards_become_part_of_the_table() {
-    let (summary, batches) = accepted(PHPMYADMIN);
+    let (summary, batches) = read_ok(PHPMYADMIN);
     let schema = &summary.catalog.schemas[0];
     let expected = "CREATE TABLE `notes` (\n  `id` int(11) NOT NULL AUTO_INCREMENT,\n  `parent` int(11) DEFAULT NULL,\n  \
          PRIMARY KEY (`id`),\n  KEY `parent` (`parent`,`id`),\n  \
@@ -49,7 +49,7 @@ fn keys_that_phpmyadmin_adds_afterwards_become_part_of_the_table() {
 
 #[test]
 fn crlf_bom_password_prompts_and_tool_warnings_are_ignored() {
-    let (plain, rows) = accepted(MYSQLDUMP);
+    let (plain, rows) = read_ok(MYSQLDUMP);
     for file in [
         MYSQLDUMP.replace('\n', "\r\n"),
         format!("\u{feff}{MYSQLDUMP}"),
@@ -57,7 +57,7 @@ fn crlf_bom_password_prompts_and_tool_warnings_are_ignored() {
         format!("mysqldump: [Warning] Using a password on the command line interface can be insecure.\n{MYSQLDUMP}"),
         format!("Warning: A partial dump from a server that has GTIDs; if you don't want it\n{MYSQLDUMP}"),
     ] {
-        let (summary, batches) = accepted(&file);
+        let (summary, batches) = read_ok(&file);
         assert_eq!((&summary.catalog, values(&batches[0])), (&plain.catalog, values(&rows[0])), "{file}");
     }
 }
@@ -73,14 +73,14 @@ fn table_definitions_are_normalized() {
             "`t` (\n  a int DEFAULT nextval(`shop`.`s`)\n)",
         ),
     ] {
-        let (summary, _) = accepted(format!("{sql};"));
+        let (summary, _) = read_ok(format!("{sql};"));
         assert_eq!(summary.catalog.schemas[0].tables[0].create, format!("CREATE TABLE {expected}"));
     }
 }
 
 #[test]
 fn the_state_of_a_sequence_is_loaded_as_its_row() {
-    let (summary, batches) = accepted(
+    let (summary, batches) = read_ok(
         "CREATE SEQUENCE `s` as int start with 1 minvalue -5 maxvalue 99999 increment by 2 cache 10 nocycle ENGINE=InnoDB;
          DO SETVAL(`s`, 21, 0);",
     );
@@ -188,6 +188,6 @@ fn lossy_or_incomplete_dumps_cause_warnings() {
             vec!["completeness-unknown", "assumed-utc"],
         ),
     ] {
-        assert_eq!(warnings(&accepted(&file).0), expected, "{file}");
+        assert_eq!(warnings(&read_ok(&file).0), expected, "{file}");
     }
 }

@@ -8,7 +8,7 @@ use proptest::test_runner::RngSeed;
 use super::*;
 use crate::dump::read_with_window;
 
-const TRUNCATED: [&str; 4] = ["cut-stream", "cut-statement", "no-trailer", "no-end"];
+const TRUNCATION_CODES: [&str; 4] = ["cut-stream", "cut-statement", "no-trailer", "no-end"];
 
 type Compress = fn(&[u8]) -> io::Result<Vec<u8>>;
 
@@ -36,13 +36,13 @@ pub(super) fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
 #[test]
 fn compression_is_detected_and_truncated_streams_are_refused() {
     for file in compressed(MYSQLDUMP.as_bytes()) {
-        assert_eq!(accepted(&file), accepted(MYSQLDUMP));
+        assert_eq!(read_ok(&file), read_ok(MYSQLDUMP));
         assert_eq!(refusal(&file[..file.len() - 1]).0, "cut-stream");
         for length in (8..file.len()).step_by(37) {
             let (problem, _) = refusal(&file[..length]);
             // A part of the second stream's signature is indistinguishable from trailing garbage.
             assert!(
-                TRUNCATED.contains(&problem.as_str()) || problem == "damaged",
+                TRUNCATION_CODES.contains(&problem.as_str()) || problem == "damaged",
                 "{problem} at {length} of {:x?}",
                 &file[..4]
             );
@@ -77,10 +77,13 @@ fn every_truncation_of_a_complete_dump_is_reported() {
         (without_comments.as_str(), "=@@CHARACTER_SET_CLIENT */;", restoration),
         (PHPMYADMIN, "START TRANSACTION;", restoration),
     ] {
-        assert!(!warnings(&accepted(file).0).contains(&"completeness-unknown".to_owned()));
+        assert!(!warnings(&read_ok(file).0).contains(&"completeness-unknown".to_owned()));
         for length in 0..after(file, end) {
             let (problem, _) = refusal(&file.as_bytes()[..length]);
-            assert!(length < after(file, start) || TRUNCATED.contains(&problem.as_str()), "{problem} at {length}");
+            assert!(
+                length < after(file, start) || TRUNCATION_CODES.contains(&problem.as_str()),
+                "{problem} at {length}"
+            );
         }
     }
 }
@@ -116,9 +119,9 @@ proptest! {
             *index.get_mut(&mut file) = byte;
         }
         let (mut whole, mut divided) = (Vec::new(), Vec::new());
-        let expected = read(&mut file.as_slice(), &shop(), &mut |batch| whole.push(batch));
+        let expected = read(&mut file.as_slice(), &shop_selection(), &mut |batch| whole.push(batch));
         let mut chunked = Chunked(&file, sizes.into_iter().cycle());
-        prop_assert_eq!(read_with_window(&mut chunked, &shop(), &mut |batch| divided.push(batch), window), expected);
+        prop_assert_eq!(read_with_window(&mut chunked, &shop_selection(), &mut |batch| divided.push(batch), window), expected);
         prop_assert_eq!(divided, whole);
     }
 }

@@ -14,7 +14,7 @@ use super::{DumpError, Selection, Summary, decompress, read};
 const MYSQLDUMP: &str = include_str!("mysqldump.sql");
 const PHPMYADMIN: &str = include_str!("phpmyadmin.sql");
 
-fn shop() -> Selection {
+fn shop_selection() -> Selection {
     Selection { default_schema: Some("shop".into()), ..Selection::default() }
 }
 
@@ -24,13 +24,16 @@ fn read_as(file: &[u8], selection: &Selection) -> Result<(Summary, Vec<Batch>), 
     Ok((summary, batches))
 }
 
-fn accepted(file: impl AsRef<[u8]>) -> (Summary, Vec<Batch>) {
-    read_as(file.as_ref(), &shop()).unwrap_or_else(|error| panic!("{error:?}: {}", file.as_ref().escape_ascii()))
+fn read_ok(file: impl AsRef<[u8]>) -> (Summary, Vec<Batch>) {
+    read_as(file.as_ref(), &shop_selection())
+        .unwrap_or_else(|error| panic!("{error:?}: {}", file.as_ref().escape_ascii()))
 }
 
 /// The problem's code without its prefix, and its line.
 fn refusal(file: impl AsRef<[u8]>) -> (String, Option<u64>) {
-    let Err(error) = read_as(file.as_ref(), &shop()) else { panic!("accepted: {}", file.as_ref().escape_ascii()) };
+    let Err(error) = read_as(file.as_ref(), &shop_selection()) else {
+        panic!("accepted: {}", file.as_ref().escape_ascii())
+    };
     (error.problem.code.replace("import-dump-", ""), error.line)
 }
 

@@ -8,7 +8,7 @@ fn file(settings: &str, value: &[u8]) -> Vec<u8> {
 
 #[test]
 fn consecutive_statements_share_a_batch() {
-    let (summary, batches) = accepted(MYSQLDUMP);
+    let (summary, batches) = read_ok(MYSQLDUMP);
     let [batch] = batches.as_slice() else { panic!("{batches:?}") };
     assert_eq!(
         values(batch),
@@ -45,7 +45,7 @@ fn literals_keep_their_bytes_and_their_character_set() {
         ("SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES'", b"'\\''", "'\\''"),
     ];
     for (settings, value, expected) in cases {
-        assert_eq!(values(&accepted(file(settings, value)).1[0]), format!("({expected})"));
+        assert_eq!(values(&read_ok(file(settings, value)).1[0]), format!("({expected})"));
     }
     assert_eq!(refusal(file("SET NAMES cp850", b"'\x82'")).0, "encoding");
 }
@@ -94,7 +94,7 @@ fn anything_but_literals_and_known_functions_is_refused() {
 fn names_are_read_in_the_dumps_character_set() {
     // The second byte of the name is a backtick.
     let (_, batches) =
-        accepted(b"SET NAMES gbk; CREATE TABLE `\xb1\x60` (a int, b int); REPLACE INTO `\xb1\x60` (`B`) VALUES (1);");
+        read_ok(b"SET NAMES gbk; CREATE TABLE `\xb1\x60` (a int, b int); REPLACE INTO `\xb1\x60` (`B`) VALUES (1);");
     let name = encoding_rs::GBK.decode(b"\xb1\x60").0;
     assert_eq!((batches[0].head.table.table.as_str(), &batches[0].head.columns), (&*name, &vec!["b".to_owned()]));
 }
@@ -103,7 +103,7 @@ fn names_are_read_in_the_dumps_character_set() {
 fn a_large_insert_is_split_into_batches_at_row_boundaries() {
     let row = format!("('{}')", "x".repeat(700_000));
     for (rows, expected) in [(vec![row.as_str(); 7], vec![3, 3, 1]), (vec!["(1)"; 20_001], vec![20_000, 1])] {
-        let (summary, batches) = accepted(format!("CREATE TABLE t (a text); INSERT INTO t VALUES {};", rows.join(",")));
+        let (summary, batches) = read_ok(format!("CREATE TABLE t (a text); INSERT INTO t VALUES {};", rows.join(",")));
         assert_eq!(batches.iter().map(|batch| batch.rows).collect::<Vec<_>>(), expected);
         assert!(batches.iter().map(values).collect::<Vec<_>>().join(",") == rows.join(","));
         assert_eq!(summary.rows[0].1, rows.len() as u64);

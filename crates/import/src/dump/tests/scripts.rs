@@ -28,7 +28,8 @@ fn allowed_function_calls_are_normalized() {
         let file = format!("CREATE TABLE t (a {data_type}); INSERT INTO t VALUES ({value});");
         for window in 1..file.len() {
             let mut batches = Vec::new();
-            read_with_window(&mut file.as_bytes(), &shop(), &mut |batch| batches.push(batch), window).unwrap();
+            read_with_window(&mut file.as_bytes(), &shop_selection(), &mut |batch| batches.push(batch), window)
+                .unwrap();
             assert_eq!(values(&batches[0]), format!("({expected})"));
         }
     }
@@ -36,7 +37,7 @@ fn allowed_function_calls_are_normalized() {
 
 #[test]
 fn version_comments_indexes_and_alters_are_merged_into_the_table() {
-    let (summary, batches) = accepted(
+    let (summary, batches) = read_ok(
         "CREATE TABLE t (a int, /*!50705 p point,*/ value int) COMMENT 'old' ENGINE = MyISAM;
          CREATE UNIQUE INDEX i USING BTREE ON shop.t (a, value DESC) COMMENT 'x' ALGORITHM = INPLACE;
          create index j on t(value); ALTER TABLE t COMMENT 'new'; /*!50610 ALTER TABLE t engine=InnoDB */;
@@ -63,14 +64,14 @@ fn rows_after_an_insert_trigger_cause_a_warning() {
         (trigger("UPDATE ON t") + rows, false),
         (trigger("INSERT ON u") + rows, false),
     ] {
-        let (summary, _) = accepted(format!("CREATE TABLE t (a int); CREATE TABLE u (a int); {script}"));
+        let (summary, _) = read_ok(format!("CREATE TABLE t (a int); CREATE TABLE u (a int); {script}"));
         assert_eq!(warnings(&summary).contains(&"trigger-before-rows".to_owned()), is_reported, "{script}");
     }
 }
 
 #[test]
 fn omitted_ids_are_assigned_in_the_order_of_the_file() {
-    let (_, batches) = accepted(
+    let (_, batches) = read_ok(
         "CREATE TABLE t (id int AUTO_INCREMENT KEY, a int) AUTO_INCREMENT 5;
          INSERT t VALUES (null, 1), ('10', 2), (0, 3), (DEFAULT, 4); INSERT t (a) VALUES (5); INSERT t () VALUES ();
          ALTER TABLE t AUTO_INCREMENT = 20; INSERT t (id) VALUES (NULL);",
@@ -91,7 +92,7 @@ fn server_flavor_and_version_are_read_from_the_header() {
         ("/*\n Navicat\n Source Server Version : 101119 (10.11.19)\n*/", Flavor::MariaDb, "10.11.19-MariaDB"),
         ("/*\nSQLyog Ultimate v12.08\nMySQL - 8.0.33 : Database - shop\n*/", Flavor::MySql, "8.0.33"),
     ] {
-        let server = accepted(format!("{header}\nCREATE TABLE t (a int);")).0.catalog.server;
+        let server = read_ok(format!("{header}\nCREATE TABLE t (a int);")).0.catalog.server;
         assert_eq!((server.flavor, server.version.as_str()), (flavor, version));
     }
 }
@@ -102,7 +103,7 @@ fn insert_set_is_rewritten_as_insert_values() {
          insert t set value=-2,名=md5('x') ;\nREPLACE INTO`t`SET`value`=DEFAULT;";
     for window in 1..file.len() {
         let mut batches = Vec::new();
-        read_with_window(&mut file.as_bytes(), &shop(), &mut |batch| batches.push(batch), window).unwrap();
+        read_with_window(&mut file.as_bytes(), &shop_selection(), &mut |batch| batches.push(batch), window).unwrap();
         let found: Vec<_> = batches.iter().map(|batch| (batch.line, batch.head.columns.len(), values(batch))).collect();
         assert_eq!(found, [(2, 2, "(1,'a,\nb')"), (5, 2, "(-2,MD5('x'))"), (6, 1, "(DEFAULT)")]);
     }
@@ -119,7 +120,7 @@ fn replace_and_ignore_allow_duplicates_only_where_mysql_behaves_the_same() {
         ("INSERT IGNORE t (a) VALUES (1), (2)", Some((false, "id"))),
         ("INSERT IGNORE t (id) VALUES (1)", Some((false, "id"))),
     ] {
-        let (_, batches) = accepted(format!("{table} {insert}; CREATE UNIQUE INDEX later ON t (b);"));
+        let (_, batches) = read_ok(format!("{table} {insert}; CREATE UNIQUE INDEX later ON t (b);"));
         let keys = |keys: &[Vec<String>]| keys.iter().map(|key| key.join(",")).collect::<Vec<_>>().join(" ");
         let found = batches[0].head.on_duplicate.as_ref().map(|rule| (rule.replaces, keys(&rule.keys)));
         assert_eq!(found, expected.map(|(replaces, keys)| (replaces, keys.to_owned())), "{insert}");

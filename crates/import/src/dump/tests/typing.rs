@@ -23,7 +23,7 @@ fn a_lookalike_character_is_reported_with_its_line_number() {
         let gbk = [b"SET NAMES gbk;".as_slice(), &encoding_rs::GBK.encode(&file).0].concat();
         // GBK has no no-break space.
         for file in [file.as_bytes(), &gbk].into_iter().take(if code == "00A0" { 1 } else { 2 }) {
-            let DumpError { line: found, problem } = read_as(file, &shop()).unwrap_err();
+            let DumpError { line: found, problem } = read_as(file, &shop_selection()).unwrap_err();
             assert!(format!("{problem:?}").contains(&format!("U+{code}")), "{sql}: {problem:?}");
             assert_eq!(found, Some(line), "{sql}");
         }
@@ -34,7 +34,7 @@ fn a_lookalike_character_is_reported_with_its_line_number() {
 fn lookalike_detection_does_not_depend_on_the_buffer_size() {
     let file = "SELEKT 1, 2, 3, 4, 5, 6, 7, 8,\n9，10;";
     for window in 1..file.len() {
-        let error = read_with_window(&mut file.as_bytes(), &shop(), &mut drop, window).unwrap_err();
+        let error = read_with_window(&mut file.as_bytes(), &shop_selection(), &mut drop, window).unwrap_err();
         assert_eq!((error.problem.code.as_str(), error.line), ("import-dump-lookalike", Some(2)), "{window}");
     }
 }
@@ -44,7 +44,7 @@ fn lookalike_characters_are_valid_in_strings_comments_and_names() {
     let script = "CREATE TABLE 订单（旧） (金额（元） int COMMENT '，', `a；b` text, KEY (金额（元）)); -- ；
          INSERT INTO 订单（旧） (金额（元）, `a；b`) /* ， */ VALUES (1, '‘张’');
          CREATE DEFINER=a@b PROCEDURE p() SELECT 1 合计（元）;";
-    assert_eq!(values(&accepted(script).1[0]), "(1,'‘张’')");
+    assert_eq!(values(&read_ok(script).1[0]), "(1,'‘张’')");
     assert_eq!(refusal(format!("{script} UPDATE 订单（旧） SET 金额（元） = 2;")).0, "unsupported");
 }
 
@@ -59,7 +59,7 @@ fn a_missing_delimiter_is_reported_at_the_stored_program() {
         let file = format!("CREATE TABLE t (a int);\nCREATE {program};");
         assert_eq!(refusal(file), ("no-delimiter".to_owned(), Some(2)), "{program}");
     }
-    accepted("CREATE PROCEDURE p() SELECT begin FROM t;");
+    read_ok("CREATE PROCEDURE p() SELECT begin FROM t;");
     assert_eq!(refusal("CREATE PROCEDURE p() BEGIN END; UPDATE t SET a = 1;").0, "unsupported");
 }
 

@@ -1,12 +1,12 @@
 //! Parses a `docker run` or `podman run` command line under `command`.
 
-use super::{Findings, assignment, merge, set_variable, words};
+use super::{Findings, merge_alias, parse_assignment, set_variable, split_arguments};
 use crate::raw::{self, OrText};
 use crate::yaml::At;
 use crate::{codes, suggest};
 
 /// Options that only concern the terminal, or that the systemd unit makes unnecessary.
-const IMPLIED: [&str; 4] = ["--detach", "--interactive", "--rm", "--tty"];
+const IGNORED_OPTIONS: [&str; 4] = ["--detach", "--interactive", "--rm", "--tty"];
 
 /// Only the string form is read: a list that starts Docker by its path is an ordinary command.
 pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
@@ -18,16 +18,16 @@ pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
     let (Some(runtime @ ("docker" | "podman")), Some("run")) = (program, start.next()) else { return };
     let span = span.start();
     run.runtime.get_or_insert(At { value: runtime.to_owned(), span });
-    let list = run.command.take().map(|at| words(at, found)).unwrap_or_default();
+    let list = run.command.take().map(|at| split_arguments(at, found)).unwrap_or_default();
     let mut rest = list.into_iter().skip_while(|arg| arg.value != "run").skip(1);
     while let Some(arg) = rest.next() {
         let Some(letters) = arg.value.strip_prefix('-') else {
             run.image = Some(arg);
             let args: Vec<_> = rest.collect();
             let args = (!args.is_empty()).then_some(At { value: OrText::Full(args), span });
-            return merge("args", &mut run.args, args, found);
+            return merge_alias("args", &mut run.args, args, found);
         };
-        if IMPLIED.contains(&arg.value.as_str()) || letters.chars().all(|c| "dit".contains(c)) {
+        if IGNORED_OPTIONS.contains(&arg.value.as_str()) || letters.chars().all(|c| "dit".contains(c)) {
             continue;
         }
         let attached = match letters.starts_with('-') {
@@ -38,7 +38,7 @@ pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
             Some((name, value)) => (name, At { value: value.trim_start_matches('=').to_owned(), span }),
             None => (arg.value.as_str(), rest.next().unwrap_or(At { value: String::new(), span })),
         };
-        if !option(run, name, value, found) {
+        if !apply_option(run, name, value, found) {
             let advice = suggest::compose_advice(&name.trim_start_matches('-').replace('-', "_"));
             return found.add(codes::COMPOSE_KEY.at(span).arg("key", name).arg("advice", advice.unwrap_or("other")));
         }
@@ -46,7 +46,7 @@ pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
 }
 
 /// Stores one option; `false` if it has no equivalent.
-fn option(run: &mut raw::Run, name: &str, at: At<String>, found: &mut Findings) -> bool {
+fn apply_option(run: &mut raw::Run, name: &str, at: At<String>, found: &mut Findings) -> bool {
     fn push<T>(list: &mut Option<At<Vec<At<OrText<T>>>>>, At { value, span }: At<String>) {
         list.get_or_insert(At { value: Vec::new(), span }).value.push(At { value: OrText::Text(value), span });
     }
@@ -55,15 +55,17 @@ fn option(run: &mut raw::Run, name: &str, at: At<String>, found: &mut Findings) 
     }
     let span = at.span;
     match name {
-        "-e" | "--env" => assignment(&at, found).into_iter().for_each(|pair| set_variable(run, pair, found)),
+        "-e" | "--env" => parse_assignment(&at, found).into_iter().for_each(|pair| set_variable(run, pair, found)),
         "-v" | "--volume" => push(&mut run.volumes, at),
         "-p" | "--publish" | "--expose" => push(&mut run.ports, at),
-        "-u" | "--user" => merge(name, &mut run.user, Some(at), found),
-        "-m" | "--memory" => merge(name, &mut run.mem_limit, Some(at), found),
-        "--name" => merge(name, &mut run.container_name, Some(at), found),
-        "--restart" => merge(name, &mut run.restart, Some(at), found),
-        "--net" | "--network" => merge(name, &mut run.network_mode, Some(at), found),
-        "--entrypoint" => merge(name, &mut run.entrypoint, Some(At { value: OrText::Full(vec![at]), span }), found),
+        "-u" | "--user" => merge_alias(name, &mut run.user, Some(at), found),
+        "-m" | "--memory" => merge_alias(name, &mut run.mem_limit, Some(at), found),
+        "--name" => merge_alias(name, &mut run.container_name, Some(at), found),
+        "--restart" => merge_alias(name, &mut run.restart, Some(at), found),
+        "--net" | "--network" => merge_alias(name, &mut run.network_mode, Some(at), found),
+        "--entrypoint" => {
+            merge_alias(name, &mut run.entrypoint, Some(At { value: OrText::Full(vec![at]), span }), found)
+        }
         "--health-cmd" => health(run, &at).test = Some(At { value: OrText::Text(at.value.clone()), span }),
         "--health-interval" => health(run, &at).interval = Some(at.clone()),
         "--health-timeout" => health(run, &at).timeout = Some(at.clone()),

@@ -1,6 +1,6 @@
 //! Converts health checks in Compose syntax.
 
-use super::{Findings, merge, split, unescape, unsupported};
+use super::{Findings, merge_alias, report_unsupported, split, unescape};
 use crate::check::fields::is_alphanumeric_or;
 use crate::raw::{self, OrText};
 use crate::service::DEFAULT_START_S;
@@ -16,15 +16,15 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     if let Some((At { value, span }, run)) = health.start_period.take().zip(service.run.as_mut()) {
         // Docker starts counting failures after this period; it is no deadline.
         match units::seconds(&value).map(|seconds| At { value: seconds.saturating_add(DEFAULT_START_S.into()), span }) {
-            Some(limit) => merge("startSeconds", &mut run.value.start_seconds, Some(limit), found),
-            None => unsupported("duration", span, found),
+            Some(limit) => merge_alias("startSeconds", &mut run.value.start_seconds, Some(limit), found),
+            None => report_unsupported("duration", span, found),
         }
     }
     if let Some(url) = health.http.clone() {
         set_url(health, &url, found);
     }
     let is_compose_syntax = health.test.is_some();
-    merge("command", &mut health.command, health.test.take(), found);
+    merge_alias("command", &mut health.command, health.test.take(), found);
     let Some(At { value, span }) = health.command.take() else { return };
     let arg = |text: &str| At { value: text.to_owned(), span };
     let mut list = match value {
@@ -33,7 +33,7 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     };
     list.iter_mut().filter(|_| is_compose_syntax).for_each(unescape);
     let (argv, script) = match list.split_first().map(|(first, rest)| (first.value.as_str(), rest)) {
-        Some(("NONE", _)) => return unsupported("disabled", span, found),
+        Some(("NONE", _)) => return report_unsupported("disabled", span, found),
         Some(("CMD", rest @ [_, ..])) => (rest.to_vec(), None),
         Some(("CMD-SHELL", rest @ [_, ..])) => {
             let script = rest.iter().map(|at| at.value.as_str()).collect::<Vec<_>>().join(" ");
@@ -88,6 +88,6 @@ fn set_url(health: &mut raw::Health, url: &At<String>, found: &mut Findings) -> 
     let local = ["localhost", "127.0.0.1", "0.0.0.0"].contains(&host) && is_alphanumeric_or(&path, "/._~-?=&%+,:");
     let Some(port) = port.parse::<i64>().ok().filter(|_| local) else { return false };
     health.http = Some(At { value: path, span: url.span });
-    merge("port", &mut health.port, Some(At { value: port, span: url.span }), found);
+    merge_alias("port", &mut health.port, Some(At { value: port, span: url.span }), found);
     true
 }

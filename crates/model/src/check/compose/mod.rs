@@ -6,26 +6,26 @@ mod health;
 use super::Findings;
 use super::suspicious::is_shell_operator;
 use crate::problem::Span;
-use crate::raw::{self, Entries, OrText, Words};
+use crate::raw::{self, CommandLine, Entries, OrText};
 use crate::yaml::{self, At};
 use crate::{codes, units};
 
 /// Longest port range that is expanded.
-const MAX_RANGE: i64 = 100;
+const MAX_PORT_RANGE: i64 = 100;
 
 pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     if service.name.value.is_empty() {
         found.add(codes::MISSING_KEY.at(service.name.span).arg("key", "name"));
     }
-    gather_run(service, found);
-    merge("health", &mut service.health, service.healthcheck.take(), found);
+    move_keys_into_run(service, found);
+    merge_alias("health", &mut service.health, service.healthcheck.take(), found);
     if let Some(At { value: run, .. }) = &mut service.run {
         docker_run::expand(run, found);
-        merge("health", &mut service.health, run.healthcheck.take(), found);
-        merge("ports", &mut service.ports, run.ports.take(), found);
-        arguments(run, found);
-        environment(run, found);
-        options(run, found);
+        merge_alias("health", &mut service.health, run.healthcheck.take(), found);
+        merge_alias("ports", &mut service.ports, run.ports.take(), found);
+        expand_arguments(run, found);
+        expand_environment(run, found);
+        expand_options(run, found);
         for at in run.volumes.iter_mut().flat_map(|at| &mut at.value) {
             at.value = OrText::Text(volume(at, found));
         }
@@ -34,12 +34,12 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
 }
 
 /// Reports a construct that has no equivalent. `what` selects the advice.
-fn unsupported(what: &str, span: Span, found: &mut Findings) {
+fn report_unsupported(what: &str, span: Span, found: &mut Findings) {
     found.add(codes::COMPOSE_VALUE.at(span.start()).arg("what", what));
 }
 
 /// Moves the value of an alias to its canonical key. Reports a duplicate if both are set.
-fn merge<T>(key: &str, canonical: &mut Option<At<T>>, alias: Option<At<T>>, found: &mut Findings) {
+fn merge_alias<T>(key: &str, canonical: &mut Option<At<T>>, alias: Option<At<T>>, found: &mut Findings) {
     match alias {
         Some(at) if canonical.is_some() => found.add(codes::DUPLICATE_KEY.at(at.span.start()).arg("key", key)),
         Some(at) => *canonical = Some(at),
@@ -48,12 +48,12 @@ fn merge<T>(key: &str, canonical: &mut Option<At<T>>, alias: Option<At<T>>, foun
 }
 
 /// Compose has no `run`: its keys are directly under the service.
-fn gather_run(service: &mut raw::Service, found: &mut Findings) {
+fn move_keys_into_run(service: &mut raw::Service, found: &mut Findings) {
     macro_rules! gather {
         ($($key:ident),*) => {$(
             if let Some(at) = service.$key.take() {
                 let run = service.run.get_or_insert_with(|| At { value: raw::Run::default(), span: at.span });
-                merge(stringify!($key), &mut run.value.$key, Some(at), found);
+                merge_alias(stringify!($key), &mut run.value.$key, Some(at), found);
             }
         )*};
     }
@@ -81,7 +81,7 @@ fn has_unquoted_operator(line: &str, span: Span) -> bool {
     split(&marked, span).is_some_and(|words| words.iter().any(|word| is_shell_operator(&word.value)))
 }
 
-fn words(at: At<Words>, found: &mut Findings) -> Vec<At<String>> {
+fn split_arguments(at: At<CommandLine>, found: &mut Findings) -> Vec<At<String>> {
     let line = match at.value {
         OrText::Full(list) => return list,
         OrText::Text(line) => line,
@@ -90,8 +90,8 @@ fn words(at: At<Words>, found: &mut Findings) -> Vec<At<String>> {
     let line = line.replace(" \\ ", " ");
     let list = split(&line, at.span);
     match &list {
-        None => unsupported("quote", at.span, found),
-        Some(_) if has_unquoted_operator(&line, at.span) => unsupported("shell", at.span, found),
+        None => report_unsupported("quote", at.span, found),
+        Some(_) if has_unquoted_operator(&line, at.span) => report_unsupported("shell", at.span, found),
         Some(_) => {}
     }
     list.unwrap_or_default()
@@ -102,25 +102,25 @@ fn unescape(at: &mut At<String>) {
     at.value = at.value.replace("$$", "$");
 }
 
-fn arguments(run: &mut raw::Run, found: &mut Findings) {
+fn expand_arguments(run: &mut raw::Run, found: &mut Findings) {
     let container = run.image.is_some();
     for (key, is_compose_syntax) in [(&mut run.command, container), (&mut run.entrypoint, true), (&mut run.args, false)]
     {
         let Some(at) = key.take() else { continue };
-        let (span, mut list) = (at.span, words(at, found));
+        let (span, mut list) = (at.span, split_arguments(at, found));
         list.iter_mut().filter(|_| is_compose_syntax).for_each(unescape);
         *key = Some(At { value: OrText::Full(list), span });
     }
     if container {
-        merge("args", &mut run.args, run.command.take(), found);
+        merge_alias("args", &mut run.args, run.command.take(), found);
     }
 }
 
-fn environment(run: &mut raw::Run, found: &mut Findings) {
+fn expand_environment(run: &mut raw::Run, found: &mut Findings) {
     for (entries, is_compose_syntax) in [(run.env.take(), false), (run.environment.take(), true)] {
         let pairs: Vec<_> = match entries.map(|at| at.value) {
             Some(Entries::Map(map)) => map.into_iter().collect(),
-            Some(Entries::List(list)) => list.iter().filter_map(|at| assignment(at, found)).collect(),
+            Some(Entries::List(list)) => list.iter().filter_map(|at| parse_assignment(at, found)).collect(),
             None => continue,
         };
         for (name, mut at) in pairs {
@@ -132,9 +132,9 @@ fn environment(run: &mut raw::Run, found: &mut Findings) {
     }
 }
 
-fn assignment(at: &At<String>, found: &mut Findings) -> Option<(String, At<String>)> {
+fn parse_assignment(at: &At<String>, found: &mut Findings) -> Option<(String, At<String>)> {
     let Some((name, value)) = at.value.split_once('=') else {
-        unsupported("inherited", at.span, found);
+        report_unsupported("inherited", at.span, found);
         return None;
     };
     Some((name.to_owned(), At { value: value.to_owned(), span: at.span }))
@@ -146,19 +146,19 @@ fn set_variable(run: &mut raw::Run, (name, at): (String, At<String>), found: &mu
     }
 }
 
-fn options(run: &mut raw::Run, found: &mut Findings) {
+fn expand_options(run: &mut raw::Run, found: &mut Findings) {
     if let Some(At { value, span }) = run.mem_limit.take() {
         // A number without a unit is in bytes.
         match units::mib(&value).or_else(|| units::mib(&format!("{value}b"))) {
-            Some(value) => merge("memoryMib", &mut run.memory_mib, Some(At { value, span }), found),
-            None => unsupported("size", span, found),
+            Some(value) => merge_alias("memoryMib", &mut run.memory_mib, Some(At { value, span }), found),
+            None => report_unsupported("size", span, found),
         }
     }
     if let Some(at) = run.restart.as_ref().filter(|at| !["always", "unless-stopped"].contains(&at.value.as_str())) {
-        unsupported("restart", at.span, found);
+        report_unsupported("restart", at.span, found);
     }
     if let Some(at) = run.network_mode.as_ref().filter(|at| at.value != "host") {
-        unsupported("network", at.span, found);
+        report_unsupported("network", at.span, found);
     }
 }
 
@@ -172,7 +172,7 @@ fn volume(at: &At<OrText<raw::Volume>>, found: &mut Findings) -> String {
         }
     };
     if !text.starts_with('/') || !text.contains(':') {
-        unsupported("volume", at.span, found);
+        report_unsupported("volume", at.span, found);
     }
     let mut parts = text.splitn(3, ':');
     let paths: Vec<_> = parts.by_ref().take(2).map(|path| path.strip_suffix('/').unwrap_or(path)).collect();
@@ -194,7 +194,7 @@ pub(super) fn ports(at: &At<OrText<raw::Port>>, found: &mut Findings) -> Vec<u16
     let range = |text: &str| {
         let (first, last) = text.split_once('-').filter(|(first, _)| !first.is_empty()).unwrap_or((text, text));
         let (first, last) = (yaml::read::<i64>(first).ok()?, yaml::read::<i64>(last).ok()?);
-        (0..MAX_RANGE).contains(&last.checked_sub(first)?).then_some(first..=last)
+        (0..MAX_PORT_RANGE).contains(&last.checked_sub(first)?).then_some(first..=last)
     };
     match range(outer).zip(range(inner)) {
         Some((outer, inner)) if outer == inner => {
@@ -203,7 +203,7 @@ pub(super) fn ports(at: &At<OrText<raw::Port>>, found: &mut Findings) -> Vec<u16
         Some((outer, inner)) => {
             found.add(codes::PORT_MAPPING.at(at.span).arg("outer", outer.start()).arg("inner", inner.start()));
         }
-        None => unsupported("port", at.span, found),
+        None => report_unsupported("port", at.span, found),
     }
     Vec::new()
 }

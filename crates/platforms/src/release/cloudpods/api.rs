@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::{Account, HttpRequest, HttpResponse};
 
-use super::{Http, Kubernetes, OBJECT, Session, items, require, service_path};
+use super::{CLUSTER_PATH, Http, Kubernetes, Session, items, require, service_path};
 
 const KEYSTONE: &str = "default-cloudpods-keystone";
 const COOKIE: &str = "yunionauth=";
 /// Every user may store parameters of its own, so the monitoring account needs no role.
 const PARAMETER: &str = "quorate";
 
-fn unexpected(request: &HttpRequest, status: u16) -> Note {
+fn unexpected_status(request: &HttpRequest, status: u16) -> Note {
     Note::new("platform-response").with("url", &request.url).with("status", status)
 }
 
@@ -24,12 +24,12 @@ fn find(http: Http<'_>, request: &HttpRequest) -> Result<Option<HttpResponse>, N
     match response.status {
         200..300 => Ok(Some(response)),
         404 => Ok(None),
-        status => Err(unexpected(request, status)),
+        status => Err(unexpected_status(request, status)),
     }
 }
 
 fn send(http: Http<'_>, request: &HttpRequest) -> Result<HttpResponse, Note> {
-    find(http, request)?.ok_or_else(|| unexpected(request, 404))
+    find(http, request)?.ok_or_else(|| unexpected_status(request, 404))
 }
 
 /// A session of `sysadmin`, the operator's own account, which cannot use the console.
@@ -42,7 +42,7 @@ struct Keystone<'a> {
 impl<'a> Keystone<'a> {
     /// Uses the Service's cluster IP, because an external load balancer may forward only port 443.
     fn connect(kubernetes: &dyn Kubernetes, http: Http<'a>) -> Result<Self, Note> {
-        let (service, object) = (require(kubernetes, &service_path(KEYSTONE))?, require(kubernetes, OBJECT)?);
+        let (service, object) = (require(kubernetes, &service_path(KEYSTONE))?, require(kubernetes, CLUSTER_PATH)?);
         let port = items(&service["spec"]["ports"]).find(|port| port["name"] == "public").map(|port| &port["port"]);
         let address = service["spec"]["clusterIP"].as_str().zip(port);
         let (address, port) = address.ok_or_else(|| super::pending(KEYSTONE))?;
@@ -97,7 +97,7 @@ pub(super) fn create_accounts(
     keystone.change_user("PATCH", &format!("users/{}", monitor.user), &update).map(drop)
 }
 
-fn in_session(method: &'static str, url: &str, path: &str, session: &Session) -> HttpRequest {
+fn session_request(method: &'static str, url: &str, path: &str, session: &Session) -> HttpRequest {
     HttpRequest::new(method, format!("{url}/api/v1/{path}")).header("cookie", session.token.expose())
 }
 
@@ -111,27 +111,27 @@ pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Ses
     let response = send(http, &request)?;
     let mut cookies = response.header("set-cookie").filter_map(|cookie| cookie.split(';').next());
     let cookie = cookies.find(|cookie| cookie.starts_with(COOKIE));
-    let token = Secret::new(cookie.ok_or_else(|| unexpected(&request, response.status))?.to_owned());
+    let token = Secret::new(cookie.ok_or_else(|| unexpected_status(&request, response.status))?.to_owned());
     let session = Session { token, user_id: String::new() };
-    send(http, &in_session("GET", url, "auth/user", &session))?;
+    send(http, &session_request("GET", url, "auth/user", &session))?;
     Ok(session)
 }
 
 /// Logging out also protects keystone, which exits if it writes its first audit record while the database is
 /// unavailable. A failed login during a failover would cause that; a logout writes the record earlier.
 pub(super) fn log_out(http: Http<'_>, url: &str, session: &Session) -> Result<(), Note> {
-    send(http, &in_session("POST", url, "auth/logout", session)).map(drop)
+    send(http, &session_request("POST", url, "auth/logout", session)).map(drop)
 }
 
 pub(super) fn write(http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {
     let body = json!({ "name": PARAMETER, "value": text });
-    if find(http, &in_session("PUT", url, &format!("parameters/{PARAMETER}"), session).json(&body))?.is_none() {
-        send(http, &in_session("POST", url, "parameters", session).json(&body))?;
+    if find(http, &session_request("PUT", url, &format!("parameters/{PARAMETER}"), session).json(&body))?.is_none() {
+        send(http, &session_request("POST", url, "parameters", session).json(&body))?;
     }
     Ok(())
 }
 
 pub(super) fn read(http: Http<'_>, url: &str, session: &Session) -> Result<Option<String>, Note> {
-    let found = find(http, &in_session("GET", url, &format!("parameters/{PARAMETER}"), session))?;
+    let found = find(http, &session_request("GET", url, &format!("parameters/{PARAMETER}"), session))?;
     Ok(found.and_then(|response| response.json()["value"].as_str().map(str::to_owned)))
 }

@@ -5,12 +5,12 @@ use wire::Note;
 use wire::platform::Release;
 
 use super::settings::Settings;
-use super::{Kubernetes, NAMESPACE, OBJECT, items};
+use super::{CLUSTER_PATH, Kubernetes, NAMESPACE, items};
 
 /// The operator runs three members only if three nodes have this label, which Kubernetes no longer sets.
 pub(super) fn label_nodes(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let label = serde_json::json!({ "metadata": { "labels": { "node-role.kubernetes.io/master": "" } } });
-    let nodes = Settings::of(release).etcd_nodes;
+    let nodes = Settings::from_release(release).etcd_nodes;
     nodes.iter().try_for_each(|node| kubernetes.merge(&format!("/api/v1/nodes/{node}"), &label))
 }
 
@@ -18,8 +18,8 @@ pub(super) fn label_nodes(release: &Release, kubernetes: &dyn Kubernetes) -> Res
 ///
 /// The operator then deletes them and starts a new cluster. But if it has restarted in the meantime, it waits forever
 /// for their member list.
-pub(super) fn without_quorum(kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
-    let object = kubernetes.get(OBJECT)?.unwrap_or_default();
+pub(super) fn members_without_quorum(kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
+    let object = kubernetes.get(CLUSTER_PATH)?.unwrap_or_default();
     let pods = kubernetes.get(&pods_path())?.unwrap_or_default();
     let status = &object["status"]["etcd"];
     let is_alive = |pod: &&Value| pod["metadata"]["deletionTimestamp"].is_null() && pod["status"]["phase"] != "Failed";

@@ -25,7 +25,7 @@ pub(super) struct Cloudpods;
 
 const KIND: &str = "OnecloudCluster";
 /// The API path of the OnecloudCluster.
-const OBJECT: &str = "/apis/onecloud.yunion.io/v1alpha1/namespaces/onecloud/onecloudclusters/default-cloudpods";
+const CLUSTER_PATH: &str = "/apis/onecloud.yunion.io/v1alpha1/namespaces/onecloud/onecloudclusters/default-cloudpods";
 
 const PROFILE: Profile = Profile {
     id: "cloudpods",
@@ -122,7 +122,7 @@ impl Definition for Cloudpods {
 
     fn installed_version(&self, _release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
         // The vendor's upgrade procedure edits this field, and leaves Helm's values as they are.
-        Ok(kubernetes.get(OBJECT)?.and_then(|object| services::version(&object["spec"])))
+        Ok(kubernetes.get(CLUSTER_PATH)?.and_then(|object| services::version(&object["spec"])))
     }
 
     fn check_upgrade(&self, from: Version, to: Version) -> Result<(), Note> {
@@ -146,7 +146,7 @@ impl Definition for Cloudpods {
     }
 
     fn stuck_pods(&self, kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
-        etcd::without_quorum(kubernetes)
+        etcd::members_without_quorum(kubernetes)
     }
 
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, http: Http<'_>) -> Result<(), Note> {

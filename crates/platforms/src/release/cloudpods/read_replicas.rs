@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::Release;
 
-use super::{Kubernetes, OBJECT, deployment_path, items, pending, require, services};
+use super::{CLUSTER_PATH, Kubernetes, deployment_path, items, pending, require, services};
 use crate::release::workload::is_rolled_out;
 
 pub(super) const OLDEST: Version = Version(4, 0, 2);
@@ -30,7 +30,8 @@ fn set_paused(kubernetes: &dyn Kubernetes, paused: bool) -> Result<(), Note> {
 /// without any, the operator fails before it removes them from the catalog.
 pub(super) fn pause_for_upgrade(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let is_upgrade = |object: Value| object["spec"]["version"] != release.values["cluster"]["version"];
-    if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_some() && kubernetes.get(OBJECT)?.is_some_and(is_upgrade) {
+    if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_some() && kubernetes.get(CLUSTER_PATH)?.is_some_and(is_upgrade)
+    {
         set_paused(kubernetes, true)?;
     }
     Ok(())

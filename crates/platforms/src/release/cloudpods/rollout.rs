@@ -6,7 +6,7 @@ use wire::platform::Release;
 
 use super::services::{self, Service};
 use super::settings::Settings;
-use super::{KIND, Kubernetes, NAMESPACE, OBJECT, deployment_path, pending, read_replicas, require};
+use super::{CLUSTER_PATH, KIND, Kubernetes, NAMESPACE, deployment_path, pending, read_replicas, require};
 use crate::release::{Replicas, spread};
 
 /// The gateway keeps its connections, so the services that it calls come before it.
@@ -18,7 +18,7 @@ pub(super) fn replicas() -> Vec<Replicas> {
 
 /// The OnecloudCluster has no `observedGeneration`, so its Deployments are compared with its `spec`.
 pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    let (object, settings) = (require(kubernetes, OBJECT)?, Settings::of(release));
+    let (object, settings) = (require(kubernetes, CLUSTER_PATH)?, Settings::from_release(release));
     let spec = &object["spec"];
     read_replicas::resume(spec, kubernetes)?;
     let is_enabled = |service: &&Service| services::is_enabled(spec, service.key);
@@ -46,7 +46,7 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     let scaled: Map<_, _> =
         outdated.map(|(service, key)| (service.to_owned(), json!({ key: settings.replicas }))).collect();
     if !scaled.is_empty() {
-        kubernetes.merge(OBJECT, &json!({ "spec": scaled }))?;
+        kubernetes.merge(CLUSTER_PATH, &json!({ "spec": scaled }))?;
         return Err(pending(KIND));
     }
 

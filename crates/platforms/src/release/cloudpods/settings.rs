@@ -27,7 +27,7 @@ pub(super) struct Settings {
 }
 
 impl Settings {
-    pub fn of(release: &Release) -> Self {
+    pub fn from_release(release: &Release) -> Self {
         Self::deserialize(&release.settings).unwrap_or_default()
     }
 }
@@ -59,7 +59,7 @@ fn cluster_patch() -> Patch {
 
 /// The console's Service. kube-proxy on the node that holds the address forwards port 443 to it, so no ingress
 /// controller is necessary.
-fn console(address: &str) -> Value {
+fn console_service(address: &str) -> Value {
     json!({
         "apiVersion": "v1", "kind": "Service",
         "metadata": { "name": CONSOLE, "namespace": NAMESPACE, "labels": { "app": CONSOLE } },
@@ -98,6 +98,6 @@ pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuratio
         replicas: workers.len().min(MAX_REPLICAS),
         etcd_nodes: workers.get(..3).unwrap_or_default().to_vec(),
     };
-    let objects = is_direct.then(|| console(&address)).into_iter().collect();
+    let objects = is_direct.then(|| console_service(&address)).into_iter().collect();
     Ok(Configuration { values, objects, patches: vec![cluster_patch()], settings: json!(settings) })
 }

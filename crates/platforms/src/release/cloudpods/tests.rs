@@ -38,9 +38,9 @@ fn patched(spec: &str) -> String {
 }
 
 #[derive(Default)]
-struct Objects(RefCell<BTreeMap<String, Value>>);
+struct FakeKubernetes(RefCell<BTreeMap<String, Value>>);
 
-impl Objects {
+impl FakeKubernetes {
     fn at(&self, path: &str) -> Value {
         self.0.borrow()[path].clone()
     }
@@ -48,9 +48,9 @@ impl Objects {
     /// One complete pass of the operator.
     fn reconcile(&self) {
         for service in services::ALL {
-            let spec = self.at(OBJECT)["spec"].take();
+            let spec = self.at(CLUSTER_PATH)["spec"].take();
             let replicas = spec[service.key]["replicas"].as_u64().unwrap_or(1);
-            self.merge(OBJECT, &json!({ "spec": { service.key: { "replicas": replicas } } })).unwrap();
+            self.merge(CLUSTER_PATH, &json!({ "spec": { service.key: { "replicas": replicas } } })).unwrap();
             let template = json!({ "spec": { "containers": [{ "image": service.image(&spec) }] } });
             let path = format!("/apis/apps/v1/namespaces/onecloud/deployments/{}", service.deployment);
             self.merge(&path, &json!({ "spec": { "replicas": replicas, "template": template } })).unwrap();
@@ -70,13 +70,13 @@ impl Objects {
     fn installed() -> Self {
         let objects = Self::default();
         let spec = json!({ "version": "v4.0.2", "imageRepository": "r", "keystone": { "bootstrapPassword": "boot" } });
-        objects.merge(OBJECT, &json!({ "spec": spec })).unwrap();
+        objects.merge(CLUSTER_PATH, &json!({ "spec": spec })).unwrap();
         objects.reconcile();
         objects
     }
 }
 
-impl Kubernetes for Objects {
+impl Kubernetes for FakeKubernetes {
     fn get(&self, path: &str) -> Result<Option<Value>, Note> {
         Ok(self.0.borrow().get(path).cloned())
     }
@@ -104,7 +104,7 @@ impl Kubernetes for Objects {
 }
 
 /// Answers with these statuses and bodies in turn, and returns the requests.
-fn exchange<T>(answers: &[(u16, Value)], run: impl FnOnce(Http<'_>) -> T) -> (T, Vec<HttpRequest>) {
+fn with_fake_http<T>(answers: &[(u16, Value)], run: impl FnOnce(Http<'_>) -> T) -> (T, Vec<HttpRequest>) {
     let sent = RefCell::new(Vec::new());
     let result = run(&|request| {
         let (status, body) = &answers[sent.borrow().len()];
@@ -172,15 +172,17 @@ fn single_parts_exclude_replicated_and_disabled_services() {
 
 #[test]
 fn replicas_are_added_after_the_operators_first_reconciliation() {
-    let (objects, release) = (Objects::installed(), release("install: {}", &patched("{ web: { replicas: 1 } }")));
-    let replicas = || ["keystone", "web", "regionServer"].map(|key| objects.at(OBJECT)["spec"][key]["replicas"].take());
+    let (objects, release) =
+        (FakeKubernetes::installed(), release("install: {}", &patched("{ web: { replicas: 1 } }")));
+    let replicas =
+        || ["keystone", "web", "regionServer"].map(|key| objects.at(CLUSTER_PATH)["spec"][key]["replicas"].take());
     let pending = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
     Cloudpods.prepare(&release, &objects).unwrap();
     assert_eq!(objects.at("/api/v1/nodes/node3")["metadata"]["labels"]["node-role.kubernetes.io/master"], "");
     assert_eq!(pending().unwrap(), KIND);
     assert_eq!(replicas(), [1, 1, 1]);
 
-    objects.merge(OBJECT, &json!({ "status": { "specChecksum": "a" } })).unwrap();
+    objects.merge(CLUSTER_PATH, &json!({ "status": { "specChecksum": "a" } })).unwrap();
     assert_eq!(pending().unwrap(), KIND);
     assert_eq!(replicas(), [3, 1, 1]);
     assert_eq!(pending().unwrap(), "default-cloudpods-keystone");
@@ -191,20 +193,20 @@ fn replicas_are_added_after_the_operators_first_reconciliation() {
     }
     assert_eq!(pending(), None);
 
-    objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3-20260606.0" } })).unwrap();
+    objects.merge(CLUSTER_PATH, &json!({ "spec": { "version": "v4.0.3-20260606.0" } })).unwrap();
     assert_eq!(pending().unwrap(), "default-cloudpods-keystone");
     assert_eq!(Cloudpods.installed_version(&Value::Null, &objects), Ok(Some(Version(4, 0, 3))));
 }
 
 #[test]
 fn region_read_replicas_are_added_and_are_upgraded_after_region() {
-    let (objects, release) = (Objects::installed(), release("", ""));
+    let (objects, release) = (FakeKubernetes::installed(), release("", ""));
     let converge = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
     let (path, replicas) = (deployment_path, "default-cloudpods-region-slave");
-    let count = || objects.at(OBJECT)["spec"]["regionServer"]["slave_replicas"].take();
+    let count = || objects.at(CLUSTER_PATH)["spec"]["regionServer"]["slave_replicas"].take();
     let template = |name| objects.at(&path(name))["spec"]["template"].take();
     let known = json!({ "spec": { "regionServer": { "slave_replicas": 0 } }, "status": { "specChecksum": "a" } });
-    objects.merge(OBJECT, &known).unwrap();
+    objects.merge(CLUSTER_PATH, &known).unwrap();
     assert_eq!((converge().unwrap().as_str(), count()), (KIND, json!(3)));
     objects.reconcile();
     objects.merge(&path(replicas), &json!({ "metadata": { "uid": "u" }, "spec": { "replicas": 3 } })).unwrap();
@@ -223,7 +225,7 @@ fn region_read_replicas_are_added_and_are_upgraded_after_region() {
     let (is_paused, region) = (|| objects.at(&path(replicas))["spec"]["paused"] == true, "default-cloudpods-region");
     assert!(!is_paused());
     Cloudpods.prepare(&release, &objects).unwrap();
-    objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3" } })).unwrap();
+    objects.merge(CLUSTER_PATH, &json!({ "spec": { "version": "v4.0.3" } })).unwrap();
     assert_eq!(converge().unwrap(), region);
     objects.reconcile();
     assert!(converge().unwrap() == region && is_paused());
@@ -253,9 +255,9 @@ fn etcd_pods_are_deleted_only_if_their_quorum_cannot_return() {
         ("Creating", 3, vec![running("seed")], ""),
         ("Running", 3, vec![pod("a", persistent)], ""),
     ] {
-        let (objects, status) = (Objects::default(), json!({ "phase": phase, "size": size }));
+        let (objects, status) = (FakeKubernetes::default(), json!({ "phase": phase, "size": size }));
         assert_eq!(Cloudpods.stuck_pods(&objects), Ok(vec![]));
-        objects.merge(OBJECT, &json!({ "status": { "etcd": status } })).unwrap();
+        objects.merge(CLUSTER_PATH, &json!({ "status": { "etcd": status } })).unwrap();
         objects.merge(&etcd::pods_path(), &json!({ "items": pods })).unwrap();
         assert_eq!(Cloudpods.stuck_pods(&objects).unwrap().concat(), expected, "{pods:?}");
     }
@@ -270,10 +272,11 @@ fn an_upgrade_that_skips_a_minor_version_is_refused() {
 
 #[test]
 fn an_administrator_who_is_in_use_is_not_changed() {
-    let (objects, ok, missing) = (Objects::installed(), (200, Value::Null), (404, Value::Null));
+    let (objects, ok, missing) = (FakeKubernetes::installed(), (200, Value::Null), (404, Value::Null));
     let create = |answers: &[_]| {
         let accounts = [account("admin"), account("monitor")];
-        let (result, sent) = exchange(answers, |http| api::create_accounts(&accounts[0], &accounts[1], &objects, http));
+        let (result, sent) =
+            with_fake_http(answers, |http| api::create_accounts(&accounts[0], &accounts[1], &objects, http));
         result.unwrap();
         assert!(sent[0].body.as_ref().unwrap().contains("boot") && sent[1].headers["x-auth-token"] == "t");
         lines(&sent[1..], "https://10.96.0.5:30500/v3/").join(", ")
@@ -294,7 +297,7 @@ fn an_administrator_who_is_in_use_is_not_changed() {
 #[test]
 fn a_session_writes_and_reads_its_parameter() {
     let (url, status) = ("https://c", |status: u16| (status, json!({ "value": "a1" })));
-    let (read, sent) = exchange(&[200, 200, 404, 404, 200, 200, 200].map(status), |http| {
+    let (read, sent) = with_fake_http(&[200, 200, 404, 404, 200, 200, 200].map(status), |http| {
         let session = Cloudpods.log_in(http, url, &account("monitor")).unwrap();
         let before = Cloudpods.read(http, url, &session).unwrap();
         Cloudpods.write(http, url, &session, "a1").unwrap();
@@ -308,7 +311,8 @@ fn a_session_writes_and_reads_its_parameter() {
     assert!(sent[0].body.as_ref().unwrap().contains("c2VjcmV0") && sent[1].headers["cookie"] == "yunionauth=c");
 
     for answers in [[401, 200], [200, 502]] {
-        let (failed, _) = exchange(&answers.map(status), |http| Cloudpods.log_in(http, url, &account("monitor")).err());
+        let (failed, _) =
+            with_fake_http(&answers.map(status), |http| Cloudpods.log_in(http, url, &account("monitor")).err());
         assert_eq!(failed.unwrap().code, "platform-response");
     }
 }

@@ -86,17 +86,17 @@ pub(super) fn log_out(http: Http<'_>, url: &str, session: &Session) -> Result<()
     send(http, &authorized("GET", format!("{url}/console/users/logout"), &session.token)).map(drop)
 }
 
-fn bookmarks(url: &str, session: &Session) -> String {
+fn bookmarks_url(url: &str, session: &Session) -> String {
     format!("{url}/console/enterprise/{}/user/favorite", session.user_id)
 }
 
 fn bookmark(http: Http<'_>, url: &str, session: &Session) -> Result<Option<Value>, Note> {
-    let all = send(http, &authorized("GET", bookmarks(url, session), &session.token))?;
+    let all = send(http, &authorized("GET", bookmarks_url(url, session), &session.token))?;
     Ok(items(&all["list"]).find(|bookmark| bookmark["name"] == BOOKMARK).cloned())
 }
 
 pub(super) fn write(http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {
-    let (collection, mut body) = (bookmarks(url, session), json!({ "name": BOOKMARK, "url": text }));
+    let (collection, mut body) = (bookmarks_url(url, session), json!({ "name": BOOKMARK, "url": text }));
     let request = match bookmark(http, url, session)? {
         Some(old) => {
             // An update fails without the position.

@@ -26,7 +26,7 @@ fn require_version(version: Version, oldest: Version) -> Result<(), Note> {
 }
 
 fn parse(yaml: &str) -> Result<Value, Note> {
-    model::parse_foreign_yaml(yaml).map_err(|line| Note::new("chart-output").with("line", line))
+    model::parse_kubernetes_yaml(yaml).map_err(|line| Note::new("chart-output").with("line", line))
 }
 
 fn patch(kind: &str, name: &str, spec: &Value) -> Patch {

@@ -31,8 +31,8 @@ spec:
 ";
 const URL: &str = "http://10.88.0.100:7070";
 const TO_5: (&str, &str) = ("6.9.3", "5.17.3");
-const NO_CLASS: (&str, &str) = ("storageClass: shared, ", "");
-const EXTERNAL: (&str, &str) = (
+const NO_STORAGE_CLASS: (&str, &str) = ("storageClass: shared, ", "");
+const EXTERNAL_REGISTRY: (&str, &str) = (
     "  storage:",
     "  services: [{ name: hub, external: { address: hub.example.com }, capability: artifacts }]\n  storage:",
 );
@@ -50,10 +50,10 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
     type Case<'a> = (&'a [(&'a str, &'a str)], bool, &'a [&'a str], usize);
     let cases: [Case<'_>; 5] = [
         (&[], true, &["rbd-app-ui-data", "rbd-hub"], 0),
-        (&[EXTERNAL], false, &["rbd-app-ui-data"], 0),
-        (&[NO_CLASS], true, &[], 0),
+        (&[EXTERNAL_REGISTRY], false, &["rbd-app-ui-data"], 0),
+        (&[NO_STORAGE_CLASS], true, &[], 0),
         (&[TO_5], true, &[], 1),
-        (&[TO_5, EXTERNAL], false, &[], 0),
+        (&[TO_5, EXTERNAL_REGISTRY], false, &[], 0),
     ];
     for (changes, is_built_in, claims, routes) in cases {
         let (cluster, release) = (cluster(changes), release(changes).unwrap());
@@ -61,7 +61,8 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
         assert_eq!(first["internalIP"], if is_built_in { "10.88.0.100" } else { "10.88.0.11" }, "{changes:?}");
         assert_eq!(cluster.endpoint(model::PLATFORM).unwrap().names == ["goodrain.me"], is_built_in);
         assert_eq!(cluster.kubernetes.unwrap().mirrors.contains_key("goodrain.me"), is_built_in);
-        let kubernetes = Mock { objects: [("rainbondclusters", json!({}))].into(), ..Mock::default() };
+        let kubernetes =
+            MockKubernetes { objects: [("rainbondclusters", json!({}))].into(), ..MockKubernetes::default() };
         V6.prepare(&release, &kubernetes).unwrap();
         let created = kubernetes.sent.take();
         assert_eq!(Vec::from_iter(created.iter().map(|it| it["metadata"]["name"].as_str().unwrap())), claims);
@@ -74,9 +75,9 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
 
 #[test]
 fn all_rainbond_operator_pods_get_the_same_enterprise_id() {
-    let release = release(&[NO_CLASS]).unwrap();
+    let release = release(&[NO_STORAGE_CLASS]).unwrap();
     let namespace = json!({ "metadata": { "uid": "0a-1b" } });
-    let kubernetes = Mock { objects: [("namespaces", namespace)].into(), ..Mock::default() };
+    let kubernetes = MockKubernetes { objects: [("namespaces", namespace)].into(), ..MockKubernetes::default() };
     V6.prepare(&release, &kubernetes).unwrap();
     let [created] = &kubernetes.sent.take()[..] else { panic!("one ConfigMap") };
     let variable = items(&release.values["operator"]["env"]).find(|it| it["name"] == "ENTERPRISE_ID").unwrap();
@@ -108,8 +109,8 @@ fn unsupported_versions_and_missing_storage_classes_are_refused() {
     let own_class =
         ("install: {}", "install: { values: { Cluster: { RWX: { config: { storageClassName: ceph } } } } }");
     let cases: [(&[_], _); 4] = [
-        (&[TO_5, NO_CLASS], Some("rainbond-install-storage")),
-        (&[TO_5, NO_CLASS, own_class], None),
+        (&[TO_5, NO_STORAGE_CLASS], Some("rainbond-install-storage")),
+        (&[TO_5, NO_STORAGE_CLASS, own_class], None),
         (&[("6.9.3", "5.17.1")], Some("rainbond-install-version")),
         (&[("6.9.3", "6.8.1")], Some("rainbond-install-version")),
     ];
@@ -123,7 +124,7 @@ fn unsupported_versions_and_missing_storage_classes_are_refused() {
 #[test]
 fn console_and_registry_are_single_replica_without_a_storage_class() {
     assert_eq!(V6.single_parts(&cluster(&[])), ["local-path-provisioner", "minio", "rbd-monitor", "rbd-mq"]);
-    assert_eq!(V6.single_parts(&cluster(&[NO_CLASS]))[4..], [CONSOLE, REGISTRY]);
+    assert_eq!(V6.single_parts(&cluster(&[NO_STORAGE_CLASS]))[4..], [CONSOLE, REGISTRY]);
 }
 
 #[test]
@@ -144,13 +145,13 @@ fn hidden_images_include_those_that_the_rainbond_operator_starts() {
 
 /// A Kubernetes API that returns one object per kind, whatever name is requested.
 #[derive(Default)]
-struct Mock {
+struct MockKubernetes {
     objects: BTreeMap<&'static str, Value>,
     outputs: RefCell<Vec<&'static str>>,
     sent: RefCell<Vec<Value>>,
 }
 
-impl Kubernetes for Mock {
+impl Kubernetes for MockKubernetes {
     fn get(&self, path: &str) -> Result<Option<Value>, Note> {
         Ok(self.objects.get(path.rsplit('/').nth(1).unwrap()).cloned())
     }
@@ -198,7 +199,7 @@ fn the_console_scales_to_two_once_ready_and_only_on_a_shared_volume() {
             ("deployments", json!({ "spec": spec, "status": { "availableReplicas": available } })),
             ("persistentvolumeclaims", json!({ "spec": { "accessModes": [mode] } })),
         ]);
-        let kubernetes = Mock { objects, ..Mock::default() };
+        let kubernetes = MockKubernetes { objects, ..MockKubernetes::default() };
         let result = V6.converge(&release(&[]).unwrap(), &kubernetes);
         assert_eq!(
             (result.is_ok(), kubernetes.sent.take().pop()),
@@ -214,7 +215,7 @@ fn account(user: &str) -> Account {
 }
 
 /// Runs `action` against a console that expects these requests, as method, path and body, and gives these responses.
-fn exchange<T>(script: &[(&str, Value)], action: impl FnOnce(Http<'_>) -> T) -> T {
+fn with_scripted_console<T>(script: &[(&str, Value)], action: impl FnOnce(Http<'_>) -> T) -> T {
     let script = RefCell::new(script.iter());
     let result = action(&|request: &HttpRequest| {
         let (expected, body) = script.borrow_mut().next().unwrap();
@@ -247,10 +248,10 @@ fn the_administrator_is_registered_only_on_a_new_platform() {
         (vec!["12 objects imported automatically\nquorate: done\n"], &register[..0], true),
         (vec![""], &register[..0], false),
     ] {
-        let kubernetes = Mock { outputs: RefCell::new(outputs), ..Mock::default() };
+        let kubernetes = MockKubernetes { outputs: RefCell::new(outputs), ..MockKubernetes::default() };
         let create =
             |http: Http<'_>| console::create_accounts(URL, [&account("admin"), &account("m")], &kubernetes, http);
-        assert_eq!(exchange(requests, create).is_ok(), is_done);
+        assert_eq!(with_scripted_console(requests, create).is_ok(), is_done);
     }
 }
 
@@ -272,7 +273,7 @@ fn a_session_creates_updates_and_reads_its_bookmark() {
         (list, stored("b")),
         ("GET /console/users/logout", json!({ "code": 200, "msg": "logout success" })),
     ];
-    exchange(&script, |http| {
+    with_scripted_console(&script, |http| {
         let session = V6.log_in(http, URL, &account("m")).unwrap();
         V6.write(http, URL, &session, "a").unwrap();
         assert_eq!(V6.write(http, URL, &session, "b").unwrap_err().code, "rainbond-console-refused");

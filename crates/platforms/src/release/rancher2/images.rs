@@ -8,7 +8,7 @@ use wire::Note;
 use wire::platform::Release;
 
 /// A list in `install.values` that replaces [`TAGS`]. The chart ignores it.
-const OVERRIDE: &str = "quorateImages";
+const OVERRIDE_KEY: &str = "quorateImages";
 const NAMES: [&str; 7] =
     ["shell", "rancher-webhook", "fleet", "fleet-agent", "turtles", "cluster-api-controller", "kuberlr-kubectl"];
 /// Image tags in the order of [`NAMES`]; the chart does not list them. The first five are from `build.yaml` in
@@ -36,7 +36,7 @@ fn tags(version: Version) -> Option<&'static str> {
 
 /// Refuses an air-gapped cluster if the image tags are unknown: its bundle would lack them. Other clusters pull them.
 pub(super) fn require_known(cluster: &Cluster, version: Version) -> Result<(), Note> {
-    let is_listed = cluster.install().and_then(|install| install.values.get(OVERRIDE)).is_some_and(Value::is_array);
+    let is_listed = cluster.install().and_then(|install| install.values.get(OVERRIDE_KEY)).is_some_and(Value::is_array);
     if cluster.bootstrap.is_none() || is_listed || tags(version).is_some() {
         return Ok(());
     }
@@ -44,7 +44,7 @@ pub(super) fn require_known(cluster: &Cluster, version: Version) -> Result<(), N
 }
 
 pub(super) fn for_release(release: &Release) -> BTreeSet<String> {
-    let images: Vec<_> = if let Some(listed) = release.values[OVERRIDE].as_array() {
+    let images: Vec<_> = if let Some(listed) = release.values[OVERRIDE_KEY].as_array() {
         listed.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     } else {
         let tags = Version::parse(&release.version).and_then(tags).unwrap_or_default();

@@ -30,11 +30,11 @@ const PROFILE: Profile = Profile {
     // The data is in etcd. These select the address and the CA, without which downstream clusters cannot reconnect.
     data_values: &["/hostname", "/privateCA", "/tls", "/ingress/enabled"],
     administrator: "admin",
-    administrator_secret: shared::PASSWORD,
+    administrator_secret: shared::PASSWORD_SECRET,
 };
 /// The first version with the login API that [`monitor`] uses.
-const OLDEST: Version = Version(2, 13, 0);
-const MANAGEMENT: &str = "/apis/management.cattle.io/v3";
+const MIN_VERSION: Version = Version(2, 13, 0);
+const MANAGEMENT_API: &str = "/apis/management.cattle.io/v3";
 const WEBHOOK: &str = "rancher-webhook";
 const WEBHOOK_RULES: &str = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/rancher.cattle.io";
 
@@ -71,12 +71,12 @@ impl Definition for Rancher2 {
     }
 
     fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note> {
-        if version < OLDEST {
-            return Err(Note::new("platform-rancher2-old").with("oldest", OLDEST));
+        if version < MIN_VERSION {
+            return Err(Note::new("platform-rancher2-old").with("oldest", MIN_VERSION));
         }
         images::require_known(site.cluster, version)?;
         let parse = |file: Secret| {
-            model::parse_foreign_yaml(file.expose()).map_err(|line| Note::new("chart-output").with("line", line))
+            model::parse_kubernetes_yaml(file.expose()).map_err(|line| Note::new("chart-output").with("line", line))
         };
         let [values, service] = shared::files(site)?.map(parse);
         Ok(Configuration { values: values?, objects: vec![service?], ..Configuration::default() })
@@ -139,7 +139,7 @@ impl Definition for Rancher2 {
 
     /// Rancher installs and upgrades the webhook's chart itself, some time after its own pods are ready.
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-        let setting = require(kubernetes, &format!("{MANAGEMENT}/settings/rancher-webhook-version"))?;
+        let setting = require(kubernetes, &format!("{MANAGEMENT_API}/settings/rancher-webhook-version"))?;
         let app = require(kubernetes, &format!("/apis/catalog.cattle.io/v1/namespaces/{NAMESPACE}/apps/{WEBHOOK}"))?;
         let version = setting["value"].as_str().unwrap_or_default();
         if !version.is_empty() && app["spec"]["chart"]["metadata"]["version"] != version {
@@ -160,11 +160,11 @@ impl Definition for Rancher2 {
     /// and it shows the vendor's licence terms, which only the administrator can accept.
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, _http: Http<'_>) -> Result<(), Note> {
         // Rancher would never create its administrator if the monitoring account were the first user.
-        if require(kubernetes, &format!("{MANAGEMENT}/users?limit=1"))?["items"][0].is_null() {
+        if require(kubernetes, &format!("{MANAGEMENT_API}/users?limit=1"))?["items"][0].is_null() {
             return Err(pending(PROFILE.administrator));
         }
         // Registered clusters depend on this URL, so an existing value is kept.
-        let server_url = format!("{MANAGEMENT}/settings/server-url");
+        let server_url = format!("{MANAGEMENT_API}/settings/server-url");
         if require(kubernetes, &server_url)?["value"].as_str().is_none_or(str::is_empty) {
             let url = job.release.values["hostname"].as_str().map(|hostname| format!("https://{hostname}"));
             kubernetes.merge(&server_url, &json!({ "value": url.as_ref().unwrap_or(&job.release.url) }))?;

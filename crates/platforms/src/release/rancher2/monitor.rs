@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::{Account, HttpRequest, HttpResponse};
 
-use super::MANAGEMENT;
+use super::MANAGEMENT_API;
 use crate::release::{Http, Kubernetes, Session};
 
 /// The name of the Secret and of its namespace. In `cattle-system`, Helm and Rancher would act on the Secret's labels.
@@ -30,9 +30,9 @@ pub(super) fn create(account: &Account, kubernetes: &dyn Kubernetes) -> Result<(
     // Without its principal, a login would create a second user with the default roles.
     let principals = [format!("local://{user}")];
     let fields = json!({ "username": user, "displayName": "Quorate monitoring", "principalIds": principals });
-    ensure(&format!("{MANAGEMENT}/users"), user, rancher, "User", fields)?;
+    ensure(&format!("{MANAGEMENT_API}/users"), user, rancher, "User", fields)?;
     let fields = json!({ "userName": user, "globalRoleName": "user-base" });
-    ensure(&format!("{MANAGEMENT}/globalrolebindings"), user, rancher, "GlobalRoleBinding", fields)?;
+    ensure(&format!("{MANAGEMENT_API}/globalrolebindings"), user, rancher, "GlobalRoleBinding", fields)?;
 
     ensure("/api/v1/namespaces", PROBE, "v1", "Namespace", json!({}))?;
     ensure(&format!("/api/v1/namespaces/{PROBE}/secrets"), PROBE, "v1", "Secret", json!({}))?;

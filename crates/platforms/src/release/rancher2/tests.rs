@@ -136,7 +136,7 @@ fn converge_waits_for_the_webhook_version_replicas_and_rules() {
         (new, 3, Value::Null, Some(WEBHOOK_RULES)),
     ] {
         let api = Api::default()
-            .with(&format!("{MANAGEMENT}/settings/rancher-webhook-version"), json!({ "value": new }))
+            .with(&format!("{MANAGEMENT_API}/settings/rancher-webhook-version"), json!({ "value": new }))
             .with(
                 &format!("{app}/apps/{WEBHOOK}"),
                 json!({ "spec": { "chart": { "metadata": { "version": chart } } } }),
@@ -170,14 +170,14 @@ fn create_accounts_waits_for_the_admin_and_keeps_an_existing_server_url() {
         administrator: account(),
         monitor: account(),
     };
-    let (users, setting) = (format!("{MANAGEMENT}/users?limit=1"), format!("{MANAGEMENT}/settings/server-url"));
+    let (users, setting) = (format!("{MANAGEMENT_API}/users?limit=1"), format!("{MANAGEMENT_API}/settings/server-url"));
     let create = |api: &Api| Rancher2.create_accounts(&job, api, &|_| panic!("no request is needed"));
     assert_eq!(create(&Api::default().with(&users, json!({ "items": [] }))), Err(pending("admin")));
     for (before, after) in [("", URL), ("https://chosen", "https://chosen")] {
         let api = Api::default().with(&users, json!({ "items": [{}] })).with(&setting, json!({ "value": before }));
         create(&api).and_then(|()| create(&api)).unwrap();
         assert_eq!(api.at(&setting)["value"], after);
-        assert_eq!(api.at(&format!("{MANAGEMENT}/globalrolebindings/{MONITOR}"))["globalRoleName"], "user-base");
+        assert_eq!(api.at(&format!("{MANAGEMENT_API}/globalrolebindings/{MONITOR}"))["globalRoleName"], "user-base");
         let annotations = json!({ "cattle.io/password-hash": null });
         let patch = json!({ "metadata": { "annotations": annotations }, "data": { "password": "cGFzc3dvcmQ=" } });
         assert_eq!(api.at(&format!("/api/v1/namespaces/cattle-local-user-passwords/secrets/{MONITOR}")), patch);

@@ -41,7 +41,7 @@ pub async fn run(args: &BackupArgs, texts: &Texts) -> Result<ExitCode, Failure> 
         );
     } else {
         render::backup::list(&backups, &binlogs, render::now_s(), texts);
-        render::backup::snapshots(&snapshots, render::now_s(), texts);
+        render::backup::snapshot_summary(&snapshots, render::now_s(), texts);
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Args;
-use messages::{Texts, clock};
+use messages::{Texts, format_utc};
 use ops::Failure;
 use ops::backup::SearchOptions;
 use wire::Note;
@@ -101,5 +101,5 @@ fn show_statement(found: &FoundStatement, texts: &Texts) {
 }
 
 fn time(at_s: i64) -> String {
-    clock(at_s.saturating_mul(1000))
+    format_utc(at_s.saturating_mul(1000))
 }

@@ -39,9 +39,9 @@ pub async fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure
 
 fn show(status: &DatabaseStatus, texts: &Texts) {
     match &status.topology {
-        Topology::Replication(it) => replication(it, texts),
-        Topology::Galera(it) => galera(it, texts),
-        Topology::Single { hosts } => single(hosts, texts),
+        Topology::Replication(it) => print_replication(it, texts),
+        Topology::Galera(it) => print_galera(it, texts),
+        Topology::Single { hosts } => print_single(hosts, texts),
         Topology::External { address } => println!("{}", texts.get("db-external", &[("address", address.clone())])),
     }
     let problems = status.problems.iter().filter(|(host, _)| !status.unreachable.contains_key(host));
@@ -73,7 +73,7 @@ fn print_table(columns: &[&str], rows: impl Iterator<Item = Vec<String>>, texts:
     }
 }
 
-fn galera(status: &GaleraStatus, texts: &Texts) {
+fn print_galera(status: &GaleraStatus, texts: &Texts) {
     let summary = match (&status.recovery, &status.writer) {
         (Some(_), _) => texts.plain("db-galera-down"),
         (None, Some(writer)) => texts.get("db-galera-writer", &[("host", printable(writer.as_str()).into_owned())]),
@@ -83,19 +83,19 @@ fn galera(status: &GaleraStatus, texts: &Texts) {
     let row = |(host, member): (&HostName, &Server)| {
         let uuid = printable(member.uuid.as_deref().unwrap_or("-")).into_owned();
         let seqno = member.seqno.map_or_else(|| "-".to_owned(), |seqno| seqno.to_string());
-        vec![host.to_string(), state(member.state, texts), uuid, seqno]
+        vec![host.to_string(), state_label(member.state, texts), uuid, seqno]
     };
     let columns = ["db-column-host", "db-column-state", "db-column-uuid", "db-column-seqno"];
     print_table(&columns, status.hosts.iter().map(row), texts);
 }
 
-fn single(hosts: &BTreeMap<HostName, Server>, texts: &Texts) {
+fn print_single(hosts: &BTreeMap<HostName, Server>, texts: &Texts) {
     println!("{}\n", texts.plain("db-single"));
-    let rows = hosts.iter().map(|(host, server)| vec![host.to_string(), state(server.state, texts)]);
+    let rows = hosts.iter().map(|(host, server)| vec![host.to_string(), state_label(server.state, texts)]);
     print_table(&["db-column-host", "db-column-state"], rows, texts);
 }
 
-fn state(state: ServerState, texts: &Texts) -> String {
+fn state_label(state: ServerState, texts: &Texts) -> String {
     texts.plain(match state {
         ServerState::Running => "db-state-running",
         ServerState::Synced => "db-state-synced",
@@ -112,7 +112,10 @@ fn state(state: ServerState, texts: &Texts) -> String {
     })
 }
 
-fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }: &ReplicationStatus, texts: &Texts) {
+fn print_replication(
+    ReplicationStatus { primary, record, hosts, durability, blocks }: &ReplicationStatus,
+    texts: &Texts,
+) {
     if let Some(record) = record {
         let sync = match (record.sync.is_empty(), blocks) {
             (false, _) => record.sync.join(", "),
@@ -137,7 +140,9 @@ fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }:
     let rows = hosts.iter().map(|(host, replica)| {
         let synchronous = record.as_ref().is_some_and(|record| record.sync.contains(&host.0));
         let (role, log, lag) = match &replica.status {
-            Some(status) => (role(status, unreplicated_role, synchronous, texts), log(status), lag(status)),
+            Some(status) => {
+                (role_label(status, unreplicated_role, synchronous, texts), log_position(status), lag(status))
+            }
             None => (texts.plain("db-role-silent"), "-".into(), "-".into()),
         };
         vec![host.to_string(), role, log, lag, texts.note(&replica.if_lost)]
@@ -146,7 +151,7 @@ fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }:
     print_table(&columns, rows, texts);
 }
 
-fn role(status: &Status, unreplicated_role: &str, synchronous: bool, texts: &Texts) -> String {
+fn role_label(status: &Status, unreplicated_role: &str, synchronous: bool, texts: &Texts) -> String {
     let why = status.why.as_deref().map(|why| texts.reason(why)).unwrap_or_default();
     let label = match status.state {
         MemberState::Primary if status.asynchronous => texts.plain(unreplicated_role),
@@ -162,7 +167,7 @@ fn role(status: &Status, unreplicated_role: &str, synchronous: bool, texts: &Tex
     if status.coordinated { label } else { format!("{label} {}", texts.plain("db-role-uncoordinated")) }
 }
 
-fn log(status: &Status) -> String {
+fn log_position(status: &Status) -> String {
     if status.server.position.is_empty() { "-".to_owned() } else { printable(&status.server.position).into_owned() }
 }
 

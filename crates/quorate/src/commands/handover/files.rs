@@ -11,9 +11,9 @@ use secret::Secret;
 use wire::Note;
 
 /// The checksums of all files written to the directory, in `sha256sum` format.
-const WRITTEN: &str = ".written";
+const CHECKSUM_FILE: &str = ".written";
 
-fn line(name: &str, content: &[u8]) -> String {
+fn checksum_line(name: &str, content: &[u8]) -> String {
     format!("{}  {name}\n", net::hash::digest_bytes(content).hex())
 }
 
@@ -23,15 +23,15 @@ fn failed(path: &Path, error: impl Display) -> Failure {
 
 /// Writes files that only this user can read. If any existing file was not written by Quorate, nothing is written.
 pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> {
-    let list = directory.join(WRITTEN);
+    let list = directory.join(CHECKSUM_FILE);
     let mut checksums = fs::read_to_string(&list).unwrap_or_default();
     for (name, content) in files {
-        let (path, wanted) = (directory.join(name), line(name, content.expose().as_bytes()));
+        let (path, wanted) = (directory.join(name), checksum_line(name, content.expose().as_bytes()));
         if !checksums.contains(&wanted) {
             checksums += &wanted;
         }
         match fs::read(&path) {
-            Ok(existing) if checksums.contains(&line(name, &existing)) => {}
+            Ok(existing) if checksums.contains(&checksum_line(name, &existing)) => {}
             Ok(_) => {
                 return Err(Failure::input(Note::new("handover-file-differs").with("path", path.display())));
             }

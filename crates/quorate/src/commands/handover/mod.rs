@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use ops::Failure;
-use ops::handover::Prepared;
+use ops::handover::PreparedHandover;
 
 use crate::args::HandoverArgs;
 use crate::render;
@@ -22,7 +22,7 @@ pub async fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let Prepared { handover, findings } = ops::handover::prepare(&session, &file).await?;
+    let PreparedHandover { handover, findings } = ops::handover::prepare(&session, &file).await?;
     files::write(&args.output, &handover.files)?;
     if !findings.is_empty() {
         render::findings(&file.cluster, &findings, texts);
@@ -32,7 +32,7 @@ pub async fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure
     println!("{GOOD}✔{GOOD:#} {}", texts.get("handover-written", &[("files", files.join(", "))]));
     for (number, step) in (1..).zip(&handover.steps) {
         println!("\n{number}. {}", texts.note(step));
-        render::lines(step);
+        render::print_commands(step);
     }
     Ok(ExitCode::SUCCESS)
 }

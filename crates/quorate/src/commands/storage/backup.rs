@@ -6,7 +6,7 @@ use clap::Args;
 use messages::Texts;
 use ops::Failure;
 use ops::backup::files::{self, RestoreOptions, Restored};
-use wire::backup::MISSED;
+use wire::backup::MISSED_PATHS_FILE;
 
 use crate::args::FileArgs;
 use crate::render::{self, GOOD, WARN};
@@ -64,7 +64,7 @@ pub async fn restore(args: &RestoreArgs, texts: &Texts) -> Result<(), Failure> {
     let arguments = [("backup", backup), ("path", path.display().to_string()), ("host", host.to_string())];
     println!("{GOOD}✔{GOOD:#} {}", texts.get("files-restored", &arguments));
     if missed > 0 {
-        let arguments = [("count", missed.to_string()), ("list", path.join(MISSED).display().to_string())];
+        let arguments = [("count", missed.to_string()), ("list", path.join(MISSED_PATHS_FILE).display().to_string())];
         eprintln!("{WARN}{}{WARN:#}", texts.get("files-restored-missed", &arguments));
     }
     Ok(())

@@ -67,7 +67,7 @@ fn backup_succeeds_while_files_are_replaced(demo: &Demo) {
 #[test]
 fn the_shared_files_are_restored_unchanged() {
     let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
-    let demo = Demo::of_options(FILE, lab::Options { filesystems, bare: false, ..options("e2e-files-backup", 3) });
+    let demo = Demo::with_options(FILE, lab::Options { filesystems, bare: false, ..options("e2e-files-backup", 3) });
     demo.sh("node1", "mkdir /srv/backup");
     demo.add_backups("    single: {}\n", "    single: {}\n    backup: { to: { directory: { path: /srv/backup } } }\n");
     demo.apply().expect(0);
@@ -121,7 +121,7 @@ fn a_files_backup_has_its_own_target_without_a_database() {
     let file =
         file.replace("backup: true", "backup: { to: { directory: { path: /srv/backup } }, schedule: every 12h }");
     let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
-    let demo = Demo::of_options(&file, lab::Options { filesystems, bare: false, ..options("e2e-files-alone", 3) });
+    let demo = Demo::with_options(&file, lab::Options { filesystems, bare: false, ..options("e2e-files-alone", 3) });
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
     demo.assert_plan_is_empty();

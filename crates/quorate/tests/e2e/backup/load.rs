@@ -141,7 +141,7 @@ fn replicated() {
     demo.sh("node3", "mkdir /mnt/backup");
     demo.apply().expect(0);
     // Only node3 can read the backups, so it is the primary during the load, until it is killed.
-    lose_host_during_load(&mut demo, "node3", &|demo| demo.pair().0, &|demo, host| {
+    lose_host_during_load(&mut demo, "node3", &|demo| demo.primary_and_sync().0, &|demo, host| {
         let no_successor = has_no_successor(demo, host);
         demo.lab.start(host).unwrap();
         eventually("the host has a working server", LIMIT, || {

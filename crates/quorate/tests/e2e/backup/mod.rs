@@ -13,7 +13,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
-use crate::deploy::secrets::Watch;
+use crate::deploy::secrets::ProcessWatcher;
 use crate::messages::{Says, msg};
 use crate::support::s3_store::{BUCKET, Store};
 use crate::support::{Demo, eventually};
@@ -38,7 +38,7 @@ pub fn timestamp_between_writes(demo: &Demo) -> String {
     now
 }
 
-fn names(listed: &serde_json::Value) -> Vec<String> {
+fn backup_names(listed: &serde_json::Value) -> Vec<String> {
     let backups = listed["backups"].as_array().unwrap().iter();
     backups.map(|b| b["record"]["name"].as_str().unwrap().to_owned()).collect()
 }
@@ -57,13 +57,13 @@ fn each_backup_is_decrypted_with_its_own_key(demo: &Demo, key: &str, first: &str
     assert_eq!(read(&kept), key);
 
     let list = || demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
-    let before = names(&list());
+    let before = backup_names(&list());
     let replace = |schema: &str, args: &[&str]| {
         demo.run(&[&["db", "restore", first, "--schema", schema, "--replace", "--yes", "--json"], args].concat())
     };
     // A failed replacement leaves no safety backup.
     replace("nosuch", &[]).expect(1);
-    assert_eq!(names(&list()), before);
+    assert_eq!(backup_names(&list()), before);
     replace("platform", &[]).expect(0);
     // If the state directory lacks the key, `--key` supplies it.
     let moved_key = demo.directory().join("old.key");
@@ -72,7 +72,7 @@ fn each_backup_is_decrypted_with_its_own_key(demo: &Demo, key: &str, first: &str
     assert!(missing.stderr.contains("--key"), "{}", missing.stderr);
     let replaced = replace("platform", &["--key", moved_key.to_str().unwrap()]).expect(0).json();
     let listed = list();
-    assert_eq!(names(&listed).len(), before.len() + 2, "{listed}");
+    assert_eq!(backup_names(&listed).len(), before.len() + 2, "{listed}");
     let saved = listed["backups"].as_array().unwrap().last().unwrap();
     assert!(saved["record"]["name"] == replaced["savedAs"] && saved["record"]["heldUntilS"].is_i64(), "{listed}");
     // `latest` ignores the safety backups.
@@ -87,7 +87,7 @@ const LOSSY_COLUMNS: &str = "id INT PRIMARY KEY, f FLOAT NOT NULL, p FLOAT(10,2)
 
 #[test]
 fn a_dropped_table_is_restored_to_a_point_in_time() {
-    let demo = Demo::of("e2e-backup", model::Preset::Single, 1);
+    let demo = Demo::from_preset("e2e-backup", model::Preset::Single, 1);
     let backup =
         "single: {}\n    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n#";
     demo.add_backups("single: {}", backup);
@@ -109,7 +109,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
     demo.wait_for_recovery("the server is back");
 
-    let watch = Watch::start();
+    let watch = ProcessWatcher::start();
     let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
     assert!(created["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{created}");
     let first = created["backup"]["record"]["name"].as_str().unwrap().to_owned();
@@ -154,7 +154,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     demo.sh("node1", &format!("sed -i '/\"cluster\"/d' /mnt/backup/solo/base/{first}.json"));
     demo.sh("node1", &format!("{ALWAYS_DUE}; systemctl start quorate-backup"));
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
-    let names = names(&listed);
+    let names = backup_names(&listed);
     assert!(names.len() == 2 && names[0] == first, "{listed}");
     assert!(listed["backups"][1]["verified"].is_object(), "{listed}");
     let cluster_of = |n: usize| &listed["backups"][n]["record"]["cluster"];
@@ -230,7 +230,7 @@ fn destroy_stops_a_waiting_backup(demo: &Demo) {
 
 #[test]
 fn backups_are_stored_in_and_restored_from_s3() {
-    let demo = Demo::of("e2e-s3", model::Preset::Single, 1);
+    let demo = Demo::from_preset("e2e-s3", model::Preset::Single, 1);
     let mut store = Store::start(demo.lab.operator());
     let file = |name: &str| {
         let path = demo.directory().join(name);
@@ -246,7 +246,7 @@ fn backups_are_stored_in_and_restored_from_s3() {
     );
     let backup = format!("single: {{}}\n    backup: {{ to: {{ s3: {to} }}, keep: {{ daily: 1, weekly: 0 }} }}\n#");
     demo.add_backups("single: {}", &backup);
-    let watch = Watch::start();
+    let watch = ProcessWatcher::start();
     demo.apply().expect(0);
     let sql = |statement: &str| demo.sh("node1", &format!("mariadb -NBe \"{statement}\""));
     // Incompressible, and larger than one upload part.
@@ -260,10 +260,10 @@ fn backups_are_stored_in_and_restored_from_s3() {
         untrusted.stderr
     );
     let install_ca = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
-    demo.lab.exec_with_stdin("node1", &install_ca, &store.authority()).unwrap();
+    demo.lab.exec_with_stdin("node1", &install_ca, &store.ca_certificate()).unwrap();
     let missing = demo.run(&["db", "backup"]).expect(1);
     assert!(missing.stderr.contains("NoSuchBucket"), "{}", missing.stderr);
-    store.make_bucket();
+    store.create_bucket();
 
     let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
     assert!(created["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{created}");
@@ -289,7 +289,7 @@ fn backups_are_stored_in_and_restored_from_s3() {
     let unreachable = demo.run(&["db", "backup"]).expect(1);
     assert!(unreachable.stderr.says(msg!("note-backup-target-failed")), "{}", unreachable.stderr);
     store.restart();
-    store.make_bucket();
+    store.create_bucket();
     // A server that was set read-only manually is not a replica.
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = ON'");
     assert!(
@@ -302,7 +302,7 @@ fn backups_are_stored_in_and_restored_from_s3() {
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = OFF'");
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     assert_eq!(listed["backups"].as_array().unwrap().len(), 1, "{listed}");
-    let names = store.names();
+    let names = store.object_keys();
     assert!(names.iter().all(|n| n.starts_with("lab/solo/") && !n.ends_with(".begun")), "{names:?}");
     assert_eq!(store.python("print(s3.list_multipart_uploads(Bucket=bucket).get('Uploads', []))"), "[]\n");
     assert_eq!(demo.sh("node1", "ls -d /var/lib/quorate/scratch 2>/dev/null || true"), "");

@@ -28,30 +28,30 @@ fn restoring_an_old_etcd_snapshot_loses_no_database_write() {
 
     // The primary and the synchronous replica both change.
     demo.etcdctl("node1", "put colour new");
-    let (primary, _) = demo.pair();
+    let (primary, _) = demo.primary_and_sync();
     demo.hands_over_for_maintenance(&primary);
-    writer.write(50, LIMIT);
-    assert_ne!(demo.pair().0, primary);
+    writer.await_writes(50, LIMIT);
+    assert_ne!(demo.primary_and_sync().0, primary);
 
     let refused = demo.run(&["snapshot", "restore", path, "--yes"]).expect(2).stderr;
     assert!(refused.says(msg!("note-snapshot-etcd-works")) && refused.contains("--replace"), "{refused}");
     assert_eq!(demo.etcdctl("node1", "get colour --print-value-only"), "new\n");
     restore_snapshot(&demo, path, &["--replace"]);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
 
     // The member that receives the snapshot is still starting, because it has no quorum.
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop etcd")));
     demo.sh("node1", "systemctl start --no-block etcd");
     restore_snapshot(&demo, path, &["--replace"]);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
 
     an_interrupted_restore_hides_the_old_record(&demo, path);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
 
     // Only etcd's data is lost, on all hosts.
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
     restore_snapshot(&demo, path, &[]);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     let written = writer.stop();
     for host in HOSTS {
         written.assert_on(&demo, host);
@@ -66,17 +66,17 @@ fn a_host_that_missed_the_etcd_restore_rejoins() {
     let path = demo.state().join("etcd.snapshot");
     demo.run(&["snapshot", "save", path.to_str().unwrap()]).expect(0);
     demo.lab.kill("node3").unwrap();
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let restored = demo.run(&["snapshot", "restore", path.to_str().unwrap(), "--replace", "--yes"]);
     assert!(restored.code != 0 && restored.stdout.says(msg!("note-snapshot-database-waits")), "{restored:?}");
     demo.lab.start("node3").unwrap();
     eventually("it is starting", LIMIT, || demo.try_sh("node3", "systemctl is-active etcd").1 == "activating\n");
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
     assert_eq!(demo.etcd_members("node3"), HOSTS);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     if is_full_suite() {
         restore_twice(&mut demo, path.to_str().unwrap());
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
     }
     writer.stop().assert_on(&demo, "node3");
 }
@@ -108,11 +108,11 @@ fn an_etcd_restore_keeps_the_latest_galera_writes() {
     demo.etcdctl("node1", "put colour old");
     demo.run(&["snapshot", "save", path]).expect(0);
     let writer = Writer::start(&demo);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     // Stop the unit too, or systemd would restart it.
     let crash = "systemctl stop quorate-galera-recover; systemctl kill -s KILL mariadb; systemctl stop mariadb";
     demo.sh("node1", crash);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     let written = writer.stop();
     for host in ["node2", "node3"] {
         demo.sh(host, crash);
@@ -132,7 +132,10 @@ fn an_interrupted_restore_hides_the_old_record(demo: &Demo, path: &str) {
     demo.sh("node1", "systemctl daemon-reload");
     demo.run(&["snapshot", "restore", path, "--yes", "--replace"]).expect(1);
     demo.sh("node1", "rm /run/hindered; systemctl restart etcd");
-    assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::database::replication::KEYS)), "");
+    assert_ne!(
+        demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::database::replication::KEY_PREFIX)),
+        ""
+    );
     let listening = demo.sh("node1", "ss -Hltn sport 2379 | awk '{ print $4 }'");
     assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
     for output in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {

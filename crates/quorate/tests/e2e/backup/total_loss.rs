@@ -7,23 +7,23 @@ use std::time::Instant;
 
 use crate::backup::timestamp_between_writes;
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const PAGE: &str = include_str!("../../../../../docs/total-loss.md");
-const CHINESE: &str = include_str!("../../../../../docs/zh-CN/total-loss.md");
+const CHINESE_PAGE: &str = include_str!("../../../../../docs/zh-CN/total-loss.md");
 /// Example values on the page.
 const BACKUP: &str = "20261120T023000Z-node3";
-const MOMENT: &str = "2026-11-20 14:05:00";
+const RECOVERY_TIME: &str = "2026-11-20 14:05:00";
 
 /// The command lines of each shell block on a page.
-fn blocks(page: &str) -> Vec<Vec<&str>> {
+fn shell_blocks(page: &str) -> Vec<Vec<&str>> {
     let blocks = page.split("```sh\n").skip(1).map(|b| b.split("```").next().unwrap());
     blocks.map(|b| b.lines().filter(|l| !l.is_empty()).collect()).collect()
 }
 
 /// Runs a command of the page in the cluster file's directory, which is also the home directory.
-fn run_documented(demo: &Demo, line: &str) -> Ended {
+fn run_documented(demo: &Demo, line: &str) -> CommandOutput {
     let binary_directory = Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
     let path = format!("{}:{}", binary_directory.display(), std::env::var("PATH").unwrap());
     let started = Instant::now();
@@ -36,13 +36,13 @@ fn run_documented(demo: &Demo, line: &str) -> Ended {
         .env("LANG", "C")
         .output();
     println!("{:.1} s  {line}", started.elapsed().as_secs_f64());
-    Ended::from(output.unwrap())
+    CommandOutput::from(output.unwrap())
 }
 
 #[test]
 fn the_documented_commands_recover_a_lost_cluster() {
-    let pages = blocks(PAGE);
-    assert_eq!(pages, blocks(CHINESE), "both languages have the same commands");
+    let pages = shell_blocks(PAGE);
+    assert_eq!(pages, shell_blocks(CHINESE_PAGE), "both languages have the same commands");
     let [keep, unpack, reset_host_keys, apply, list, restore, passwords, end] = pages.as_slice() else {
         panic!("{pages:?}")
     };
@@ -88,8 +88,8 @@ fn the_documented_commands_recover_a_lost_cluster() {
     demo.sh("node3", "systemctl start quorate-binlogs");
     let password = demo.password("reports");
 
-    let run = |demo: &Demo, commands: &[&str]| -> Vec<Ended> {
-        let substitute = |line: &&str| line.replace(BACKUP, &backup).replace(MOMENT, &before);
+    let run = |demo: &Demo, commands: &[&str]| -> Vec<CommandOutput> {
+        let substitute = |line: &&str| line.replace(BACKUP, &backup).replace(RECOVERY_TIME, &before);
         commands.iter().map(|line| run_documented(demo, &substitute(line)).expect(0)).collect()
     };
     run(&demo, keep);

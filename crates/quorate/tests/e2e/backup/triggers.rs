@@ -24,7 +24,7 @@ const CLIENT: &str = "nohup timeout 600 sh -c 'yes \"INSERT INTO shop.orders () 
 const DEFINITIONS: &str = "mariadb-dump --no-data --routines --skip-comments shop \
                            | sed 's/ AUTO_INCREMENT=[0-9]*//; s/ ON `orders` / ON orders /'";
 
-fn run(demo: &Demo, host: &str, script: &str) {
+fn run_sql(demo: &Demo, host: &str, script: &str) {
     let done = demo
         .lab
         .exec_with_stdin(host, &["mariadb", "--comments", "--default-character-set=utf8mb4"], script.as_bytes())
@@ -45,7 +45,7 @@ fn deploy(name: &str) -> (Demo, String) {
 #[test]
 fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     let (demo, writer) = deploy("e2e-restore-triggers");
-    run(&demo, &writer, SCHEMA);
+    run_sql(&demo, &writer, SCHEMA);
     demo.run(&["db", "backup"]).expect(0);
     demo.run(&["db", "restore", "latest", "--schema", "shop", "--as", "copy", "--yes"]).expect(0);
     let definitions = demo.sh(&writer, DEFINITIONS);
@@ -61,7 +61,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     let restore = |args: &[&str]| demo.run(&[&["db", "restore", "latest", "--replace", "--yes"], args].concat());
     demo.sh(&writer, CLIENT);
 
-    run(&demo, &writer, "INSERT INTO shop.users VALUES (2)");
+    run_sql(&demo, &writer, "INSERT INTO shop.users VALUES (2)");
     restore(&["--schema", "shop"]).expect(0);
     assert_state("1\n", &definitions);
     restore(&["--table", "shop.orders"]).expect(0);
@@ -69,7 +69,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
 
     // The backup's view cannot be created any more, which shows only after the swap.
     demo.run(&["db", "backup"]).expect(0);
-    run(&demo, &writer, "DROP VIEW shop.rates; DROP TABLE other.rates; INSERT INTO shop.users VALUES (2)");
+    run_sql(&demo, &writer, "DROP VIEW shop.rates; DROP TABLE other.rates; INSERT INTO shop.users VALUES (2)");
     let definitions = demo.sh(&writer, DEFINITIONS);
     let undone = restore(&["--schema", "shop"]).expect(1);
     assert!(undone.stderr.says(msg!("note-backup-load-undone")), "{undone:?}");
@@ -82,7 +82,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     let is_expected = |line: &str| line.ends_with(" 1") || line.contains("ERROR 1205") || line.contains("ERROR 1213");
     assert!(seen.contains("Quorate is replacing this table") && seen.lines().all(is_expected), "{seen}");
 
-    run(
+    run_sql(
         &demo,
         &writer,
         "DROP TRIGGER shop.stamp; CREATE TRIGGER shop.stamp BEFORE DELETE ON shop.users FOR EACH ROW DO 1",
@@ -106,7 +106,7 @@ fn all_triggers_are_restored_under_load_even_if_the_writer_is_killed() {
     let create_trigger =
         |n| format!("CREATE TRIGGER t{n} BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = NEW.stamp + 1;");
     let table = "CREATE DATABASE shop; USE shop; CREATE TABLE orders (id SERIAL, stamp INT NOT NULL DEFAULT 0);";
-    run(&demo, &writer, &(table.to_owned() + &(0..TRIGGERS).map(create_trigger).collect::<String>()));
+    run_sql(&demo, &writer, &(table.to_owned() + &(0..TRIGGERS).map(create_trigger).collect::<String>()));
     demo.run(&["db", "backup"]).expect(0);
     let definitions = demo.sh(&writer, DEFINITIONS);
     let assert_restored = |demo: &Demo, host: &str| {
@@ -121,7 +121,7 @@ fn all_triggers_are_restored_under_load_even_if_the_writer_is_killed() {
     assert_eq!(demo.sh(&writer, "grep -v ERROR /tmp/seen | sort -u"), format!("{TRIGGERS}\n"));
 
     // Without the CLI, the loading member cannot reach the writer.
-    run(&demo, &writer, "DROP TRIGGER shop.t0");
+    run_sql(&demo, &writer, "DROP TRIGGER shop.t0");
     let mut restoring = demo.spawn(&restore);
     let is_loading = "until systemctl is-active --quiet quorate-scratch; do sleep 0.01; done";
     let await_on =
@@ -176,7 +176,7 @@ const PROGRAM_TEXTS: &str = "mariadb --default-character-set=utf8mb4 -NBe \"SHOW
 #[test]
 fn restored_stored_programs_keep_their_text_settings_and_grants() {
     let (demo, writer) = deploy("e2e-restore-programs");
-    run(&demo, &writer, PROGRAMS);
+    run_sql(&demo, &writer, PROGRAMS);
     demo.run(&["db", "backup"]).expect(0);
     assert!(demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
     let texts = demo.sh(&writer, PROGRAM_TEXTS);
@@ -193,7 +193,7 @@ fn restored_stored_programs_keep_their_text_settings_and_grants() {
         "SELECT trigger_schema FROM information_schema.triggers WHERE event_object_table = 'users' ORDER BY 1";
     assert_eq!(query("node3", schemas), "copy\nshop\n");
 
-    run(&demo, &writer, DRIFT);
+    run_sql(&demo, &writer, DRIFT);
     restore(&["--table", "shop.log", "--table", "shop.users", "--replace"]);
     let replaced = restore(&["--schema", "shop", "--replace"]);
     for note in [
@@ -207,7 +207,7 @@ fn restored_stored_programs_keep_their_text_settings_and_grants() {
     // The event's time zone must not leak into the other members' applier threads.
     let later =
         "CREATE TABLE crm.later (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01'); CALL shop.enroll('张')";
-    run(&demo, &writer, later);
+    run_sql(&demo, &writer, later);
     for host in HOSTS {
         eventually(&format!("{host} has the row"), LIMIT, || query(host, "SELECT * FROM shop.log") == "张\n");
         assert_eq!(demo.sh(host, PROGRAM_TEXTS), texts, "{host}");

@@ -14,7 +14,7 @@ use wire::registry::{DIRECTORY, RUNTIME, STATUS};
 use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::messages::{Expected, Says, msg};
 use crate::support::cases::is_full_suite;
-use crate::support::{Demo, Ended, HOSTS, eventually, options};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually, options};
 use crate::wares::{chart, image, noise};
 
 pub const EXAMPLE: &str = include_str!("../../../../../examples/offline.yaml");
@@ -24,7 +24,7 @@ const RECIPE: &str = "archives: [{ from: image, as: registry.example.com/team/we
 charts: [{ from: web.tgz }]
 files: [{ from: 说明 1.txt, as: read me }, { from: big }]
 ";
-const GET: &str = "import ssl, sys, urllib.request as r
+const HTTP_CLIENT_SCRIPT: &str = "import ssl, sys, urllib.request as r
 context = ssl.create_default_context(cafile='/etc/quorate/pki/ca.crt')
 request = r.Request(sys.argv[2], method=sys.argv[1], headers=dict(h.split(': ') for h in sys.argv[3:]))
 try: answer = r.urlopen(request, context=context, timeout=2)
@@ -32,7 +32,7 @@ except r.HTTPError as error: answer = error
 print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
 
 #[track_caller]
-pub fn assert_output(ended: Ended, code: i32, expected: impl Into<Expected>) {
+pub fn assert_output(ended: CommandOutput, code: i32, expected: impl Into<Expected>) {
     let (ended, expected) = (ended.expect(code), expected.into());
     assert!(ended.stdout.says(&expected) || ended.stderr.says(&expected), "{expected:?}: {ended:?}");
 }
@@ -48,25 +48,25 @@ impl Demo {
     pub fn bundle(&self, name: &str, extra_recipe: &str, args: &[&str]) -> String {
         fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
         fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{extra_recipe}")).unwrap();
-        let mut create = Command::new(&self.program);
+        let mut create = Command::new(&self.binary);
         create
             .args(["bundle", "create", "-o", name])
             .args(args)
             .current_dir(self.directory())
             .env("XDG_STATE_HOME", self.state());
-        let output = Ended::from(create.output().unwrap()).expect(0).stdout;
+        let output = CommandOutput::from(create.output().unwrap()).expect(0).stdout;
         let text = fs::read_to_string(self.file()).unwrap();
         fs::write(self.file(), text.replace(&"A".repeat(128), output.rsplit(' ').next().unwrap().trim())).unwrap();
         self.directory().join(name).display().to_string()
     }
 
-    pub fn ask_pair(&self, args: &[&str]) -> String {
-        self.lab.exec("node3", &[&["python3", "-c", GET], args].concat()).unwrap().stdout
+    pub fn http_request(&self, args: &[&str]) -> String {
+        self.lab.exec("node3", &[&["python3", "-c", HTTP_CLIENT_SCRIPT], args].concat()).unwrap().stdout
     }
 
     /// Fetches the bundle's text file from the pair's name or a host's address. Returns "STATUS BODY".
-    pub fn text_at(&self, server: &str) -> String {
-        self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
+    pub fn fetch_text_file(&self, server: &str) -> String {
+        self.http_request(&["GET", &format!("https://{server}/files/read%20me")])
     }
 
     pub fn address(&self, host: &str) -> String {
@@ -74,9 +74,9 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn both_serve(&self, bundle: &str) {
+    pub fn assert_both_serve(&self, bundle: &str) {
         assert_eq!(
-            ["node1", "node2"].map(|host| self.text_at(&self.address(host))),
+            ["node1", "node2"].map(|host| self.fetch_text_file(&self.address(host))),
             [0; 2].map(|_| format!("200 this is {bundle}"))
         );
     }
@@ -89,7 +89,7 @@ impl Demo {
     }
 
     /// Pulls the image by its upstream name, which does not resolve in the lab.
-    pub fn pulls(&self) -> bool {
+    pub fn can_pull_image(&self) -> bool {
         self.try_sh("node3", "rm -rf /tmp/pulled; skopeo --command-timeout 20s copy -q docker://registry.example.com/team/web:1 dir:/tmp/pulled").0 == 0
     }
 
@@ -115,13 +115,13 @@ impl Demo {
     }
 
     /// Kills the primary, and waits for the standby to serve.
-    fn fails_over(&mut self, bundle: &str, within: Duration) {
+    fn assert_fails_over(&mut self, bundle: &str, within: Duration) {
         self.fail_back_to_primary();
         self.lab.kill("node1").unwrap();
         let started = Instant::now();
-        eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
+        eventually("the standby serves", within, || self.fetch_text_file(NAME) == format!("200 this is {bundle}"));
         println!("served again after {:?}", started.elapsed());
-        assert!(self.pulls());
+        assert!(self.can_pull_image());
         assert_output(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
         eventually("it says since when", LIMIT, || {
             self.metric("node2", "quorate_bootstrap_standby_seconds") > Some(0)
@@ -145,7 +145,7 @@ impl Demo {
 #[test]
 fn bootstrap_hosts_never_serve_stale_or_corrupt_content() {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
-    let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
+    let mut demo = Demo::with_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
     demo.create_bundle_sources();
     let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
     let applied = demo.run(&["apply", "--yes", "--from", &first]).expect(0);
@@ -166,18 +166,18 @@ fn bootstrap_hosts_never_serve_stale_or_corrupt_content() {
 }
 
 fn images_charts_packages_and_files_are_served(demo: &Demo) {
-    demo.both_serve("first");
-    assert!(demo.pulls());
+    demo.assert_both_serve("first");
+    assert!(demo.can_pull_image());
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && apt-get -qy install hello && hello");
     let url = |path: &str| format!("https://{NAME}/{path}");
-    assert_eq!(demo.ask_pair(&["GET", &url("files/read%20me"), "Range: bytes=5-6"]), "206 is");
-    assert!(demo.ask_pair(&["GET", &url("charts/index.yaml")]).contains("web-1.0.0.tgz"));
+    assert_eq!(demo.http_request(&["GET", &url("files/read%20me"), "Range: bytes=5-6"]), "206 is");
+    assert!(demo.http_request(&["GET", &url("charts/index.yaml")]).contains("web-1.0.0.tgz"));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
     let chart = format!(
         "skopeo copy -q docker://{NAME}/charts/web:1.0.0 dir:/tmp/chart && cat /tmp/chart/* | grep -ac helm.chart"
     );
     assert_eq!(demo.sh("node3", &chart), "1\n");
-    assert_eq!(demo.ask_pair(&["POST", &url("v2/a/blobs/uploads/")]), "405 ");
+    assert_eq!(demo.http_request(&["POST", &url("v2/a/blobs/uploads/")]), "405 ");
     assert!(
         demo.try_sh("node3", &format!("skopeo copy -q dir:/tmp/pulled docker://{NAME}/a:1 2>&1"))
             .1
@@ -237,7 +237,7 @@ fn push_and_roll_back_bundles(demo: &Demo, first: &str) -> String {
         0,
         msg!("bootstrap-lacks", host = "node1", size = "* KiB"),
     );
-    demo.both_serve("second");
+    demo.assert_both_serve("second");
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && ! apt-get download hello");
     assert_output(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
     assert_output(
@@ -246,7 +246,7 @@ fn push_and_roll_back_bundles(demo: &Demo, first: &str) -> String {
         msg!("note-bundle-other-signer"),
     );
     assert_output(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
-    demo.both_serve("first");
+    demo.assert_both_serve("first");
     demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
     let full_bundle = demo.bundle("whole", "", &[]);
     demo.fail_back_to_primary();
@@ -265,13 +265,13 @@ fn corrupt_blobs_are_repaired(demo: &Demo, bundle: &str) {
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
     assert_output(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
     demo.sh("node1", &flip);
-    eventually("neither serves it", LIMIT, || demo.text_at(&demo.address("node1")) == "404 ");
+    eventually("neither serves it", LIMIT, || demo.fetch_text_file(&demo.address("node1")) == "404 ");
     demo.sh("node2", "systemctl start quorate-bootstrap-keeper");
     eventually("it is named, and the rest is served", LIMIT, || {
-        demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-damaged")) && demo.pulls()
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-damaged")) && demo.can_pull_image()
     });
     assert_output(demo.run(&["bootstrap", "push", bundle]), 0, msg!("bootstrap-lacks", host = "node1", size = "13 B"));
-    demo.both_serve("whole");
+    demo.assert_both_serve("whole");
 }
 
 fn failed_pushes_change_nothing(demo: &Demo) {
@@ -283,14 +283,14 @@ fn failed_pushes_change_nothing(demo: &Demo) {
     bytes[in_big] ^= 1;
     fs::write(&tampered, bytes).unwrap();
     assert_output(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
-    demo.both_serve("whole");
+    demo.assert_both_serve("whole");
     demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
     assert_output(demo.run(&["bootstrap", "push", &third]), 1, msg!("note-bootstrap-no-room"));
     demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
     let mut push = demo.spawn(&["bootstrap", "push", &third]);
     demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
     push.kill().and_then(|()| push.wait()).unwrap();
-    assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
+    assert!(["200 this is whole", "200 this is third"].contains(&demo.fetch_text_file(NAME).as_str()));
     demo.fail_back_to_primary();
     let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
     assert!(
@@ -298,19 +298,19 @@ fn failed_pushes_change_nothing(demo: &Demo) {
             && !again.says(msg!("bootstrap-lacks", host = "node2", size = "48*")),
         "{again}"
     );
-    demo.both_serve("third");
+    demo.assert_both_serve("third");
 }
 
 fn a_host_that_missed_a_push_serves_only_after_syncing(demo: &mut Demo) {
     let fourth = demo.bundle("fourth", "", &[]);
-    demo.fails_over("third", Duration::from_secs(10));
+    demo.assert_fails_over("third", Duration::from_secs(10));
     assert_output(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
     demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
     eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::registry::PUSHED_METRIC) == Some(6));
     demo.lab.kill("node2").unwrap();
     demo.lab.start("node1").unwrap();
     eventually("it says that it is behind", LIMIT, || {
-        assert!(!demo.text_at(&demo.address("node1")).starts_with("200"));
+        assert!(!demo.fetch_text_file(&demo.address("node1")).starts_with("200"));
         demo.run(&["bootstrap", "status"]).stdout.says(msg!(
             "note-bootstrap-behind",
             host = "node1",
@@ -321,14 +321,14 @@ fn a_host_that_missed_a_push_serves_only_after_syncing(demo: &mut Demo) {
     assert_output(demo.run(&["bootstrap", "failback"]), 1, msg!("note-bootstrap-behind", newest = 6));
     demo.lab.start("node2").unwrap();
     demo.wait_until_pair_is_healthy();
-    demo.both_serve("fourth");
+    demo.assert_both_serve("fourth");
     demo.run(&["bootstrap", "failback"]).expect(0);
 
     // Simulate a disk that became read-only after errors, so that the damaged blob cannot be repaired.
     let blob = format!("{DIRECTORY}/blobs/{}", hash::digest_bytes(b"this is fourth").blob_path());
     demo.sh("node1", &format!("echo this is fifth > /run/bad; mount --bind /run/bad {blob}"));
     eventually("the standby serves it", LIMIT, || {
-        demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"
+        demo.fetch_text_file(&demo.address("node1")) == "503 " && demo.fetch_text_file(NAME) == "200 this is fourth"
     });
     assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
 }
@@ -346,7 +346,7 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     let file = EXAMPLE
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");
-    let mut demo = Demo::of_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
+    let mut demo = Demo::with_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
     demo.create_bundle_sources();
     let (first, [primary, standby, third]) = (demo.bundle("first", "", &[]), HOSTS.map(|host| demo.address(host)));
     let set_resolvers = |demo: &Demo, host, addresses: &[&String]| {
@@ -386,7 +386,7 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
-    demo.fails_over("first", Duration::from_secs(15));
+    demo.assert_fails_over("first", Duration::from_secs(15));
     an_hour_on_standby_fires_an_alert(&demo);
     demo.lab.start("node1").unwrap();
     let first_answer =
@@ -400,7 +400,7 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     if is_full_suite() {
         changes_cause_no_outage(&demo);
         // Fail back immediately after the primary has returned.
-        demo.fails_over("first", Duration::from_secs(15));
+        demo.assert_fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.run(&["bootstrap", "failback"]).expect(0);
         std::thread::sleep(Duration::from_secs(3));
@@ -420,7 +420,7 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
             0,
             msg!("note-bootstrap-nameless", hosts = "node1, node2, node3", address = primary),
         );
-        demo.fails_over("first", Duration::from_secs(15));
+        demo.assert_fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.fail_back_to_primary();
         dns_is_switched_manually(&demo, &primary);
@@ -449,7 +449,7 @@ fn changes_cause_no_outage(demo: &Demo) {
 fn an_hour_on_standby_fires_an_alert(demo: &Demo) {
     const METRIC: &str = "quorate_bootstrap_standby_seconds";
     let rules = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
-    fs::write(demo.directory().join("rules.yaml"), Ended::from(rules).expect(0).stdout).unwrap();
+    fs::write(demo.directory().join("rules.yaml"), CommandOutput::from(rules).expect(0).stdout).unwrap();
     let fires = || {
         let (series, seconds) = (demo.metric_lines("node2", METRIC), demo.metric("node2", METRIC).unwrap());
         let input = json!([{ "series": series.split(' ').next(), "values": format!("{seconds}x5") }]);
@@ -490,12 +490,12 @@ fn dns_is_switched_manually(demo: &Demo, primary: &str) {
     demo.sh("node3", "systemctl stop named");
     let refused = demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[])]);
     assert_output(refused, 1, msg!("note-bootstrap-upgrade-nowhere"));
-    assert_eq!(demo.text_at(primary), "200 this is first");
+    assert_eq!(demo.fetch_text_file(primary), "200 this is first");
 }
 
 #[test]
 fn bare_hosts_are_deployed_from_a_single_bundle() {
-    let demo = Demo::of_options(
+    let demo = Demo::with_options(
         EXAMPLE,
         Options { bare: true, release: Release::Trixie, ..crate::support::untouched("e2e-bootstrap-bare", 3) },
     );

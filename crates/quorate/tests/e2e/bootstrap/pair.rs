@@ -11,27 +11,27 @@ use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
 use crate::bootstrap::{EXAMPLE, LIMIT, NAME, assert_output};
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
-use crate::support::{Demo, Ended, eventually, options};
+use crate::support::{CommandOutput, Demo, eventually, options};
 use crate::wares::noise;
 
 const PAIR: [&str; 2] = ["node1", "node2"];
 
 /// Deploys the bundle `first` on small disks.
-fn deployed(lab: &str, file: &str, hosts: usize, recipe: &str) -> Demo {
+fn deploy_pair(lab: &str, file: &str, hosts: usize, recipe: &str) -> Demo {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
-    let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(lab, hosts) });
+    let demo = Demo::with_options(file, Options { filesystems, bare: false, ..options(lab, hosts) });
     demo.create_bundle_sources();
     let first = demo.bundle("first", recipe, &[]);
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo
 }
 
-fn ended(child: Child) -> Ended {
-    Ended::from(child.wait_with_output().unwrap())
+fn wait_for_exit(child: Child) -> CommandOutput {
+    CommandOutput::from(child.wait_with_output().unwrap())
 }
 
 /// A minimal registry client that uploads a blob in chunks, and interrupts the second chunk.
-const IN_CHUNKS: &str = r"
+const CHUNKED_UPLOAD_SCRIPT: &str = r"
 import base64, hashlib, http.client as h, json, re, ssl, sys, time
 name, password = sys.argv[1], sys.stdin.read()
 context = ssl.create_default_context(cafile='/etc/quorate/pki/ca.crt')
@@ -85,7 +85,7 @@ impl Demo {
     }
 
     /// Whether an anonymous client can pull the whole image.
-    fn pulls_upload(&self, from: &str, tag: &str) -> bool {
+    fn can_pull_upload(&self, from: &str, tag: &str) -> bool {
         let from =
             format!("--src-no-creds --src-cert-dir /etc/containers/certs.d/{NAME} docker://{from}/team/own:{tag}");
         self.try_sh(
@@ -95,8 +95,8 @@ impl Demo {
         .0 == 0
     }
 
-    fn serve_upload(&self, tag: &str) -> [bool; 2] {
-        PAIR.map(|host| self.pulls_upload(&self.address(host), tag))
+    fn pair_serves_upload(&self, tag: &str) -> [bool; 2] {
+        PAIR.map(|host| self.can_pull_upload(&self.address(host), tag))
     }
 
     /// Waits until node3 has recorded all uploads of both hosts.
@@ -124,7 +124,7 @@ impl Demo {
 #[test]
 fn a_host_restored_from_a_disk_snapshot_serves_no_deleted_tag() {
     let mut demo =
-        deployed("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
+        deploy_pair("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
     demo.fail_back_to_primary();
     demo.log_in("skopeo");
     assert_eq!(demo.upload("1", 1).0, 0);
@@ -139,10 +139,10 @@ fn a_host_restored_from_a_disk_snapshot_serves_no_deleted_tag() {
     );
     demo.power_cycle("node2");
     eventually("the host is reported", LIMIT, || demo.status().stdout.contains("bootstrap-uploads-behind"));
-    assert_eq!(demo.serve_upload("1"), [false; 2]);
+    assert_eq!(demo.pair_serves_upload("1"), [false; 2]);
     demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
     demo.wait_until_pair_is_healthy();
-    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[false; 2], [true; 2]]);
+    assert_eq!([demo.pair_serves_upload("1"), demo.pair_serves_upload("2")], [[false; 2], [true; 2]]);
     the_witness_detects_a_restored_disk_while_the_peer_is_offline(&mut demo, &restore);
 }
 
@@ -158,7 +158,7 @@ fn the_witness_detects_a_restored_disk_while_the_peer_is_offline(demo: &mut Demo
 
     demo.lab.kill("node1").unwrap();
     demo.power_cycle("node2");
-    eventually("a current host serves alone", LIMIT, || demo.pulls_upload(&node2, "3"));
+    eventually("a current host serves alone", LIMIT, || demo.can_pull_upload(&node2, "3"));
 
     // The restarted witness has only its stored record.
     demo.sh("node2", &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}"));
@@ -166,7 +166,7 @@ fn the_witness_detects_a_restored_disk_while_the_peer_is_offline(demo: &mut Demo
     demo.sh("node3", "systemctl restart quorate-agent");
     demo.lab.start("node2").unwrap();
     let is_withheld = |demo: &Demo| {
-        assert!(!demo.text_at(&node2).starts_with("200"));
+        assert!(!demo.fetch_text_file(&node2).starts_with("200"));
         demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-uploads-missing", host = "node2"))
     };
     eventually("the witness exposes the restore", LIMIT, || is_withheld(demo));
@@ -177,27 +177,31 @@ fn the_witness_detects_a_restored_disk_while_the_peer_is_offline(demo: &mut Demo
 
     let accepted = demo.run(&["bootstrap", "rollback", "--only", "node2"]);
     assert_output(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
-    assert_eq!(demo.text_at(&node2), "200 this is first");
-    assert_eq!(["2", "3"].map(|tag| demo.pulls_upload(&node2, tag)), [true, false]);
+    assert_eq!(demo.fetch_text_file(&node2), "200 this is first");
+    assert_eq!(["2", "3"].map(|tag| demo.can_pull_upload(&node2, tag)), [true, false]);
     demo.lab.start("node1").unwrap();
-    eventually("the returning peer brings the upload back", LIMIT, || demo.serve_upload("3") == [true; 2]);
+    eventually("the returning peer brings the upload back", LIMIT, || demo.pair_serves_upload("3") == [true; 2]);
     demo.wait_until_pair_is_healthy();
 }
 
 #[test]
 fn an_upload_is_acknowledged_when_both_hosts_have_it() {
-    let mut demo = deployed("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
+    let mut demo =
+        deploy_pair("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
     demo.assert_plan_is_empty();
-    assert!(demo.pulls(), "without an account");
+    assert!(demo.can_pull_image(), "without an account");
     let (code, output) = demo.upload("1", 1);
     assert!(code != 0 && output.contains("secret show bootstrap/upload"), "{output}");
     assert_ne!(demo.try_sh("node3", &format!("skopeo login -u upload -p wrong {NAME}")).0, 0);
     let password = demo.password("bootstrap/upload");
-    let chunked = demo.lab.exec_with_stdin("node3", &["python3", "-c", IN_CHUNKS, NAME], password.as_bytes()).unwrap();
+    let chunked = demo
+        .lab
+        .exec_with_stdin("node3", &["python3", "-c", CHUNKED_UPLOAD_SCRIPT, NAME], password.as_bytes())
+        .unwrap();
     assert_eq!(chunked.code, 0, "{}", chunked.stderr);
 
     demo.log_in("skopeo");
-    assert_eq!((demo.upload("1", 8), demo.serve_upload("1")), ((0, String::new()), [true; 2]));
+    assert_eq!((demo.upload("1", 8), demo.pair_serves_upload("1")), ((0, String::new()), [true; 2]));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
     assert_output(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
     assert_output(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
@@ -216,7 +220,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         );
         let (code, output) = demo.upload("large", 8);
         assert!(
-            code != 0 && is_denied(&output, &["MiB"]) && demo.serve_upload("large") == [false; 2],
+            code != 0 && is_denied(&output, &["MiB"]) && demo.pair_serves_upload("large") == [false; 2],
             "{host}: {output}"
         );
         demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
@@ -237,28 +241,30 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     demo.run(&["bootstrap", "switch"]).expect(0);
     assert_eq!(demo.upload("2", 1).0, 0);
     demo.lab.kill("node2").unwrap();
-    eventually("the other one has both", LIMIT, || demo.pulls_upload(NAME, "2") && demo.pulls_upload(NAME, "1"));
+    eventually("the other one has both", LIMIT, || demo.can_pull_upload(NAME, "2") && demo.can_pull_upload(NAME, "1"));
     let (code, output) = demo.upload("3", 1);
-    assert!(code != 0 && is_denied(&output, &NODE2_DOWN) && !demo.pulls_upload(NAME, "3"), "{output}");
+    assert!(code != 0 && is_denied(&output, &NODE2_DOWN) && !demo.can_pull_upload(NAME, "3"), "{output}");
     demo.lab.start("node2").unwrap();
     demo.wait_until_pair_is_healthy();
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
-    eventually("it has the generation again", LIMIT, || demo.text_at(&demo.address("node2")) == "200 this is second");
-    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2]; 2]);
+    eventually("it has the generation again", LIMIT, || {
+        demo.fetch_text_file(&demo.address("node2")) == "200 this is second"
+    });
+    assert_eq!([demo.pair_serves_upload("1"), demo.pair_serves_upload("2")], [[true; 2]; 2]);
     demo.sh("node1", &format!("sed -i s,team/own:2,team/own:4, {DIRECTORY}/uploads"));
     eventually("a damaged list is the other's again", LIMIT, || {
         demo.try_sh("node1", &format!("grep -q team/own:2 {DIRECTORY}/uploads")).0 == 0
     });
     demo.wait_until_pair_is_healthy();
     demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:2"));
-    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2], [false; 2]]);
+    assert_eq!([demo.pair_serves_upload("1"), demo.pair_serves_upload("2")], [[true; 2], [false; 2]]);
     demo.sh(
         "node3",
         &format!(
             "skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/gone:1; skopeo delete docker://{NAME}/gone:1"
         ),
     );
-    let catalogue = demo.ask_pair(&["GET", &format!("https://{NAME}/v2/_catalog")]);
+    let catalogue = demo.http_request(&["GET", &format!("https://{NAME}/v2/_catalog")]);
     assert!(catalogue.contains("team/own") && !catalogue.contains("gone"), "{catalogue}");
     if is_full_suite() {
         // The peer accepts the request but never responds.
@@ -271,10 +277,10 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         eventually("it is refused", LIMIT, || is_denied(&demo.sh("node3", "cat /tmp/said"), &NODE2_DOWN));
         demo.lab.resume("node2").unwrap();
         demo.release_lock("node2");
-        eventually("both have what one has taken", LIMIT, || demo.serve_upload("4") == [true; 2]);
+        eventually("both have what one has taken", LIMIT, || demo.pair_serves_upload("4") == [true; 2]);
     }
     demo.run(&["secret", "rotate", "--account", "bootstrap/upload", "--yes"]).expect(0);
-    assert!(demo.upload("5", 1).0 != 0 && demo.pulls(), "an outdated login does not block pulls");
+    assert!(demo.upload("5", 1).0 != 0 && demo.can_pull_image(), "an outdated login does not block pulls");
 }
 
 fn podman_and_containerd_can_upload(demo: &Demo) {
@@ -291,7 +297,7 @@ fn podman_and_containerd_can_upload(demo: &Demo) {
         "node3",
         &format!("timeout 60 ctr image push {ctr} --user upload:{password} {NAME}/team/own:ctr {NAME}/team/own:1"),
     );
-    assert_eq!([demo.serve_upload("podman"), demo.serve_upload("ctr")], [[true; 2]; 2]);
+    assert_eq!([demo.pair_serves_upload("podman"), demo.pair_serves_upload("ctr")], [[true; 2]; 2]);
 }
 
 /// The stage at which a push is blocked.
@@ -302,7 +308,7 @@ enum Stage {
     Staging,
     Staged,
     /// Only the primary serves the generation.
-    Flipping,
+    Activating,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -310,7 +316,7 @@ enum Disruption {
     KillPush,
     CtrlC,
     Kill(&'static str),
-    Fill(&'static str),
+    FillDisk(&'static str),
 }
 
 impl Demo {
@@ -351,7 +357,7 @@ impl Demo {
             eventually("the primary has staged it", LIMIT, || self.try_sh("node1", &staged).0 == 0);
         }
         for (from, blocked_host, released_host) in
-            [(Stage::Staged, "node1", "node2"), (Stage::Flipping, "node2", "node1")]
+            [(Stage::Staged, "node1", "node2"), (Stage::Activating, "node2", "node1")]
         {
             if stage >= from {
                 self.hold_lock(blocked_host, DIRECTORY);
@@ -363,10 +369,10 @@ impl Demo {
     }
 
     /// The bundle that a server serves. Asserts that both files come from the same bundle.
-    fn served_by(&self, server: &str) -> Option<String> {
-        let text = || self.text_at(server).strip_prefix("200 this is ").map(str::to_owned);
+    fn served_bundle(&self, server: &str) -> Option<String> {
+        let text = || self.fetch_text_file(server).strip_prefix("200 this is ").map(str::to_owned);
         let (before, big) =
-            (text()?, self.ask_pair(&["GET", &format!("https://{server}/files/big"), "Range: bytes=-8"]));
+            (text()?, self.http_request(&["GET", &format!("https://{server}/files/big"), "Range: bytes=-8"]));
         assert!(
             text().as_ref() != Some(&before) || big.trim_end() == format!("206 {before}"),
             "{server}: {before}, {big}"
@@ -377,15 +383,15 @@ impl Demo {
 
 #[test]
 fn a_push_interrupted_at_any_stage_stays_atomic_and_resumes() {
-    let mut demo = deployed("e2e-pushes", EXAMPLE, 3, "");
-    let stages = [Stage::Sending, Stage::Staging, Stage::Staged, Stage::Flipping];
+    let mut demo = deploy_pair("e2e-pushes", EXAMPLE, 3, "");
+    let stages = [Stage::Sending, Stage::Staging, Stage::Staged, Stage::Activating];
     let disruptions = [
         Disruption::KillPush,
         Disruption::CtrlC,
         Disruption::Kill("node1"),
         Disruption::Kill("node2"),
-        Disruption::Fill("node1"),
-        Disruption::Fill("node2"),
+        Disruption::FillDisk("node1"),
+        Disruption::FillDisk("node2"),
     ];
     let bundle = |demo: &Demo, n: usize| {
         let name = format!("push{n}");
@@ -409,24 +415,25 @@ fn a_push_interrupted_at_any_stage_stays_atomic_and_resumes() {
                 assert_eq!(push.wait().unwrap().code(), Some(130));
             }
             Disruption::Kill(host) => demo.lab.kill(host).unwrap(),
-            Disruption::Fill(host) => drop(demo.try_sh(host, &format!("cat /dev/zero > {DIRECTORY}/theirs"))),
+            Disruption::FillDisk(host) => drop(demo.try_sh(host, &format!("cat /dev/zero > {DIRECTORY}/theirs"))),
         }
         let alive: Vec<_> =
             PAIR.into_iter().filter(|host| !matches!(disruption, Disruption::Kill(dead) if dead == *host)).collect();
         alive.iter().for_each(|host| demo.release_lock(host));
-        let pushed = ended(push);
-        let stopped = stage == Stage::Sending && !matches!(disruption, Disruption::Fill(_) | Disruption::Kill("node1"));
+        let pushed = wait_for_exit(push);
+        let stopped =
+            stage == Stage::Sending && !matches!(disruption, Disruption::FillDisk(_) | Disruption::Kill("node1"));
         for host in &alive {
-            let served = demo.served_by(&demo.address(host));
+            let served = demo.served_bundle(&demo.address(host));
             let new = served.as_ref() == Some(&name);
             assert!(served.is_none_or(|served| served == before || new) && !(stopped && new), "{host}: {pushed:?}");
             assert!(pushed.code != 0 || new, "{host}: {pushed:?}");
         }
-        eventually("the name serves", LIMIT, || demo.served_by(NAME).is_some() && demo.pulls());
+        eventually("the name serves", LIMIT, || demo.served_bundle(NAME).is_some() && demo.can_pull_image());
         match disruption {
             Disruption::KillPush | Disruption::CtrlC => {}
             Disruption::Kill(host) => demo.lab.start(host).unwrap(),
-            Disruption::Fill(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
+            Disruption::FillDisk(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
         }
         demo.fail_back_to_primary();
         let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;
@@ -435,7 +442,7 @@ fn a_push_interrupted_at_any_stage_stays_atomic_and_resumes() {
             complete_hosts.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))),
             "{again}"
         );
-        demo.both_serve(&name);
+        demo.assert_both_serve(&name);
         before = name;
     }
 }
@@ -443,7 +450,7 @@ fn a_push_interrupted_at_any_stage_stays_atomic_and_resumes() {
 /// The run adds a service, whose package is being downloaded from the active host.
 #[test]
 fn apply_continues_if_the_active_bootstrap_host_is_killed() {
-    let mut demo = deployed(
+    let mut demo = deploy_pair(
         "e2e-pair-apply",
         &EXAMPLE.replace("roles: [control] }", "roles: [control, build] }"),
         3,
@@ -469,7 +476,7 @@ fn apply_continues_if_the_active_bootstrap_host_is_killed() {
     });
     eventually("apt is fetching", LIMIT, || demo.try_sh("node3", "ls /var/cache/apt/archives/partial/busybox*").0 == 0);
     demo.lab.kill("node1").unwrap();
-    ended(apply).expect(3);
+    wait_for_exit(apply).expect(3);
     assert_eq!(demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0, 0, "the first run starts the service");
     demo.lab.start("node1").unwrap();
     demo.wait_until_pair_is_healthy();
@@ -481,7 +488,7 @@ fn apply_continues_if_the_active_bootstrap_host_is_killed() {
 fn removing_hosts_does_not_affect_external_clients() {
     let workers: String =
         [4, 5].map(|n| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [build] }}\n")).concat();
-    let mut demo = deployed(
+    let mut demo = deploy_pair(
         "e2e-pair-leave",
         &EXAMPLE.replace("\n  endpoints:", &format!("{workers}\n  endpoints:")),
         5,
@@ -507,7 +514,7 @@ fn removing_hosts_does_not_affect_external_clients() {
     );
     assert_ne!(demo.try_sh("node4", &query_etcd).0, 0);
     let second = root();
-    assert!(second != first && served(&first) && served(&second) && demo.pulls());
+    assert!(second != first && served(&first) && served(&second) && demo.can_pull_image());
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any");
     demo.assert_plan_is_empty();
 
@@ -520,7 +527,7 @@ fn removing_hosts_does_not_affect_external_clients() {
     assert!(served(&first));
     assert_output(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
-    assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
+    assert!(!served(&first) && !served(&second) && served(&last) && demo.can_pull_image());
     assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
     demo.assert_plan_is_empty();
 }
@@ -530,7 +537,7 @@ fn interrupt_ca_rotation(demo: &Demo) {
     let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
     eventually("it has begun", LIMIT, || demo.pending_steps(rotate.id()) > 0);
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
-    for output in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
+    for output in [wait_for_exit(rotate).expect(130), demo.status().expect(3), demo.apply()] {
         let output = output.stdout + &output.stderr;
         assert!(output.contains("secret rotate --authorities") && !output.contains("`quorate apply"), "{output}");
     }
@@ -539,7 +546,7 @@ fn interrupt_ca_rotation(demo: &Demo) {
 /// A removed host never stays trusted without a warning, and clients are never locked out.
 #[test]
 fn a_host_is_replaced_without_the_root_ca_key_and_during_a_ca_rotation() {
-    let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
+    let mut demo = deploy_pair("e2e-pair-bad-time", EXAMPLE, 5, "");
     let (key, moved_key) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
     net::crypto::install_provider();
@@ -573,7 +580,7 @@ fn a_host_is_replaced_without_the_root_ca_key_and_during_a_ca_rotation() {
 /// The pair cannot have three hosts, so the old one is removed first. An unusable replacement is refused before that.
 #[test]
 fn replacing_a_bootstrap_host_loses_no_upload() {
-    let demo = deployed("e2e-pair-successor", &EXAMPLE.replace("# uploads:", "uploads:"), 4, "");
+    let demo = deploy_pair("e2e-pair-successor", &EXAMPLE.replace("# uploads:", "uploads:"), 4, "");
     demo.log_in("skopeo");
     assert_eq!(demo.upload("1", 8).0, 0);
     let successor = format!("node4={}", demo.address("node4"));
@@ -584,7 +591,7 @@ fn replacing_a_bootstrap_host_loses_no_upload() {
         1,
         msg!("note-bootstrap-port-taken", port = 443).or(msg!("note-preflight-port-taken", port = 443)),
     );
-    demo.both_serve("first");
+    demo.assert_both_serve("first");
     demo.sh("node4", "systemctl stop nginx");
     let root = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     demo.sh("node1", "cp -r /etc/quorate/bootstrap/tls /root/copy");
@@ -605,7 +612,7 @@ fn replacing_a_bootstrap_host_loses_no_upload() {
     assert!(verification("node1", 8443).starts_with("Verification error"));
     assert_eq!(verification("node4", 443), "Verification: OK\n");
     demo.wait_until_pair_is_healthy();
-    assert!(demo.pulls_upload(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
+    assert!(demo.can_pull_upload(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
     demo.assert_plan_is_empty();
 
@@ -616,14 +623,14 @@ fn replacing_a_bootstrap_host_loses_no_upload() {
     for (from, to, name) in [(before.as_str(), after, "hub.example.com:5443"), (after, &before, NAME)] {
         demo.edit(from, to);
         let applied = demo.apply().expect(0).stdout;
-        assert!(!applied.contains("failback") && demo.text_at(name) == "200 this is first", "{applied}");
+        assert!(!applied.contains("failback") && demo.fetch_text_file(name) == "200 this is first", "{applied}");
     }
 }
 
 /// A site may have no other machine, so the binary, the key and the bundle are on the primary.
 #[test]
 fn the_cluster_can_be_deployed_from_the_bootstrap_primary() {
-    let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-pair-own", 3) });
+    let demo = Demo::with_options(EXAMPLE, Options { bare: false, ..options("e2e-pair-own", 3) });
     let file = fs::read_to_string(demo.file()).unwrap();
     let key = file.lines().find_map(|line| line.trim().strip_prefix("keyFile: ")).unwrap();
     let binary = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
@@ -640,5 +647,5 @@ fn the_cluster_can_be_deployed_from_the_bootstrap_primary() {
         sed -i \"s|signer: .*|signer: $signer|\" cluster.yaml
         ./quorate apply --yes --accept-new-host-keys --from disk/own.tar cluster.yaml";
     demo.sh("node1", script);
-    demo.both_serve("own");
+    demo.assert_both_serve("own");
 }

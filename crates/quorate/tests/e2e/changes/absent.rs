@@ -5,16 +5,16 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::changes::kill_walk::{Point, pause_apply};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::changes::kill_walk::{PausePoint, pause_apply};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 /// Time limit of a run with an offline host. The database bootstrap gives up after 45 s and a connection after about 20
 /// s; the rest is slack for a busy machine.
-const BOUND: Duration = Duration::from_secs(120);
+const RUN_LIMIT: Duration = Duration::from_secs(120);
 
 /// Asserts that the run failed in time and reported the host. Returns its report.
-fn assert_reported(ended: Ended, took: Duration, host: &str) -> Value {
-    assert!(took < BOUND, "{took:?}");
+fn assert_reported(ended: CommandOutput, took: Duration, host: &str) -> Value {
+    assert!(took < RUN_LIMIT, "{took:?}");
     let report = ended.expect(1).json();
     assert!(report["absent"][host].is_object(), "{report}");
     println!("without {host}: {:.1} s", took.as_secs_f64());
@@ -64,7 +64,7 @@ fn nothing_is_bootstrapped_while_a_member_is_unreachable() {
 /// Kills a host once it has started a step, and boots it after the run has ended.
 fn lose_host_during_step(name: &str, step: &str, host: &str) {
     let mut demo = Demo::fresh(name);
-    let operator = pause_apply(&demo, step, Point::BeforeAction);
+    let operator = pause_apply(&demo, step, PausePoint::BeforeAction);
     let begun = Instant::now();
     demo.lab.kill(host).unwrap();
     let report = assert_reported(operator.wait_with_output().unwrap().into(), begun.elapsed(), host);
@@ -87,15 +87,15 @@ fn apply_converges_after_a_host_is_killed_during_account_creation() {
 #[test]
 fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     let mut demo = Demo::deployed("e2e-absent-second");
-    let before = demo.galera("node1").0;
-    demo.assert_both_vips_answer();
+    let before = demo.galera_uuid_and_size("node1").0;
+    demo.assert_both_vips_respond();
     demo.etcdctl("node1", "put kept yes");
 
     // The last of three members has no quorum, and `apply` must not force one.
     demo.lab.kill_all(&["node2", "node3"]).unwrap();
     let begun = Instant::now();
     let refused = demo.apply().expect(1);
-    assert!(begun.elapsed() < BOUND, "{:?}", begun.elapsed());
+    assert!(begun.elapsed() < RUN_LIMIT, "{:?}", begun.elapsed());
     assert!(refused.stderr.contains("node2") && refused.stderr.contains("node3"), "{}", refused.stderr);
     eventually("the member that is left has no quorum", Duration::from_secs(30), || {
         demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\"").1.contains("non-Primary")
@@ -119,7 +119,7 @@ fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     demo.apply().expect(0);
     demo.assert_converged();
     for host in HOSTS {
-        assert_eq!(demo.galera(host).0, before, "{host}: the Galera cluster UUID changed");
+        assert_eq!(demo.galera_uuid_and_size(host).0, before, "{host}: the Galera cluster UUID changed");
         assert_eq!(demo.etcdctl(host, "get kept --print-value-only"), "yes\n", "{host}: etcd lost data");
     }
 }

@@ -21,7 +21,7 @@ fn changing_the_ssh_login_or_a_database_password_restarts_nothing() {
     demo.edit("    user: root\n", "    user: admin\n    port: 2222\n    sudo: {}\n");
     let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!(done["outcomes"], serde_json::json!({}));
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
 
     let old_password = demo.password("platform");

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 /// The point at which a run pauses to be killed.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Point {
+pub enum PausePoint {
     /// The CLI has journaled the intent, but has not contacted the host.
     Operator,
     /// The helper has journaled the intent, but has changed nothing.
@@ -23,10 +23,10 @@ pub enum Point {
 }
 
 const APPLY: [&str; 3] = ["apply", "--yes", "--json"];
-const POINTS: [Point; 3] = [Point::Operator, Point::BeforeAction, Point::BeforeResult];
+const POINTS: [PausePoint; 3] = [PausePoint::Operator, PausePoint::BeforeAction, PausePoint::BeforeResult];
 
-impl Point {
-    fn word(self) -> &'static str {
+impl PausePoint {
+    fn as_str(self) -> &'static str {
         match self {
             Self::Operator => "operator",
             Self::BeforeAction => "before-action",
@@ -36,7 +36,7 @@ impl Point {
 }
 
 /// Steps whose interruption could bootstrap a second cluster, lose a secret or leave a virtual IP without a holder.
-const CORE: [&str; 6] = [
+const CRITICAL_STEPS: [&str; 6] = [
     "identity/node1/configure",
     "etcd/node2/run",
     "galera/node2/configure",
@@ -56,21 +56,21 @@ fn host_of(step: &str) -> &str {
 }
 
 /// Starts `apply` and waits until it pauses at this point of the step.
-pub fn pause_apply(demo: &Demo, step: &str, point: Point) -> Child {
+pub fn pause_apply(demo: &Demo, step: &str, point: PausePoint) -> Child {
     pause_command(demo, &APPLY, step, point)
 }
 
-fn pause_command(demo: &Demo, args: &[&str], step: &str, point: Point) -> Child {
+fn pause_command(demo: &Demo, args: &[&str], step: &str, point: PausePoint) -> Child {
     let begun = Instant::now();
     loop {
-        let mut child = demo.spawn(&[args, &["--hold-at", &format!("{step}:{}", point.word())]].concat());
+        let mut child = demo.spawn(&[args, &["--hold-at", &format!("{step}:{}", point.as_str())]].concat());
         let mark = format!("-{} {step}\n", child.id());
         let mut has_exited = false;
         eventually(&format!("{step} stands still at {point:?}"), STEP_LIMIT, || {
             has_exited = child.try_wait().unwrap().is_some();
             has_exited
                 || match point {
-                    Point::Operator => demo.is_step_pending(child.id(), step),
+                    PausePoint::Operator => demo.is_step_pending(child.id(), step),
                     _ => demo.try_sh(host_of(step), "cat /run/quorate-held").1.ends_with(&mark),
                 }
         });
@@ -82,7 +82,7 @@ fn pause_command(demo: &Demo, args: &[&str], step: &str, point: Point) -> Child 
 }
 
 /// Asserts that a run failed only because the killed run still holds the lock, and waits before the retry.
-fn wait_for_lock(begun: Instant, refused: &Ended) {
+fn wait_for_lock(begun: Instant, refused: &CommandOutput) {
     assert!(refused.stderr.says(msg!("note-lock-held")), "{refused:?}");
     assert!(begun.elapsed() < LOCK_LIMIT, "the lock of a dead run: {refused:?}");
     std::thread::sleep(Duration::from_millis(300));
@@ -98,18 +98,18 @@ pub fn kill_helper(demo: &Demo, host: &str) {
 }
 
 /// Kills the CLI between a step's intent and its result, and the helper too if it has started the step.
-pub fn kill_at(demo: &Demo, step: &str, point: Point) {
+pub fn kill_at(demo: &Demo, step: &str, point: PausePoint) {
     kill_command_at(demo, &APPLY, step, point);
 }
 
 /// Like [`kill_at`], for any command that executes steps.
-pub fn kill_command_at(demo: &Demo, args: &[&str], step: &str, point: Point) {
+pub fn kill_command_at(demo: &Demo, args: &[&str], step: &str, point: PausePoint) {
     let mut operator = pause_command(demo, args, step, point);
     let pid = operator.id();
     operator.kill().unwrap();
     operator.wait().unwrap();
     assert!(demo.is_step_pending(pid, step), "{step} {point:?}: not pending in the operator's journal");
-    if point != Point::Operator {
+    if point != PausePoint::Operator {
         kill_helper(demo, host_of(step));
         assert!(
             demo.is_step_pending_on(host_of(step), pid, step),
@@ -125,7 +125,7 @@ fn converge(demo: &Demo) {
 }
 
 /// Retries a command until the killed run's lock is free. The command must then succeed.
-pub fn retry_when_unlocked(command: impl Fn() -> Ended) {
+pub fn retry_when_unlocked(command: impl Fn() -> CommandOutput) {
     let begun = Instant::now();
     loop {
         let ended = command();
@@ -137,7 +137,7 @@ pub fn retry_when_unlocked(command: impl Fn() -> Ended) {
 }
 
 /// Kills the first deployment at each point of one step, without cleaning up in between, and then converges.
-fn walk(name: &str, step: &str) {
+fn kill_at_each_point(name: &str, step: &str) {
     let begun = Instant::now();
     let demo = Demo::fresh(name);
     for point in POINTS {
@@ -155,20 +155,20 @@ fn all_steps(name: &str) -> Vec<String> {
 
 #[test]
 fn apply_converges_after_a_kill_at_each_critical_step() {
-    for step in cases(CORE, SAMPLES[0]) {
-        walk("e2e-kill-core", step);
+    for step in cases(CRITICAL_STEPS, SAMPLES[0]) {
+        kill_at_each_point("e2e-kill-core", step);
     }
 }
 
 #[test]
 fn apply_converges_after_a_kill_at_each_other_step() {
     let mut others = all_steps("e2e-kill-walk");
-    for step in CORE {
+    for step in CRITICAL_STEPS {
         assert!(others.iter().any(|o| o == step), "{step} is no step: {others:?}");
     }
-    others.retain(|o| !CORE.contains(&o.as_str()));
+    others.retain(|o| !CRITICAL_STEPS.contains(&o.as_str()));
     for step in cases(others, SAMPLES[1]) {
-        walk("e2e-kill-walk", &step);
+        kill_at_each_point("e2e-kill-walk", &step);
     }
 }
 
@@ -176,23 +176,23 @@ fn apply_converges_after_a_kill_at_each_other_step() {
 #[test]
 fn apply_converges_after_only_the_helper_is_killed() {
     let demo = Demo::fresh("e2e-kill-helper");
-    let killed = |step: &str, point: Point| {
+    let killed = |step: &str, point: PausePoint| {
         let begun = Instant::now();
         let operator = pause_apply(&demo, step, point);
         kill_helper(&demo, host_of(step));
-        let report = Ended::from(operator.wait_with_output().unwrap()).expect(1).json();
+        let report = CommandOutput::from(operator.wait_with_output().unwrap()).expect(1).json();
         assert_eq!(report["outcomes"][step]["failed"]["code"], "host-lost", "{report}");
         assert!(report["absent"][host_of(step)].is_object(), "{report}");
         println!("{step} {point:?}: {:.1} s", begun.elapsed().as_secs_f64());
         report
     };
-    killed("vip/node2/run", Point::BeforeAction);
+    killed("vip/node2/run", PausePoint::BeforeAction);
     demo.apply().expect(0);
     demo.assert_converged();
 
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
     let [_, second, third] = restart_order(&demo);
-    let report = killed(&format!("galera/{second}/run"), Point::BeforeResult);
+    let report = killed(&format!("galera/{second}/run"), PausePoint::BeforeResult);
     // With that host lost, stopping another member could break the quorum.
     assert_eq!(report["outcomes"][format!("galera/{third}/run")]["blocked"]["code"], "guard-refused", "{report}");
     demo.apply().expect(0);
@@ -227,7 +227,7 @@ fn a_killed_rolling_restart_resumes_without_repeating_a_restart() {
     let [first, second, third] = restart_order(&demo);
     let before = starts();
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
-    kill_at(&demo, &format!("galera/{second}/run"), Point::BeforeAction);
+    kill_at(&demo, &format!("galera/{second}/run"), PausePoint::BeforeAction);
     assert_eq!([first, second, third].map(has_pending_restart), [false, true, true]);
     let pending_work = || {
         let status = demo.status();
@@ -249,9 +249,9 @@ fn a_killed_rolling_restart_resumes_without_repeating_a_restart() {
     let [first, second, third] = restart_order(&demo);
     demo.edit("maxConnections: 301", "maxConnections: 302");
     // No restart has begun while the run is paused at the first host.
-    kill_at(&demo, &format!("galera/{first}/configure"), Point::BeforeResult);
+    kill_at(&demo, &format!("galera/{first}/configure"), PausePoint::BeforeResult);
     assert!(has_pending_restart(first), "the pending restart is recorded before the file changes");
-    kill_at(&demo, &format!("galera/{first}/run"), Point::BeforeResult);
+    kill_at(&demo, &format!("galera/{first}/run"), PausePoint::BeforeResult);
     assert!(!has_pending_restart(first));
     let between = starts();
     converge(&demo);

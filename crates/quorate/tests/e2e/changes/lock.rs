@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 /// The lifetime of an unrenewed lock. `SLACK` allows for a busy machine.
 const EXPIRY: Duration = Duration::from_secs(20);
@@ -28,7 +28,7 @@ fn await_intent(demo: &Demo, host: &str, step: &str) {
     eventually(&format!("the intent of {step}"), Duration::from_secs(40), || demo.try_sh(host, &entry).0 == 0);
 }
 
-fn ended(child: Child) -> Ended {
+fn wait_for_exit(child: Child) -> CommandOutput {
     child.wait_with_output().unwrap().into()
 }
 
@@ -38,7 +38,7 @@ fn signal(child: &Child, name: &str) {
 }
 
 /// Retries `apply` until the lock is free. Returns how long the lock was held, and the run.
-fn apply_once_free(demo: &Demo) -> (Duration, Ended) {
+fn apply_once_free(demo: &Demo) -> (Duration, CommandOutput) {
     let begun = Instant::now();
     let mut held = Duration::ZERO;
     loop {
@@ -52,7 +52,7 @@ fn apply_once_free(demo: &Demo) -> (Duration, Ended) {
     }
 }
 
-fn no_steps(demo: &Demo) {
+fn assert_no_steps(demo: &Demo) {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
 }
 
@@ -92,7 +92,7 @@ fn a_killed_run_releases_the_lock(demo: &Demo) {
     let (_, third) = apply_once_free(demo);
     third.expect(0);
     demo.assert_single_etcd_and_galera();
-    no_steps(demo);
+    assert_no_steps(demo);
 }
 
 /// A run is suspended during a rolling change, and resumes after another has taken the lock.
@@ -110,11 +110,11 @@ fn a_suspended_run_loses_the_lock(demo: &Demo) {
     let (held, second) = apply_once_free(demo);
     second.expect(0);
     println!("a silent holder kept the lock for another {held:.1?}");
-    no_steps(demo);
+    assert_no_steps(demo);
     let before = state_of_hosts(demo);
 
     signal(&first, "-CONT");
-    let first = ended(first);
+    let first = wait_for_exit(first);
     assert_eq!(first.code, 1, "{}{}", first.stdout, first.stderr);
     assert!(first.stdout.contains("lock-lost"), "why its steps were refused: {}{}", first.stdout, first.stderr);
     assert_eq!(state_of_hosts(demo), before, "a late action changes nothing");
@@ -132,7 +132,7 @@ fn a_stale_file_is_refused_with_a_diff() {
     let plan = plan.to_str().unwrap();
     demo.run(&["plan", "-o", plan]).expect(0);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(0);
-    no_steps(&demo);
+    assert_no_steps(&demo);
     a_stale_saved_plan_is_refused(&demo, plan);
     a_file_of_another_generation_is_refused(&demo);
 }
@@ -142,7 +142,7 @@ fn a_stale_saved_plan_is_refused(demo: &Demo, plan: &str) {
     demo.sh("node1", &format!("echo '# a' >> {file}"));
     demo.run(&["plan", "-o", plan]).expect(0);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(0);
-    no_steps(demo);
+    assert_no_steps(demo);
 
     demo.sh("node1", &format!("echo '# a' >> {file}"));
     demo.run(&["plan", "-o", plan]).expect(0);
@@ -152,13 +152,14 @@ fn a_stale_saved_plan_is_refused(demo: &Demo, plan: &str) {
     assert_eq!(state_of_hosts(demo), before, "a stale plan changes nothing");
     demo.apply().expect(0);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(2);
-    no_steps(demo);
+    assert_no_steps(demo);
 }
 
 fn a_file_of_another_generation_is_refused(demo: &Demo) {
     let other_state = demo.directory().join("elsewhere");
-    let run_elsewhere =
-        |args: &[&str]| -> Ended { demo.command(args).env("XDG_STATE_HOME", &other_state).output().unwrap().into() };
+    let run_elsewhere = |args: &[&str]| -> CommandOutput {
+        demo.command(args).env("XDG_STATE_HOME", &other_state).output().unwrap().into()
+    };
     // Another machine with the deployed file changes nothing.
     let same = run_elsewhere(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!((&same["generation"], same["outcomes"].as_object().unwrap().len()), (&1.into(), 0));
@@ -227,7 +228,7 @@ fn apply_runs_only_the_selected_steps() {
     let rest = done(&["apply", "--yes", "--json", "-j", "3+"]);
     assert!(rest.contains(&"vip/node3/run".to_owned()) && !rest.iter().any(|s| s.starts_with("etcd/")), "{rest:?}");
     demo.assert_single_etcd_and_galera();
-    no_steps(&demo);
+    assert_no_steps(&demo);
 
     for host in HOSTS {
         demo.sh(host, "echo '# a' >> /etc/nginx/conf.d/quorate.conf; echo '# a' >> /etc/haproxy/haproxy.cfg");
@@ -247,7 +248,7 @@ fn apply_runs_only_the_selected_steps() {
     assert!(ids.contains(&"gateway/node3/configure") && !ids.iter().any(|i| i.contains("node2")), "{ids:?}");
     ctrl_c_twice(&demo, "gateway/node3/configure");
     crate::changes::kill_walk::retry_when_unlocked(|| demo.apply());
-    no_steps(&demo);
+    assert_no_steps(&demo);
 }
 
 /// The first Ctrl-C waits for the running step, and reports that. The second one exits.

@@ -13,15 +13,15 @@ use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
 /// The longest allowed gap in writes during a rolling restart; no other check covers it. It allows for Galera's 1 s
 /// failure detection and one 5 s read timeout of the writer. bench/failover.py checks the performance target.
-const ONE_FAILOVER: Duration = Duration::from_secs(6);
+const MAX_WRITE_GAP: Duration = Duration::from_secs(6);
 
 /// Polls a port on every host, and records which hosts are down at the same time.
-pub struct Watch {
+pub struct PortWatcher {
     stop: StopSignal,
     thread: JoinHandle<Vec<Vec<usize>>>,
 }
 
-impl Watch {
+impl PortWatcher {
     fn start(demo: &Demo, port: u16) -> Self {
         Self::with_interval(demo, port, Duration::from_millis(20))
     }
@@ -51,7 +51,7 @@ impl Watch {
 
     /// Asserts that every host was down, but never two at a time. Returns their order.
     #[track_caller]
-    pub fn one_at_a_time(self) -> Vec<usize> {
+    pub fn assert_one_at_a_time(self) -> Vec<usize> {
         drop(self.stop);
         let seen = self.thread.join().unwrap();
         assert!(seen.iter().all(|down| down.len() <= 1), "two at once: {seen:?}");
@@ -69,7 +69,7 @@ fn invocations(demo: &Demo, unit: &str) -> Vec<String> {
     HOSTS.map(|h| demo.invocation(h, unit)).into()
 }
 
-fn no_steps(demo: &Demo) {
+fn assert_no_steps(demo: &Demo) {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
 }
 
@@ -100,14 +100,14 @@ fn an_invalid_setting_is_refused(demo: &Demo) {
     demo.edit("Asia/Shanghai", "'+08:00'");
     assert!(demo.run(&["plan"]).expect(0).stdout.contains("95-quorate-settings.cnf"));
     demo.edit("    settings: { default_time_zone: '+08:00' }\n", "");
-    no_steps(demo);
+    assert_no_steps(demo);
     assert_eq!(before, invocations(demo, "mariadb"));
 }
 
 fn galera_restarts_one_host_at_a_time(demo: &Demo) {
     let others = ["etcd", "quorate-agent", "haproxy", "nginx", "keepalived"];
     let before = (invocations(demo, "mariadb"), others.map(|u| invocations(demo, u)));
-    let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));
+    let (writer, watch) = (Writer::start(demo), PortWatcher::start(demo, 3306));
     std::thread::sleep(Duration::from_millis(500));
     let settings = "settings: { slow_query_log: ON, long_query_time: 0.5 }";
     demo.edit("    galera: {}", &format!("    {settings}\n    galera: {{ maxConnections: 333 }}"));
@@ -116,7 +116,7 @@ fn galera_restarts_one_host_at_a_time(demo: &Demo) {
     let took = begun.elapsed();
     std::thread::sleep(Duration::from_millis(500));
     let written = writer.stop();
-    let order = watch.one_at_a_time();
+    let order = watch.assert_one_at_a_time();
     println!(
         "rolled Galera over hosts {order:?} in {took:.1?}: {} writes acknowledged, {} failed, longest gap {:.1?}",
         written.acknowledged.len(),
@@ -124,7 +124,7 @@ fn galera_restarts_one_host_at_a_time(demo: &Demo) {
         written.longest_gap
     );
     assert!(written.acknowledged.len() > 50, "{written:?}");
-    assert!(written.longest_gap < ONE_FAILOVER, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for (host, (before, now)) in HOSTS.iter().zip(before.0.iter().zip(invocations(demo, "mariadb"))) {
         assert_ne!(*before, now, "{host}");
         let now = demo.sh(host, "mariadb -NBe 'SELECT @@max_connections, @@slow_query_log, @@long_query_time'");
@@ -133,7 +133,7 @@ fn galera_restarts_one_host_at_a_time(demo: &Demo) {
     }
     assert_eq!(before.1, others.map(|u| invocations(demo, u)), "nothing else was restarted");
     demo.assert_single_etcd_and_galera();
-    no_steps(demo);
+    assert_no_steps(demo);
 }
 
 /// A valid setting that keeps the server from starting is rolled back on the first host, and reaches no other.
@@ -148,11 +148,11 @@ fn a_fatal_setting_is_rolled_back(demo: &Demo) {
     assert!(failed.stderr.contains("/proc") && failed.stderr.says(msg!("note-rollback-config")), "{}", failed.stderr);
     assert_eq!(HOSTS.into_iter().filter(has_setting).count(), 0);
     eventually("the server rejoins with its previous settings", Duration::from_secs(60), || {
-        HOSTS.iter().all(|host| demo.galera(host).1 == "3")
+        HOSTS.iter().all(|host| demo.galera_uuid_and_size(host).1 == "3")
     });
     demo.edit(fatal, valid);
     demo.apply().expect(0);
-    no_steps(demo);
+    assert_no_steps(demo);
 }
 
 /// etcd has no settings in the cluster file, so edit its file on the hosts. Reverting that needs a restart.
@@ -161,13 +161,13 @@ fn etcd_restarts_one_host_at_a_time(demo: &Demo) {
         demo.sh(host, "echo '# edited' >> /etc/quorate/etcd/etcd.env");
     }
     let before = invocations(demo, "etcd");
-    let watch = Watch::start(demo, 2379);
+    let watch = PortWatcher::start(demo, 2379);
     demo.apply().expect(0);
-    let order = watch.one_at_a_time();
+    let order = watch.assert_one_at_a_time();
     println!("rolled etcd over hosts {order:?}");
     assert!(before.iter().zip(invocations(demo, "etcd")).all(|(b, n)| *b != n));
     demo.assert_single_etcd_and_galera();
-    no_steps(demo);
+    assert_no_steps(demo);
 }
 
 /// With one host down, no other quorum member is restarted. The restarts stay pending until the host is back.
@@ -220,14 +220,14 @@ fn the_guard_defers_restarts(demo: &mut Demo) {
     assert!(is_pending("run-not-ended") && is_pending("host-older"), "{status:#}");
     // The second writer reuses the values of the first, so it needs an empty table.
     demo.sh("node1", "mariadb platform -e 'DROP TABLE written'");
-    let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));
+    let (writer, watch) = (Writer::start(demo), PortWatcher::start(demo, 3306));
     demo.apply().expect(0);
     let written = writer.stop();
-    println!("completed over hosts {:?}, longest gap {:.1?}", watch.one_at_a_time(), written.longest_gap);
-    assert!(written.longest_gap < ONE_FAILOVER, "{:?}", written.longest_gap);
+    println!("completed over hosts {:?}, longest gap {:.1?}", watch.assert_one_at_a_time(), written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for host in HOSTS {
         assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT @@max_connections'").trim(), "334", "{host}");
         written.assert_on(demo, host);
     }
-    no_steps(demo);
+    assert_no_steps(demo);
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended};
+use crate::support::{CommandOutput, Demo};
 
 /// Root can log in but cannot run commands, as on cloud images.
 const CLOUD_IMAGE: &str =
@@ -20,16 +20,17 @@ impl Operator {
         fs::write(self.0.directory().join(".ssh/config"), text).unwrap();
     }
 
-    fn command(&self, args: &[&str]) -> Ended {
-        let mut command = Command::new(&self.0.program);
+    fn command(&self, args: &[&str]) -> CommandOutput {
+        let mut command = Command::new(&self.0.binary);
         command.args(args).current_dir(self.0.directory()).env("HOME", self.0.directory()).env("LANG", "C");
-        let ended =
-            Ended::from(command.env("XDG_STATE_HOME", self.0.state()).env_remove("SSH_AUTH_SOCK").output().unwrap());
+        let ended = CommandOutput::from(
+            command.env("XDG_STATE_HOME", self.0.state()).env_remove("SSH_AUTH_SOCK").output().unwrap(),
+        );
         println!("quorate {}: exit {}\n{}{}", args.join(" "), ended.code, ended.stdout, ended.stderr);
         ended
     }
 
-    fn plan(&self) -> Ended {
+    fn plan(&self) -> CommandOutput {
         self.command(&["plan", "--accept-new-host-keys"])
     }
 
@@ -53,7 +54,7 @@ impl Operator {
     }
 
     /// Counts the lines of sshd's log that contain the text.
-    fn logged(&self, host: &str, text: &str) -> usize {
+    fn count_log_lines(&self, host: &str, text: &str) -> usize {
         self.0
             .sh(host, "journalctl --sync; journalctl -u ssh -o cat")
             .lines()
@@ -86,7 +87,7 @@ fn ssh_config_is_a_fallback_for_settings_that_the_cluster_file_omits() {
     // An outage of the host does not trigger a fallback to the jump host either.
     demo.sh("node1", "systemctl stop ssh");
     assert!(operator.failure(&["plan", "--accept-new-host-keys"]).says(msg!("note-ssh-config-skipped")));
-    assert_eq!(operator.logged("node2", "Accepted"), 0);
+    assert_eq!(operator.count_log_lines("node2", "Accepted"), 0);
     demo.sh("node1", "systemctl start ssh");
 
     // Root is disabled. It is tried once, and the account that works is remembered.
@@ -98,12 +99,12 @@ fn ssh_config_is_a_fallback_for_settings_that_the_cluster_file_omits() {
     operator.configure("Host node1\n HostName 10.88.0.12\n");
     assert!(operator.failure(&["plan", "--accept-new-host-keys"]).says(msg!("note-ssh-config-other-machine")));
     operator.configure("Host *\n User admin\n");
-    let as_root = operator.logged("node1", "for root");
+    let as_root = operator.count_log_lines("node1", "for root");
     for _ in 0..2 {
         assert_eq!(operator.plan().expect(0).stdout, unchanged);
     }
     assert!(operator.login().starts_with(&format!("admin {direct}:")));
-    assert_eq!(operator.logged("node1", "for root"), as_root + 1);
+    assert_eq!(operator.count_log_lines("node1", "for root"), as_root + 1);
 
     // A new operator without a default key reaches another port through two jump hosts, the second one by its name.
     fs::remove_dir_all(demo.state()).unwrap();
@@ -118,7 +119,7 @@ fn ssh_config_is_a_fallback_for_settings_that_the_cluster_file_omits() {
          Host *\r\n IdentityFile \"~/.ssh/key of %r\"\r\n",
     );
     assert!(operator.failure(&["plan"]).contains("--accept-new-host-keys"));
-    assert_eq!(operator.logged("node3", "Accepted"), 0);
+    assert_eq!(operator.count_log_lines("node3", "Accepted"), 0);
     operator.command(&["apply", "--yes", "--accept-new-host-keys"]).expect(0);
     operator.command(&["status"]).expect(0);
     assert!(operator.login().starts_with(&format!("admin {node3}:")));
@@ -128,18 +129,18 @@ fn ssh_config_is_a_fallback_for_settings_that_the_cluster_file_omits() {
     demo.sh("node1", "! grep -rE 'inner.example|key of' /var/lib/quorate/state.json /etc/quorate");
 
     // No login is attempted on a jump host whose key has changed.
-    let logins = operator.logged("node3", "Accepted");
+    let logins = operator.count_log_lines("node3", "Accepted");
     demo.sh("node3", "rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh");
     let output = operator.failure(&["plan", "--accept-new-host-keys"]);
     assert!(output.says(msg!("note-ssh-host-key-changed", location = "inner.example")));
     assert!(output.says(msg!("note-ssh-config-used", alias = "node1")));
-    assert_eq!(operator.logged("node3", "Accepted"), logins);
+    assert_eq!(operator.count_log_lines("node3", "Accepted"), logins);
 }
 
 /// The same host key must appear on the new route, so nothing has to be confirmed.
 #[test]
 fn the_pinned_host_key_is_enforced_after_an_ssh_port_change() {
-    let operator = Operator(Demo::of("e2e-sshport", model::Preset::Single, 1));
+    let operator = Operator(Demo::from_preset("e2e-sshport", model::Preset::Single, 1));
     let demo = &operator.0;
     fs::create_dir(demo.directory().join(".ssh")).unwrap();
     let check = ["check", "--hosts", "--accept-new-host-keys"];

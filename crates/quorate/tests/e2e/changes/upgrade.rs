@@ -7,13 +7,13 @@ use std::time::Duration;
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::writer::Writer;
-use crate::support::{Demo, Ended, HOSTS};
+use crate::support::{CommandOutput, Demo, HOSTS};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
-const SOON: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Prints a tar archive of an apt repository with the same packages under a higher version.
-const SOURCE: &str = "
+const REPOSITORY_SCRIPT: &str = "
 set -eu
 work=$(mktemp -d)
 trap 'rm -rf $work' EXIT
@@ -35,7 +35,7 @@ done
 tar -c source";
 
 pub fn offer_newer_packages<'a>(demo: &Demo, hosts: impl IntoIterator<Item = &'a str>) {
-    let source = Command::new("sh").args(["-c", SOURCE]).output().unwrap();
+    let source = Command::new("sh").args(["-c", REPOSITORY_SCRIPT]).output().unwrap();
     assert!(source.status.success(), "{}", String::from_utf8_lossy(&source.stderr));
     for host in hosts {
         let unpacked = demo.lab.exec_with_stdin(host, &["tar", "-x", "-C", "/opt"], &source.stdout).unwrap();
@@ -58,7 +58,7 @@ fn package_upgrades_and_reboots_are_rolling() {
     assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.says(msg!("note-stop-has-backups")));
     offer_newer_packages(&demo, HOSTS);
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let before = HOSTS.map(|host| demo.invocation(host, "mariadb"));
     demo.sh("node2", "apt-mark hold etcd-server");
     demo.run(&["upgrade", "--engine", "etcd", "--hosts", "node2", "--no-backup", "--yes"]).expect(0);
@@ -96,15 +96,16 @@ fn package_upgrades_and_reboots_are_rolling() {
             demo.spawn(&["node", "reboot", &hosts.join(","), "--yes"])
         };
         while rebooting.try_wait().unwrap().is_none() {
-            let is_down =
-                |address: IpAddr| TcpStream::connect_timeout(&(address, wire::AGENT_PORT).into(), SOON).is_err();
+            let is_down = |address: IpAddr| {
+                TcpStream::connect_timeout(&(address, wire::AGENT_PORT).into(), CONNECT_TIMEOUT).is_err()
+            };
             assert!(
                 demo.lab.hosts().iter().filter(|host| is_down(host.address.into())).count() < 2,
                 "two hosts are down at once"
             );
-            std::thread::sleep(SOON / 4);
+            std::thread::sleep(CONNECT_TIMEOUT / 4);
         }
-        let output = Ended::from(rebooting.wait_with_output().unwrap()).expect(0).stdout;
+        let output = CommandOutput::from(rebooting.wait_with_output().unwrap()).expect(0).stdout;
         for host in &hosts {
             let done = if by_upgrade {
                 msg!("note-reboot-done", host = host)
@@ -117,7 +118,7 @@ fn package_upgrades_and_reboots_are_rolling() {
             assert_eq!(boot_time(host) != started, hosts.contains(&host), "{host}");
         }
     }
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     // A gap as long as the writer's read timeout would mean that a reboot left a connection hanging.
     assert!(written.longest_gap < Duration::from_secs(5), "{:?}", written.longest_gap);

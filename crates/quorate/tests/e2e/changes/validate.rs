@@ -32,7 +32,7 @@ fn checksums(demo: &Demo, paths: &str) -> [String; 3] {
 }
 
 /// The notes of the steps that failed in an `apply`, all of which must have been reverted.
-fn reverted(demo: &Demo) -> Vec<Value> {
+fn apply_and_expect_rollback(demo: &Demo) -> Vec<Value> {
     let report = demo.run(&["apply", "--yes", "--json"]).expect(1).json();
     let outcomes = report["outcomes"].as_object().unwrap_or_else(|| panic!("{report:#}"));
     let failed: Vec<_> = outcomes.values().filter_map(|outcome| outcome.get("failed")).cloned().collect();
@@ -42,7 +42,7 @@ fn reverted(demo: &Demo) -> Vec<Value> {
     failed
 }
 
-fn drop_in(demo: &Demo, unit: &str, setting: &str) {
+fn write_drop_in(demo: &Demo, unit: &str, setting: &str) {
     let directory = format!("/run/systemd/system/{unit}.service.d");
     let script = format!("mkdir -p {directory}; cat > {directory}/test.conf <<'END'\n[Service]\n{setting}\nEND");
     for host in demo.lab.hosts() {
@@ -72,24 +72,24 @@ fn a_broken_configuration_is_refused_or_rolled_back_on_every_host() {
     assert_eq!((&files(), checksums(&demo, "/var/lib/quorate/state.json")), (&working, state));
 
     demo.edit("sha1.pem", "sha384.pem");
-    drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/false");
-    assert_eq!(reverted(&demo).len(), HOSTS.len());
+    write_drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/false");
+    assert_eq!(apply_and_expect_rollback(&demo).len(), HOSTS.len());
     assert_eq!(files(), working);
     demo.edit("sha384.pem", "sha256.pem");
 
     // The reload has no effect, and the operator's certificate has been removed as a leftover by then.
-    drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/true");
+    write_drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/true");
     demo.edit(&tls, "tls: {}, names:");
-    assert_eq!(reverted(&demo)[0]["args"]["why.code"], "reload-ignored");
+    assert_eq!(apply_and_expect_rollback(&demo)[0]["args"]["why.code"], "reload-ignored");
     assert_eq!(files(), working);
-    drop_in(&demo, "quorate-gateway", "");
+    write_drop_in(&demo, "quorate-gateway", "");
     demo.edit("tls: {}, names:", &tls);
     demo.apply().expect(0);
 
     // All hosts get this file at once, and the first restart fails.
-    drop_in(&demo, "mariadb", "ExecStartPre=/bin/sh -c '! grep -rq max_connections.*333 /etc/mysql'");
+    write_drop_in(&demo, "mariadb", "ExecStartPre=/bin/sh -c '! grep -rq max_connections.*333 /etc/mysql'");
     demo.edit("galera: {}", "galera: { maxConnections: 333 }");
-    let failed = reverted(&demo);
+    let failed = apply_and_expect_rollback(&demo);
     assert!(failed.len() == 1 && failed[0]["args"]["files"].as_str().unwrap().contains("/etc/mysql/"), "{failed:?}");
     assert_eq!(files(), working);
     demo.assert_single_etcd_and_galera();
@@ -129,7 +129,7 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
         let Some(validator) = validators::for_file(path) else { continue };
         let damage = if path.ends_with("keepalived.conf") { "nonsense 1" } else { "[nonsense" };
         let damaged = components::plain_file(path.to_str().unwrap(), format!("{content}\n{damage}\n"), vec![]);
-        match [file.clone(), damaged].map(|file| operator.ask(Request::Validate { steps: vec![vec![file]] })) {
+        match [file.clone(), damaged].map(|file| operator.request(Request::Validate { steps: vec![vec![file]] })) {
             [Ok(Reply::Validated(_)), Err(note)] if note.is_rejected_config() && path.ends_with(&note.args["file"]) => {
                 println!("{note}");
                 rejecting.insert(validator.command[0]);
@@ -147,8 +147,8 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
     let file = "/etc/chrony/quorate.conf";
     let working = demo.sh("node1", &format!("echo '# required' >> {file}; cat {file}"));
     let start = format!("grep -qx ..required {file} && exec /usr/sbin/chronyd -n -x -f {file}");
-    drop_in(&demo, "quorate-time", &format!("ExecStart=\nExecStart=!/bin/sh -c '{start}'"));
-    assert_eq!(reverted(&demo).len(), 1);
+    write_drop_in(&demo, "quorate-time", &format!("ExecStart=\nExecStart=!/bin/sh -c '{start}'"));
+    assert_eq!(apply_and_expect_rollback(&demo).len(), 1);
     assert_eq!(demo.sh("node1", &format!("systemctl is-active -q quorate-time && cat {file}")), working);
 }
 
@@ -159,7 +159,8 @@ fn self_contained_files(cluster: &model::Cluster) -> Vec<Resource> {
         let interfaces = vec![wire::Interface { name: "host0".to_owned(), addresses: vec![(host.address, 24)] }];
         let facts = wire::Facts { interfaces, ..wire::Facts::default() };
         files.extend(
-            components::on(cluster, host).flat_map(|it| it.desired(HostFacts { cluster, host, facts: &facts })),
+            components::components_on_host(cluster, host)
+                .flat_map(|it| it.desired(HostFacts { cluster, host, facts: &facts })),
         );
     }
     let omitted = ["/etc/systemd/", "bootstrap/nginx.conf", "kubernetes/haproxy.cfg"];

@@ -5,7 +5,7 @@ use std::fs;
 use lab::Options;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, options};
+use crate::support::{CommandOutput, Demo, options};
 
 const SITE: &str = "
 apiVersion: quorate.dev/v1alpha1
@@ -29,19 +29,19 @@ spec:
 const TOKEN: &str = "only-the-first-operator-has-this";
 const TOKEN_KEY: &str = "services[job].run.secrets[token].passwordFrom";
 
-fn with_token(demo: &Demo, args: &[&str]) -> Ended {
+fn run_with_token(demo: &Demo, args: &[&str]) -> CommandOutput {
     demo.command(args).env("JOB_TOKEN", TOKEN).output().unwrap().into()
 }
 
 /// Runs a command with an empty state directory and without the secret.
-fn as_colleague(demo: &Demo, args: &[&str]) -> Ended {
+fn run_without_state(demo: &Demo, args: &[&str]) -> CommandOutput {
     fs::remove_dir_all(demo.state()).unwrap();
     demo.run(args)
 }
 
 /// Asserts that the command fails without changing the file or the cluster state, and reports that once.
 #[track_caller]
-fn refused(demo: &Demo, args: &[&str], code: i32) -> Ended {
+fn assert_refused(demo: &Demo, args: &[&str], code: i32) -> CommandOutput {
     let state = || (fs::read(demo.file()).unwrap(), demo.sh("node1", "sha256sum /var/lib/quorate/state.json"));
     let before = state();
     let ended = demo.run(args).expect(code);
@@ -57,14 +57,14 @@ fn refused(demo: &Demo, args: &[&str], code: i32) -> Ended {
 fn workflows_check_later_steps_before_making_any_change() {
     let site = SITE.replace("[control]", "[control, storage]") + "  storage: { glusterfs: {} }\n";
     let mut demo = crate::storage::fresh("e2e-workflows", &site, 4);
-    let details = with_token(&demo, &["plan", "--details"]).expect(0).stdout;
+    let details = run_with_token(&demo, &["plan", "--details"]).expect(0).stdout;
     assert!(details.contains("+MODE=") && details.contains("<secret service/job/token>") && !details.contains(TOKEN));
-    let first = with_token(&demo, &["apply", "--yes"]).expect(0);
+    let first = run_with_token(&demo, &["apply", "--yes"]).expect(0);
     assert!((first.stdout + &first.stderr).contains("root-ca.key"));
     demo.sh("node1", "echo data > /shared/file");
 
     // A matching file records its revision, so that the edits below are accepted.
-    assert!(as_colleague(&demo, &["plan"]).expect(0).stderr.contains(TOKEN_KEY));
+    assert!(run_without_state(&demo, &["plan"]).expect(0).stderr.contains(TOKEN_KEY));
     for (from, to, code) in [
         ("/usr/bin/sleep", "/opt/nothere", "service-program-missing"),
         ("infinity]", "infinity]\n        packages: [no-such-package]", "service-packages-unknown"),
@@ -77,25 +77,25 @@ fn workflows_check_later_steps_before_making_any_change() {
     }
 
     let (renamed, spare) = (format!("db3={}", demo.address("node3")), demo.address("node4"));
-    assert!(refused(&demo, &["node", "replace", "node3", &renamed, "--yes"], 1).stderr.contains("db3"));
+    assert!(assert_refused(&demo, &["node", "replace", "node3", &renamed, "--yes"], 1).stderr.contains("db3"));
     let moved = format!("node3={spare}");
     let with_backups = "glusterfs: {}, backup: { to: { directory: { host: node3, path: /mnt/backup } } }";
     demo.edit("glusterfs: {}", with_backups);
     demo.sh("node3", "mkdir -p /mnt/backup");
-    let preview = refused(&demo, &["node", "replace", "node3", &moved], 2).stdout;
+    let preview = assert_refused(&demo, &["node", "replace", "node3", &moved], 2).stdout;
     assert!(preview.contains(&spare));
     assert!(preview.says(msg!("note-plan-backup-missing", host = "node3", path = "/mnt/backup")));
     demo.edit(with_backups, "glusterfs: {}");
     let successor = format!("node4={spare}");
     demo.edit("JOB_TOKEN", "NEW_TOKEN");
-    assert!(refused(&demo, &["node", "replace", "node3", &successor, "--yes"], 2).stderr.contains(TOKEN_KEY));
+    assert!(assert_refused(&demo, &["node", "replace", "node3", &successor, "--yes"], 2).stderr.contains(TOKEN_KEY));
     demo.edit("NEW_TOKEN", "JOB_TOKEN");
 
     demo.lab.kill("node2").unwrap();
-    refused(&demo, &["node", "replace", "node3", &moved, "--yes"], 1);
-    refused(&demo, &["secret", "rotate", "--all", "--yes"], 1);
+    assert_refused(&demo, &["node", "replace", "node3", &moved, "--yes"], 1);
+    assert_refused(&demo, &["secret", "rotate", "--all", "--yes"], 1);
     demo.lab.kill("node3").unwrap();
-    let error = refused(&demo, &["apply", "--yes"], 1).stderr;
+    let error = assert_refused(&demo, &["apply", "--yes"], 1).stderr;
     assert!(error.contains(&format!("{}:22", demo.address("node3"))) && !error.contains("--recover-with"));
     demo.lab.kill("node1").unwrap();
     let checked = demo.run(&["check", "--hosts", "--json"]).expect(1).json();
@@ -106,18 +106,18 @@ fn workflows_check_later_steps_before_making_any_change() {
 fn the_last_control_host_is_not_removed_if_the_final_apply_would_fail() {
     let lines = SITE.split_inclusive('\n');
     let site: String = lines.filter(|line| !line.contains("node2") && !line.contains("node3")).collect();
-    let demo = Demo::of_options(&site, options("e2e-last-control", 2));
-    with_token(&demo, &["apply", "--yes"]).expect(0);
+    let demo = Demo::with_options(&site, options("e2e-last-control", 2));
+    run_with_token(&demo, &["apply", "--yes"]).expect(0);
     let successor = format!("node2={}", demo.address("node2"));
     let replace = ["node", "replace", "node1", &successor, "--yes", "--keep-authorities"];
     let runs_job = |host: &str| demo.try_sh(host, "systemctl is-active quorate-service-job").0 == 0;
 
     demo.edit("JOB_TOKEN", "NEW_TOKEN");
-    assert!(refused(&demo, &replace, 2).stderr.contains("NEW_TOKEN"));
+    assert!(assert_refused(&demo, &replace, 2).stderr.contains("NEW_TOKEN"));
     demo.edit("NEW_TOKEN", "JOB_TOKEN");
     // JOB_TOKEN is unset too, but the old host has its value. The uid belongs to `nobody`.
     demo.edit("infinity]", "infinity]\n        uid: 65534");
-    assert!(refused(&demo, &replace, 1).stderr.says(msg!("note-preflight-uid-taken", uid = 65534).on("node2")));
+    assert!(assert_refused(&demo, &replace, 1).stderr.says(msg!("note-preflight-uid-taken", uid = 65534).on("node2")));
     assert!(!runs_job("node2"));
 
     // Only the second check can find an obstacle that appears while the successor joins.
@@ -135,11 +135,11 @@ fn the_last_control_host_is_not_removed_if_the_final_apply_would_fail() {
 
 #[test]
 fn another_operator_recovers_without_the_secrets_and_the_engine_image() {
-    let mut demo = Demo::of_options(SITE, Options { bare: true, ..options("e2e-colleague", 4) });
-    with_token(&demo, &["apply", "--yes", "--engines", crate::image::image().to_str().unwrap()]).expect(0);
+    let mut demo = Demo::with_options(SITE, Options { bare: true, ..options("e2e-colleague", 4) });
+    run_with_token(&demo, &["apply", "--yes", "--engines", crate::image::image().to_str().unwrap()]).expect(0);
     let snapshot = demo.directory().join("snapshot").display().to_string();
-    as_colleague(&demo, &["snapshot", "save", &snapshot]).expect(0);
-    as_colleague(&demo, &["snapshot", "restore", &snapshot, "--replace", "--yes"]).expect(0);
+    run_without_state(&demo, &["snapshot", "save", &snapshot]).expect(0);
+    run_without_state(&demo, &["snapshot", "restore", &snapshot, "--replace", "--yes"]).expect(0);
 
     // A refused connection fails at once, whereas each connection to a dead host must time out.
     demo.sh("node3", "systemctl stop ssh");
@@ -147,18 +147,18 @@ fn another_operator_recovers_without_the_secrets_and_the_engine_image() {
     let partial = demo.run(&upgrade).expect(3);
     assert!(partial.stderr.says(&unchecked) && !partial.stdout.says(msg!("note-upgrade-no-reboot")), "{partial:?}");
     demo.sh("node1", "touch /run/reboot-required");
-    assert!(refused(&demo, &upgrade, 1).stderr.says(&unchecked));
-    let error = refused(&demo, &["node", "reboot", "node1,node2", "--yes"], 1).stderr;
+    assert!(assert_refused(&demo, &upgrade, 1).stderr.says(&unchecked));
+    let error = assert_refused(&demo, &["node", "reboot", "node1,node2", "--yes"], 1).stderr;
     assert!(error.says(msg!("note-reboot-needs-all")), "{error}");
 
     demo.lab.kill("node3").unwrap();
     let successor = format!("node4={}", demo.address("node4"));
     let pinned = "spec:\n  engines: { image: elsewhere.img, signer: bm9ib2R5 }\n";
     demo.edit("spec:\n", pinned);
-    let error = refused(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"], 1).stderr;
+    let error = assert_refused(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"], 1).stderr;
     assert!(error.says(msg!("note-engines-copy-unsigned", hosts = "node4")), "{error}");
     demo.edit(pinned, "spec:\n");
-    let replaced = as_colleague(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"]).expect(0);
+    let replaced = run_without_state(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"]).expect(0);
     println!("{}", replaced.stdout);
     assert_eq!(replaced.stderr.matches(TOKEN_KEY).count(), 1, "{}", replaced.stderr);
     let environment = "cat /proc/$(systemctl show -p MainPID --value quorate-service-job)/environ";

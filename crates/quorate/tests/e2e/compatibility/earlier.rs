@@ -6,7 +6,7 @@ use std::net::TcpStream;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use crate::format_1::{assert_json, assert_still_offered, offered};
+use crate::format_1::{assert_json, assert_still_present, recorded_lines};
 use crate::support::cases::cases;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -14,7 +14,7 @@ const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 
 /// The names of all agents' metrics, alone and with each of their labels.
-pub fn metrics(demo: &Demo) -> BTreeSet<String> {
+pub fn metric_names(demo: &Demo) -> BTreeSet<String> {
     let mut text = String::new();
     for host in demo.lab.hosts() {
         let mut agent = TcpStream::connect((host.address, wire::AGENT_PORT)).unwrap();
@@ -64,12 +64,12 @@ fn json_and_metrics_stay_backward_compatible() {
         let mut now = BTreeSet::new();
         let begun = std::time::Instant::now();
         eventually("the agents export everything", Duration::from_secs(60), || {
-            now = metrics(&demo);
-            offered(&part).iter().all(|line| now.contains(*line)) || begun.elapsed() > Duration::from_secs(30)
+            now = metric_names(&demo);
+            recorded_lines(&part).iter().all(|line| now.contains(*line)) || begun.elapsed() > Duration::from_secs(30)
         });
-        assert_still_offered(&part, &now);
+        assert_still_present(&part, &now);
         if kind == "replication" {
-            demo.pair();
+            demo.primary_and_sync();
             assert_json("db-status", &json("db status"));
         } else {
             assert_json("drill", &demo.drill_for("5", &["--fault", "stop gateway node3"]).expect(0).json());

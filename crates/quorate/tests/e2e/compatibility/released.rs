@@ -7,43 +7,43 @@ use std::time::Duration;
 
 use lab::Options;
 
-use crate::compatibility::earlier::metrics;
-use crate::format_1::{assert_json, assert_still_offered};
-use crate::members::PAUSE;
+use crate::compatibility::earlier::metric_names;
+use crate::format_1::{assert_json, assert_still_present};
+use crate::members::MAX_WRITE_GAP;
 use crate::support::cases::cases;
 use crate::support::writer::Writer;
-use crate::support::{Demo, Ended, HOSTS, untouched};
+use crate::support::{CommandOutput, Demo, HOSTS, untouched};
 
 const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 const WITH_STORAGE: &str = include_str!("../fixtures/released.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
-pub fn released(commit: &str) -> PathBuf {
+pub fn released_binary(commit: &str) -> PathBuf {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/released");
-    Ended::from(Command::new(script).arg(commit).output().unwrap()).expect(0).stdout.trim().into()
+    CommandOutput::from(Command::new(script).arg(commit).output().unwrap()).expect(0).stdout.trim().into()
 }
 
 /// Deploys with a released version, and returns the path of the current one.
 fn deploy(demo: &mut Demo, commit: &str) -> PathBuf {
     demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
     demo.sh("node3", "mkdir /mnt/backup");
-    let current = demo.use_program(released(commit));
+    let current = demo.use_binary(released_binary(commit));
     demo.apply().expect(0);
     current
 }
 
 /// Applies with the current version while a client writes, then restores a backup of the released one.
 /// Returns the longest gap in the writes.
-fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
+fn upgrade_to_current(demo: &mut Demo, current: PathBuf) -> Duration {
     let writer = Writer::start(demo);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     demo.run(&["db", "backup"]).expect(0);
     let running = |demo: &Demo, unit: &str| HOSTS.map(|host| demo.invocation(host, unit));
     let units = ["etcd", "mariadb", "haproxy", "keepalived", "nginx"];
     let before = units.map(|unit| running(demo, unit));
 
-    demo.use_program(current);
+    demo.use_binary(current);
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     println!("{}", demo.run(&["plan"]).stdout);
     demo.apply().expect(0);
@@ -54,9 +54,9 @@ fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
         assert!(is_announced || running(demo, unit) == before, "{unit} restarted, and the plan has {announced:?}");
     }
     demo.assert_plan_is_empty();
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     demo.run(&["db", "restore", "latest", "--schema", "platform", "--as", "former", "--yes"]).expect(0);
     demo.wait_for_recovery("all is healthy");
     for host in HOSTS {
@@ -69,9 +69,9 @@ fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
 #[test]
 fn databases_deployed_by_release_42bab2f_are_upgraded() {
     for example in cases([GALERA, REPLICATION], 1) {
-        let mut demo = Demo::of_options(example, untouched("e2e-released", HOSTS.len()));
+        let mut demo = Demo::with_options(example, untouched("e2e-released", HOSTS.len()));
         let current = deploy(&mut demo, "42bab2f");
-        take_over(&mut demo, current);
+        upgrade_to_current(&mut demo, current);
     }
 }
 
@@ -87,9 +87,9 @@ fn replication_of_release_5afc82c0_is_upgraded_under_writes() {
 
 /// The earlier history stays readable, and a mix of old and new agents records no false outage.
 fn upgrade_with_history(lab: &str, example: &str) {
-    let mut demo = Demo::of_options(example, untouched(lab, HOSTS.len()));
+    let mut demo = Demo::with_options(example, untouched(lab, HOSTS.len()));
     let current = deploy(&mut demo, "5afc82c0");
-    let longest_gap = take_over(&mut demo, current);
+    let longest_gap = upgrade_to_current(&mut demo, current);
     println!("{}the longest gap was {longest_gap:?}", demo.run(&["history"]).stdout);
     let history = demo.run(&["history", "--json", "--since", "1h"]).expect(0).json();
     assert!(history["events"].as_array().unwrap().iter().any(|event| event["kind"] == "backup"));
@@ -104,13 +104,13 @@ fn upgrade_with_history(lab: &str, example: &str) {
 fn galera_storage_and_services_of_release_dba2f92f_are_upgraded() {
     let filesystems = vec!["/srv/glusterfs=512M".parse().unwrap()];
     let options = Options { filesystems, ..untouched("e2e-released-storage", HOSTS.len()) };
-    let mut demo = Demo::of_options(WITH_STORAGE, options);
+    let mut demo = Demo::with_options(WITH_STORAGE, options);
     let current = deploy(&mut demo, "dba2f92f");
     demo.sh("node1", "mkdir /grdata/app && echo kept > /grdata/app/file && sync /grdata/app/file");
     demo.run(&["storage", "backup"]).expect(0);
     let accounts = HOSTS.map(|host| demo.sh(host, "id svc-web"));
 
-    take_over(&mut demo, current);
+    upgrade_to_current(&mut demo, current);
     demo.run(&["storage", "restore", "latest", "--path", "app", "--as", "former"]).expect(0);
     for host in HOSTS {
         assert_eq!(demo.sh(host, "cat /grdata/app/file /grdata/former/app/file"), "kept\nkept\n");
@@ -120,15 +120,15 @@ fn galera_storage_and_services_of_release_dba2f92f_are_upgraded() {
         let args: Vec<_> = command.split(' ').chain(["--json"]).collect();
         assert_json(&format!("dba2f92f {command}"), &demo.run(&args).expect(0).json());
     }
-    assert_still_offered("dba2f92f metrics", &metrics(&demo));
+    assert_still_present("dba2f92f metrics", &metric_names(&demo));
 }
 
 #[test]
 fn replication_on_an_engine_image_of_release_dba2f92f_is_upgraded() {
-    let mut demo = Demo::of_options(REPLICATION, untouched("e2e-released-image", HOSTS.len()));
+    let mut demo = Demo::with_options(REPLICATION, untouched("e2e-released-image", HOSTS.len()));
     let image = demo.directory().join("engines.img");
-    let built = Command::new(released("dba2f92f")).args(["engines", "build", "--output"]).arg(&image).output();
-    Ended::from(built.unwrap()).expect(0);
+    let built = Command::new(released_binary("dba2f92f")).args(["engines", "build", "--output"]).arg(&image).output();
+    CommandOutput::from(built.unwrap()).expect(0);
     demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", image.display()));
     for host in HOSTS {
         demo.sh(host, "ln -sf /usr/share/zoneinfo/Asia/Shanghai /etc/localtime");
@@ -138,22 +138,22 @@ fn replication_on_an_engine_image_of_release_dba2f92f_is_upgraded() {
         |demo: &Demo| HOSTS.map(|host| demo.sh(host, "mariadb -NBe 'SELECT TIMEDIFF(NOW(), UTC_TIMESTAMP())'"));
     let before = offsets(&demo);
 
-    take_over(&mut demo, current);
+    upgrade_to_current(&mut demo, current);
     assert_eq!(offsets(&demo), before, "the time zone must not shift without consent");
 }
 
 #[test]
 fn a_bootstrap_pair_and_bundles_of_release_dba2f92f_keep_working() {
-    let mut demo = Demo::of_options(crate::bootstrap::EXAMPLE, untouched("e2e-released-pair", HOSTS.len()));
-    let current = demo.use_program(released("dba2f92f"));
+    let mut demo = Demo::with_options(crate::bootstrap::EXAMPLE, untouched("e2e-released-pair", HOSTS.len()));
+    let current = demo.use_binary(released_binary("dba2f92f"));
     demo.create_bundle_sources();
     let [first, second] = ["first", "second"].map(|name| demo.bundle(name, "", &[]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
 
-    demo.use_program(current);
+    demo.use_binary(current);
     demo.apply().expect(0);
     demo.fail_back_to_primary();
-    demo.both_serve("first");
+    demo.assert_both_serve("first");
     demo.run(&["apply", "--yes", "--from", &second]).expect(0);
-    demo.both_serve("second");
+    demo.assert_both_serve("second");
 }

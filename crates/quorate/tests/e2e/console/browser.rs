@@ -8,10 +8,10 @@ const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml
 const BACKUP: &str = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
 
 /// Runs one Playwright file. Its output appears if it fails.
-fn browse(demo: &Demo, spec: &str) {
+fn run_playwright(demo: &Demo, spec: &str) {
     let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/web"))
         .args(["test", spec])
-        .env("QUORATE_PROGRAM", &demo.program)
+        .env("QUORATE_PROGRAM", &demo.binary)
         .env("CONSOLE_LAB", demo.lab.name())
         .env("CONSOLE_CLUSTER_FILE", demo.file())
         .env("CONSOLE_STATE_HOME", demo.state())
@@ -35,21 +35,21 @@ fn with_backups(demo: Demo) -> Demo {
 #[test]
 fn the_console_deploys_a_cluster_from_an_empty_directory() {
     let demo = Demo::fresh("browser-deploy");
-    browse(&demo, "deploy.spec");
-    demo.assert_both_vips_answer();
+    run_playwright(&demo, "deploy.spec");
+    demo.assert_both_vips_respond();
 }
 
 #[test]
 fn the_page_survives_the_loss_of_its_host_and_of_the_quorum() {
-    browse(&with_console("browser-failover"), "failover.spec");
+    run_playwright(&with_console("browser-failover"), "failover.spec");
 }
 
 #[test]
 fn every_page_passes_accessibility_checks_while_healthy_and_failing() {
-    browse(&with_backups(with_console("browser-pages")), "pages.spec");
+    run_playwright(&with_backups(with_console("browser-pages")), "pages.spec");
 }
 
 #[test]
 fn operations_obey_the_quorum_guard_and_are_recorded() {
-    browse(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
+    run_playwright(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
 }

@@ -13,9 +13,9 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
-const KEY: &str = "  console: {}\n  endpoints:\n";
+const CONSOLE_SECTION: &str = "  console: {}\n  endpoints:\n";
 const UNIT: &str = "quorate-console";
-const PASSWORD: &str = "console/password";
+const PASSWORD_NAME: &str = "console/password";
 
 /// Resolves every name to the console at this address.
 #[derive(Debug)]
@@ -61,7 +61,7 @@ impl Client {
 
     pub fn signed_in(demo: &Demo) -> Self {
         let mut client = Self::new(demo);
-        assert_eq!(client.sign_in(&demo.platform_vip(), &demo.password(PASSWORD)), 200);
+        assert_eq!(client.sign_in(&demo.platform_vip(), &demo.password(PASSWORD_NAME)), 200);
         client
     }
 
@@ -117,10 +117,10 @@ fn host<'v>(live: &'v Value, name: &str) -> &'v Value {
 /// Deploys a cluster, then enables the console and signs in.
 fn with_console(name: &str) -> (Demo, Client) {
     let demo = Demo::deployed(name);
-    demo.edit("  endpoints:\n", KEY);
+    demo.edit("  endpoints:\n", CONSOLE_SECTION);
     let output = demo.apply().expect(0).stdout;
     let url = format!("https://{}:9350", demo.platform_vip());
-    assert!(output.contains(&url) && output.contains(PASSWORD), "{output}");
+    assert!(output.contains(&url) && output.contains(PASSWORD_NAME), "{output}");
     assert!(output.says(msg!("console-deployed-exception")), "{output}");
     let client = Client::signed_in(&demo);
     client.await_health_everywhere(&demo);
@@ -168,10 +168,10 @@ fn the_console_runs_unprivileged_on_every_host_until_it_is_disabled() {
     assert!(capabilities.iter().all(|capability| capability["state"] == "healthy"), "{live:#}");
     assert_eq!(demo.holders(&HOSTS, &vip), [holder]);
 
-    demo.edit(KEY, "  endpoints:\n");
+    demo.edit(CONSOLE_SECTION, "  endpoints:\n");
     demo.apply().expect(0);
     demo.assert_converged();
-    assert_eq!(demo.run(&["secret", "show", PASSWORD]).code, 2);
+    assert_eq!(demo.run(&["secret", "show", PASSWORD_NAME]).code, 2);
     // The system account stays, like every account that a cluster file no longer needs.
     for name in HOSTS {
         let files = format!("ls -d /etc/quorate/console /etc/systemd/system/{UNIT}.service");
@@ -202,7 +202,7 @@ fn a_site_certificate_is_served_under_its_name_renewed_and_removed() {
     let assert_served = |root: &str| {
         for address in HOSTS.map(|name| address(&demo, name)).iter().chain([&vip]) {
             let mut client = browser(root, address);
-            assert_eq!(client.sign_in(NAME, &demo.password(PASSWORD)), 200);
+            assert_eq!(client.sign_in(NAME, &demo.password(PASSWORD_NAME)), 200);
             // The agents still accept the console.
             client.await_status(NAME, |live| live["stage"] == "observed" && live["cluster"]["state"] == "healthy");
         }
@@ -301,8 +301,8 @@ fn unresponsive_agents_and_maintenance_are_shown() {
 #[test]
 fn the_console_picks_up_password_rotation_ca_rotation_and_upgrades() {
     let (mut demo, client) = with_console("e2e-console-rotation");
-    let (vip, old_password) = (demo.platform_vip(), demo.password(PASSWORD));
-    demo.run(&["secret", "rotate", "--account", PASSWORD, "--yes"]).expect(0);
+    let (vip, old_password) = (demo.platform_vip(), demo.password(PASSWORD_NAME));
+    demo.run(&["secret", "rotate", "--account", PASSWORD_NAME, "--yes"]).expect(0);
     for name in HOSTS {
         assert_eq!(client.get(&address(&demo, name), "session").0, 401);
     }
@@ -319,7 +319,7 @@ fn the_console_picks_up_password_rotation_ca_rotation_and_upgrades() {
     std::fs::copy(env!("CARGO_BIN_EXE_quorate"), &newer).unwrap();
     std::fs::OpenOptions::new().append(true).open(&newer).unwrap().write_all(b"newer").unwrap();
     let before = HOSTS.map(|name| demo.invocation(name, UNIT));
-    demo.use_program(newer);
+    demo.use_binary(newer);
     demo.apply().expect(0);
     let is_current = format!("test /proc/$(systemctl show -p MainPID --value {UNIT})/exe -ef {}", wire::PROGRAM);
     for (name, before) in HOSTS.into_iter().zip(before) {
@@ -335,9 +335,9 @@ fn the_console_picks_up_password_rotation_ca_rotation_and_upgrades() {
 #[test]
 fn a_host_that_missed_a_password_rotation_is_reported_until_the_next_apply() {
     let (mut demo, _) = with_console("e2e-console-missed");
-    let old_password = demo.password(PASSWORD);
+    let old_password = demo.password(PASSWORD_NAME);
     demo.lab.kill("node2").unwrap();
-    demo.run(&["secret", "rotate", "--account", PASSWORD, "--yes"]).expect(1);
+    demo.run(&["secret", "rotate", "--account", PASSWORD_NAME, "--yes"]).expect(1);
     demo.lab.start("node2").unwrap();
     eventually("status names the host", Duration::from_secs(60), || {
         let status = demo.run(&["status", "--json"]);

@@ -31,7 +31,7 @@ fn console_of(demo: &Demo) -> Console {
 }
 
 /// Saves a view in the directory `QUORATE_TEST_SAMPLES`, if that is set, as data for work on the front end.
-fn sample(name: &str, view: Value) -> Value {
+fn save_sample(name: &str, view: Value) -> Value {
     if let Some(directory) = std::env::var_os("QUORATE_TEST_SAMPLES") {
         std::fs::write(std::path::Path::new(&directory).join(format!("{name}.json")), format!("{view:#}")).unwrap();
     }
@@ -51,26 +51,29 @@ fn apply_deploys_only_the_confirmed_plan_and_handover_writes_no_file() {
     let demo = Demo::with("e2e-console-deploy", CLOUDPODS, HOSTS.len());
     let console = console_of(&demo);
     let declined = Run::start(&console, json!({ "type": "apply" }));
-    let keys = sample("host-keys", declined.asks("hostKeys"));
+    let keys = save_sample("host-keys", declined.wait_for_question("hostKeys"));
     assert_eq!(keys["question"]["hostKeys"].as_array().unwrap().len(), HOSTS.len());
     declined.answer(&keys, true).expect(204);
-    let first_plan = declined.asks("confirm");
+    let first_plan = declined.wait_for_question("confirm");
     assert_eq!(declined.answer(&keys, true).refusal(409), "console-run-not-asked");
     assert!(demo.apply().expect(1).stderr.says(msg!("note-lock-held")));
     declined.answer(&first_plan, false).expect(204);
-    assert_eq!(error_codes(&sample("declined", declined.reaches("cancelled"))), ["console-run-declined", "no-changes"]);
+    assert_eq!(
+        error_codes(&save_sample("declined", declined.wait_for_state("cancelled"))),
+        ["console-run-declined", "no-changes"]
+    );
     // The CLI reaches its confirmation prompt, which proves that the lock was released.
     assert!(demo.run(&["apply"]).expect(2).stderr.says(msg!("note-apply-declined")));
 
     let run = Run::start(&console, json!({ "type": "apply" }));
-    let plan = sample("plan-waiting", run.asks("confirm"));
+    let plan = save_sample("plan-waiting", run.wait_for_question("confirm"));
     assert!(plan.to_string().contains("<secret "), "{plan:#}");
     let shown = std::fs::read_to_string(demo.file()).unwrap();
     demo.edit("      - { name: cloudpods }\n", "      - { name: cloudpods }\n      - { name: unconfirmed }\n");
     assert_eq!(run.answer(&first_plan, true).refusal(409), "console-run-not-asked");
     run.answer(&plan, true).expect(204);
-    sample("running", run.until(|view| steps(view).iter().any(|step| step["state"] == "done")));
-    let done = sample("done", run.reaches("succeeded"));
+    save_sample("running", run.wait_until(|view| steps(view).iter().any(|step| step["state"] == "done")));
+    let done = save_sample("done", run.wait_for_state("succeeded"));
     assert!(steps(&done).iter().all(|step| step["state"] == "done") && blocks(&done, "plan").len() == 1, "{done:#}");
     let schemas = demo.sh("node1", "ls /var/lib/mysql");
     assert!(schemas.contains("cloudpods") && !schemas.contains("unconfirmed"), "{schemas}");
@@ -80,11 +83,12 @@ fn apply_deploys_only_the_confirmed_plan_and_handover_writes_no_file() {
 
     let entries = || std::fs::read_dir(console.file().parent().unwrap()).unwrap().count();
     let before = entries();
-    let handover = sample("handover", Run::start(&console, json!({ "type": "handover" })).reaches("succeeded"));
+    let handover =
+        save_sample("handover", Run::start(&console, json!({ "type": "handover" })).wait_for_state("succeeded"));
     assert!(!blocks(&handover, "handover")[0]["files"][0]["content"].as_str().unwrap().is_empty());
     assert_eq!(entries(), before);
     assert!(has_message(
-        &Run::start(&console, json!({ "type": "connect" })).reaches("succeeded"),
+        &Run::start(&console, json!({ "type": "connect" })).wait_for_state("succeeded"),
         "console-run-connected"
     ));
 }
@@ -99,32 +103,37 @@ fn operations_obey_the_quorum_guard_and_are_recorded_as_cli_commands() {
     let console = console_of(&demo);
     let run = |operation| Run::start(&console, operation);
 
-    sample("backup", run(json!({ "type": "backup" })).reaches("succeeded"));
+    save_sample("backup", run(json!({ "type": "backup" })).wait_for_state("succeeded"));
     let restore = run(json!({
         "type": "restore", "backup": "latest", "schemas": ["platform"], "newName": "copy", "replace": false,
     }));
-    assert!(has_message(&sample("restore", restore.confirm("confirm").reaches("succeeded")), "restore-done"));
+    assert!(has_message(
+        &save_sample("restore", restore.confirm("confirm").wait_for_state("succeeded")),
+        "restore-done"
+    ));
     demo.sh(demo.primary(), "test -d /var/lib/mysql/copy");
 
     let old_primary = demo.primary();
-    run(json!({ "type": "switchover" })).reaches("succeeded");
+    run(json!({ "type": "switchover" })).wait_for_state("succeeded");
     assert_ne!(demo.primary(), old_primary);
     demo.wait_for_recovery("the former primary is a replica");
 
-    run(json!({ "type": "enterMaintenance", "hosts": [old_primary] })).reaches("succeeded");
+    run(json!({ "type": "enterMaintenance", "hosts": [old_primary] })).wait_for_state("succeeded");
     // Earlier runs of this process have changed the cluster, and this one has not.
-    let refused =
-        sample("failed", run(json!({ "type": "enterMaintenance", "hosts": [demo.primary()] })).reaches("failed"));
+    let refused = save_sample(
+        "failed",
+        run(json!({ "type": "enterMaintenance", "hosts": [demo.primary()] })).wait_for_state("failed"),
+    );
     assert!(
         matches!(error_codes(&refused)[..], [code, "no-changes"] if code.starts_with("maintenance-")),
         "{refused:#}"
     );
-    run(json!({ "type": "exitMaintenance", "hosts": [old_primary] })).reaches("succeeded");
+    run(json!({ "type": "exitMaintenance", "hosts": [old_primary] })).wait_for_state("succeeded");
     demo.wait_for_recovery("the host is back in service");
 
     let drill = run(json!({ "type": "drill", "faults": [format!("stop etcd {old_primary}")], "expectLoss": false }));
-    drill.answer(&sample("drill-waiting", drill.asks("confirmDangerous")), true).expect(204);
-    let drilled = sample("drill", drill.reaches("succeeded"));
+    drill.answer(&save_sample("drill-waiting", drill.wait_for_question("confirmDangerous")), true).expect(204);
+    let drilled = save_sample("drill", drill.wait_for_state("succeeded"));
     let trial = &blocks(&drilled, "drill")[0]["trials"][0];
     assert!(trial["capabilities"][0]["observed"].is_string() && trial["lostWrites"] == 0, "{trial:#}");
 
@@ -141,15 +150,15 @@ fn a_host_is_added_to_the_file_and_another_is_replaced() {
     let applied = std::fs::read_to_string(demo.file()).unwrap();
     let add =
         Run::start(&console, json!({ "type": "addHost", "name": "node4", "address": address, "roles": ["gateway"] }));
-    let added = sample("host-added", add.confirm("hostKeys").reaches("succeeded"));
+    let added = save_sample("host-added", add.confirm("hostKeys").wait_for_state("succeeded"));
     assert!(steps(&added).iter().any(|step| step["host"] == "node4" && step["state"] == "pending"), "{added:#}");
     assert!(demo.cluster().host(&"node4".into()).is_some());
     std::fs::write(demo.file(), applied).unwrap();
 
     let replace = json!({ "type": "replaceHost", "old": "node3", "name": "node4", "address": address, "lost": false });
     let replace = Run::start(&console, replace);
-    replace.answer(&sample("replace-waiting", replace.asks("confirm")), true).expect(204);
-    let replaced = sample("replaced", replace.reaches("succeeded"));
+    replace.answer(&save_sample("replace-waiting", replace.wait_for_question("confirm")), true).expect(204);
+    let replaced = save_sample("replaced", replace.wait_for_state("succeeded"));
     assert!(steps(&replaced).iter().all(|step| step["state"] == "done"), "{replaced:#}");
     assert_eq!(["node3", "node4"].map(|host| demo.try_sh(host, "systemctl is-active mariadb").0 == 0), [false, true]);
     assert!(demo.cluster().host(&"node3".into()).is_none());

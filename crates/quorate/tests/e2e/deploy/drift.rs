@@ -7,13 +7,13 @@ use serde_json::Value;
 
 use crate::deploy::firewall;
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
-const MARK: &str = "# edited by hand";
+const MANUAL_EDIT: &str = "# edited by hand";
 const UNITS: [&str; 6] = ["etcd", "mariadb", "quorate-agent", "haproxy", "nginx", "keepalived"];
 
 /// The `host key` of each resource that a plan changes, except units that only restart or reload.
-fn planned(plan: &Value) -> BTreeSet<String> {
+fn planned_resources(plan: &Value) -> BTreeSet<String> {
     let steps = plan["steps"].as_array().unwrap();
     let step_resources = |s: &Value| -> Vec<String> {
         let host = s["host"].as_str().unwrap();
@@ -27,14 +27,14 @@ fn planned(plan: &Value) -> BTreeSet<String> {
 }
 
 /// The differences that a plan shows for one resource.
-fn shown<'p>(plan: &'p Value, host: &str, key: &str) -> &'p Value {
+fn planned_change<'p>(plan: &'p Value, host: &str, key: &str) -> &'p Value {
     let steps = plan["steps"].as_array().unwrap().iter().filter(|s| s["host"] == host);
     let mut changes = steps.flat_map(|s| s["changes"].as_array().unwrap());
     changes.find(|c| c["key"] == key).unwrap_or_else(|| panic!("{host} {key} is not in {plan:#}"))
 }
 
 /// Paths of the files that a host's manifest lists.
-fn managed(demo: &Demo, host: &str) -> Vec<String> {
+fn managed_files(demo: &Demo, host: &str) -> Vec<String> {
     let manifest: Value = serde_json::from_str(&demo.sh(host, "cat /var/lib/quorate/manifest.json")).unwrap();
     let keys = manifest["entries"].as_array().unwrap().iter().map(|e| e["key"].as_str().unwrap());
     keys.filter_map(|k| k.strip_prefix("file:").or_else(|| k.strip_prefix("program:"))).map(str::to_owned).collect()
@@ -64,7 +64,7 @@ fn fingerprint(demo: &Demo, host: &str) -> BTreeMap<String, String> {
     demo.sh(host, script).lines().filter_map(pair).collect()
 }
 
-fn different(before: &BTreeMap<String, String>, after: &BTreeMap<String, String>) -> BTreeSet<String> {
+fn changed_keys(before: &BTreeMap<String, String>, after: &BTreeMap<String, String>) -> BTreeSet<String> {
     let keys = before.keys().chain(after.keys());
     keys.filter(|k| before.get(*k) != after.get(*k)).cloned().collect()
 }
@@ -97,34 +97,36 @@ fn edits_to_all_managed_files_are_reverted(demo: &Demo) {
     let before: Vec<_> = HOSTS.iter().map(|h| demo.sh(h, contents)).collect();
     let mut expected = BTreeSet::new();
     for host in HOSTS {
-        let files = managed(demo, host);
+        let files = managed_files(demo, host);
         assert!(files.len() >= 19, "{host}: {files:?}");
         // A running binary cannot be written to, so replace each file by a rename.
-        let edit =
-            |path| format!("cp -aL {path} /root/edited; echo '{MARK}' >> /root/edited; mv /root/edited {path}\n");
+        let edit = |path| {
+            format!("cp -aL {path} /root/edited; echo '{MANUAL_EDIT}' >> /root/edited; mv /root/edited {path}\n")
+        };
         demo.sh(host, &format!("set -e\n{}", files.iter().map(edit).collect::<String>()));
         expected.extend(files.iter().map(|path| format!("{host} {}", key_of(path, &files))));
     }
 
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
-    assert_eq!(planned(&plan), expected);
+    assert_eq!(planned_resources(&plan), expected);
     for entry in expected.iter().filter(|e| e.contains(" file:")) {
         let (host, key) = entry.split_once(' ').unwrap();
-        let shown = shown(&plan, host, key);
+        let shown = planned_change(&plan, host, key);
         let content = &shown["changes"][0];
         assert_eq!((&content["aspect"], &shown["drift"]), (&"content".into(), &true.into()), "{shown}");
-        assert!(content["before"].as_str().unwrap().contains(MARK), "{shown}");
-        assert!(!content["after"].as_str().unwrap().contains(MARK), "{shown}");
+        assert!(content["before"].as_str().unwrap().contains(MANUAL_EDIT), "{shown}");
+        assert!(!content["after"].as_str().unwrap().contains(MANUAL_EDIT), "{shown}");
     }
     let text = demo.run(&["plan", "--details"]).expect(0).stdout;
-    let lines = text.lines().filter(|l| l.trim() == format!("-{MARK}")).count();
+    let lines = text.lines().filter(|l| l.trim() == format!("-{MANUAL_EDIT}")).count();
     assert_eq!(lines, expected.iter().filter(|e| e.contains(" file:")).count(), "{text}");
 
     demo.apply().expect(0);
     let after: Vec<_> = HOSTS.iter().map(|h| demo.sh(h, contents)).collect();
     assert_eq!(before, after);
     for host in HOSTS {
-        let edited = demo.try_sh(host, &format!("grep -rl '{MARK}' /etc/quorate /etc/systemd /etc/mysql /usr/local")).1;
+        let edited =
+            demo.try_sh(host, &format!("grep -rl '{MANUAL_EDIT}' /etc/quorate /etc/systemd /etc/mysql /usr/local")).1;
         assert_eq!(edited, "", "{host}");
     }
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
@@ -161,7 +163,7 @@ fn other_kinds_of_drift_are_reverted(demo: &Demo) {
         "node3 unit:keepalived.service",
         "node3 file:/etc/sysctl.d/90-quorate.conf",
     ]);
-    assert_eq!(planned(&plan), expected);
+    assert_eq!(planned_resources(&plan), expected);
     let aspects = [
         ("node1", "unit:nginx.service", "enabled", "false", "true"),
         ("node2", "sysctl:net.ipv4.ip_nonlocal_bind", "value", "0", "1"),
@@ -172,30 +174,30 @@ fn other_kinds_of_drift_are_reverted(demo: &Demo) {
         ("node3", "unit:keepalived.service", "active", "inactive", "active"),
     ];
     for (host, key, aspect, from, to) in aspects {
-        let change = &shown(&plan, host, key)["changes"][0];
+        let change = &planned_change(&plan, host, key)["changes"][0];
         assert_eq!(
             (&change["aspect"], &change["before"], &change["after"]),
             (&aspect.into(), &from.into(), &to.into())
         );
     }
-    let hosts = &shown(&plan, "node3", "block:/etc/hosts:demo")["changes"][0];
+    let hosts = &planned_change(&plan, "node3", "block:/etc/hosts:demo")["changes"][0];
     assert!(hosts["before"].as_str().unwrap().contains("node9.demo"), "{hosts}");
-    let account = &shown(&plan, "node1", "account:platform@%")["changes"][0];
+    let account = &planned_change(&plan, "node1", "account:platform@%")["changes"][0];
     assert_eq!(account["aspect"], "privileges", "{account}");
 
     demo.apply().expect(0);
     let after = HOSTS.map(|h| fingerprint(demo, h));
     assert_eq!(
-        different(&before[0], &after[0]),
+        changed_keys(&before[0], &after[0]),
         set(["/etc/quorate/pki/ca.crt", "/etc/quorate/pki/host.crt", "/etc/quorate/pki/host.key"])
     );
     // A key that was world-readable is regenerated, and etcd restarts to load it.
     let etcd = ["ca.crt", "member.crt", "member.key"].map(|f| format!("/etc/quorate/etcd/{f}"));
     let mut on_node2 = set(["/etc/haproxy/haproxy.cfg", "/etc/nginx/conf.d/quorate.conf", "unit:etcd"]);
     on_node2.extend(etcd);
-    assert_eq!(different(&before[1], &after[1]), on_node2);
+    assert_eq!(changed_keys(&before[1], &after[1]), on_node2);
     assert_eq!(
-        different(&before[2], &after[2]),
+        changed_keys(&before[2], &after[2]),
         set(["/etc/hosts", "/etc/sysctl.d/90-quorate.conf", "unit:keepalived"])
     );
     assert_eq!(demo.sh("node2", "cat /proc/sys/net/ipv4/ip_nonlocal_bind").trim(), "1");
@@ -226,7 +228,7 @@ fn certificate_drift_is_reverted(demo: &Demo) {
         demo.sh(host, edit);
     }
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
-    assert_eq!(planned(&plan), edits.map(|(host, edit)| format!("{host} {}", key(edit))).into());
+    assert_eq!(planned_resources(&plan), edits.map(|(host, edit)| format!("{host} {}", key(edit))).into());
     demo.apply().expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
     demo.assert_single_etcd_and_galera();
@@ -234,7 +236,7 @@ fn certificate_drift_is_reverted(demo: &Demo) {
 
 /// Lists everything that `apply` could leave behind: files, units, accounts, settings, addresses and listeners. It
 /// omits engine data, which is kept, and the backup and lock files of account changes.
-const EVERYTHING: &str = "
+const INVENTORY_SCRIPT: &str = "
     find /etc /usr/local /var/lib /var/cache /root /opt /srv /home /run/quorate /run/systemd/system -xdev \
         \\( -path /var/lib/mysql -o -path /var/lib/etcd -o -path /var/lib/systemd -o -path '/var/lib/apt/*' \
            -o -path /var/lib/haproxy -o -path '/var/lib/nginx/*' -o -path /var/cache/ldconfig \\) -prune \
@@ -247,8 +249,8 @@ const EVERYTHING: &str = "
     nft list ruleset | sed 's/^/rule /'
     getent passwd; getent group; ip -4 -o address | cut -d' ' -f1-7; ss -Hltn | sed 's/  */ /g' | cut -d' ' -f4 | sed 's/^/listens /'";
 
-fn everything(demo: &Demo, host: &str) -> BTreeSet<String> {
-    demo.sh(host, EVERYTHING).lines().map(str::to_owned).collect()
+fn host_inventory(demo: &Demo, host: &str) -> BTreeSet<String> {
+    demo.sh(host, INVENTORY_SCRIPT).lines().map(str::to_owned).collect()
 }
 
 #[test]
@@ -263,26 +265,26 @@ fn destroy_restores_the_original_hosts_and_apply_works_again() {
     demo.sh("node2", "mkdir -p -m 0700 /etc/systemd/system/mariadb.service.d; echo '[Unit]' > /etc/systemd/system/mariadb.service.d/mine.conf");
     demo.sh("node3", "echo '192.0.2.1 theirs' >> /etc/hosts; systemctl enable --quiet --now nginx");
     firewall::harden(&demo);
-    let before = HOSTS.map(|h| everything(&demo, h));
+    let before = HOSTS.map(|h| host_inventory(&demo, h));
     firewall::assert_blocked_ports_reported(&demo);
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
 
     demo.apply().expect(0);
-    firewall::stays_open(&demo);
+    firewall::assert_rules_survive_reload(&demo);
     demo.sh("node1", "mariadb platform -e 'CREATE TABLE kept (v INT); INSERT INTO kept VALUES (42)'");
     eventually("every agent has published its first scan of the database", Duration::from_secs(60), || {
         HOSTS.iter().all(|host| demo.sh(host, "ls /run/quorate").contains("galera-hazard.json"))
     });
-    let running = HOSTS.map(|h| everything(&demo, h));
+    let running = HOSTS.map(|h| host_inventory(&demo, h));
     for args in [&["destroy", "--yes", "another"][..], &["destroy"]] {
         let refused = demo.run(args).expect(2);
         assert!(refused.stderr.contains("demo"), "the error must show the cluster name: {}", refused.stderr);
     }
-    assert_eq!(HOSTS.map(|h| everything(&demo, h)), running, "a wrong name changes nothing");
+    assert_eq!(HOSTS.map(|h| host_inventory(&demo, h)), running, "a wrong name changes nothing");
 
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     for (host, before) in HOSTS.iter().zip(&before) {
-        let after = everything(&demo, host);
+        let after = host_inventory(&demo, host);
         let (missing, leftovers): (Vec<_>, Vec<_>) =
             (before.difference(&after).collect(), after.difference(before).collect());
         assert!(missing.is_empty() && leftovers.is_empty(), "{host}: gone {missing:#?}, left {leftovers:#?}");
@@ -293,7 +295,7 @@ fn destroy_restores_the_original_hosts_and_apply_works_again() {
     // Run without a terminal, so that the forgotten host keys cannot be confirmed.
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
     command.arg("status").arg(demo.file()).env("XDG_STATE_HOME", demo.state()).env("LANG", "C");
-    let status: Ended = command.stdin(std::process::Stdio::null()).output().unwrap().into();
+    let status: CommandOutput = command.stdin(std::process::Stdio::null()).output().unwrap().into();
     assert!(status.stderr.says(msg!("note-cluster-taken-back", cluster = "demo")), "{}", status.stderr);
 
     demo.apply().expect(0);

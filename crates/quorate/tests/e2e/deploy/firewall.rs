@@ -26,7 +26,7 @@ pub fn harden(demo: &Demo) {
 }
 
 /// Matches any finding that suggests a firewall as the cause of an unreachable endpoint.
-pub fn suspected() -> Expected {
+pub fn firewall_finding() -> Expected {
     msg!("note-reach-yields")
         .or(msg!("note-endpoint-unreached"))
         .or(msg!("note-endpoint-shut"))
@@ -55,7 +55,7 @@ pub fn assert_blocked_ports_reported(demo: &Demo) {
 }
 
 /// Quorate's rules survive a reload of the ruleset, and a port that is blocked later is reported.
-pub fn stays_open(demo: &Demo) {
+pub fn assert_rules_survive_reload(demo: &Demo) {
     demo.sh("node1", "systemctl reload nftables");
     demo.sh("node2", "systemctl restart nftables");
     demo.sh("node3", "nft -f /etc/nftables.conf");

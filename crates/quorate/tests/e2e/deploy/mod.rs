@@ -27,7 +27,7 @@ const FINGERPRINT: &str = "
     ip -4 -o address | cut -d' ' -f1-7";
 
 /// The schema and account that Rancher 1.6 and its MaxScale need (RA16-5, RA16-6).
-const DECLARED: &str = "    accounts:
+const SCHEMA_AND_ACCOUNT: &str = "    accounts:
       - user: scale_monusr
         grants:
           - { privileges: [REPLICATION SLAVE, REPLICATION CLIENT, SHOW DATABASES], on: '*.*' }
@@ -39,7 +39,7 @@ const DECLARED: &str = "    accounts:
 ";
 
 /// On every member, the schema has its character set and the account has exactly its privileges.
-fn assert_declared(demo: &Demo) {
+fn assert_schema_and_account(demo: &Demo) {
     for host in HOSTS {
         let sql = |query: &str| demo.sh(host, &format!("mariadb -NBe \"{query}\""));
         let charset = sql(
@@ -66,10 +66,10 @@ fn assert_declared(demo: &Demo) {
 #[test]
 fn one_file_deploys_a_working_cluster_idempotently() {
     let demo = Demo::untouched("e2e-deploy");
-    demo.edit("    schemas:\n", DECLARED);
+    demo.edit("    schemas:\n", SCHEMA_AND_ACCOUNT);
     demo.apply().expect(0);
     demo.assert_single_etcd_and_galera();
-    assert_declared(&demo);
+    assert_schema_and_account(&demo);
     for vip in [demo.platform_vip(), demo.database_vip()] {
         assert_eq!(demo.holders(&HOSTS, &vip).len(), 1, "{vip} has exactly one holder");
     }
@@ -79,7 +79,7 @@ fn one_file_deploys_a_working_cluster_idempotently() {
         }
     }
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(10));
+    writer.await_writes(20, Duration::from_secs(10));
     let written = writer.stop();
     for host in HOSTS {
         written.assert_on(&demo, host);
@@ -108,13 +108,13 @@ fn the_other_presets_deploy_and_report_their_tolerance() {
         ("e2e-single", model::Preset::Single, 1, [("coordination", 0), ("database", 0), ("ingress", 0)]),
         ("e2e-five", model::Preset::FiveNode, 5, [("coordination", 1), ("database", 1), ("ingress", 2)]),
     ] {
-        let demo = Demo::of(name, preset, hosts);
+        let demo = Demo::from_preset(name, preset, hosts);
         demo.apply().expect(0);
         assert_eq!(margins(&demo), expected.map(|(c, m)| (c.to_owned(), m)), "{name}");
         let again = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
         assert_eq!(again["outcomes"].as_object().unwrap().len(), 0, "{again}");
         let writer = Writer::start(&demo);
-        writer.write(20, Duration::from_secs(10));
+        writer.await_writes(20, Duration::from_secs(10));
         writer.stop();
     }
 }
@@ -124,7 +124,7 @@ fn the_other_presets_deploy_and_report_their_tolerance() {
 fn apply_and_restore_work_on_debian_13() {
     const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
     for (name, example) in [("e2e-trixie", model::preset(model::Preset::ThreeNode)), ("e2e-trixie-repl", REPLICATION)] {
-        let demo = Demo::on(lab::Release::Trixie, name, example, HOSTS.len());
+        let demo = Demo::on_release(lab::Release::Trixie, name, example, HOSTS.len());
         demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
         demo.sh("node3", "mkdir /mnt/backup");
         let found = demo.run(&["check", "--hosts", "--json"]).json();
@@ -135,12 +135,12 @@ fn apply_and_restore_work_on_debian_13() {
         );
         demo.apply().expect(0);
         demo.status().expect(0);
-        demo.assert_both_vips_answer();
+        demo.assert_both_vips_respond();
         // As after a certificate renewal.
         HOSTS.iter().for_each(|host| drop(demo.sh(host, "systemctl reload mariadb")));
         assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"].as_array().unwrap().len(), 0);
         let writer = Writer::start(&demo);
-        writer.write(20, Duration::from_secs(10));
+        writer.await_writes(20, Duration::from_secs(10));
         writer.stop();
         a_table_is_restored(&demo);
     }

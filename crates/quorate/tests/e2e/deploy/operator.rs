@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::deploy::secrets::Watch;
+use crate::deploy::secrets::ProcessWatcher;
 use crate::messages::{Says, msg};
 use crate::support::witness::Witness;
 use crate::support::{Demo, HOSTS, eventually};
@@ -14,7 +14,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 impl Demo {
     /// The primary, the synchronous replica and the asynchronous replica.
     pub fn roles(&self) -> (String, String, String) {
-        let (primary, sync) = self.pair();
+        let (primary, sync) = self.primary_and_sync();
         let third = HOSTS.into_iter().find(|h| *h != primary && *h != sync).unwrap();
         (primary, sync, third.to_owned())
     }
@@ -25,7 +25,7 @@ impl Demo {
     }
 
     /// The secrets used by the hosts' servers, agents and backups.
-    fn working_secrets(&self) -> Vec<String> {
+    fn secrets_in_use(&self) -> Vec<String> {
         let mut all = vec![self.password("platform")];
         let state: serde_json::Value =
             serde_json::from_str(&self.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
@@ -50,7 +50,7 @@ fn manual_operations_lose_no_write_and_leak_no_secret() {
         "    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n    schemas:";
     demo.add_backups("    schemas:", backup);
     demo.sh("node3", "mkdir /mnt/backup");
-    let watch = Watch::start();
+    let watch = ProcessWatcher::start();
     demo.apply().expect(0);
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
@@ -67,7 +67,7 @@ fn manual_operations_lose_no_write_and_leak_no_secret() {
     for seen in ["mariabackup", "mbstream", "--relay-log=relay", "--init-rpl-role", "helper"] {
         assert!(watched.saw(seen), "{seen} was not seen, so the watch proves nothing");
     }
-    for secret in demo.working_secrets() {
+    for secret in demo.secrets_in_use() {
         assert!(!watched.saw(&secret), "a secret was on a command line or in an environment");
     }
 }
@@ -77,10 +77,10 @@ fn switchovers(demo: &Demo) {
     let (_, sync, _) = demo.roles();
     demo.run(&["db", "switchover"]).expect(0);
     assert!(demo.db_status()["record"]["sync"][0].is_string(), "the command ends with a synchronous replica");
-    assert_eq!(demo.pair().0, sync);
+    assert_eq!(demo.primary_and_sync().0, sync);
     let (primary, _, third) = demo.roles();
     demo.run(&["db", "switchover", "--to", &third]).expect(0);
-    assert_eq!(demo.pair().0, third);
+    assert_eq!(demo.primary_and_sync().0, third);
     assert_ne!(primary, third);
     for (args, expected) in [
         (&["switchover", "--to", &third][..], msg!("note-db-already-primary")),
@@ -106,7 +106,7 @@ fn a_broken_replica_is_never_promoted(demo: &mut Demo) {
     let begun = Instant::now();
     demo.sh(&primary, "mariadb platform -e 'INSERT INTO odd VALUES (1)'");
     println!("a write with a replica that stops applying took {:?}", begun.elapsed());
-    eventually("another host is synchronous", LIMIT, || demo.pair().1 != broken);
+    eventually("another host is synchronous", LIMIT, || demo.primary_and_sync().1 != broken);
 
     demo.lab.kill(&primary).unwrap();
     let survivors: Vec<_> = HOSTS.into_iter().filter(|h| *h != primary).collect();
@@ -130,7 +130,7 @@ fn a_broken_replica_is_never_promoted(demo: &mut Demo) {
 
 /// Backs up on a replica, then restores under a new name and in place.
 fn back_up_and_restore(demo: &Demo) {
-    let primary = demo.pair().0;
+    let primary = demo.primary_and_sync().0;
     let sql = |statement: &str| demo.sh(&primary, &format!("mariadb -NBe \"{statement}\""));
     sql("CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY); INSERT INTO shop.orders VALUES (1), (2)");
     let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
@@ -144,14 +144,18 @@ fn back_up_and_restore(demo: &Demo) {
     let load_as_copy = [&load[..], &["--as", "rescued"]].concat();
     // Only node3 can read the backups, so it becomes the primary for the load.
     demo.run(&load_as_copy).expect(0);
-    assert_eq!(demo.pair().0, primary, "the primary moved back");
+    assert_eq!(demo.primary_and_sync().0, primary, "the primary moved back");
     let epoch = || demo.db_status()["record"]["epoch"].as_u64().unwrap();
     let before = epoch();
     let occupied = demo.run(&load).expect(1);
     assert!(occupied.stderr.contains("--replace"), "{}", occupied.stderr);
     let missing = ["db", "restore", "latest", "--table", "shop.order", "--yes"];
     demo.run(&missing).expect(1);
-    assert_eq!((demo.pair().0, epoch()), (primary.clone(), before), "a refused restore causes no switchover");
+    assert_eq!(
+        (demo.primary_and_sync().0, epoch()),
+        (primary.clone(), before),
+        "a refused restore causes no switchover"
+    );
     demo.run(&[&load[..], &["--replace"]].concat()).expect(0);
     for host in HOSTS {
         let rows = |schema: &str| {

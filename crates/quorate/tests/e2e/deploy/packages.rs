@@ -6,7 +6,7 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS};
 
 /// Removes all engines with their data and configuration, and configures a package source.
-const BARE: &str = "set -e
+const PURGE_ENGINES: &str = "set -e
 installed() { dpkg-query -Wf '${Package} ${db:Status-Status}\\n' | awk '$2 == \"installed\" {print $1}'; }
 engines=$(installed | grep -xE 'etcd-server|mariadb-(server|client|backup|plugin).*|galera-.*|haproxy|keepalived|nginx.*|libnginx-.*')
 DEBIAN_FRONTEND=noninteractive dpkg --purge $engines >/dev/null 2>&1
@@ -14,7 +14,7 @@ rm -rf /var/lib/mysql /var/lib/etcd
 echo 'deb [trusted=yes] file:/srv/debian ./' > /etc/apt/sources.list";
 
 /// Starts a service and replaces its binary. needrestart is set to restart it without asking, as on Ubuntu.
-const OUTDATED: &str = "set -e
+const START_OUTDATED_SERVICE: &str = "set -e
 echo '$nrconf{restart} = q(a); $nrconf{kernelhints} = 0; $nrconf{ucodehints} = 0;' > /etc/needrestart/conf.d/ubuntu.conf
 cp /usr/bin/sleep /usr/bin/theirs
 printf '[Service]\\nType=exec\\nExecStart=/usr/bin/theirs infinity\\n' > /etc/systemd/system/theirs.service
@@ -25,10 +25,10 @@ cp --remove-destination /usr/bin/sleep /usr/bin/theirs";
 fn missing_packages_are_installed_without_starting_their_services() {
     let demo = Demo::untouched("e2e-packages");
     for host in HOSTS {
-        demo.sh(host, BARE);
+        demo.sh(host, PURGE_ENGINES);
     }
     demo.install("node3", &["needrestart"]);
-    demo.sh("node3", OUTDATED);
+    demo.sh("node3", START_OUTDATED_SERVICE);
     let foreign_invocation = demo.invocation("node3", "theirs");
     // No source has the package.
     demo.sh("node2", "mv /etc/apt/sources.list /root/");
@@ -71,7 +71,7 @@ fn assert_rpm_installs(package: &std::path::Path) {
 /// A machine with only the package, without Rust or the source tree, deploys another host.
 #[test]
 fn the_deb_package_alone_suffices_to_deploy_a_cluster() {
-    let demo = Demo::of_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
+    let demo = Demo::with_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
     let package_directory = demo.directory().join("package");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/package");
     let packed = Command::new(script).arg(env!("CARGO_BIN_EXE_quorate")).arg(&package_directory).output().unwrap();

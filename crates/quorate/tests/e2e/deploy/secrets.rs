@@ -15,26 +15,26 @@ use serde_json::Value;
 use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
 /// Polls the command line and environment of every process.
-pub struct Watch {
+pub struct ProcessWatcher {
     stop: StopSignal,
-    thread: JoinHandle<Watched>,
+    thread: JoinHandle<ProcessSamples>,
 }
 
 #[derive(Default)]
-pub struct Watched {
+pub struct ProcessSamples {
     texts: HashSet<Vec<u8>>,
     rounds: usize,
 }
 
-impl Watch {
+impl ProcessWatcher {
     pub fn start() -> Self {
         let stop = StopSignal::default();
         let flag = stop.flag();
         let thread = std::thread::spawn(move || {
-            let mut samples = Watched::default();
+            let mut samples = ProcessSamples::default();
             let mut last: HashMap<String, Vec<u8>> = HashMap::new();
             while !flag.load(Ordering::Relaxed) {
-                samples.round(&mut last);
+                samples.sample(&mut last);
                 std::thread::sleep(Duration::from_millis(2));
             }
             samples
@@ -42,14 +42,14 @@ impl Watch {
         Self { stop, thread }
     }
 
-    pub fn stop(self) -> Watched {
+    pub fn stop(self) -> ProcessSamples {
         drop(self.stop);
         self.thread.join().unwrap()
     }
 }
 
-impl Watched {
-    fn round(&mut self, last: &mut HashMap<String, Vec<u8>>) {
+impl ProcessSamples {
+    fn sample(&mut self, last: &mut HashMap<String, Vec<u8>>) {
         self.rounds += 1;
         for entry in std::fs::read_dir("/proc").unwrap().flatten() {
             let Ok(pid) = entry.file_name().into_string() else { continue };
@@ -79,7 +79,7 @@ fn contains(bytes: &[u8], text: &str) -> bool {
 }
 
 /// The part of a private key that no other key shares.
-fn body(pem: &str) -> String {
+fn key_excerpt(pem: &str) -> String {
     let lines: Vec<_> = pem.lines().filter(|l| !l.starts_with("-----")).collect();
     lines[lines.len() / 2].trim().to_owned()
 }
@@ -93,14 +93,14 @@ fn secrets(demo: &Demo) -> BTreeMap<String, String> {
         let keys = demo.sh(host, "find /etc/quorate -name '*.key'");
         assert!(keys.lines().count() >= 3, "{host}: {keys}");
         for key in keys.lines() {
-            all.insert(format!("{key} of {host}"), body(&demo.sh(host, &format!("cat {key}"))));
+            all.insert(format!("{key} of {host}"), key_excerpt(&demo.sh(host, &format!("cat {key}"))));
         }
     }
     let state: Value = serde_json::from_str(&demo.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
-    all.insert("the intermediate's key".to_owned(), body(state["secrets"]["intermediateKey"].as_str().unwrap()));
+    all.insert("the intermediate's key".to_owned(), key_excerpt(state["secrets"]["intermediateKey"].as_str().unwrap()));
     let root = demo.state().join("quorate/demo/root-ca.key");
     assert_eq!(std::fs::metadata(&root).unwrap().permissions().mode() & 0o7777, 0o600);
-    all.insert("the root's key".to_owned(), body(&std::fs::read_to_string(root).unwrap()));
+    all.insert("the root's key".to_owned(), key_excerpt(&std::fs::read_to_string(root).unwrap()));
     let distinct: BTreeSet<_> = all.values().collect();
     assert_eq!(distinct.len(), all.len(), "each its own");
     assert!(all.values().all(|s| s.len() >= 16), "long enough to be searched for");
@@ -142,7 +142,7 @@ fn secrets_are_not_exposed_in_processes_logs_or_readable_files() {
         outputs.push(format!("{args:?}: {}{}", result.stdout, result.stderr));
     };
 
-    let watch = Watch::start();
+    let watch = ProcessWatcher::start();
     run(&["plan", "-o", saved.to_str().unwrap()]);
     run(&["apply", "--yes"]);
     force_state_transfer(&demo);

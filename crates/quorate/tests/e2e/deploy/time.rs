@@ -7,7 +7,7 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(90);
-const THREE: &str = include_str!("../../../../../examples/three-node.yaml");
+const THREE_NODE: &str = include_str!("../../../../../examples/three-node.yaml");
 
 /// The host's current chrony source, unless the host is the site's time source itself.
 fn time_source(demo: &Demo, host: &str) -> String {
@@ -91,7 +91,7 @@ mod emulated {
     #[test]
     fn a_wrong_clock_is_set_or_refused_before_certificates_are_issued() {
         let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
-        let mut demo = Demo::with_vm("e2e-clock", &THREE.replacen("rack: c } }\n", fourth, 1), 4, "node4");
+        let mut demo = Demo::with_vm("e2e-clock", &THREE_NODE.replacen("rack: c } }\n", fourth, 1), 4, "node4");
         // Under emulation, `nft` starts too slowly for a probe's timeout.
         demo.sh("node4", "rm /usr/sbin/nft");
         demo.sh("node4", "date -s '1 year ago'");

@@ -11,8 +11,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 use lab::{Health, Lab, LabGuard, Options, Site, Supervisor, Undo};
 use runner::Fleet;
-use runner::connection::fleet::Connected;
-use ssh::{Auth, Limits, OnUnknownKey, Program, Target, Trust};
+use runner::connection::fleet::ConnectOutcome;
+use ssh::{Auth, Binary, Limits, OnUnknownKey, Target, Trust};
 use wire::fault::{Cut, Direction};
 use wire::{Fault, Injection, LockRequest, Note, Reply, Request};
 
@@ -22,9 +22,9 @@ const LAB: &str = "e2e-faults";
 const CLUSTER: &str = "faults";
 const UNIT: &str = "drilled.service";
 /// The delay until a host undoes a fault. It leaves time to observe the fault on a busy machine.
-const AFTER: Duration = Duration::from_secs(5);
+const UNDO_DELAY: Duration = Duration::from_secs(5);
 /// Longer than any wait, so that a recovery proves an explicit undo.
-const LONG: Duration = Duration::from_secs(120);
+const LONG_UNDO_DELAY: Duration = Duration::from_secs(120);
 /// Slack for a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
 
@@ -51,16 +51,16 @@ impl Operator {
         };
         let known_hosts = lab.dir().join(format!("known_hosts-{}", std::process::id()));
         let trust = Arc::new(Trust::open(known_hosts, OnUnknownKey::AcceptNew).unwrap());
-        let binary = Program::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
+        let binary = Binary::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
         let binaries = ssh::HostBinaries::from(&binary);
         let connecting = runner::connection::fleet::connect(vec![target], trust, Limits::default(), &binaries);
-        let Connected::Fleet(fleet) = runtime.block_on(connecting) else { panic!("an unknown key") };
+        let ConnectOutcome::Fleet(fleet) = runtime.block_on(connecting) else { panic!("an unknown key") };
         assert!(fleet.absent.is_empty(), "{:?}", fleet.absent);
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap().as_millis();
         Self { runtime, fleet, token: now.try_into().unwrap() }
     }
 
-    pub fn ask(&self, request: Request) -> Result<Reply, Note> {
+    pub fn request(&self, request: Request) -> Result<Reply, Note> {
         let link = self.fleet.links.values().next().unwrap();
         self.runtime.block_on(link.request(request, LIMIT))
     }
@@ -68,7 +68,7 @@ impl Operator {
     fn take_lock(&self) {
         let (holder, run) = ("a test".to_owned(), "drill".to_owned());
         let request = LockRequest::Acquire { token: self.token, holder, run, control: true };
-        assert_eq!(self.ask(Request::Lock(request)).unwrap(), Reply::Lock(wire::LockGrant::Granted));
+        assert_eq!(self.request(Request::Lock(request)).unwrap(), Reply::Lock(wire::LockGrant::Granted));
     }
 
     fn inject(&self, id: &str, fault: Fault, after: Duration) -> Result<Reply, Note> {
@@ -79,23 +79,23 @@ impl Operator {
             fault,
             undo_after_ms: after.as_millis().try_into().unwrap(),
         };
-        self.ask(Request::Inject(injection))
+        self.request(Request::Inject(injection))
     }
 
     fn undo(&self, id: &str) {
-        assert_eq!(self.ask(Request::Undo { id: id.to_owned() }).unwrap(), Reply::Undone);
+        assert_eq!(self.request(Request::Undo { id: id.to_owned() }).unwrap(), Reply::Undone);
     }
 
     /// The note codes of leftover faults on the host.
     fn residue(&self) -> Vec<String> {
-        match self.ask(Request::Residue) {
+        match self.request(Request::Residue) {
             Ok(Reply::Residue(notes)) => notes.into_iter().map(|n| n.code).collect(),
             other => panic!("{other:?}"),
         }
     }
 
     fn assert_refused(&self, id: &str, fault: Fault, code: &str) {
-        let refused = self.inject(id, fault, LONG).unwrap_err();
+        let refused = self.inject(id, fault, LONG_UNDO_DELAY).unwrap_err();
         assert_eq!(refused.code, code, "{refused}");
         assert_eq!(self.residue(), [] as [&str; 0], "{code}");
     }
@@ -115,7 +115,7 @@ impl Scene {
                     done'\n[Install]\nWantedBy=multi-user.target\n";
         scene.sh(&format!("printf '%s' \"{unit}\" > /etc/systemd/system/{UNIT}; systemctl enable --now {UNIT}"));
         // The first connection uploads the binary, which must not affect later timings.
-        assert_eq!(scene.operator().ask(Request::Ping).unwrap(), Reply::Pong);
+        assert_eq!(scene.operator().request(Request::Ping).unwrap(), Reply::Pong);
         scene
     }
 
@@ -137,12 +137,12 @@ impl Scene {
     }
 
     /// Whether the unit's heartbeat advances.
-    fn ticks(&self) -> bool {
+    fn is_ticking(&self) -> bool {
         let tick = "stat -c %Y%Z /run/tick; cat /run/tick";
         self.sh_on("node1", &format!("{tick} > /run/one; sleep 0.4; {tick} | cmp -s - /run/one")).0 != 0
     }
 
-    fn writable(&self) -> bool {
+    fn is_writable(&self) -> bool {
         let write = "f=/var/lib/etcd/w; head -c 100000 /dev/urandom > $f && sync $f; e=$?; rm -f $f; exit $e";
         self.sh_on("node1", write).0 == 0
     }
@@ -166,7 +166,7 @@ impl Scene {
     }
 
     /// Requests a fault from a separate process, and kills that process once the host has replied.
-    fn inject_and_die(&self, id: &str, fault: &Fault) {
+    fn inject_and_kill_operator(&self, id: &str, fault: &Fault) {
         let marker = self.lab.dir().join(format!("injected-{id}"));
         let mut operator = subprocess("orders_a_fault_until_killed")
             .env("FAULT", serde_json::to_string(fault).unwrap())
@@ -183,12 +183,12 @@ impl Scene {
 
     /// Asserts that the fault takes effect and is undone automatically.
     fn assert_self_heals(&self, id: &str, fault: Fault, broken: impl Fn() -> bool) {
-        self.inject_and_die(id, &fault);
+        self.inject_and_kill_operator(id, &fault);
         let injected = Instant::now();
         assert!(broken(), "{id}: nothing is broken");
         let seen = injected.elapsed();
-        assert!(seen < AFTER, "{id}: seen only after {seen:?}");
-        eventually(&format!("{id} is undone"), AFTER + LIMIT, || !broken());
+        assert!(seen < UNDO_DELAY, "{id}: seen only after {seen:?}");
+        eventually(&format!("{id} is undone"), UNDO_DELAY + LIMIT, || !broken());
         let healed = injected.elapsed();
         let operator = self.operator();
         eventually(&format!("nothing is left of {id}"), LIMIT, || operator.residue().is_empty());
@@ -217,9 +217,9 @@ fn orders_a_fault_until_killed() {
     let fault = serde_json::from_str(&std::env::var("FAULT").unwrap()).unwrap();
     let operator = Operator::new(&lab, "node1");
     operator.take_lock();
-    assert_eq!(operator.inject(&id, fault, AFTER).unwrap(), Reply::Injected);
+    assert_eq!(operator.inject(&id, fault, UNDO_DELAY).unwrap(), Reply::Injected);
     std::fs::write(lab.dir().join(format!("injected-{id}")), "").unwrap();
-    std::thread::sleep(LONG * 10);
+    std::thread::sleep(LONG_UNDO_DELAY * 10);
 }
 
 #[test]
@@ -230,12 +230,14 @@ fn every_fault_is_undone_without_its_operator() {
     let started = Instant::now();
 
     scene.assert_self_heals("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
-    scene.assert_self_heals("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
+    scene.assert_self_heals("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.is_ticking());
     let is_stopped = format!("grep -q '^State:.T' /proc/$(systemctl show -p MainPID --value {UNIT})/status");
     scene.assert_self_heals("stall", Fault::Stall { unit: unit() }, || {
         (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0)
     });
-    scene.assert_self_heals("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || !scene.writable());
+    scene.assert_self_heals("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || {
+        !scene.is_writable()
+    });
     let (impairment, peers) = (lab::Impairment::Mtu { bytes: 1400 }, vec![scene.address("node2")]);
     let large = format!("ping -c1 -W1 -s 1450 {}", scene.address("node1"));
     scene.assert_self_heals("mtu", Fault::Impair { impairment, peers, except_ssh_of: None }, || {
@@ -245,7 +247,7 @@ fn every_fault_is_undone_without_its_operator() {
     // A service that failed on a full disk is restarted once there is space.
     let is_unit_stopped = Cell::new(false);
     scene.assert_self_heals("fill", Fault::Fill { directory: "/var/lib/etcd".into() }, || {
-        let full = !scene.writable();
+        let full = !scene.is_writable();
         if !is_unit_stopped.replace(true) {
             scene.sh(&format!("systemctl stop {UNIT}"));
         }
@@ -291,13 +293,13 @@ fn isolation_keeps_only_the_operators_ssh(scene: &Scene) {
         direction: Direction::Both,
         except_ssh_of: Some(IpAddr::V4(scene.lab.operator())),
     });
-    assert_eq!(operator.inject("cut-off", fault, LONG).unwrap(), Reply::Injected);
+    assert_eq!(operator.inject("cut-off", fault, LONG_UNDO_DELAY).unwrap(), Reply::Injected);
     assert!(!scene.answers_ping());
     assert!(!answers_for(&vip), "a host that is cut off holds on to its virtual IP");
     // ARP for the host's own address must still work across the cut.
     scene.sh("ip neigh flush all");
     assert!(answers_for(&scene.address("node1").to_string()));
-    assert_eq!(operator.ask(Request::Ping).unwrap(), Reply::Pong);
+    assert_eq!(operator.request(Request::Ping).unwrap(), Reply::Pong);
     assert!(!scene.operator().residue().is_empty(), "and a new connection is possible");
     operator.undo("cut-off");
     assert!(scene.answers_ping());
@@ -311,17 +313,17 @@ fn a_full_disk_fault_is_undone_after_a_reset(scene: &Scene) {
     let operator = scene.operator();
     operator.take_lock();
     let fill = Fault::Fill { directory: "/var/lib/etcd".into() };
-    assert_eq!(operator.inject("fill-reset", fill, LONG * 10).unwrap(), Reply::Injected);
-    assert!(!scene.writable());
+    assert_eq!(operator.inject("fill-reset", fill, LONG_UNDO_DELAY * 10).unwrap(), Reply::Injected);
+    assert!(!scene.is_writable());
     let before = scene.lab.status().unwrap()[0].pid;
-    assert_eq!(operator.inject("reset", Fault::Reset, LONG * 10).unwrap(), Reply::Injected);
+    assert_eq!(operator.inject("reset", Fault::Reset, LONG_UNDO_DELAY * 10).unwrap(), Reply::Injected);
     eventually("the host has been reset", LIMIT, || {
         let pid = scene.lab.status().unwrap()[0].pid;
         pid.is_some() && pid != before && scene.accepts_ssh()
     });
     drop(operator);
     eventually("the unit runs again", LIMIT, || scene.is_active());
-    assert!(scene.writable());
+    assert!(scene.is_writable());
     assert_eq!(scene.operator().residue(), [] as [&str; 0]);
 }
 
@@ -346,14 +348,14 @@ fn refusals(scene: &Scene) {
     // No fault is injected if its undo cannot be scheduled.
     scene.sh("mv /usr/bin/systemd-run /usr/bin/systemd-run.away");
     operator.assert_refused("a", freeze(), "host-error");
-    assert!(scene.ticks());
+    assert!(scene.is_ticking());
     scene.sh("mv /usr/bin/systemd-run.away /usr/bin/systemd-run");
 
-    assert_eq!(operator.inject("twice", freeze(), LONG).unwrap(), Reply::Injected);
-    assert_eq!(operator.inject("twice", freeze(), LONG).unwrap_err().code, "fault-exists");
-    assert!(!scene.ticks());
+    assert_eq!(operator.inject("twice", freeze(), LONG_UNDO_DELAY).unwrap(), Reply::Injected);
+    assert_eq!(operator.inject("twice", freeze(), LONG_UNDO_DELAY).unwrap_err().code, "fault-exists");
+    assert!(!scene.is_ticking());
     operator.undo("twice");
-    assert!(scene.ticks());
+    assert!(scene.is_ticking());
     assert_eq!(operator.residue(), [] as [&str; 0]);
 }
 
@@ -376,10 +378,10 @@ fn leftover_faults_are_found_and_undone(scene: &Scene) {
 
     // Uninstalling a cluster also undoes its faults.
     operator.take_lock();
-    assert_eq!(operator.inject("last", Fault::Freeze { unit: UNIT.into() }, LONG).unwrap(), Reply::Injected);
+    assert_eq!(operator.inject("last", Fault::Freeze { unit: UNIT.into() }, LONG_UNDO_DELAY).unwrap(), Reply::Injected);
     let withdraw = Request::Withdraw { token: operator.token, cluster: CLUSTER.into(), delete_data: false };
-    assert!(matches!(operator.ask(withdraw), Ok(Reply::Withdrawn { .. })));
-    assert!(scene.ticks());
+    assert!(matches!(operator.request(withdraw), Ok(Reply::Withdrawn { .. })));
+    assert!(scene.is_ticking());
     assert_eq!(operator.residue(), [] as [&str; 0]);
 }
 
@@ -389,12 +391,12 @@ fn breaks_hosts_from_outside_until_killed() {
     let mut lab = Lab::open(&Site::from_env(), LAB).unwrap();
     let program = env!("CARGO_BIN_EXE_quorate").into();
     let supervisor = Supervisor { program, args: ["lab", "--name", LAB, "supervise"].map(str::to_owned).into() };
-    drop(lab.arm_undo_by(&supervisor, AFTER, Undo::Start(vec!["node1".into()])).unwrap());
-    drop(lab.arm_undo_by(&supervisor, AFTER, Undo::Resume(vec!["node2".into()])).unwrap());
+    drop(lab.arm_undo_with(&supervisor, UNDO_DELAY, Undo::Start(vec!["node1".into()])).unwrap());
+    drop(lab.arm_undo_with(&supervisor, UNDO_DELAY, Undo::Resume(vec!["node2".into()])).unwrap());
     lab.kill("node1").unwrap();
     lab.pause("node2").unwrap();
     std::fs::write(lab.dir().join("broken"), "").unwrap();
-    std::thread::sleep(LONG * 10);
+    std::thread::sleep(LONG_UNDO_DELAY * 10);
 }
 
 /// A killed and a paused host are recovered by `quorate lab supervise`.
@@ -405,7 +407,7 @@ fn supervisors_heal_the_lab(scene: Scene) {
     kill_group(&mut operator);
     let health = || scene.lab.status().unwrap().into_iter().map(|h| h.health).collect::<Vec<_>>();
     assert_eq!(health(), [Health::Dead, Health::Paused]);
-    eventually("the supervisors have healed the lab", AFTER + LIMIT, || scene.lab.undo_orders().is_empty());
+    eventually("the supervisors have healed the lab", UNDO_DELAY + LIMIT, || scene.lab.pending_undo_jobs().is_empty());
     assert_eq!(health(), [Health::Running; 2]);
     assert!(scene.answers_ping());
 }

@@ -11,16 +11,16 @@ use drill::{AllowedMethods, Prediction, Trial};
 use serde_json::Value;
 
 use crate::support::cases::cases;
-use crate::support::{Demo, Ended, HOSTS};
+use crate::support::{CommandOutput, Demo, HOSTS};
 
 impl Demo {
     /// Runs a drill on this lab, with shorter faults than the default.
-    pub fn drill(&self, args: &[&str]) -> Ended {
+    pub fn drill(&self, args: &[&str]) -> CommandOutput {
         self.drill_for("13", args)
     }
 
     /// Runs a drill whose faults last `hold` seconds.
-    pub fn drill_for(&self, hold: &str, args: &[&str]) -> Ended {
+    pub fn drill_for(&self, hold: &str, args: &[&str]) -> CommandOutput {
         let mut all = vec!["drill", "--yes", "--json", "--hold", hold, "--lab", self.lab.name()];
         all.extend(args);
         self.run(&all)
@@ -35,7 +35,7 @@ pub fn with_gateway(example: &str) -> String {
 
 /// Kills hosts one at a time and asserts each prediction. Outside the full suite, kills only the first `core_count`.
 #[track_caller]
-pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], core_count: usize) -> (Vec<&'h str>, Value) {
+pub fn kill_hosts_in_turn<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], core_count: usize) -> (Vec<&'h str>, Value) {
     let hosts = cases(hosts.iter().copied(), core_count);
     let faults: Vec<String> = hosts.iter().map(|h| format!("kill host {h}")).collect();
     let args = faults.iter().flat_map(|f| ["--fault", f]).chain(["--expect-loss"]).collect::<Vec<_>>();
@@ -45,7 +45,7 @@ pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], core_coun
 
 /// Asserts the number of trials, and that each matched its prediction.
 #[track_caller]
-pub fn assert_as_predicted(result: &Ended, trials: usize) -> Value {
+pub fn assert_as_predicted(result: &CommandOutput, trials: usize) -> Value {
     let report = result.json();
     let results = report["trials"].as_array().unwrap();
     for trial in results {
@@ -144,18 +144,18 @@ fn predictions_hold_for_cloudpods_on_four_hosts() {
     let example = include_str!("../../../../../examples/cloudpods-4.yaml");
     let demo = Demo::with("e2e-drill-cp4", &with_gateway(example), 4);
     demo.apply().expect(0);
-    let (hosts, report) = lose_one_by_one(&demo, "10", &["node1", "node2", "node3"], 1);
+    let (hosts, report) = kill_hosts_in_turn(&demo, "10", &["node1", "node2", "node3"], 1);
     for host in hosts {
         assert_eq!(prediction_and_observation(&report, &format!("kill host {host}"), "database"), (true, "served"));
     }
-    let (_, report) = lose_one_by_one(&demo, "10", &["node4"], 1);
+    let (_, report) = kill_hosts_in_turn(&demo, "10", &["node4"], 1);
     assert_eq!(prediction_and_observation(&report, "kill host node4", "database"), (false, "lost"));
     assert_eq!(prediction_and_observation(&report, "kill host node4", "ingress"), (true, "served"));
 }
 
 #[test]
 fn predictions_hold_on_five_hosts_with_split_roles() {
-    let demo = Demo::of("e2e-drill-five", model::Preset::FiveNode, 5);
+    let demo = Demo::from_preset("e2e-drill-five", model::Preset::FiveNode, 5);
     demo.apply().expect(0);
-    lose_one_by_one(&demo, "10", &["node1", "node2", "node3", "node4", "node5"], 2);
+    kill_hosts_in_turn(&demo, "10", &["node1", "node2", "node3", "node4", "node5"], 2);
 }

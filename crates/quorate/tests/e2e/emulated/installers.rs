@@ -4,7 +4,7 @@ use crate::support::Demo;
 
 impl Demo {
     /// The installer's requirements that a host does not meet. `address` is passed to the rules that take one.
-    pub fn unmet(&self, installer: &str, host: &str, address: &str) -> Vec<String> {
+    pub fn unmet_requirements(&self, installer: &str, host: &str, address: &str) -> Vec<String> {
         let control = self.cluster().with_role(model::Role::Control).iter().any(|it| it.name.as_str() == host);
         let args = ["sh", "-s", installer, if control { "control" } else { "worker" }, address];
         let output = self.lab.exec_with_stdin(host, &args, include_bytes!("../fixtures/installers.sh")).unwrap();
@@ -16,7 +16,7 @@ impl Demo {
     #[track_caller]
     pub fn assert_installer_requirements(&self, installer: &str, hosts: &[&str]) {
         for host in self.lab.hosts().iter().filter(|host| hosts.contains(&host.name.as_str())) {
-            let unmet = self.unmet(installer, &host.name, &host.address.to_string());
+            let unmet = self.unmet_requirements(installer, &host.name, &host.address.to_string());
             println!("{installer} on {}: unmet {unmet:?}", host.name);
             assert!(unmet.iter().all(|rule| HARDWARE_RULES.contains(&rule.as_str())), "{}: {unmet:?}", host.name);
         }
@@ -26,7 +26,7 @@ impl Demo {
 const HARDWARE_RULES: [&str; 5] = ["processors", "memory", "disk", "swap", "nbd"];
 
 mod emulated {
-    use lab::{Options, Size};
+    use lab::{Options, VmSize};
 
     use crate::messages::{Says, msg};
     use crate::support::{Demo, options};
@@ -49,10 +49,10 @@ spec:
 
     #[test]
     fn a_minimum_size_host_meets_all_ocboot_requirements() {
-        let (vms, vm_size) = (vec!["node1".to_owned()], Size { processors: 4, mib: 6144 });
-        let demo = Demo::of_options(CLOUDPODS, Options { vms, vm_size, ..options("e2e-ocboot", 2) });
+        let (vms, vm_size) = (vec!["node1".to_owned()], VmSize { processors: 4, mib: 6144 });
+        let demo = Demo::with_options(CLOUDPODS, Options { vms, vm_size, ..options("e2e-ocboot", 2) });
         demo.apply().expect(0);
-        assert_eq!(demo.unmet("ocboot", "node1", ""), [""; 0]);
+        assert_eq!(demo.unmet_requirements("ocboot", "node1", ""), [""; 0]);
         let check_output = || {
             let checked = demo.run(&["check", "--hosts"]).expect(0);
             checked.stdout + &checked.stderr
@@ -62,11 +62,15 @@ spec:
         demo.edit("3.11.9", "3.11.12");
         assert!(!check_output().contains("ocboot"), "{}", check_output());
         for installer in ["grctl", "kubespray"] {
-            assert_eq!(demo.unmet(installer, "node1", &format!("{}11", demo.prefix())), [""; 0], "{installer}");
+            assert_eq!(
+                demo.unmet_requirements(installer, "node1", &format!("{}11", demo.prefix())),
+                [""; 0],
+                "{installer}"
+            );
         }
 
         demo.sh("node1", "echo 0 > /sys/devices/system/cpu/cpu3/online");
-        assert_eq!(demo.unmet("ocboot", "node1", ""), ["processors"]);
+        assert_eq!(demo.unmet_requirements("ocboot", "node1", ""), ["processors"]);
         assert!(check_output().says(msg!("note-platform-cloudpods-small", processors = 3)), "{}", check_output());
     }
 }

@@ -37,7 +37,7 @@ fn power_loss_on_the_primary_loses_no_acknowledged_write() {
     assert_watchdog(&demo, "inactive", "0");
     demo.sh(EMULATED, "systemctl start quorate-agent");
     assert_watchdog(&demo, "active", "20s");
-    if demo.pair().0 != EMULATED {
+    if demo.primary_and_sync().0 != EMULATED {
         demo.run(&["db", "switchover", "--to", EMULATED]).expect(0);
     }
     eventually("the emulated host is primary", LIMIT, || demo.has_roles(EMULATED, OTHER));
@@ -51,11 +51,11 @@ fn power_loss_on_the_primary_loses_no_acknowledged_write() {
     std::thread::sleep(Duration::from_secs(5));
     let recovered_at = witness.now();
     // An emulated replica would not keep up with the writers.
-    witness.rest();
+    witness.stop_writes();
     demo.lab.start(EMULATED).unwrap();
     eventually("the old primary follows", LIMIT, || demo.has_roles(OTHER, EMULATED));
     let record = witness.stop(&demo, &[OTHER, EMULATED]);
-    println!("{:?}; writers waited {:?}", record.acknowledged(), record.silence(killed_at, recovered_at));
+    println!("{:?}; writers waited {:?}", record.acknowledged(), record.longest_gap(killed_at, recovered_at));
     assert!(record.acknowledged().get(EMULATED).is_some_and(|n| *n > 20), "it was under load");
     record.assert_consistent();
     reset(&demo);
@@ -68,7 +68,7 @@ fn the_relay_log_survives_power_loss_on_both_hosts(demo: &mut Demo) {
     demo.lab.kill(OTHER).unwrap();
     demo.lab.kill(EMULATED).unwrap();
     demo.lab.start(EMULATED).unwrap();
-    demo.force_without_loss(EMULATED, 10);
+    demo.force_failover_without_loss(EMULATED, 10);
 }
 
 /// A host whose systemd hangs is reset by its watchdog, and returns as a replica. It also loses its unflushed

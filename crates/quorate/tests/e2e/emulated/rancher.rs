@@ -83,7 +83,7 @@ fn the_rancher_example_is_deployed_on_bare_hosts() {
     let services = EXAMPLE.split_once("  services:").unwrap().1;
     let file = format!("{}  services:{services}", file().split("  services:").next().unwrap());
     let vms = DIRECTORS.map(str::to_owned).into();
-    let demo = Demo::of_options(&file, Options { bare: true, vms, ..options("e2e-rancher-bare", HOSTS.len()) });
+    let demo = Demo::with_options(&file, Options { bare: true, vms, ..options("e2e-rancher-bare", HOSTS.len()) });
     demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::image::image().display()));
     eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
     demo.run(&["apply", "--yes"]).expect(0);
@@ -112,7 +112,7 @@ impl Keystone {
     }
 
     /// Creates a project if it is missing, and returns the names of all projects.
-    fn with_project(&self, name: &str) -> Result<Vec<String>, ureq::Error> {
+    fn ensure_project(&self, name: &str) -> Result<Vec<String>, ureq::Error> {
         let (token, url) = (self.token()?, format!("{}/projects", self.url));
         match self
             .client()
@@ -129,12 +129,12 @@ impl Keystone {
 }
 
 /// The server of each WebSocket that a worker has open.
-fn sockets(demo: &Demo, worker: &str) -> Vec<String> {
+fn socket_servers(demo: &Demo, worker: &str) -> Vec<String> {
     demo.try_sh(worker, "cat /run/sockets").1.split_whitespace().map(str::to_owned).collect()
 }
 
 /// Deploys the file, starts agents on the workers, and then adds a server.
-fn deployed(demo: &Demo) -> Keystone {
+fn deploy(demo: &Demo) -> Keystone {
     std::thread::scope(|scope| {
         SERVERS.into_iter().for_each(|host| drop(scope.spawn(|| demo.install(host, &["python3-keystone"]))));
     });
@@ -144,7 +144,7 @@ fn deployed(demo: &Demo) -> Keystone {
     demo.assert_plan_is_empty();
     let password = demo.password("service/keystone/admin");
     let keystone = Keystone { url: format!("http://{}/v3", demo.platform_vip()), password };
-    keystone.with_project("before").unwrap();
+    keystone.ensure_project("before").unwrap();
 
     let agent = include_str!("../fixtures/agent.py");
     for worker in WORKERS {
@@ -153,15 +153,15 @@ fn deployed(demo: &Demo) -> Keystone {
         );
         demo.sh(worker, &format!("cat > /root/agent.py <<'END'\n{agent}END\n{start}"));
     }
-    all_connected(demo);
+    await_agents_connected(demo);
     demo.edit("hosts: [node5, node6]", "hosts: [node5, node6, node9]");
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     keystone
 }
 
-fn all_connected(demo: &Demo) {
-    eventually("all agents are connected", LIMIT, || WORKERS.iter().all(|w| sockets(demo, w).len() == SOCKETS));
+fn await_agents_connected(demo: &Demo) {
+    eventually("all agents are connected", LIMIT, || WORKERS.iter().all(|w| socket_servers(demo, w).len() == SOCKETS));
 }
 
 /// The deployed cluster, and the state that must survive each host loss.
@@ -175,9 +175,15 @@ struct Site<'d> {
 }
 
 impl<'d> Site<'d> {
-    fn of(demo: &'d Demo) -> Self {
-        let keystone = deployed(demo);
-        Self { demo, keystone, projects: vec!["before".to_owned()], agents: agents(demo), session: session(demo) }
+    fn deploy(demo: &'d Demo) -> Self {
+        let keystone = deploy(demo);
+        Self {
+            demo,
+            keystone,
+            projects: vec!["before".to_owned()],
+            agents: agent_invocations(demo),
+            session: session_server(demo),
+        }
     }
 
     fn survives_loss_of(&mut self, host: &str) {
@@ -194,10 +200,13 @@ impl<'d> Site<'d> {
         let project = format!("after-{host}");
         self.projects.push(project.clone());
         eventually("Keystone has all that it was given", LIMIT, || {
-            self.keystone.with_project(&project).is_ok_and(|all| self.projects.iter().all(|p| all.contains(p)))
+            self.keystone.ensure_project(&project).is_ok_and(|all| self.projects.iter().all(|p| all.contains(p)))
         });
-        all_connected(self.demo);
-        assert!((0..5).all(|_| session(self.demo) == self.session), "after {fault}, a session is with its server");
+        await_agents_connected(self.demo);
+        assert!(
+            (0..5).all(|_| session_server(self.demo) == self.session),
+            "after {fault}, a session is with its server"
+        );
     }
 
     fn survives_loss_of_database_vip(&mut self) {
@@ -205,12 +214,12 @@ impl<'d> Site<'d> {
     }
 
     fn assert_untouched_agents_use_the_added_server(&self) {
-        assert!(WORKERS.iter().any(|worker| sockets(self.demo, worker).contains(&"node9".to_owned())));
-        assert_eq!(agents(self.demo), self.agents);
+        assert!(WORKERS.iter().any(|worker| socket_servers(self.demo, worker).contains(&"node9".to_owned())));
+        assert_eq!(agent_invocations(self.demo), self.agents);
     }
 }
 
-fn agents(demo: &Demo) -> [String; 2] {
+fn agent_invocations(demo: &Demo) -> [String; 2] {
     WORKERS.map(|worker| demo.invocation(worker, "agent"))
 }
 
@@ -218,7 +227,7 @@ fn address(demo: &Demo) -> String {
     format!("{}:80", demo.platform_vip())
 }
 
-fn session(demo: &Demo) -> String {
+fn session_server(demo: &Demo) -> String {
     let (status, body) = http_request(&address(demo), "GET /session", HOST);
     assert_eq!(status, 200, "{body}");
     serde_json::from_str::<Value>(&body).unwrap()["HOST"].as_str().unwrap().to_owned()
@@ -227,10 +236,10 @@ fn session(demo: &Demo) -> String {
 #[test]
 fn the_rancher_topology_with_lvs_survives_the_loss_of_a_host_in_each_tier() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-rancher-lvs", HOSTS.len()) };
-    let demo = Demo::of_options(&file(), options);
+    let demo = Demo::with_options(&file(), options);
     // Under emulation, `nft` starts too slowly for a probe's timeout.
     DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
-    let (mut site, address) = (Site::of(&demo), address(&demo));
+    let (mut site, address) = (Site::deploy(&demo), address(&demo));
     let gateway = || http_request(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
     site.survives_loss_of(&gateway());
     let kept = gateway();
@@ -247,7 +256,10 @@ fn the_rancher_topology_with_lvs_survives_the_loss_of_a_host_in_each_tier() {
 
     std::thread::sleep(IDLE.saturating_sub(opened.elapsed()));
     assert!(!idle.is_empty() && idle.iter_mut().all(WebSocket::echoes));
-    assert!((0..5).all(|_| gateway() == kept && session(&demo) == site.session), "the client has stayed where it was");
+    assert!(
+        (0..5).all(|_| gateway() == kept && session_server(&demo) == site.session),
+        "the client has stayed where it was"
+    );
     demo.wait_for_recovery("all is healthy");
 }
 
@@ -256,7 +268,7 @@ fn keystone_survives_the_loss_of_a_server_a_gateway_and_a_database_host() {
     let kept = |line: &&str| !line.contains("[balancer]") && !line.contains("through: lvs") && !line.contains("lvs: {");
     let file: String = file().lines().filter(kept).map(|line| format!("{line}\n")).collect();
     let demo = Demo::with("e2e-rancher", &file, HOSTS.len());
-    let mut site = Site::of(&demo);
+    let mut site = Site::deploy(&demo);
     site.survives_loss_of(SERVERS[0]);
     site.survives_loss_of(demo.holders(&GATEWAYS, &demo.platform_vip())[0]);
     site.survives_loss_of_database_vip();

@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use serde_json::Value;
 
-use super::attempt;
+use super::catch_panic;
 use super::client::Recording;
 use super::scene::{Scene, wait};
 use crate::support::HOSTS;
-use crate::support::writer::Written;
+use crate::support::writer::WriteReport;
 
 /// A longer gap is a pause of writes, and must be in the history.
 const PAUSE_MS: i64 = 3000;
@@ -38,23 +38,23 @@ pub enum Expect {
 }
 
 /// Identifies each host's server process and data file, to detect restarts and clones.
-pub struct Servers {
+pub struct ServerIds {
     processes: [String; 3],
-    copies: [String; 3],
+    data_files: [String; 3],
 }
 
-impl Servers {
+impl ServerIds {
     pub fn read(scene: &Scene) -> Self {
         Self {
             processes: HOSTS.map(|host| scene.demo.invocation(host, "mariadb")),
-            copies: HOSTS.map(|host| scene.demo.sh(host, "stat -c '%i %w' /var/lib/mysql/platform/written.ibd")),
+            data_files: HOSTS.map(|host| scene.demo.sh(host, "stat -c '%i %w' /var/lib/mysql/platform/written.ibd")),
         }
     }
 }
 
-pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[Expect]) -> Vec<String> {
-    let written = Written { acknowledged: recording.acknowledged.clone(), ..Written::default() };
-    let lost = attempt(|| HOSTS.map(|host| written.assert_on(&scene.demo, host))).err();
+pub fn find_problems(scene: &Scene, recording: &Recording, before: &ServerIds, expected: &[Expect]) -> Vec<String> {
+    let written = WriteReport { acknowledged: recording.acknowledged.clone(), ..WriteReport::default() };
+    let lost = catch_panic(|| HOSTS.map(|host| written.assert_on(&scene.demo, host))).err();
     let mut problems = Vec::from_iter(lost.map(|message| format!("acknowledged writes were lost: {message:.200}")));
 
     let mut history = scene.history();
@@ -71,14 +71,14 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
 
     let (has_long_gap, gaps) = (!recording.gaps(PAUSE_MS).is_empty(), recording.gaps(1000));
     let total_ms = overlap_ms(&recording.period(), &gaps);
-    let after = Servers::read(scene);
+    let after = ServerIds::read(scene);
     let is_met = |expect: Expect| match expect {
         Expect::NoGap => !has_long_gap,
         Expect::OnePause => count_pauses(&gaps) <= 1 && total_ms <= MAX_PAUSE_MS,
         Expect::Within(seconds) => total_ms <= seconds * 1000,
         Expect::Outage => has_long_gap,
         Expect::NoKill => after.processes == before.processes,
-        Expect::NoClone => after.copies == before.copies,
+        Expect::NoClone => after.data_files == before.data_files,
         Expect::Cause(code) => causes.contains(&code),
         Expect::Repair => list(&history["events"]).any(|event| event["kind"] == "repair"),
     };

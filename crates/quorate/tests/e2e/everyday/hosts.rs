@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use mysql::prelude::Queryable;
 
-use super::attempt;
+use super::catch_panic;
 use super::scene::{LIMIT, Mode, Scene, others, wait};
-use crate::integrity::stale_bricks::with_disks;
+use crate::integrity::stale_bricks::edit_disks_offline;
 use crate::messages::{Says, msg};
 use crate::support::{HOSTS, eventually};
 
@@ -65,7 +65,7 @@ pub fn stop_agents(scene: &mut Scene) {
 
 pub fn pause_and_stop_agents(scene: &mut Scene) {
     scene.demo.run(&["db", "pause"]).expect(0);
-    let stopped = attempt(|| stop_agents(scene));
+    let stopped = catch_panic(|| stop_agents(scene));
     wait(4);
     scene.demo.run(&["db", "resume"]).expect(0);
     stopped.unwrap();
@@ -90,7 +90,7 @@ pub fn reboot_writer(scene: &mut Scene) {
 }
 
 /// A session's row locks must be released when the host that proxied it is lost.
-pub fn lose_address_holder(scene: &mut Scene) {
+pub fn lose_vip_holder(scene: &mut Scene) {
     const UPDATE: &str = "UPDATE items SET n = n + 1 WHERE id = 1";
     if scene.mode == Mode::Galera && scene.demo.primary() == scene.writer {
         scene.demo.sh(scene.writer, "systemctl stop keepalived; sleep 2; systemctl start keepalived");
@@ -110,12 +110,12 @@ pub fn lose_address_holder(scene: &mut Scene) {
 
 pub fn restore_writer_from_snapshot(scene: &mut Scene) {
     let host = scene.member;
-    with_disks(&mut scene.demo, host, "mkdir snapshot; cp -a upper fs?.img snapshot");
+    edit_disks_offline(&mut scene.demo, host, "mkdir snapshot; cp -a upper fs?.img snapshot");
     scene.demo.lab.start(host).unwrap();
     scene.await_health();
     scene.switch_to_member();
     wait(2);
-    with_disks(&mut scene.demo, host, "rm -r upper fs?.img; mv snapshot/* .; rmdir snapshot");
+    edit_disks_offline(&mut scene.demo, host, "rm -r upper fs?.img; mv snapshot/* .; rmdir snapshot");
     scene.find_writer(&others(host));
     scene.demo.lab.start(host).unwrap();
     // etcd stops if it notices that its log was rolled back, and `apply` then replaces its data.

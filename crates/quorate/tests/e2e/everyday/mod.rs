@@ -20,13 +20,13 @@ use crate::support::timed;
 
 /// The name, the fault, and the expectations with replication and with Galera (`None`: the row does not apply).
 /// Every row must also end healthy, lose no acknowledged write, and have a history that agrees with the client.
-pub type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
+pub type Scenario = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
 
 const BLOCKED: Expect = Cause("history-writes-blocked");
 const AGENT_DOWN: Expect = Cause("history-writer-agent-down");
 pub const HOST_DOWN: Expect = Cause("history-writer-host-down");
 
-pub const SITUATIONS: &[Situation] = &[
+pub const SCENARIOS: &[Scenario] = &[
     ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),
     ("semi-sync-timeout", network::shorten_timeout_and_partition, Some(&[Repair]), None),
     ("inodes", disks::exhaust_inodes, Some(&[]), Some(&[])),
@@ -57,7 +57,7 @@ pub const SITUATIONS: &[Situation] = &[
     ("rolling-alter", statements::alter_on_member, None, Some(&[NoGap, NoKill])),
     ("flapping-writer", network::flap_writer, Some(&[]), Some(&[])),
     ("volatile-default", statements::add_volatile_defaults, Some(&[NoClone]), Some(&[NoClone])),
-    ("open-transaction", hosts::lose_address_holder, Some(&[]), Some(&[OnePause])),
+    ("open-transaction", hosts::lose_vip_holder, Some(&[]), Some(&[OnePause])),
     ("flush-privileges", statements::flush_privileges, Some(&[NoGap, NoClone]), Some(&[NoGap, NoClone])),
     ("conditional-ddl", statements::run_conditional_ddl, Some(&[NoClone]), None),
     ("connections", statements::exhaust_connections, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
@@ -100,22 +100,22 @@ fn galera_with_backups_survives_disk_faults() {
 }
 
 /// The rows with these comma-separated names.
-pub fn select(names: &str) -> Vec<&'static Situation> {
-    let find = |name| SITUATIONS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no situation `{name}`"));
+pub fn select(names: &str) -> Vec<&'static Scenario> {
+    let find = |name| SCENARIOS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no situation `{name}`"));
     names.split(',').map(find).collect()
 }
 
 fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
     let rows: Vec<_> = match std::env::var("SITUATIONS").ok().as_deref().or(selection) {
         Some(names) => select(names),
-        None => SITUATIONS.iter().collect(),
+        None => SCENARIOS.iter().collect(),
     };
     let (mut cluster, mut failed) = (None, vec![]);
     for &(name, fault, replication, galera) in rows {
         let Some(expected) = (if mode == Mode::Galera { galera } else { replication }) else { continue };
         let scene = cluster.get_or_insert_with(deploy);
         println!("=== {name}");
-        let problems = timed(name, || attempt(|| run(scene, fault, expected))).unwrap_or_else(|panic| vec![panic]);
+        let problems = timed(name, || catch_panic(|| run(scene, fault, expected))).unwrap_or_else(|panic| vec![panic]);
         if problems.is_empty() {
             scene.print_history();
             println!("=== {name} passed");
@@ -123,9 +123,9 @@ fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
         }
         println!("=== {name} FAILED: {}", problems.join("; "));
         failed.push(name);
-        let _ = attempt(|| scene.print_evidence());
+        let _ = catch_panic(|| scene.print_diagnostics());
         // A cluster that has not recovered would fail the later rows too.
-        cluster.take_if(|scene| attempt(|| scene.demo.status().code) != Ok(0));
+        cluster.take_if(|scene| catch_panic(|| scene.demo.status().code) != Ok(0));
     }
     assert!(failed.is_empty(), "failed situations: {failed:?}");
 }
@@ -134,11 +134,11 @@ fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
 fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<String> {
     scene.await_quiet();
     scene.begin();
-    let before = checks::Servers::read(scene);
+    let before = checks::ServerIds::read(scene);
     let client = Client::start(scene);
     client.await_writes();
-    let injected = attempt(|| fault(scene));
-    let recovered = attempt(|| {
+    let injected = catch_panic(|| fault(scene));
+    let recovered = catch_panic(|| {
         scene.remove_faults();
         client.await_writes();
         scene.await_health();
@@ -147,12 +147,14 @@ fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<Str
     let recording = client.stop();
     println!("client gaps: {}", scene.describe(&recording.gaps(1000)));
     let mut problems = Vec::from_iter(injected.err());
-    problems.extend(recovered.map_or_else(|panic| vec![panic], |()| checks::all(scene, &recording, &before, expected)));
+    problems.extend(
+        recovered.map_or_else(|panic| vec![panic], |()| checks::find_problems(scene, &recording, &before, expected)),
+    );
     problems
 }
 
 /// Returns a panic's message as an error.
-pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let literal = panic.downcast_ref::<&str>().map(ToString::to_string);
         panic.downcast_ref::<String>().cloned().or(literal).unwrap_or_default()

@@ -34,7 +34,7 @@ pub struct Scene {
     pub writer: &'static str,
     /// Neither the writer nor the holder of the virtual IP. With replication, it is the synchronous replica.
     pub member: &'static str,
-    begun_ms: i64,
+    started_ms: i64,
 }
 
 pub fn wait(seconds: u64) {
@@ -47,7 +47,7 @@ pub fn others(host: &str) -> Vec<&'static str> {
 
 fn with_data_disk(name: &str, file: &str, disk_mib: u32) -> Demo {
     let filesystems = vec![format!("/var/lib/mysql={disk_mib}M").parse().unwrap()];
-    Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) })
+    Demo::with_options(file, Options { filesystems, ..options(name, HOSTS.len()) })
 }
 
 impl Scene {
@@ -72,7 +72,7 @@ impl Scene {
     /// The first three hosts of the deployed cluster must be the database's members.
     pub fn new(demo: Demo, mode: Mode) -> Self {
         let scene =
-            Self { password: demo.password("platform"), demo, mode, writer: "", member: "", begun_ms: now_ms() };
+            Self { password: demo.password("platform"), demo, mode, writer: "", member: "", started_ms: now_ms() };
         scene.sql(scene.find_writer(&HOSTS), TABLES);
         eventually("all hosts have the tables, and record the history", LIMIT, || {
             let records = format!("grep -q '\"up\":[^]]*database' {}/*.jsonl", wire::history::DIRECTORY);
@@ -96,11 +96,11 @@ impl Scene {
 
     pub fn begin(&mut self) {
         self.writer = self.find_writer(&HOSTS);
-        let sync = (self.mode == Mode::Replication).then(|| self.demo.pair().1);
+        let sync = (self.mode == Mode::Replication).then(|| self.demo.primary_and_sync().1);
         let holder = self.demo.primary();
         let is_member = |host: &&str| *host != holder && sync.as_ref().is_none_or(|sync| sync == host);
         self.member = others(self.writer).into_iter().find(is_member).unwrap();
-        self.begun_ms = now_ms();
+        self.started_ms = now_ms();
         println!("writer {}, virtual IP {holder}, member {}, {}", self.writer, self.member, self.since());
     }
 
@@ -174,7 +174,7 @@ impl Scene {
     }
 
     fn since(&self) -> String {
-        format!("--since=@{}.{:03}", self.begun_ms / 1000, self.begun_ms % 1000)
+        format!("--since=@{}.{:03}", self.started_ms / 1000, self.started_ms % 1000)
     }
 
     pub fn history(&self) -> serde_json::Value {
@@ -185,7 +185,7 @@ impl Scene {
     pub fn describe(&self, periods: &[Range<i64>]) -> String {
         let seconds = |ms: i64| ms as f64 / 1000.0;
         let text = |it: &Range<i64>| {
-            format!("{:.1} s at +{:.1}", seconds(it.end - it.start), seconds(it.start - self.begun_ms))
+            format!("{:.1} s at +{:.1}", seconds(it.end - it.start), seconds(it.start - self.started_ms))
         };
         format!("[{}]", Vec::from_iter(periods.iter().map(text)).join(", "))
     }
@@ -199,7 +199,7 @@ impl Scene {
         println!("--- {}\n{}{}", args.join(" "), result.stdout, result.stderr);
     }
 
-    pub fn print_evidence(&self) {
+    pub fn print_diagnostics(&self) {
         self.print(&["status"]);
         self.print(&["db", "status"]);
         self.print_history();

@@ -11,7 +11,7 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use crate::messages::{Expected, Says, msg};
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
@@ -27,11 +27,11 @@ spec:
     schemas: [{ name: console }, { name: region }]
   platform: { kind: rainbond, version: 5.17 }
 ";
-const RIGHT: &str = "only-the-keeper-and-we-know";
-const WRONG: &str = "an-older-password";
+const CORRECT_PASSWORD: &str = "only-the-keeper-and-we-know";
+const WRONG_PASSWORD: &str = "an-older-password";
 
 /// Starts the external server with these settings.
-fn serve(demo: &Demo, settings: &str) {
+fn start_server(demo: &Demo, settings: &str) {
     let configuration = format!("[mysqld]\nbind-address = 0.0.0.0\n{settings}");
     let path = "/etc/mysql/mariadb.conf.d/99-keeper.cnf";
     demo.sh("node2", &format!("printf '%s\\n' '{configuration}' > {path} && systemctl restart mariadb"));
@@ -57,27 +57,31 @@ fn an_external_database_is_checked_before_any_change() {
     let password = demo.directory().join("password");
     demo.edit("PASSWORD", password.to_str().unwrap());
     let set_password = |content: &str| std::fs::write(&password, format!("{content}\n")).unwrap();
-    let assert_refused = |case: &str, expected: &[Expected]| -> Ended {
+    let assert_refused = |case: &str, expected: &[Expected]| -> CommandOutput {
         let result = demo.apply().expect(1);
         for text in expected {
             assert!(result.stderr.says(text), "{case}: {}", result.stderr);
         }
-        assert!(!result.stderr.contains(RIGHT) && !result.stderr.contains(WRONG), "{case}: {}", result.stderr);
+        assert!(
+            !result.stderr.contains(CORRECT_PASSWORD) && !result.stderr.contains(WRONG_PASSWORD),
+            "{case}: {}",
+            result.stderr
+        );
         let leftovers =
             demo.try_sh("node1", "ls -d /etc/quorate /var/lib/quorate/manifest.json /var/lib/quorate/state.json").1;
         assert_eq!(leftovers, "", "{case}: something was changed");
         result
     };
 
-    set_password(RIGHT);
+    set_password(CORRECT_PASSWORD);
     assert_refused("nobody there", &["node1: ".into(), msg!("note-preflight-external-unreachable")]);
 
-    serve(&demo, "version = 5.6.50-log");
+    start_server(&demo, "version = 5.6.50-log");
     sql(&demo, "CREATE DATABASE console CHARACTER SET latin1");
-    sql(&demo, &format!("CREATE USER rainbond IDENTIFIED BY '{RIGHT}'; GRANT ALL ON console.* TO rainbond"));
-    set_password(WRONG);
+    sql(&demo, &format!("CREATE USER rainbond IDENTIFIED BY '{CORRECT_PASSWORD}'; GRANT ALL ON console.* TO rainbond"));
+    set_password(WRONG_PASSWORD);
     assert_refused("a wrong password", &["node1: ".into(), msg!("note-preflight-external-denied")]);
-    set_password(RIGHT);
+    set_password(CORRECT_PASSWORD);
     sql(&demo, "SET GLOBAL read_only = 1");
     let create = "CREATE DATABASE IF NOT EXISTS `region` CHARACTER SET utf8mb4; GRANT ALL PRIVILEGES ON `region`.*";
     let version = msg!(
@@ -107,7 +111,7 @@ fn an_external_database_is_checked_before_any_change() {
            -keyout keeper.key -out keeper.crt 2>/dev/null && chown mysql keeper.key",
     );
     let tls = "ssl_cert = /etc/mysql/keeper.crt\nssl_key = /etc/mysql/keeper.key\nrequire_secure_transport = ON";
-    serve(&demo, &format!("version = 8.0.36\n{tls}"));
+    start_server(&demo, &format!("version = 8.0.36\n{tls}"));
     sql(&demo, "ALTER DATABASE console CHARACTER SET utf8mb4; GRANT ALL ON region.* TO rainbond");
     let findings = demo.run(&["check", "--hosts"]).expect(0);
     assert!(
@@ -126,9 +130,9 @@ fn an_external_database_is_checked_before_any_change() {
     // The password is only in the agent's file, and not in other files or the records of runs.
     let permissions = demo.sh("node1", "stat -c '%U:%G %a' /etc/quorate/external-database.password");
     assert_eq!(permissions.trim(), "root:quorate 640");
-    let found = demo.try_sh("node1", &format!("grep -rl {RIGHT} /etc /var/log /run")).1;
+    let found = demo.try_sh("node1", &format!("grep -rl {CORRECT_PASSWORD} /etc /var/log /run")).1;
     assert_eq!(found.trim(), "/etc/quorate/external-database.password");
-    let runs = std::process::Command::new("grep").args(["-rl", RIGHT]).arg(demo.state()).output().unwrap();
+    let runs = std::process::Command::new("grep").args(["-rl", CORRECT_PASSWORD]).arg(demo.state()).output().unwrap();
     assert_eq!(String::from_utf8_lossy(&runs.stdout), "");
 
     let state = |capability: &str| {

@@ -8,7 +8,7 @@ use mysql::prelude::Queryable;
 use serde_json::Value;
 
 use crate::support::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4, SqlServer};
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
@@ -59,7 +59,7 @@ impl Site {
     #[track_caller]
     fn assert_finding(&self, severity: &str, code: &str) -> Value {
         let finding = self.findings(code).pop().unwrap_or_default();
-        assert_eq!(finding["severity"], severity, "{code}: {}", self.demo.last.lock().unwrap());
+        assert_eq!(finding["severity"], severity, "{code}: {}", self.demo.last_command.lock().unwrap());
         println!("{}", finding["message"]);
         finding["args"].clone()
     }
@@ -81,11 +81,11 @@ impl Site {
 fn mysql_5_7_with_obsolete_tls_requires_disabling_tls() {
     let mut site = Site::new(MYSQL_5_7, RAINBOND);
     let mut setup = site.server.program("mysql_ssl_rsa_setup");
-    Ended::from(setup.arg(format!("--datadir={}", site.server.data().display())).output().unwrap()).expect(0);
+    CommandOutput::from(setup.arg(format!("--datadir={}", site.server.data().display())).output().unwrap()).expect(0);
     // OpenSSL 3 writes the key as PKCS #8, which this server's TLS library cannot read.
     let mut openssl = Command::new("openssl");
     openssl.args(["rsa", "-traditional", "-in", "server-key.pem", "-out", "server-key.pem"]);
-    Ended::from(openssl.current_dir(site.server.data()).output().unwrap()).expect(0);
+    CommandOutput::from(openssl.current_dir(site.server.data()).output().unwrap()).expect(0);
     site.server.restart(&[]);
     site.create_account();
     site.assert_finding("error", "external-tls-handshake");

@@ -17,7 +17,7 @@ const PROXY: &str = "proxy: 'http://127.0.0.1:3128'";
 
 #[test]
 fn s3_and_a_webhook_with_self_signed_certificates_work_through_a_proxy() {
-    let demo = Demo::of("e2e-proxied", model::Preset::Single, 1);
+    let demo = Demo::from_preset("e2e-proxied", model::Preset::Single, 1);
     let started =
         demo.lab.exec_with_stdin("node1", &["sh", "-c", START], include_bytes!("../fixtures/outside_services.py"));
     assert_eq!(started.unwrap().code, 0);

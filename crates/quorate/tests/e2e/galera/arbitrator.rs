@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::drills::{assert_as_predicted, lose_one_by_one, prediction_and_observation};
+use crate::drills::{assert_as_predicted, kill_hosts_in_turn, prediction_and_observation};
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -16,25 +16,25 @@ const UNIT: &str = "quorate-arbitrator.service";
 const LIMIT: Duration = Duration::from_secs(90);
 
 /// The cluster UUID and size, according to each member.
-fn groups(demo: &Demo) -> Vec<(String, String)> {
-    MEMBERS.iter().map(|host| demo.galera(host)).collect()
+fn cluster_views(demo: &Demo) -> Vec<(String, String)> {
+    MEMBERS.iter().map(|host| demo.galera_uuid_and_size(host)).collect()
 }
 
 fn is_complete(demo: &Demo, cluster: &str) -> bool {
     let primary = "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2";
-    groups(demo).iter().all(|g| *g == (cluster.to_owned(), "3".to_owned()))
+    cluster_views(demo).iter().all(|g| *g == (cluster.to_owned(), "3".to_owned()))
         && MEMBERS.iter().all(|h| demo.try_sh(h, primary).1.trim() == "Primary")
 }
 
 /// Asserts that both members have every acknowledged write.
 #[track_caller]
 fn assert_nothing_lost(demo: &Demo, writer: Writer) {
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let written = writer.stop();
     for host in MEMBERS {
         written.assert_on(demo, host);
     }
-    demo.assert_both_vips_answer();
+    demo.assert_both_vips_respond();
     demo.status().expect(0);
     println!("{} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
 }
@@ -43,8 +43,8 @@ fn assert_nothing_lost(demo: &Demo, writer: Writer) {
 fn two_members_and_an_arbitrator_survive_any_one_host() {
     let demo = Demo::with("e2e-arbitrator-drill", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
-    let cluster = demo.galera("node1").0;
-    assert!(cluster.len() == 36 && is_complete(&demo, &cluster), "{:?}", groups(&demo));
+    let cluster = demo.galera_uuid_and_size("node1").0;
+    assert!(cluster.len() == 36 && is_complete(&demo, &cluster), "{:?}", cluster_views(&demo));
     let unit_info = demo.sh(ARBITRATOR, &format!("systemctl is-enabled {UNIT}; ps -o user=,args= -C garbd"));
     let lines: Vec<&str> = unit_info.lines().map(str::trim).collect();
     assert_eq!(lines.first(), Some(&"enabled"));
@@ -53,7 +53,7 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
     let second_apply = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!(second_apply["outcomes"].as_object().unwrap().len(), 0, "{second_apply}");
 
-    let (hosts, report) = lose_one_by_one(&demo, "10", &HOSTS, 1);
+    let (hosts, report) = kill_hosts_in_turn(&demo, "10", &HOSTS, 1);
     for host in hosts {
         assert_eq!(
             prediction_and_observation(&report, &format!("kill host {host}"), "database"),
@@ -66,7 +66,7 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
     let report = assert_as_predicted(&demo.drill(&["--expect-loss", "--fault", pair]), 1);
     assert_eq!(prediction_and_observation(&report, pair, "database"), (false, "lost"));
     assert_eq!(prediction_and_observation(&report, pair, "coordination"), (true, "served"));
-    assert_eq!(demo.galera("node1").0, cluster);
+    assert_eq!(demo.galera_uuid_and_size("node1").0, cluster);
 }
 
 /// All three hosts lose power, and recover from their saved views, with and without the arbitrator. Then the members
@@ -75,26 +75,26 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
 fn the_cluster_recovers_automatically_from_any_outage() {
     let mut demo = Demo::with("e2e-arbitrator-outage", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
-    let cluster = demo.galera("node1").0;
+    let cluster = demo.galera_uuid_and_size("node1").0;
     let writer = Writer::start(&demo);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.lab.kill_all(&HOSTS).unwrap();
     demo.lab.start_all(&HOSTS).unwrap();
     eventually("the votes find each other", LIMIT, || is_complete(&demo, &cluster));
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
 
     // The saved view lists an arbitrator that stays offline, so the members compare their positions.
     demo.lab.kill_all(&HOSTS).unwrap();
     demo.lab.start_all(&MEMBERS).unwrap();
-    let has_two_members = |demo: &Demo| groups(demo).iter().all(|g| *g == (cluster.clone(), "2".to_owned()));
+    let has_two_members = |demo: &Demo| cluster_views(demo).iter().all(|g| *g == (cluster.clone(), "2".to_owned()));
     eventually("the members go on without it", LIMIT, || has_two_members(&demo));
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.lab.start(ARBITRATOR).unwrap();
     eventually("the arbitrator joins them", LIMIT, || is_complete(&demo, &cluster));
 
     // The member that leaves first misses what is written afterwards.
     demo.sh("node1", "systemctl stop mariadb");
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.sh("node2", "systemctl stop mariadb");
     demo.lab.kill_all(&MEMBERS).unwrap();
     demo.lab.start_all(&MEMBERS).unwrap();
@@ -105,7 +105,7 @@ fn the_cluster_recovers_automatically_from_any_outage() {
 
     // A killed arbitrator is restarted and rejoins.
     demo.sh(ARBITRATOR, &format!("systemctl kill -s KILL {UNIT}"));
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     eventually("the arbitrator is back", LIMIT, || demo.status().code == 0);
     assert_nothing_lost(&demo, writer);
 }

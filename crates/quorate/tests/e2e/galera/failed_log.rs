@@ -6,7 +6,7 @@ use crate::everyday::client::Client;
 use crate::everyday::disks::USE_ALL_INODES;
 use crate::everyday::scene::{LIMIT, Scene, others};
 use crate::messages::{Says, msg};
-use crate::support::writer::{Written, connect};
+use crate::support::writer::{WriteReport, connect};
 use crate::support::{HOSTS, eventually};
 
 /// Fails one binary log rotation. The cause is removed at once, so only the log's own state shows the failure.
@@ -53,7 +53,7 @@ fn a_failed_binlog_fences_the_member_and_keeps_a_writers_last_commits() {
         !scene.demo.status().stdout.contains("galera-binlog-failed")
     });
     scene.await_health();
-    let written = Written { acknowledged: client.stop().acknowledged, ..Written::default() };
+    let written = WriteReport { acknowledged: client.stop().acknowledged, ..WriteReport::default() };
     HOSTS.iter().for_each(|host| written.assert_on(&scene.demo, host));
 
     scene.begin();
@@ -64,7 +64,8 @@ fn a_failed_binlog_fences_the_member_and_keeps_a_writers_last_commits() {
     scene.cycle_power(&[scene.writer]);
     eventually("the member has rejoined", LIMIT, || scene.try_sql(scene.writer, "SELECT 1 FROM items LIMIT 1"));
     assert!(scene.demo.status().expect(3).stdout.contains("galera-binlog-bypassed"));
-    Written { acknowledged: client.stop().acknowledged, ..Written::default() }.assert_on(&scene.demo, scene.writer);
+    WriteReport { acknowledged: client.stop().acknowledged, ..WriteReport::default() }
+        .assert_on(&scene.demo, scene.writer);
 
     let resync = "cd /var/lib/mysql && systemctl stop mariadb && rm grastate.dat && systemctl start mariadb";
     scene.demo.sh(scene.writer, &format!("{resync} && ls .quorate-old.sst/*/platform/written.ibd"));

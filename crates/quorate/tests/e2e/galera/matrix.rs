@@ -49,7 +49,7 @@ fn every_galera_fault_matches_its_prediction() {
 fn a_member_that_catches_up_slowly_is_not_restarted() {
     let mut demo = Demo::deployed("e2e-catch-up");
     demo.lab.kill("node3").unwrap();
-    eventually("the others go on", Duration::from_secs(30), || demo.galera("node1").1 == "2");
+    eventually("the others go on", Duration::from_secs(30), || demo.galera_uuid_and_size("node1").1 == "2");
     // Each member executes the statement itself, and the sleep uses no CPU.
     let slow =
         "CREATE EVENT slow ON SCHEDULE AT NOW() + INTERVAL 1 + SLEEP(IF(@@hostname = 'node3', 30, 0)) DAY DO DO 0";

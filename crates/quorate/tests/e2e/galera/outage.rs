@@ -13,20 +13,20 @@ const LIMIT: Duration = Duration::from_secs(60);
 struct Scene {
     demo: Demo,
     writer: Writer,
-    cluster: String,
+    cluster_uuid: String,
 }
 
 impl Scene {
     fn new(name: &str) -> Self {
         let demo = Demo::deployed(name);
         let writer = Writer::start(&demo);
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         demo.etcdctl("node1", "put kept yes");
-        let cluster = demo.galera("node1").0;
-        Self { demo, writer, cluster }
+        let cluster = demo.galera_uuid_and_size("node1").0;
+        Self { demo, writer, cluster_uuid: cluster }
     }
 
-    fn primary(&self) -> usize {
+    fn primary_member_count(&self) -> usize {
         let status = "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2";
         HOSTS.iter().filter(|h| self.demo.try_sh(h, status).1.trim() == "Primary").count()
     }
@@ -34,10 +34,10 @@ impl Scene {
     /// Asserts that writes resume, and that every member has all acknowledged ones.
     fn assert_nothing_lost(self) {
         self.demo.assert_converged();
-        self.writer.write(20, LIMIT);
+        self.writer.await_writes(20, LIMIT);
         let written = self.writer.stop();
         for host in HOSTS {
-            assert_eq!(self.demo.galera(host), (self.cluster.clone(), "3".to_owned()), "{host}");
+            assert_eq!(self.demo.galera_uuid_and_size(host), (self.cluster_uuid.clone(), "3".to_owned()), "{host}");
             assert_eq!(self.demo.etcdctl(host, "get kept --print-value-only"), "yes\n", "{host}");
             written.assert_on(&self.demo, host);
         }
@@ -50,7 +50,7 @@ fn galera_recovers_from_simultaneous_power_loss() {
     let mut scene = Scene::new("e2e-outage-cut");
     scene.demo.lab.kill_all(&HOSTS).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
-    eventually("the members find each other by themselves", LIMIT, || scene.primary() == 3);
+    eventually("the members find each other by themselves", LIMIT, || scene.primary_member_count() == 3);
     scene.demo.apply().expect(0);
     scene.assert_nothing_lost();
 }
@@ -62,7 +62,7 @@ fn galera_recovers_from_staggered_power_loss() {
     let mut scene = Scene::new("e2e-outage-uneven");
     let neighbour = Neighbour::start(&scene.demo, "node1", "--defaults-file");
     scene.demo.lab.kill("node1").unwrap();
-    scene.writer.write(20, LIMIT);
+    scene.writer.await_writes(20, LIMIT);
     scene.demo.lab.kill_all(&["node2", "node3"]).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
     scene.demo.apply().expect(0);
@@ -78,7 +78,7 @@ fn galera_bootstraps_from_the_member_that_stopped_last() {
     for host in HOSTS {
         scene.demo.sh(host, "systemctl stop mariadb");
         if host != "node3" {
-            scene.writer.write(20, LIMIT);
+            scene.writer.await_writes(20, LIMIT);
         }
     }
     std::thread::sleep(Duration::from_secs(3));
@@ -87,7 +87,7 @@ fn galera_bootstraps_from_the_member_that_stopped_last() {
     }
     scene.demo.lab.kill_all(&HOSTS).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
-    eventually("the members agree on the one that stopped last", 2 * LIMIT, || scene.primary() == 3);
+    eventually("the members agree on the one that stopped last", 2 * LIMIT, || scene.primary_member_count() == 3);
     let has_bootstrapped =
         |host: &&str| scene.demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
     assert_eq!(HOSTS.into_iter().filter(has_bootstrapped).collect::<Vec<_>>(), ["node3"]);

@@ -14,7 +14,7 @@ const CURRENT: &str = "/opt/quorate/engines/current";
 
 #[test]
 fn hosts_use_the_image_and_packages_of_their_architecture() {
-    let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-architectures", 4) });
+    let demo = Demo::with_options(EXAMPLE, Options { bare: false, ..options("e2e-architectures", 4) });
     let [x86, arm] = [image(), arm_image()].map(|path| path.display().to_string());
     let no_image = || msg!("note-engines-no-architecture", architecture = "x86_64");
     demo.create_bundle_sources();

@@ -14,16 +14,16 @@ use crate::support::{Demo, eventually, untouched};
 const EXAMPLE: &str = include_str!("../../../../../examples/single.yaml");
 const HOST: &str = "node1";
 const LIMIT: Duration = Duration::from_secs(240);
-const IDLE: &str = "/opt/quorate/engines/current/usr/bin/docker-registry";
+const UNUSED_BINARY: &str = "/opt/quorate/engines/current/usr/bin/docker-registry";
 /// Corrupts one byte of `UNUSED_BINARY` on disk.
-const DAMAGE: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
+const CORRUPT_BINARY: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
     at=$(grep -abo -m1 'registry/storage/driver/filesystem' $data | head -n 1 | cut -d: -f1); \
     printf X | dd of=$data bs=1 seek=$at conv=notrunc,fsync && echo 3 > /proc/sys/vm/drop_caches";
 
 fn assert_verified(demo: &Demo) {
     eventually("all is healthy", LIMIT, || demo.run(&["status"]).code == 0);
     assert!(demo.run(&["status"]).stdout.says(msg!("note-status-engines-verified", hosts = "node1*")));
-    demo.sh(HOST, &format!("cat {IDLE} > /dev/null && ! touch {IDLE}"));
+    demo.sh(HOST, &format!("cat {UNUSED_BINARY} > /dev/null && ! touch {UNUSED_BINARY}"));
     for unit in ["etcd", "mariadb", "nginx", "keepalived"] {
         demo.sh(
             HOST,
@@ -35,7 +35,7 @@ fn assert_verified(demo: &Demo) {
 #[test]
 fn dm_verity_rejects_a_corrupted_image_block() {
     let options = Options { bare: true, vms: vec![HOST.to_owned()], ..untouched("e2e-verity", 1) };
-    let mut demo = Demo::of_options(EXAMPLE, options);
+    let mut demo = Demo::with_options(EXAMPLE, options);
     let image = image().display().to_string();
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     demo.assert_plan_is_empty();
@@ -43,8 +43,8 @@ fn dm_verity_rejects_a_corrupted_image_block() {
     demo.lab.start(HOST).unwrap();
     assert_verified(&demo);
 
-    demo.sh(HOST, DAMAGE);
-    assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
+    demo.sh(HOST, CORRUPT_BINARY);
+    assert!(demo.try_sh(HOST, &format!("cat {UNUSED_BINARY} 2>&1 > /dev/null")).1.contains("Input/output error"));
     assert_output(demo.run(&["status"]), 3, msg!("note-status-engines-unusable", hosts = "node1*"));
     assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-missing"));
     let invocation = demo.invocation(HOST, "mariadb");

@@ -20,10 +20,10 @@ fn on_debian_11(name: &str, spare: usize) -> Demo {
     let file = file.replace("spec:\n", &format!("spec:\n  engines: {}\n", image().display()));
     let filesystems = file.contains("glusterfs").then(|| "/srv/glusterfs=1G".parse().unwrap()).into_iter().collect();
     let lab = options(&format!("e2e-11-{}", name.replace('.', "")), hosts.len() + spare);
-    Demo::of_options(&file, Options { bare: true, release: Release::Bullseye, filesystems, ..lab })
+    Demo::with_options(&file, Options { bare: true, release: Release::Bullseye, filesystems, ..lab })
 }
 
-fn deploys(demo: &Demo) {
+fn assert_deploys(demo: &Demo) {
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
 }
@@ -33,7 +33,7 @@ fn databases_are_deployed_backed_up_and_drilled() {
     for name in ["three-node", "galera-arbitrator", "replication", "replication-balanced"] {
         let demo = on_debian_11(name, 0);
         demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt } } }\n    schemas:");
-        deploys(&demo);
+        assert_deploys(&demo);
         demo.run(&["db", "backup"]).expect(0);
         assert_as_predicted(&demo.drill_for("15", &["--fault", "kill host node1"]), 1);
         if name == "three-node" {
@@ -46,7 +46,7 @@ fn databases_are_deployed_backed_up_and_drilled() {
 #[test]
 fn presets_and_platform_examples_are_deployed() {
     for name in ["single", "five-node", "cloudpods-3", "cloudpods-4", "cloudpods-5", "rainbond-5.17", "dce-5"] {
-        deploys(&on_debian_11(name, 0));
+        assert_deploys(&on_debian_11(name, 0));
     }
 }
 
@@ -65,7 +65,8 @@ fn the_external_database_examples_are_deployed() {
         });
         let head = "apiVersion: quorate.dev/v1alpha1\nkind: Cluster\nmetadata: { name: keeper }";
         std::fs::write(&external_file, format!("{head}\nspec: {spec}\n")).unwrap();
-        crate::support::Ended::from(demo.command_on(&external_file, &["apply", "--yes"]).output().unwrap()).expect(0);
+        crate::support::CommandOutput::from(demo.command_on(&external_file, &["apply", "--yes"]).output().unwrap())
+            .expect(0);
         let serve = "printf '[mysqld]\\nversion = 5.7.44\\n' > /etc/mysql/mariadb.conf.d/99-keeper.cnf; systemctl restart mariadb; \
                      /opt/quorate/bin/mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
         demo.sh(&external_host.name, serve);
@@ -75,6 +76,6 @@ fn the_external_database_examples_are_deployed() {
             panic!("{name}")
         };
         demo.edit(&host, &external_host.address.to_string());
-        deploys(&demo);
+        assert_deploys(&demo);
     }
 }

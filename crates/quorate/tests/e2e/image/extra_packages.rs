@@ -15,11 +15,11 @@ const SERVICES: &str = include_str!("../../../../../examples/services.yaml");
 const OFFLINE: &str = include_str!("../../../../../examples/offline.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
-fn bare(name: &str, file: &str, release: Release) -> Demo {
-    Demo::of_options(file, Options { bare: true, release, ..options(name, HOSTS.len()) })
+fn bare_demo(name: &str, file: &str, release: Release) -> Demo {
+    Demo::with_options(file, Options { bare: true, release, ..options(name, HOSTS.len()) })
 }
 
-fn images(demo: &Demo) -> usize {
+fn image_count(demo: &Demo) -> usize {
     demo.sh("node1", "ls -d /opt/quorate/engines/????????????????").lines().count()
 }
 
@@ -27,7 +27,7 @@ fn images(demo: &Demo) -> usize {
 fn a_service_requires_an_image_with_its_packages() {
     let [plain, extended] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
     for release in cases(std::iter::once(Release::Trixie).chain(is_full_suite().then_some(Release::Bullseye)), 1) {
-        let demo = bare("e2e-bare-service", SERVICES, release);
+        let demo = bare_demo("e2e-bare-service", SERVICES, release);
         assert_output(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
         assert_output(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
         demo.run(&["check", "--hosts", "--engines", &extended]).expect(0);
@@ -45,12 +45,12 @@ fn a_service_requires_an_image_with_its_packages() {
         );
         demo.edit("[python3]", "[python3, jq]");
         assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-lack", package = "jq"));
-        assert_eq!(images(&demo), 1);
+        assert_eq!(image_count(&demo), 1);
 
         let text = std::fs::read_to_string(demo.file()).unwrap();
         std::fs::write(demo.file(), text.split("  services:").next().unwrap()).unwrap();
         demo.run(&["apply", "--yes", "--engines", &plain]).expect(0);
-        assert_eq!(images(&demo), 2, "the one before stays");
+        assert_eq!(image_count(&demo), 2, "the one before stays");
         demo.sh(
             "node1",
             &format!("test -s {0} && ! grep python3 {0}", format_args!("{}/engines.json", wire::STATE_DIR)),
@@ -63,7 +63,7 @@ fn the_bootstrap_endpoint_fails_over_by_dns() {
     let file = OFFLINE
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");
-    let mut demo = bare("e2e-bare-dns", &file, Release::Trixie);
+    let mut demo = bare_demo("e2e-bare-dns", &file, Release::Trixie);
     demo.create_bundle_sources();
     let bundle = demo.bundle("first", &format!("engines: {}", image_for("dns", &[&file]).display()), &[]);
     let [primary, standby, _] = HOSTS.map(|host| demo.address(host));

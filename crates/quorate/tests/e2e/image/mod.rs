@@ -12,30 +12,30 @@ use std::time::Duration;
 
 use lab::{LabGuard, Options, Release};
 
-use crate::members::PAUSE;
+use crate::members::MAX_WRITE_GAP;
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
 use crate::support::neighbour::Neighbour;
 use crate::support::prometheus::Prometheus;
-use crate::support::saved::made_once;
+use crate::support::saved::create_once;
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually, timed};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-const MEMBERS: &str = "Etcd(NoMargin|Lost)";
+const ETCD_MEMBER_ALERTS: &str = "Etcd(NoMargin|Lost)";
 
 /// The engine image of a Debian release, built once per build of the binary.
 fn image_of(release: &str) -> PathBuf {
-    built(release, &["--release", release], &[])
+    build_image(release, &["--release", release], &[])
 }
 
 /// An image that also has the packages that these cluster files need.
 pub fn image_for(name: &str, files: &[&str]) -> PathBuf {
-    built(name, &[], files)
+    build_image(name, &[], files)
 }
 
-fn built(name: &str, options: &[&str], files: &[&str]) -> PathBuf {
-    let path = made_once(&format!("engines-{name}.img"), |path| {
+fn build_image(name: &str, options: &[&str], files: &[&str]) -> PathBuf {
+    let path = create_once(&format!("engines-{name}.img"), |path| {
         let mut build = Command::new(env!("CARGO_BIN_EXE_quorate"));
         build.args(["engines", "build", "--output"]).arg(path).args(options);
         for (n, text) in files.iter().enumerate() {
@@ -55,11 +55,11 @@ pub fn image() -> PathBuf {
 }
 
 fn arm_image() -> PathBuf {
-    built("aarch64", &["--arch", "aarch64"], &[])
+    build_image("aarch64", &["--arch", "aarch64"], &[])
 }
 
 /// Bare hosts whose Debian release and C library differ from the image's.
-fn hosts(name: &str, example: &str) -> Demo {
+fn bare_hosts(name: &str, example: &str) -> Demo {
     let options = Options { bare: true, release: Release::Trixie, ..crate::support::untouched(name, HOSTS.len()) };
     let lab = timed("lab up", || LabGuard::up(options)).unwrap();
     let key = lab.key_file();
@@ -76,7 +76,7 @@ fn primary(demo: &Demo) -> &'static str {
 
 #[test]
 fn bare_hosts_get_all_engines_from_one_image() {
-    let mut demo = hosts("e2e-bare", EXAMPLE);
+    let mut demo = bare_hosts("e2e-bare", EXAMPLE);
     demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
     demo.sh("node3", "mkdir /mnt/backup; ! command -v apt-get && ! command -v mariadbd && ! command -v etcd");
     let image = image();
@@ -138,10 +138,10 @@ fn bare_hosts_get_all_engines_from_one_image() {
     eventually("another host has the writes", Duration::from_secs(20), || {
         others.iter().any(|h| sql(&demo, h, "SELECT CONCAT(@@read_only + 0, COUNT(*)) FROM platform.t") == "01\n")
     });
-    alerts.fires(MEMBERS, &["EtcdNoMargin"]);
+    alerts.await_alerts(ETCD_MEMBER_ALERTS, &["EtcdNoMargin"]);
     demo.lab.start(primary).unwrap();
     eventually("everything is healthy again", Duration::from_secs(60), || demo.status().code == 0);
-    alerts.fires(MEMBERS, &[]);
+    alerts.await_alerts(ETCD_MEMBER_ALERTS, &[]);
 }
 
 fn an_unusable_opt_directory_aborts_the_run_before_any_change(demo: &Demo, image: &str) {
@@ -182,10 +182,10 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
                 assert_eq!(code == 0, runs_in_image, "{unit} on {host}");
             }
         }
-        writer.write(20, Duration::from_secs(20));
+        writer.await_writes(20, Duration::from_secs(20));
     }
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     for host in HOSTS {
         written.assert_on(&demo, host);
@@ -198,7 +198,7 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
 /// writes. The primary's host is lost halfway, and returns with the old versions. A downgrade is refused.
 #[test]
 fn a_live_database_moves_to_newer_engines() {
-    let mut demo = hosts("e2e-newer", EXAMPLE);
+    let mut demo = bare_hosts("e2e-newer", EXAMPLE);
     let (old, new) = (image(), image_of("trixie"));
     let (old, new) = (old.to_str().unwrap(), new.to_str().unwrap());
     // The cluster file names the image.
@@ -207,7 +207,7 @@ fn a_live_database_moves_to_newer_engines() {
     let version = |demo: &Demo, host: &str| sql(demo, host, "SELECT LEFT(VERSION(), 5)").trim().to_owned();
     assert_eq!(HOSTS.map(|host| version(&demo, host)), ["10.11"; 3]);
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
 
     demo.edit(old, new);
     let upgrade = demo.spawn(&["upgrade", "--yes"]);
@@ -218,11 +218,11 @@ fn a_live_database_moves_to_newer_engines() {
     assert_eq!(version(&demo, lost), "10.11", "the primary goes last");
     demo.lab.kill(lost).unwrap();
     // Another member may be down for its own restart.
-    writer.write(20, Duration::from_secs(90));
+    writer.await_writes(20, Duration::from_secs(90));
     assert_ne!(upgrade.wait_with_output().unwrap().status.code(), Some(0));
     demo.lab.start(lost).unwrap();
     demo.apply().expect(0);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
@@ -260,9 +260,9 @@ fn galera_moves_from_packages_to(image: &str) {
     let result = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
     let output = [result.stdout, result.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(output.says(msg!("note-engines-no-copies")) && output.says(msg!("note-engines-no-way-back")), "{output}");
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for host in HOSTS {
         assert_eq!(sql(&demo, host, "SELECT LEFT(VERSION(), 5)"), "11.8.\n", "{host}");
         eventually("the server's own tables are of the new version", Duration::from_secs(60), || {

@@ -24,7 +24,7 @@ const CUSTOMIZE: &str = "set -e
     echo b > /opt/site/pki/b.crt; ln -s /opt/site/pki/b.crt /etc/ssl/certs/b.pem
     cp /usr/lib/*/libz.so.1 /usr/local/lib; ldconfig; echo /usr/local/lib/libz.so.1 > /etc/ld.so.preload
     ln -sf /usr/share/zoneinfo/Asia/Shanghai /etc/localtime";
-const SERVER: &str = "$(systemctl show -p MainPID --value mariadb)";
+const SERVER_PID: &str = "$(systemctl show -p MainPID --value mariadb)";
 
 fn offsets(demo: &Demo) -> [String; 3] {
     HOSTS.map(|host| sql(demo, host, "SELECT TIMESTAMPDIFF(HOUR, UTC_TIMESTAMP(), NOW())").trim().to_owned())
@@ -38,16 +38,16 @@ fn mismatches(report: &Value) -> Vec<&str> {
 #[test]
 fn time_zones_and_uids_are_uniform_on_differently_configured_hosts() {
     let file = model::preset(model::Preset::ThreeNode).to_owned() + SERVICE;
-    let demo = Demo::of_options(&file, Options { bare: true, release: Release::Trixie, ..options("e2e-uniform", 3) });
+    let demo = Demo::with_options(&file, Options { bare: true, release: Release::Trixie, ..options("e2e-uniform", 3) });
     demo.sh("node1", "ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime; useradd --system other");
     demo.sh("node2", CUSTOMIZE);
     demo.sh("node3", "cp --remove-destination /usr/share/zoneinfo/Asia/Shanghai /etc/localtime");
     demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
     demo.assert_plan_is_empty();
     assert_eq!(offsets(&demo), ["8"; 3]);
-    let read = format!("nsenter -m -r -S $(id -u mysql) -t {SERVER} cat /etc/resolv.conf /etc/ssl/certs/[ab].pem");
+    let read = format!("nsenter -m -r -S $(id -u mysql) -t {SERVER_PID} cat /etc/resolv.conf /etc/ssl/certs/[ab].pem");
     assert_eq!(demo.sh("node2", &read), "nameserver 127.0.0.1\na\nb\n");
-    let loaded = demo.sh("node2", &format!("grep libz.so /proc/{SERVER}/maps"));
+    let loaded = demo.sh("node2", &format!("grep libz.so /proc/{SERVER_PID}/maps"));
     assert!(!loaded.contains("/usr/local"), "{loaded}");
     let ids = HOSTS.map(|host| demo.sh(host, "id svc-web"));
     assert!(ids.iter().all(|id| *id == ids[0]), "{ids:?}");

@@ -3,7 +3,7 @@
 use std::fs;
 use std::time::Duration;
 
-use host_database::mariadb::external::{Limits, connect_within};
+use host_database::mariadb::external::{Limits, connect_with_limits};
 use mysql::Conn;
 use mysql::prelude::Queryable;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
@@ -29,7 +29,8 @@ fn create_account(server: &SqlServer) -> ExternalServer {
 
 fn connect(login: &ExternalServer, ca: &str, checks_name: bool) -> Result<Conn, ExternalError> {
     let verify = Some(Verification { ca: ca.to_owned(), checks_name });
-    connect_within(&ExternalServer { tls: Some(true), verify, ..login.clone() }, LIMITS).map(|(session, _)| session)
+    connect_with_limits(&ExternalServer { tls: Some(true), verify, ..login.clone() }, LIMITS)
+        .map(|(session, _)| session)
 }
 
 #[track_caller]

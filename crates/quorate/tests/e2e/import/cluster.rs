@@ -11,7 +11,7 @@ use super::LIMIT;
 use super::contents::{Contents, Sql};
 use super::source::{APP_PASSWORD, ROOT_PASSWORD, Source};
 use super::workload::Workload;
-use crate::support::{Demo, Ended, eventually, timed};
+use crate::support::{CommandOutput, Demo, eventually, timed};
 
 pub struct Cluster {
     pub demo: Demo,
@@ -49,7 +49,7 @@ impl Cluster {
     }
 
     #[track_caller]
-    pub fn run(&self, args: &[&str]) -> Ended {
+    pub fn run(&self, args: &[&str]) -> CommandOutput {
         finish(self.spawn(args), &args.join(" "))
     }
 
@@ -58,7 +58,7 @@ impl Cluster {
     }
 
     #[track_caller]
-    pub fn import(&self, origin: &str, options: &[&str]) -> Ended {
+    pub fn import(&self, origin: &str, options: &[&str]) -> CommandOutput {
         finish(self.spawn_import(origin, options), &format!("import {}", options.join(" ")))
     }
 
@@ -108,7 +108,7 @@ impl Cluster {
     #[track_caller]
     pub fn assert_follows(&self, source: &Source, workload: &Workload) {
         self.catch_up(source, workload);
-        let snapshots = source.snapshots();
+        let snapshots = source.snapshot_count();
         workload.assert_writes();
         let _paused = workload.pause();
         let (staged, deferred) = (self.staged_shop().unwrap(), self.status().deferred);
@@ -119,7 +119,7 @@ impl Cluster {
         copy.0.retain(|table, _| !deferred.iter().any(|id| id.table == *table));
         original.0.retain(|table, _| copy.0.contains_key(table));
         copy.assert_equals(&original);
-        assert_eq!(source.snapshots(), snapshots, "{:?}", self.status());
+        assert_eq!(source.snapshot_count(), snapshots, "{:?}", self.status());
     }
 
     /// Cuts over while the application writes. Returns the final status and the imported rows.
@@ -132,7 +132,7 @@ impl Cluster {
         workload.assert_on(self);
         let contents = timed("read the source", || Contents::read(source));
         timed("read the cluster", || Contents::read(self)).assert_equals(&contents);
-        self.assert_no_traces();
+        self.assert_no_leftovers();
         (status, contents)
     }
 
@@ -180,7 +180,7 @@ impl Cluster {
 
     /// Asserts that no host keeps staged data, a worker or the source's password.
     #[track_caller]
-    pub fn assert_no_traces(&self) {
+    pub fn assert_no_leftovers(&self) {
         const TRACES: &str = "find /etc/systemd /run/systemd/units -name '*quorate-import*'; \
                               grep -rlF \"$1\" /etc /var/lib/quorate /var/log; \
                               find /var/lib/mysql -maxdepth 1 -name 'quorate_import*'";
@@ -207,7 +207,7 @@ impl Cluster {
 
 /// Waits for a command. One that hangs fails the test with its output.
 #[track_caller]
-pub fn finish(mut child: Child, name: &str) -> Ended {
+pub fn finish(mut child: Child, name: &str) -> CommandOutput {
     let deadline = Instant::now() + LIMIT;
     timed(name, || {
         while child.try_wait().unwrap().is_none() && Instant::now() < deadline {
@@ -215,7 +215,7 @@ pub fn finish(mut child: Child, name: &str) -> Ended {
         }
     });
     child.kill().unwrap();
-    let result = Ended::from(child.wait_with_output().unwrap());
+    let result = CommandOutput::from(child.wait_with_output().unwrap());
     assert!(
         result.code >= 0 && !format!("{}{}", result.stdout, result.stderr).contains(ROOT_PASSWORD),
         "{name}: {result:?}"
@@ -227,10 +227,10 @@ pub fn finish(mut child: Child, name: &str) -> Ended {
 #[track_caller]
 pub fn kill(mut child: Child) {
     child.kill().unwrap();
-    Ended::from(child.wait_with_output().unwrap()).expect(-1);
+    CommandOutput::from(child.wait_with_output().unwrap()).expect(-1);
 }
 
 #[track_caller]
-pub fn status_of(result: Ended) -> Status {
+pub fn status_of(result: CommandOutput) -> Status {
     serde_json::from_value(result.expect(0).json()).unwrap()
 }

@@ -8,7 +8,7 @@ use wire::database::import::{Check, ImportReply, ImportRequest, Options, Origin,
 use super::servers::assert_finding;
 use super::{LIMIT, files};
 use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
-use crate::support::{Ended, eventually};
+use crate::support::{CommandOutput, eventually};
 
 const SCHEMA: &str =
     "CREATE USER mover IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO mover; CREATE DATABASE shop; USE shop;
@@ -93,7 +93,7 @@ fn text_comparisons_match_mysql_for_every_client_collation() {
     let server = SqlServer::on_loopback(Engine::MariaDb, &["--character-set-server=utf8mb4"]);
     let mut dump = source.program("mysqldump");
     dump.args(["--user=root", "--socket", &source.socket(), "--default-character-set=utf8mb4", "--routines", "shop"]);
-    let dump = Ended::from(dump.output().unwrap()).expect(0).stdout;
+    let dump = CommandOutput::from(dump.output().unwrap()).expect(0).stdout;
     files::publish(&server, files::load(&server, "shop", dump.as_bytes()).unwrap());
     assert_results(&server, &clients);
 }

@@ -51,7 +51,7 @@ const MARIADB: &str = "CREATE TABLE aria (id INT PRIMARY KEY) ENGINE=Aria TRANSA
 
 struct Servers {
     source: SqlServer,
-    server: SqlServer,
+    target: SqlServer,
 }
 
 impl Servers {
@@ -59,15 +59,15 @@ impl Servers {
         let source = SqlServer::on_loopback(engine, &["--default-time-zone=+08:00"]);
         let server = SqlServer::on_loopback(Engine::MariaDb, &["--default-time-zone=+00:00"]);
         source.execute(scripts.iter().flat_map(|script| script.split(';')));
-        Self { source, server }
+        Self { source, target: server }
     }
 
-    fn ask(&self, request: ImportRequest) -> Result<ImportReply, wire::Note> {
-        handle_request_for(&self.server.as_target(), request, &|| false).map_err(|error| error.note())
+    fn request(&self, request: ImportRequest) -> Result<ImportReply, wire::Note> {
+        handle_request_for(&self.target.as_target(), request, &|| false).map_err(|error| error.note())
     }
 
     fn check(&self, user: &str, replace: bool) -> Result<Check, wire::Note> {
-        self.check_into(&self.server, user, replace)
+        self.check_into(&self.target, user, replace)
     }
 
     fn check_into(&self, target: &SqlServer, user: &str, replace: bool) -> Result<Check, wire::Note> {
@@ -90,12 +90,12 @@ impl Servers {
         assert_finding(&check, Warning, "privileges-dropped", "root@%");
         assert_finding(&check, Warning, "grouped-auto-increment", "shop.grouped");
 
-        let (target, login) = (self.server.as_target(), self.source.as_source("importer", PASSWORD));
+        let (target, login) = (self.target.as_target(), self.source.as_source("importer", PASSWORD));
         let options = Options { schemas: vec!["shop".to_owned()], once: true, ..Options::default() };
-        let reply = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).unwrap();
+        let reply = self.request(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).unwrap();
         let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
         std::thread::spawn(move || serve(&target, &status.id, Some(&login)));
-        eventually("the import is done", LIMIT, || match self.ask(ImportRequest::Status).unwrap() {
+        eventually("the import is done", LIMIT, || match self.request(ImportRequest::Status).unwrap() {
             ImportReply::Status { status: Some(status), .. } => {
                 assert_eq!((&status.error, &status.outcome.notes), (&None, &Vec::new()));
                 status.phase == Phase::Done
@@ -103,7 +103,7 @@ impl Servers {
             other => panic!("{other:?}"),
         });
 
-        self.server.execute(["USE shop", "INSERT INTO child (id, doc) VALUES (9, '{\"a\": \"new\"}')"]);
+        self.target.execute(["USE shop", "INSERT INTO child (id, doc) VALUES (9, '{\"a\": \"new\"}')"]);
         self.assert_values(&[
             ("SELECT code FROM outer_view", "a"),
             ("SELECT CONCAT(mood, HEX(bytes)) FROM child WHERE id = 9", "😀FF00"),
@@ -123,7 +123,7 @@ impl Servers {
         }
 
         assert_finding(&self.check("importer", false).unwrap(), Error, "schema-exists", "shop");
-        self.server.execute([
+        self.target.execute([
             "CREATE DATABASE blog",
             "CREATE TABLE blog.posts (id INT, FOREIGN KEY (id) REFERENCES shop.child (id))",
         ]);
@@ -133,13 +133,13 @@ impl Servers {
 
     /// Logs in to the target with the source's password.
     fn connect(&self, user: &str) -> mysql::Result<Conn> {
-        let port = self.server.address.port();
+        let port = self.target.address.port();
         let options = OptsBuilder::new().ip_or_hostname(Some("127.0.0.1")).tcp_port(port).prefer_socket(false);
         Conn::new(options.user(Some(user)).pass(Some(PASSWORD)))
     }
 
     fn assert_values(&self, queries: &[(&str, &str)]) {
-        let mut root = self.server.root().unwrap();
+        let mut root = self.target.root().unwrap();
         root.query_drop("USE shop").unwrap();
         for (query, expected) in queries {
             let value: String = root.query_first_opt(query).unwrap().unwrap().unwrap();
@@ -148,12 +148,12 @@ impl Servers {
     }
 
     fn assert_mysql_json(&self) {
-        self.server.execute(["UPDATE shop.child SET label = 'deep' WHERE id = 2"]);
+        self.target.execute(["UPDATE shop.child SET label = 'deep' WHERE id = 2"]);
         self.assert_values(&[
             ("SELECT LENGTH(doc) FROM child WHERE id = 2", "120"),
             ("SELECT label FROM child WHERE id = 9", "new"),
         ]);
-        assert!(self.server.root().unwrap().query_drop("INSERT INTO shop.child (doc) VALUES ('{')").is_err());
+        assert!(self.target.root().unwrap().query_drop("INSERT INTO shop.child (doc) VALUES ('{')").is_err());
     }
 }
 
@@ -174,14 +174,14 @@ fn mysql_8_is_converted() {
     assert_finding(&check, Conversion, "collation", "utf8mb4_uca1400_nopad_ai_ci");
     assert_finding(&check, Warning, "password", "app@%");
     servers.assert_mysql_json();
-    servers.server.execute(["INSERT INTO shop.modern (id, name) VALUES (2, 'ab')"]);
+    servers.target.execute(["INSERT INTO shop.modern (id, name) VALUES (2, 'ab')"]);
     servers.assert_values(&[
         ("SELECT CONCAT(note, list, LENGTH(token)) FROM modern WHERE id = 2", "it's[]16"),
         ("SELECT hidden FROM modern WHERE id = 1", "7"),
         ("SELECT COUNT(*) FROM mysql.user WHERE user = 'limited'", "0"),
     ]);
     assert!(servers.connect("app").is_err());
-    servers.server.execute(["ALTER USER 'app'@'%' IDENTIFIED BY 'secret'"]);
+    servers.target.execute(["ALTER USER 'app'@'%' IDENTIFIED BY 'secret'"]);
     servers.connect("app").unwrap().query_drop("SELECT * FROM shop.child").unwrap();
 }
 

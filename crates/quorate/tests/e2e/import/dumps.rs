@@ -13,9 +13,9 @@ use super::servers::SINGLE;
 use super::source::Source;
 use crate::messages::{Says, msg};
 use crate::support::sql_server::{Engine, MYSQL_8_0};
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
-fn start(engine: Engine, cluster: &Cluster) -> Source {
+fn start_source(engine: Engine, cluster: &Cluster) -> Source {
     let source = Source::start(engine, cluster.demo.lab.operator());
     // The dump programs round a FLOAT, and write an invalid ENUM value like the empty one.
     source.server.execute(["UPDATE shop.types SET small = id + 0.25, size = IF(size + 0 = 0, 'large', size)"]);
@@ -26,15 +26,15 @@ fn dump(source: &Source, path: &Path, arguments: &[&str]) {
     let mut program =
         source.server.program(if source.server.engine == Engine::MariaDb { "mariadb-dump" } else { "mysqldump" });
     program.args(["--user=root", "--socket", &source.server.socket()]).args(arguments);
-    Ended::from(program.stdout(File::create(path).unwrap()).output().unwrap()).expect(0);
+    CommandOutput::from(program.stdout(File::create(path).unwrap()).output().unwrap()).expect(0);
 }
 
 fn compress(path: &Path, program: &str, extension: &str) -> PathBuf {
-    Ended::from(Command::new(program).args(["-1", "--keep"]).arg(path).output().unwrap()).expect(0);
+    CommandOutput::from(Command::new(program).args(["-1", "--keep"]).arg(path).output().unwrap()).expect(0);
     path.with_extension(format!("sql.{extension}"))
 }
 
-fn load(cluster: &Cluster, path: &Path, options: &[&str]) -> Ended {
+fn load(cluster: &Cluster, path: &Path, options: &[&str]) -> CommandOutput {
     cluster.run(&[&["import", "--yes", "--dump", path.to_str().unwrap()], options].concat())
 }
 
@@ -58,7 +58,7 @@ fn truncated_copies_are_refused(cluster: &Cluster, path: &Path) {
 fn dumps_are_loaded_completely_or_not_at_all() {
     let cluster = Cluster::new(Demo::deployed_as("e2e-import-dumps", SINGLE, 1), "node1");
     let path = |name: &str| cluster.demo.directory().join(name);
-    let (schemas, source) = (cluster.schemas(), start(MYSQL_8_0, &cluster));
+    let (schemas, source) = (cluster.schemas(), start_source(MYSQL_8_0, &cluster));
     source.add_bulk();
     dump(&source, &path("mysql.sql"), &[["--routines", "--events", "--databases"], SCHEMAS].concat());
     let compressed = compress(&path("mysql.sql"), "gzip", "gz");
@@ -72,7 +72,7 @@ fn dumps_are_loaded_completely_or_not_at_all() {
     });
     kill(command);
     eventually("the worker rolls the load back", LIMIT, || cluster.status().phase == Phase::Aborted);
-    cluster.assert_no_traces();
+    cluster.assert_no_leftovers();
     assert_eq!(cluster.schemas(), schemas);
 
     assert_eq!(status_of(load(&cluster, &compressed, &[])).phase, Phase::Done);
@@ -87,13 +87,13 @@ fn dumps_are_loaded_completely_or_not_at_all() {
     Contents::of_schema(&cluster, "platform").assert_equals(&Contents::of_schema(&source, "archive"));
     drop(source);
 
-    let source = start(Engine::MariaDb, &cluster);
+    let source = start_source(Engine::MariaDb, &cluster);
     dump(&source, &path("mariadb.sql"), &["--all-databases", "--routines", "--events", "--single-transaction"]);
     let compressed = compress(&path("mariadb.sql"), "zstd", "zst");
     truncated_copies_are_refused(&cluster, &compressed);
     load(&cluster, &compressed, &["--replace"]).expect(0);
     Contents::read(&cluster).assert_equals(&Contents::read(&source));
     cluster.assert_stored_programs();
-    cluster.assert_no_traces();
+    cluster.assert_no_leftovers();
     cluster.demo.wait_for_recovery("the cluster is healthy");
 }

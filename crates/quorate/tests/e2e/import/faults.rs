@@ -7,7 +7,7 @@ use wire::database::import::Phase;
 use super::LIMIT;
 use super::cluster::{Cluster, finish, kill, status_of};
 use super::contents::Sql;
-use super::link::Link;
+use super::link::Relay;
 use super::source::Source;
 use super::workload::Workload;
 use crate::support::sql_server::MYSQL_8_0;
@@ -17,19 +17,19 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 /// Three steps are far less than the source's data, so the copy is unfinished at each fault.
 const STEP_MEGABYTES: i64 = 8;
 
-fn deploy(name: &str) -> (Cluster, Source, Link) {
+fn deploy(name: &str) -> (Cluster, Source, Relay) {
     let demo = Demo::deployed_as(name, EXAMPLE, HOSTS.len());
     let source = Source::start(MYSQL_8_0, demo.lab.operator());
     source.add_bulk();
-    let (primary, relay) = (demo.pair().0, Link::to(source.server.address));
+    let (primary, relay) = (demo.primary_and_sync().0, Relay::to(source.server.address));
     (Cluster::new(demo, &primary), source, relay)
 }
 
 /// Powers the primary's host off, and on again once another host has taken over.
-fn lose_primary(cluster: &mut Cluster, relay: &Link) {
+fn lose_primary(cluster: &mut Cluster, relay: &Relay) {
     let lost = cluster.writer.clone();
     cluster.demo.lab.kill(&lost).unwrap();
-    relay.open();
+    relay.remove_limit();
     eventually("another host is the primary", LIMIT, || {
         cluster.writer = cluster.demo.db_status()["primary"].as_str().unwrap_or(&lost).to_owned();
         cluster.writer != lost
@@ -39,7 +39,7 @@ fn lose_primary(cluster: &mut Cluster, relay: &Link) {
 
 fn await_failover_capacity(cluster: &mut Cluster) {
     cluster.demo.wait_for_recovery("the replicas have caught up");
-    cluster.writer = cluster.demo.pair().0;
+    cluster.writer = cluster.demo.primary_and_sync().0;
 }
 
 #[test]
@@ -101,11 +101,11 @@ fn an_abort_cleans_up_and_a_cutover_works_without_the_source() {
     relay.limit(STEP_MEGABYTES);
     assert_eq!(status_of(cluster.run(&["import", "--abort", "--yes"])).phase, Phase::Aborted);
     finish(command, "the aborted import").expect(1);
-    cluster.assert_no_traces();
+    cluster.assert_no_leftovers();
     assert_eq!(cluster.schemas(), schemas);
     workload.assert_writes();
 
-    relay.open();
+    relay.remove_limit();
     cluster.import_until_following(&relay.origin(), &[]);
     cluster.catch_up(&source, &workload);
     await_failover_capacity(&mut cluster);
@@ -117,6 +117,6 @@ fn an_abort_cleans_up_and_a_cutover_works_without_the_source() {
     drop(paused);
     assert_eq!(status_of(cluster.run(&["cutover", "--source-lost", "--yes"])).phase, Phase::Done);
     assert_eq!(cluster.query(&ledger("shop")), entries);
-    cluster.assert_no_traces();
+    cluster.assert_no_leftovers();
     cluster.assert_application_works();
 }

@@ -3,7 +3,7 @@
 use ::import::dump::{self, Selection};
 use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
-use wire::database::import::{DumpRequest, ImportReply, ImportRequest, Options, Order, Origin, Phase};
+use wire::database::import::{DumpRequest, ImportReply, ImportRequest, Options, Origin, Phase, WorkerCommand};
 
 use super::LIMIT;
 use crate::support::eventually;
@@ -43,16 +43,16 @@ pub fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, Str
     let closed = send(ImportRequest::Dump(DumpRequest::Close { rows: summary.rows }));
     let outcome = inserted.and(closed).map(|_| status.id.clone()).map_err(|error| format!("{error:?}"));
     if outcome.is_err() {
-        finish(server, status.id, Order::Abort, Phase::Aborted);
+        finish(server, status.id, WorkerCommand::Abort, Phase::Aborted);
     }
     outcome
 }
 
 pub fn publish(server: &SqlServer, id: String) {
-    finish(server, id, Order::Publish, Phase::Done);
+    finish(server, id, WorkerCommand::Publish, Phase::Done);
 }
 
-fn finish(server: &SqlServer, id: String, command: Order, phase: Phase) {
+fn finish(server: &SqlServer, id: String, command: WorkerCommand, phase: Phase) {
     let target = server.as_target();
     handle_request_for(&target, ImportRequest::Order { id: id.clone(), order: command }, &|| false).unwrap();
     std::thread::spawn(move || serve(&target, &id, None));

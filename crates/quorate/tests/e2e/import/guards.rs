@@ -2,7 +2,7 @@
 
 use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
-use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Phase, Status, WorkerCommand};
 
 use super::LIMIT;
 use crate::support::eventually;
@@ -12,7 +12,7 @@ const FIXTURE: &str = "CREATE DATABASE shop; CREATE USER mover IDENTIFIED BY 'se
     CREATE TABLE shop.items (id INT PRIMARY KEY, price INT, twice INT AS (price * 2) STORED);
     INSERT INTO shop.items (id, price) VALUES (1, 1)";
 
-pub const CUTOVER: Order = Order::Cutover { verify_all: false };
+pub const CUTOVER: WorkerCommand = WorkerCommand::Cutover { verify_all: false };
 
 pub struct Import {
     pub source: SqlServer,
@@ -47,13 +47,13 @@ impl Import {
 
     fn follow_with(&self, options: Options) {
         let (target, login) = (self.target.as_target(), self.source.as_source("mover", "secret"));
-        let id = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
+        let id = self.request(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
         std::thread::spawn(move || serve(&target, &id, Some(&login)));
         eventually("the import follows", LIMIT, || self.status().phase == Phase::Following);
         assert!(self.status().deferred.is_empty());
     }
 
-    fn ask(&self, request: ImportRequest) -> Status {
+    fn request(&self, request: ImportRequest) -> Status {
         match handle_request_for(&self.target.as_target(), request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
@@ -61,19 +61,19 @@ impl Import {
     }
 
     pub fn status(&self) -> Status {
-        self.ask(ImportRequest::Status)
+        self.request(ImportRequest::Status)
     }
 
-    pub fn order(&self, command: Order) {
-        self.ask(ImportRequest::Order { id: self.status().id, order: command });
+    pub fn send_command(&self, command: WorkerCommand) {
+        self.request(ImportRequest::Order { id: self.status().id, order: command });
     }
 
-    pub fn carry_out(&self, command: Order) -> Status {
-        self.order(command);
-        self.await_order()
+    pub fn run_command(&self, command: WorkerCommand) -> Status {
+        self.send_command(command);
+        self.await_command()
     }
 
-    pub fn await_order(&self) -> Status {
+    pub fn await_command(&self) -> Status {
         eventually("the cutover ends", LIMIT, || {
             let status = self.status();
             !status.has_order && (status.phase == Phase::Done || !status.is_source_stopped)
@@ -83,7 +83,7 @@ impl Import {
 
     #[track_caller]
     fn assert_cancelled(&self, code: &str) {
-        let status = self.carry_out(CUTOVER);
+        let status = self.run_command(CUTOVER);
         assert!(status.is_cutover_cancelled);
         assert_eq!((status.phase, status.error.map(|error| error.code).as_deref()), (Phase::Following, Some(code)));
         self.source.execute(["UPDATE shop.items SET price = price + 1 WHERE id = 1"]);
@@ -92,7 +92,7 @@ impl Import {
 
     #[track_caller]
     fn assert_published(&self, expected: &[(u32, u32)]) {
-        let status = self.carry_out(CUTOVER);
+        let status = self.run_command(CUTOVER);
         assert_eq!((status.phase, status.error), (Phase::Done, None));
         assert!(status.outcome.notes.iter().all(|note| note.code != "import-job-repaired"), "{:?}", status.outcome);
         let rows = self.target.root().unwrap().query("SELECT id, twice FROM shop.items ORDER BY id");

@@ -9,13 +9,13 @@ use std::time::Duration;
 use super::LIMIT;
 use crate::support::eventually;
 
-pub struct Link {
+pub struct Relay {
     address: SocketAddr,
     /// The bytes that the source may still send.
     allowance: Arc<AtomicI64>,
 }
 
-impl Link {
+impl Relay {
     pub fn to(source: SocketAddr) -> Self {
         let listener = TcpListener::bind((source.ip(), 0)).unwrap();
         let link = Self { address: listener.local_addr().unwrap(), allowance: Arc::new(i64::MAX.into()) };
@@ -38,7 +38,7 @@ impl Link {
         self.allowance.store(megabytes << 20, Ordering::Relaxed);
     }
 
-    pub fn open(&self) {
+    pub fn remove_limit(&self) {
         self.allowance.store(i64::MAX, Ordering::Relaxed);
     }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use host_import::handle_request_for;
 use mysql::prelude::Queryable;
-use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Phase, Status, WorkerCommand};
 
 use super::LIMIT;
 use super::guards::{CUTOVER, Import};
@@ -19,7 +19,7 @@ const LEDGER: &str = "CREATE TABLE shop.ledger (n INT)";
 const ENTRY: &str = "INSERT INTO shop.ledger VALUES (1)";
 /// Each transaction is logged 0.1 s before it commits, so that an unchanged position rarely matches the snapshot.
 const SLOW_COMMITS: &str = "SET GLOBAL binlog_group_commit_sync_delay = 100000";
-const MANUAL: Order = Order::ManualCutover { verify_all: false };
+const MANUAL: WorkerCommand = WorkerCommand::ManualCutover { verify_all: false };
 
 struct Writer {
     is_stopped: Arc<AtomicBool>,
@@ -52,17 +52,17 @@ impl Writer {
     }
 }
 
-fn number(server: &SqlServer, query: &str) -> u64 {
+fn query_number(server: &SqlServer, query: &str) -> u64 {
     server.root().unwrap().query_first(query).unwrap().unwrap()
 }
 
-fn executed(server: &SqlServer, command: &str) -> u64 {
+fn statement_count(server: &SqlServer, command: &str) -> u64 {
     let query = format!("SHOW GLOBAL STATUS LIKE 'Com\\_{command}'");
     server.root().unwrap().query_first::<(String, u64), _>(query).unwrap().unwrap().1
 }
 
 /// While this session exists, MySQL appears to commit without pause, so that a snapshot needs a lock.
-fn seem_busy(server: &SqlServer) -> mysql::Conn {
+fn simulate_load(server: &SqlServer) -> mysql::Conn {
     let mut session = server.root().unwrap();
     session.query_drop("SET gtid_next = 'ANONYMOUS'").unwrap();
     session
@@ -74,7 +74,7 @@ fn start_long_query(server: &SqlServer) -> String {
     let id = session.connection_id();
     spawn(move || session.query_drop("SELECT SLEEP(600) FROM shop.ledger"));
     let running = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'";
-    eventually("the query runs", LIMIT, || number(server, running) == 1);
+    eventually("the query runs", LIMIT, || query_number(server, running) == 1);
     format!("KILL {id}")
 }
 
@@ -84,7 +84,7 @@ fn assert_exact(import: &Import, status: &Status) {
     assert_eq!((status.phase, &status.error), (Phase::Done, &None));
     assert!(status.outcome.notes.iter().all(|note| note.code != "import-job-repaired"), "{:?}", status.outcome);
     let count = "SELECT COUNT(*) FROM shop.ledger";
-    assert_eq!(number(&import.target, count), number(&import.source, count));
+    assert_eq!(query_number(&import.target, count), query_number(&import.source, count));
 }
 
 #[test]
@@ -92,19 +92,19 @@ fn a_long_query_on_mysql_delays_no_write() {
     let import = Import::new(MYSQL_8_0);
     let source = &import.source;
     source.execute([LEDGER, ENTRY, SLOW_COMMITS]);
-    let (kill, flushes) = (start_long_query(source), executed(source, "flush"));
+    let (kill, flushes) = (start_long_query(source), statement_count(source, "flush"));
     let writer = Writer::start(source, ENTRY, 20);
     import.follow();
 
-    let (_busy, samples) = (seem_busy(source), executed(source, "show_open_tables"));
-    import.order(Order::Verify);
-    eventually("the worker wants a lock", LIMIT, || executed(source, "show_open_tables") > samples + 50);
-    assert_eq!(executed(source, "flush"), flushes);
+    let (_busy, samples) = (simulate_load(source), statement_count(source, "show_open_tables"));
+    import.send_command(WorkerCommand::Verify);
+    eventually("the worker wants a lock", LIMIT, || statement_count(source, "show_open_tables") > samples + 50);
+    assert_eq!(statement_count(source, "flush"), flushes);
     source.execute([kill.as_str()]);
-    assert_eq!(import.await_order().error, None);
+    assert_eq!(import.await_command().error, None);
     writer.stop();
-    assert!(executed(source, "flush") > flushes);
-    assert_exact(&import, &import.carry_out(CUTOVER));
+    assert!(statement_count(source, "flush") > flushes);
+    assert_exact(&import, &import.run_command(CUTOVER));
 }
 
 #[test]
@@ -114,10 +114,10 @@ fn mariadb_is_never_locked() {
     source.execute([LEDGER, ENTRY]);
     let (_, writer) = (start_long_query(source), Writer::start(source, ENTRY, 1));
     import.follow();
-    assert_eq!(import.carry_out(Order::Verify).error, None);
+    assert_eq!(import.run_command(WorkerCommand::Verify).error, None);
     writer.stop();
-    assert_eq!((executed(source, "flush"), executed(source, "lock_tables")), (0, 0));
-    assert_exact(&import, &import.carry_out(CUTOVER));
+    assert_eq!((statement_count(source, "flush"), statement_count(source, "lock_tables")), (0, 0));
+    assert_exact(&import, &import.run_command(CUTOVER));
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
         assert!(check.findings.iter().any(|finding| finding.note.code == code), "{code}: {check:?}");
     }
 
-    let (busy, writer) = (seem_busy(source), Writer::start(source, ENTRY, 5));
+    let (busy, writer) = (simulate_load(source), Writer::start(source, ENTRY, 5));
     import.follow();
     writer.stop();
 
@@ -153,11 +153,11 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
     let mut session = source.root().unwrap();
     ["BEGIN", ENTRY].into_iter().for_each(|statement| session.query_drop(statement).unwrap());
     let (kills, writer) =
-        (executed(source, "kill"), Writer::start(source, "UPDATE shop.items SET price = price + 1", 5));
-    import.order(Order::Verify);
-    eventually("the worker gives up a lock", LIMIT, || executed(source, "kill") > kills);
+        (statement_count(source, "kill"), Writer::start(source, "UPDATE shop.items SET price = price + 1", 5));
+    import.send_command(WorkerCommand::Verify);
+    eventually("the worker gives up a lock", LIMIT, || statement_count(source, "kill") > kills);
     session.query_drop("COMMIT").unwrap();
-    assert_eq!(import.await_order().error, None);
+    assert_eq!(import.await_command().error, None);
     writer.stop();
     drop(busy);
 
@@ -165,7 +165,7 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
          INSERT INTO mysql.rds_heartbeat2(id, value) values (1, 1) ON DUPLICATE KEY UPDATE value = value + 1";
     let (heartbeat, writer) = (Writer::start(source, heartbeat, 200), Writer::start(source, ENTRY, 500));
     let assert_cancelled = |command, code: &str| {
-        let status = import.carry_out(command);
+        let status = import.run_command(command);
         assert_eq!((status.phase, status.error.map(|error| error.code).as_deref()), (Phase::Following, Some(code)));
     };
     assert_cancelled(CUTOVER, "import-job-cannot-freeze");
@@ -174,9 +174,9 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
 
     ["BEGIN", ENTRY].into_iter().for_each(|statement| session.query_drop(statement).unwrap());
     assert_cancelled(MANUAL, "import-job-open-transaction");
-    assert_eq!(import.carry_out(Order::Verify).error, None);
+    assert_eq!(import.run_command(WorkerCommand::Verify).error, None);
     session.query_drop("COMMIT").unwrap();
-    let status = import.carry_out(MANUAL);
+    let status = import.run_command(MANUAL);
     heartbeat.stop();
     assert_exact(&import, &status);
     assert!(status.outcome.notes.iter().any(|note| note.code == "import-job-still-writable"), "{:?}", status.outcome);

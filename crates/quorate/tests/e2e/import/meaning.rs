@@ -5,7 +5,7 @@ use std::fs::File;
 use std::net::Ipv4Addr;
 
 use host_import::{handle_request_for, serve};
-use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase};
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Phase, WorkerCommand};
 
 use super::LIMIT;
 use super::cluster::{Cluster, Member, status_of};
@@ -14,7 +14,7 @@ use super::generated::{BERLIN, Generator, SHANGHAI, Zone};
 use super::source::ROOT_PASSWORD;
 use crate::messages::{Says, msg};
 use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
 const LOADED_IN_UTC: &str = "CREATE TABLE app.loaded (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), \
@@ -22,7 +22,7 @@ const LOADED_IN_UTC: &str = "CREATE TABLE app.loaded (id INT PRIMARY KEY, at TIM
 
 fn start_server(engine: Engine, address: Ipv4Addr, zone: &Zone) -> SqlServer {
     let mut server = SqlServer::initialize(engine, address);
-    server.zone = zone.rule;
+    server.time_zone = zone.rule;
     server.restart(&["--log-bin=log", "--server-id=1", "--binlog-format=ROW", "--innodb-flush-log-at-trx-commit=0"]);
     let mover = format!("CREATE USER mover IDENTIFIED BY '{}'", ROOT_PASSWORD.replace('\'', "''"));
     server.execute([mover.as_str(), "GRANT ALL ON *.* TO mover"]);
@@ -57,7 +57,7 @@ fn a_live_import_preserves_time_zone_dependent_values() {
         source
             .query("SET sql_log_bin = 0, time_zone = DEFAULT; DELETE FROM app.t0 LIMIT 1; DELETE FROM app.t2 LIMIT 1");
         let expected = generator.observe(&source, "app");
-        send(ImportRequest::Order { id, order: Order::Cutover { verify_all: true } });
+        send(ImportRequest::Order { id, order: WorkerCommand::Cutover { verify_all: true } });
         await_phase(Phase::Done);
         generator.observe(&server, "app").assert_equals(&expected);
         generator.assert_intact(&server, "app");
@@ -80,7 +80,7 @@ fn galera_members_agree_with_the_source_after_imports_and_restores() {
 fn replicas_agree_with_the_source_after_imports_and_restores() {
     let example = include_str!("../../../../../examples/replication.yaml");
     let demo = deploy(Demo::with("e2e-meaning-repl", example, 3), &SHANGHAI);
-    let writer = demo.pair().0;
+    let writer = demo.primary_and_sync().0;
     let cluster = Cluster::new(demo, &writer);
     import_and_restore(&cluster, &SHANGHAI);
     assert_damage_is_found_and_repaired(&cluster, &[], "DO 0");
@@ -123,7 +123,7 @@ fn import_and_restore(cluster: &Cluster, zone: &Zone) {
     let path = cluster.demo.directory().join("app.sql");
     let mut dump = source.program("mysqldump");
     dump.args(["--user=root", "--socket", &source.socket(), "app"]).stdout(File::create(&path).unwrap());
-    Ended::from(dump.output().unwrap()).expect(0);
+    CommandOutput::from(dump.output().unwrap()).expect(0);
     cluster.run(&["import", "--yes", "--dump", path.to_str().unwrap(), "--as", "dumped"]).expect(0);
     assert_everywhere(cluster, &generator, "dumped", &expected);
 

@@ -83,7 +83,7 @@ fn mysql_9_is_followed_and_its_additions_are_refused() {
     import.source.execute(["DROP TABLE shop.embeddings"]);
     import.follow();
     import.source.execute(["INSERT INTO shop.items (id, price) VALUES (2, 4)"]);
-    let status = import.carry_out(CUTOVER);
+    let status = import.run_command(CUTOVER);
     assert_eq!((status.phase, status.error), (Phase::Done, None));
     assert_eq!(import.target.query("SELECT twice FROM shop.items ORDER BY id"), ["2", "8"]);
 }

@@ -39,7 +39,7 @@ const OBJECTS: [(ObjectKind, &str, &str); 8] = [
     (ObjectKind::Event, "tidy", "EVENT tidy ON SCHEDULE AT '2037-01-01 08:00:00' ENABLE DO DO 1"),
 ];
 /// Existing objects whose names collide with the import's: a table, a trigger and a foreign key.
-const OLD: [&str; 12] = [
+const EXISTING_OBJECTS: [&str; 12] = [
     "CREATE DATABASE shop CHARACTER SET latin1",
     "CREATE DATABASE other",
     "CREATE TABLE other.owners (id INT PRIMARY KEY)",
@@ -95,7 +95,7 @@ fn plan(next_order: u64) -> Plan {
 
 fn start() -> (SqlServer, Session) {
     let server = SqlServer::on_loopback(Engine::MariaDb, &["--skip-networking"]);
-    server.execute(OLD);
+    server.execute(EXISTING_OBJECTS);
     let session = server.root().unwrap().into();
     (server, session)
 }
@@ -106,7 +106,11 @@ fn column(session: &mut Session, sql: &str) -> Vec<String> {
 
 /// Repeats `work` until it succeeds. Each attempt loses its connection when the server has run a change that no earlier
 /// attempt sent, so `work` is resumed from every intermediate state. `check` runs in each state.
-fn interrupted<T>(server: &SqlServer, work: impl Fn(&mut Session) -> Result<T, Error>, mut check: impl FnMut()) -> T {
+fn run_with_interruptions<T>(
+    server: &SqlServer,
+    work: impl Fn(&mut Session) -> Result<T, Error>,
+    mut check: impl FnMut(),
+) -> T {
     let directory = tempfile::tempdir().unwrap();
     let socket = directory.path().join("relay");
     let (listener, upstream, mut seen) = (UnixListener::bind(&socket).unwrap(), server.socket(), BTreeSet::new());
@@ -115,7 +119,7 @@ fn interrupted<T>(server: &SqlServer, work: impl Fn(&mut Session) -> Result<T, E
         let result = std::thread::scope(|scope| {
             scope.spawn(|| relay(&listener.accept().unwrap().0, &upstream, &mut seen, &is_cut));
             let mut session = Session::open_at(socket.to_str().unwrap(), LIMIT).unwrap();
-            session.change("SET NAMES utf8mb4, sql_mode = ''").unwrap();
+            session.execute("SET NAMES utf8mb4, sql_mode = ''").unwrap();
             work(&mut session)
         });
         match result {
@@ -164,11 +168,11 @@ fn publication_resumes_after_any_step_and_never_leaves_a_table_without_triggers(
     let (server, mut root) = start();
     let (first, last) = (plan(7), plan(70));
     let staging = Staging::new("1", &first);
-    interrupted(&server, |session| staging.reconcile(session, &first), || ());
+    run_with_interruptions(&server, |session| staging.reconcile(session, &first), || ());
     server.execute([format!("INSERT INTO {}.customers VALUES (1)", staging.schema("crm").unwrap()).as_str()]);
     let could_fire = "SELECT name FROM mysql.event WHERE db <> 'shop' AND status = 'ENABLED' UNION \
                       SELECT trigger_name FROM information_schema.triggers WHERE event_object_table = '订单'";
-    interrupted(
+    run_with_interruptions(
         &server,
         |session| staging.rehearse(session, &first),
         || assert!(column(&mut root, could_fire).is_empty()),
@@ -186,17 +190,17 @@ fn publication_resumes_after_any_step_and_never_leaves_a_table_without_triggers(
         if !has_begun {
             assert_eq!(tables, ["ids", "items", "legacy"]);
             assert_eq!(column(&mut root, triggers), ["a"]);
-            assert_eq!(root.change("UPDATE shop.items SET owner = owner WHERE id = 41"), Ok(0));
+            assert_eq!(root.execute("UPDATE shop.items SET owner = owner WHERE id = 41"), Ok(0));
             return;
         }
         assert_eq!(tables, ["ids", "items", "订单"]);
         // A write has all of its effects, or is rejected. These writes advance neither the counter nor the sequence.
-        root.change("BEGIN").unwrap();
+        root.execute("BEGIN").unwrap();
         for (write, effect) in [
             ("INSERT INTO shop.`订单` (id, customer) VALUES (1, 1)", "SELECT note = 'z好' FROM shop.`订单`"),
             ("INSERT INTO shop.items (id) VALUES (1)", ITEMS_ARE_COMPLETE),
         ] {
-            match root.change(write) {
+            match root.execute(write) {
                 Ok(_) => assert_eq!(column(&mut root, effect), ["1"], "{write}"),
                 Err(error) => {
                     assert!(error.to_string().contains("1205 Quorate is replacing this table"), "{error}");
@@ -204,9 +208,9 @@ fn publication_resumes_after_any_step_and_never_leaves_a_table_without_triggers(
                 }
             }
         }
-        root.change("ROLLBACK").unwrap();
+        root.execute("ROLLBACK").unwrap();
     };
-    let notes = interrupted(&server, |session| publish(session, &staging, &last, true), check);
+    let notes = run_with_interruptions(&server, |session| publish(session, &staging, &last, true), check);
     assert!(interruptions > 25 && rejections > 10, "{interruptions} {rejections}");
     let codes: Vec<_> = notes.iter().map(|note| note.code.strip_prefix("import-publish-").unwrap()).collect();
     assert_eq!(codes, ["kept", "account-failed", "account-failed", "object-failed"], "{notes:?}");
@@ -263,11 +267,11 @@ fn a_refused_publication_leaves_live_schemas_unchanged() {
     assert_eq!(refusal(&mut root, &plan, true), "import-publish-referenced");
     server.execute(["DROP TABLE other.fans"]);
     let mut client = Session::from(server.root().unwrap());
-    client.change("LOCK TABLES shop.legacy READ").unwrap();
+    client.execute("LOCK TABLES shop.legacy READ").unwrap();
     assert_eq!(refusal(&mut root, &plan, true), "import-publish-locked");
     // The key of this table would be redirected after the swap, while the guards reject writes.
     for statement in ["UNLOCK TABLES", "BEGIN", "SELECT * FROM other.reviews"] {
-        client.change(statement).unwrap();
+        client.execute(statement).unwrap();
     }
     assert_eq!(refusal(&mut root, &plan, true), "import-publish-locked");
     // The import can continue with its staged tables, and their keys.
@@ -291,7 +295,7 @@ fn a_view_that_cannot_be_opened_is_saved_and_replaced() {
         "SET collation_connection = utf8mb4_unicode_ci",
         "CREATE VIEW shop.mixed AS SELECT id FROM shop.items WHERE HEX(id) = 'A'",
     ]);
-    assert!(root.change("SHOW CREATE VIEW shop.mixed").is_err());
+    assert!(root.execute("SHOW CREATE VIEW shop.mixed").is_err());
     let plan = plan(7);
     let staging = Staging::new("1", &plan);
     staging.reconcile(&mut root, &plan).unwrap();

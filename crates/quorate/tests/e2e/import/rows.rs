@@ -5,7 +5,7 @@ use host_import::{Target, handle_request_for, serve};
 use mysql::Row;
 use mysql::prelude::Queryable;
 use wire::Note;
-use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Phase, Status, WorkerCommand};
 
 use super::LIMIT;
 use crate::support::eventually;
@@ -35,18 +35,18 @@ impl Import {
         let (login, target) = (source.as_source("importer", "importer"), server.as_target());
         let options = Options { skip_accounts: true, jobs: 3, ..Options::default() };
         let mut import = Self { source, server, target: target.clone(), id: String::new() };
-        import.id = import.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
+        import.id = import.request(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
         let id = import.id.clone();
         std::thread::spawn(move || serve(&target, &id, Some(&login)));
         eventually("the first copy is complete", LIMIT, || {
-            let status = import.ask(ImportRequest::Status);
+            let status = import.request(ImportRequest::Status);
             assert_eq!(status.error, None);
             status.phase == Phase::Following
         });
         import
     }
 
-    fn ask(&self, request: ImportRequest) -> Status {
+    fn request(&self, request: ImportRequest) -> Status {
         match handle_request_for(&self.target, request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
@@ -67,7 +67,7 @@ impl Import {
     fn cut_over(&self, expected: Option<&str>) -> Option<Note> {
         let (mut status, mut last_error) = (Status::default(), None);
         eventually("the cutover ends", LIMIT, || {
-            status = self.ask(ImportRequest::Status);
+            status = self.request(ImportRequest::Status);
             if status.error != last_error {
                 last_error.clone_from(&status.error);
                 println!("error of the import: {last_error:?}");
@@ -76,7 +76,8 @@ impl Import {
                 return true;
             }
             if !status.has_order && (status.has_failed || status.phase == Phase::Following) {
-                let command = if status.has_failed { Order::Retry } else { Order::Cutover { verify_all: false } };
+                let command =
+                    if status.has_failed { WorkerCommand::Retry } else { WorkerCommand::Cutover { verify_all: false } };
                 // The worker may have changed the phase meanwhile.
                 let _ = handle_request_for(
                     &self.target,

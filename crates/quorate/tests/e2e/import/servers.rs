@@ -26,7 +26,7 @@ fn deferred(check: &Check) -> Vec<String> {
 }
 
 #[track_caller]
-fn go_back(source: &Source, workload: &Workload, status: &Status) {
+fn resume_source_writes(source: &Source, workload: &Workload, status: &Status) {
     source.server.execute(status.outcome.resume_source.as_deref().unwrap().split_terminator(';'));
     workload.assert_writes();
 }
@@ -40,7 +40,7 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
     cluster.import_until_following(&source.origin(), &[]);
     cluster.assert_follows(&source, &workload);
     let (status, _) = cluster.cut_over(&source, &workload, &[]);
-    go_back(&source, &workload, &status);
+    resume_source_writes(&source, &workload, &status);
     cluster.assert_application_works();
     drop((workload, source));
     cluster.query("DROP USER reader");
@@ -59,7 +59,7 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
     schema_changes_are_followed(&cluster, &source, &workload);
     Contents::of_schema(&cluster, "shop").assert_equals(&previous);
     let (status, _) = cluster.cut_over(&source, &workload, &["--verify-all"]);
-    go_back(&source, &workload, &status);
+    resume_source_writes(&source, &workload, &status);
     cluster.assert_application_works();
     replaced_tables_are_kept(&cluster, previous, &status);
     cluster.demo.wait_for_recovery("the cluster is healthy");
@@ -80,7 +80,7 @@ fn nothing_changes_before_the_cutover(cluster: &Cluster, source: &Source) {
     cluster.import_until_following(&source.origin(), &[]);
     assert!(!cluster.schemas().contains(&"shop".to_owned()));
     assert_eq!(status_of(cluster.run(&["import", "--abort", "--yes"])).phase, Phase::Aborted);
-    cluster.assert_no_traces();
+    cluster.assert_no_leftovers();
     assert_eq!(state(), cluster_before);
     assert_eq!(source.fingerprint(), source_before);
 }
@@ -129,7 +129,7 @@ fn other_certificates_are_refused(cluster: &Cluster, source: &Source, ca: &str) 
 
 #[test]
 fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
-    let demo = Demo::of_options(SINGLE, Options { bare: true, ..options("e2e-import-image", 1) });
+    let demo = Demo::with_options(SINGLE, Options { bare: true, ..options("e2e-import-image", 1) });
     if !on_bare_hosts() {
         demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::image::image().display()));
     }
@@ -156,7 +156,7 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
         cluster.import_until_following(&source.origin(), tls);
         cluster.assert_follows(&source, &workload);
         let (status, _) = cluster.cut_over(&source, &workload, &[]);
-        go_back(&source, &workload, &status);
+        resume_source_writes(&source, &workload, &status);
         cluster.assert_application_works();
         drop_schemas();
         cluster.query("DROP USER app");
@@ -173,5 +173,5 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     assert!(cluster.import_until_following(&source.origin(), &[]).downtime_seconds.is_some());
     workload.assert_writes();
     let (status, _) = cluster.cut_over(&source, &workload, &[]);
-    go_back(&source, &workload, &status);
+    resume_source_writes(&source, &workload, &status);
 }

@@ -75,7 +75,7 @@ impl Source {
     }
 
     /// Counts the import's snapshots: each one reads the definitions again, which runs `SHOW GRANTS`.
-    pub fn snapshots(&self) -> String {
+    pub fn snapshot_count(&self) -> String {
         self.value("SHOW GLOBAL STATUS LIKE 'Com_show_grants'")
     }
 

@@ -6,7 +6,7 @@ use super::LIMIT;
 use super::cluster::Cluster;
 use super::source::{ROOT_PASSWORD, Source};
 use crate::support::sql_server::Engine;
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const UNIT: &str = "quorate-import";
 
@@ -29,7 +29,7 @@ fn the_worker_causes_no_drift_leaks_no_password_and_is_removed_by_destroy() {
     assert!(entries.contains("Following"), "{entries}");
     let bundle = cluster.demo.directory().join("bundle.tar.gz");
     cluster.demo.run(&["support-bundle", "--output", bundle.to_str().unwrap()]).expect(0);
-    let files = Ended::from(Command::new("tar").arg("-xzOf").arg(&bundle).output().unwrap()).expect(0).stdout;
+    let files = CommandOutput::from(Command::new("tar").arg("-xzOf").arg(&bundle).output().unwrap()).expect(0).stdout;
     assert!(files.contains("quorate-import.service") && !files.contains(ROOT_PASSWORD));
 
     let standby = HOSTS.into_iter().find(|host| *host != writer).unwrap();

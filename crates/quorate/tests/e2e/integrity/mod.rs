@@ -181,7 +181,7 @@ fn etcd_alarms_and_a_rolled_back_primary_are_reported() {
             status["state"] == "degraded" && status["margin"] == 0
         });
         assert_eq!(status["hosts"][primary]["ifLost"]["code"], "db-fate-no-failover");
-        demo.assert_both_vips_answer();
+        demo.assert_both_vips_respond();
         demo.run(&["node", "ok-to-stop", primary]).expect(1);
         if alarm == "NOSPACE" {
             let before = demo.sh("node3", "echo ETCD_MAX_WALS=6 >> /etc/quorate/etcd/etcd.env; pidof etcd");
@@ -306,7 +306,7 @@ fn galera_survives_inconsistent_lagging_and_rolled_back_members() {
 fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
     let filesystems = vec!["/var/lib/mysql=2048M".parse().unwrap()];
     let hosts = lab::Options { filesystems, ..crate::support::options("e2e-galera-foreign-key", HOSTS.len()) };
-    let demo = Demo::of_options(include_str!("../../../../../examples/three-node.yaml"), hosts);
+    let demo = Demo::with_options(include_str!("../../../../../examples/three-node.yaml"), hosts);
     demo.apply().expect(0);
     let writer = &demo.galera_writer();
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();

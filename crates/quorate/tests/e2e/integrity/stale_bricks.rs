@@ -27,19 +27,19 @@ spec:
     glusterfs: { replicas: 2 }
     mounts: [{ path: /grdata }]
 ";
-const COPIES: [&str; 2] = ["node1", "node2"];
+const DATA_HOSTS: [&str; 2] = ["node1", "node2"];
 const LEDGER: &str = "/srv/glusterfs/brick/.glusterfs/quorate-ledger";
 const LIMIT: Duration = Duration::from_secs(120);
 
 fn deploy(name: &str, file: &str) -> Demo {
     let filesystems = vec!["/srv/glusterfs=512M".parse().unwrap()];
-    let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(name, HOSTS.len()) });
+    let demo = Demo::with_options(file, Options { filesystems, bare: false, ..options(name, HOSTS.len()) });
     demo.apply().expect(0);
     demo
 }
 
 /// Waits until a running brick's peers can distinguish it from every earlier snapshot.
-fn let_counts_advance(demo: &Demo, host: &str) {
+fn await_ledger_advance(demo: &Demo, host: &str) {
     let counts = || -> Vec<u64> {
         let ledger: Value = serde_json::from_str(&demo.sh(host, &format!("flock {LEDGER} cat {LEDGER}"))).unwrap();
         ledger["links"].as_object().unwrap().values().map(|link| link["count"].as_u64().unwrap()).collect()
@@ -80,7 +80,7 @@ fn has_served_since_boot(demo: &Demo, host: &str) -> bool {
 }
 
 /// Powers a host off and runs a script in the directory that holds its disks.
-pub fn with_disks(demo: &mut Demo, host: &str, script: &str) {
+pub fn edit_disks_offline(demo: &mut Demo, host: &str, script: &str) {
     let disks: PathBuf = demo.lab.journal(host).unwrap().ancestors().nth(4).unwrap().into();
     let run = |script: &str| Command::new("sh").args(["-ec", script]).current_dir(&disks).status().unwrap().success();
     demo.lab.kill(host).unwrap();
@@ -93,7 +93,7 @@ fn snapshot_brick(demo: &Demo, host: &str) {
     let signal = |name: &str| format!("systemctl kill -s {name} quorate-brick quorate-brick-watch");
     let copy = format!("rm -rf {BRICK}.snapshot; cp -a {BRICK} {BRICK}.snapshot");
     demo.sh(host, &format!("set -e; {}; {copy}; {}", signal("STOP"), signal("CONT")));
-    let_counts_advance(demo, host);
+    await_ledger_advance(demo, host);
 }
 
 fn restore_bricks(demo: &Demo, hosts: &[&str]) {
@@ -108,27 +108,27 @@ fn restore_bricks(demo: &Demo, hosts: &[&str]) {
 fn a_host_restored_from_a_snapshot_is_excluded_and_refilled() {
     let mut demo = deploy("e2e-stale-host", FILE);
     write_files(&demo, 12, "old");
-    let_counts_advance(&demo, "node1");
+    await_ledger_advance(&demo, "node1");
     demo.sh("node1", "cd /var/lib/quorate && test -e brick-signed-1 && test -e brick-signed-2");
-    with_disks(&mut demo, "node1", "mkdir snapshot; cp -a upper fs0.img snapshot");
+    edit_disks_offline(&mut demo, "node1", "mkdir snapshot; cp -a upper fs0.img snapshot");
     demo.lab.start("node1").unwrap();
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     write_files(&demo, 24, "new");
-    let_counts_advance(&demo, "node1");
+    await_ledger_advance(&demo, "node1");
 
     // A refill needs the reports of all bricks, so this holds node1 in its excluded state.
     demo.sh("node3", "systemctl stop quorate-brick-watch");
-    with_disks(&mut demo, "node1", "rm -r upper fs0.img; mv snapshot/* .");
+    edit_disks_offline(&mut demo, "node1", "rm -r upper fs0.img; mv snapshot/* .");
     demo.lab.start("node1").unwrap();
     assert_files(&demo, 24, "new");
     await_note(&demo, "node1", "brick-refill-waits");
     assert!(!has_served_since_boot(&demo, "node1"));
     assert_eq!(demo.sh("node1", &format!("cat {BRICK}/f*")), "old\n".repeat(12));
-    assert_eq!(demo.storage(), (json!("degraded"), json!(0)));
+    assert_eq!(demo.storage_health(), (json!("degraded"), json!(0)));
     assert_ne!(demo.run(&["node", "ok-to-stop", "node2"]).code, 0);
 
     demo.sh("node3", "systemctl start quorate-brick-watch");
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     eventually("the stale copy is deleted", LIMIT, || {
         demo.try_sh("node1", "ls -d /srv/glusterfs/quorate-stale-*").0 != 0
     });
@@ -137,7 +137,7 @@ fn a_host_restored_from_a_snapshot_is_excluded_and_refilled() {
     demo.sh("node2", "systemctl stop quorate-brick");
     demo.sh("node3", "set -e; for f in /grdata/f*; do echo more >> $f; sync $f; done");
     demo.sh("node2", "systemctl start --no-block quorate-brick");
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     assert_files(&demo, 24, "new\nmore");
     demo.assert_plan_is_empty();
 }
@@ -159,23 +159,23 @@ fn a_whole_replica_set_recovers_from_power_loss_and_from_a_rollback() {
     demo.lab.start("node3").unwrap();
     eventually("a quorum serves", LIMIT, || demo.try_sh("node3", "cat /grdata/f1").1 == "third\n");
     demo.lab.start("node2").unwrap();
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("! grep '\"refills\":1' {LEDGER}"))));
 
     // The arbiter has the newest snapshot, and node2 the newest data.
     restore_bricks(&demo, &HOSTS);
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     assert_files(&demo, 3, "second");
     assert_eq!(demo.sh("node1", "cat /srv/glusterfs/quorate-kept-*/f1"), "first\n");
 
     // Only the running arbiter knows that writes are lost.
-    COPIES.iter().for_each(|host| snapshot_brick(&demo, host));
-    restore_bricks(&demo, &COPIES);
+    DATA_HOSTS.iter().for_each(|host| snapshot_brick(&demo, host));
+    restore_bricks(&demo, &DATA_HOSTS);
     await_note(&demo, "node2", "brick-no-source");
-    assert_eq!(demo.storage().0, "lost");
+    assert_eq!(demo.storage_health().0, "lost");
     demo.sh("node3", &format!("! {PROGRAM} storage accept-brick"));
     demo.sh("node2", &format!("! {PROGRAM} storage refill-brick && {PROGRAM} storage accept-brick"));
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     assert_files(&demo, 3, "second");
 }
 
@@ -186,12 +186,12 @@ fn stale_bricks_do_not_outvote_a_current_one_or_keep_running() {
     write_files(&demo, 3, "old");
     HOSTS.iter().for_each(|host| snapshot_brick(&demo, host));
     write_files(&demo, 6, "new");
-    restore_bricks(&demo, &COPIES);
+    restore_bricks(&demo, &DATA_HOSTS);
     demo.await_healed(["node1", "node3"]);
     assert_files(&demo, 6, "new");
 
     // The disk changes under running processes, as when a VM snapshot with memory is restored.
-    let_counts_advance(&demo, "node3");
+    await_ledger_advance(&demo, "node3");
     let running = demo.invocation("node3", "quorate-brick");
     demo.sh(
         "node3",
@@ -222,10 +222,10 @@ fn files_changed_directly_on_a_brick_are_repaired_or_reported() {
 
     await_note(&demo, "node2", "brick-divergent");
     assert!(!verifies("node2"));
-    assert_eq!(COPIES.map(|host| demo.sh(host, &format!("cat {BRICK}/f6"))), ["g00d\n", "good\n"]);
+    assert_eq!(DATA_HOSTS.map(|host| demo.sh(host, &format!("cat {BRICK}/f6"))), ["g00d\n", "good\n"]);
     let keep = format!("{PROGRAM} storage keep-copy /f6");
     eventually("the operator's choice is accepted", LIMIT, || demo.try_sh("node2", &keep).0 == 0);
-    demo.await_healed(COPIES);
+    demo.await_healed(DATA_HOSTS);
     assert_files(&demo, 6, "good");
     eventually("all copies are equal again", LIMIT, || verifies("node1"));
 }
@@ -241,7 +241,7 @@ fn a_process_that_lost_its_lock_cannot_write() {
     demo.sh("node1", "! flock -n /grdata/f1 true");
     for host in HOSTS {
         demo.sh(host, "systemctl restart quorate-brick");
-        demo.await_healed(COPIES);
+        demo.await_healed(DATA_HOSTS);
     }
     demo.sh("node1", "flock -n /grdata/f1 true");
     eventually("status reports the lost lock", LIMIT, || {

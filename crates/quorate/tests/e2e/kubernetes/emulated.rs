@@ -1,8 +1,8 @@
 //! A worker with its own kernel, so that it has cgroup v2 even if this machine does not.
 
-use lab::{Options, Size};
+use lab::{Options, VmSize};
 
-use super::site::{EXAMPLE, LIMIT, web};
+use super::site::{EXAMPLE, LIMIT, web_responds};
 use super::workflows::remove_hosts;
 use crate::support::{Demo, eventually, options};
 
@@ -10,7 +10,7 @@ use crate::support::{Demo, eventually, options};
 fn a_worker_with_cgroup_v2_joins_and_runs_pods() {
     let file = remove_hosts(&EXAMPLE, &["node2", "node3", "node4", "node5"])
         .replace("\n  endpoints:", "    - { name: node2, address: 10.88.0.12, roles: [compute] }\n\n  endpoints:");
-    let (vms, vm_size) = (vec!["node2".to_owned()], Size { processors: 2, mib: 2048 });
+    let (vms, vm_size) = (vec!["node2".to_owned()], VmSize { processors: 2, mib: 2048 });
     let hosts = Options { vms, vm_size, bare: false, ..options("e2e-kube-cgroup2", 2) };
     let demo = Demo::with_kubernetes_on(hosts, (&file, "node1"), &["1.34.3"]);
     assert_eq!(demo.sh("node2", "stat -f -c %T /sys/fs/cgroup"), "cgroup2fs\n");
@@ -25,6 +25,6 @@ fn a_worker_with_cgroup_v2_joins_and_runs_pods() {
     // Only cgroup v2 has this file.
     assert_eq!(demo.kubectl("node1", "exec deployment/web -- busybox cat /sys/fs/cgroup/memory.max"), "100663296\n");
     for node in ["node1", "node2"] {
-        eventually(&format!("the pods answer through {node}"), LIMIT, || web(demo.web_at(node)));
+        eventually(&format!("the pods answer through {node}"), LIMIT, || web_responds(demo.web_address(node)));
     }
 }

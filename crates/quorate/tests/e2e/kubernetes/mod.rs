@@ -18,21 +18,21 @@ use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
 use crate::support::prometheus::Prometheus;
 use crate::support::{Demo, ETCDCTL, eventually};
-use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
+use site::{CONTROL_NODES, EXAMPLE, LIMIT, Requests, web_responds};
 
 const NODES: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
 /// A longer gap between responses is an outage, which nothing else would detect. It is twice the clients' 2 s timeout,
 /// and below the API server's 5 s shutdown delay. bench/kubernetes.py enforces the speed goal for a lost node.
-const FAILOVER: Duration = Duration::from_secs(4);
+const MAX_GAP: Duration = Duration::from_secs(4);
 const FAULTS: [&str; 3] = ["kill", "cut", "freeze"];
-const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
+const MEMBER_ALERTS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
 fn the_control_plane_survives_node_failures() {
-    survives_its_masters("e2e-kubernetes", &EXAMPLE, "1.34.3");
+    assert_survives_node_failures("e2e-kubernetes", &EXAMPLE, "1.34.3");
 }
 
-fn survives_its_masters(lab: &str, example: &str, version: &str) {
+fn assert_survives_node_failures(lab: &str, example: &str, version: &str) {
     let file =
         example.replace(version, &format!("{version}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}"));
     let mut demo = Demo::with_kubernetes(lab, (&file, "node4"), 5, &[version], Release::Bookworm);
@@ -40,11 +40,11 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
         demo.try_sh("node3", "ls /srv/backup/demo/kubernetes/*.pki").0 == 0
     });
-    for control_node in MASTERS {
+    for control_node in CONTROL_NODES {
         assert_eq!(demo.nodes(control_node), NODES.map(|node| format!("{node} Ready v{version}")));
     }
     if example.contains("upstream:") {
-        upstream::assert_in_use(&demo, &MASTERS);
+        upstream::assert_in_use(&demo, &CONTROL_NODES);
     }
     // Workers have only the CA certificates, and no bootstrap token remains.
     assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\nclient-ca.crt\n");
@@ -60,7 +60,7 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     demo.edit("name: other,", "name: node5,");
     a_wrong_repository_changes_nothing(&demo, version);
     demo.start_pods();
-    demo.pods_answer("node1", &NODES);
+    demo.await_pods_reachable("node1", &NODES);
     snapshots_are_taken(&demo);
     production::controlplane::secrets_are_encrypted(&mut demo);
 
@@ -70,35 +70,35 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
 
     let rounds = if is_full_suite() { 10 } else { 1 };
     for fault in cases(FAULTS, 1).into_iter().cycle().take(rounds) {
-        let holder = demo.api_holder();
+        let holder = demo.api_vip_holder();
         lose_control_plane_node(&mut demo, &alerts, fault, holder);
     }
     for fault in FAULTS.into_iter().filter(|_| is_full_suite()) {
-        let other = another_than(demo.api_holder());
+        let other = other_control_node(demo.api_vip_holder());
         move_etcd_leader_to(&demo, other);
         lose_control_plane_node(&mut demo, &alerts, fault, other);
     }
     let host_faults =
         ["kill host", "cut host", "pause host"].into_iter().flat_map(|fault| [(fault, true), (fault, false)]);
     for (fault, at_holder) in cases(host_faults.chain([("freeze kube-etcd", true), ("stop kubelet", true)]), 1) {
-        let holder = demo.api_holder();
-        let fault = format!("{fault} {}", if at_holder { holder } else { another_than(holder) });
+        let holder = demo.api_vip_holder();
+        let fault = format!("{fault} {}", if at_holder { holder } else { other_control_node(holder) });
         let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &fault]), 1);
         assert_eq!(prediction_and_observation(&report, &fault, "control"), (true, "served"));
         assert_eq!(prediction_and_observation(&report, &fault, "workloads"), (true, "served"));
     }
 
     demo.lab.kill_all(&NODES).unwrap();
-    alerts.fires("Kube(rnetes|let|Etcd)Lost", &["KubernetesLost", "KubeletLost", "KubeEtcdLost"]);
+    alerts.await_alerts("Kube(rnetes|let|Etcd)Lost", &["KubernetesLost", "KubeletLost", "KubeEtcdLost"]);
     demo.lab.start_all(&NODES).unwrap();
     demo.wait_until_healthy();
-    demo.pods_answer("node3", &NODES);
+    demo.await_pods_reachable("node3", &NODES);
     demo.assert_plan_is_empty();
-    alerts.fires(MEMBERS, &[]);
+    alerts.await_alerts(MEMBER_ALERTS, &[]);
 }
 
-fn another_than(node: &str) -> &'static str {
-    MASTERS.into_iter().find(|other| *other != node).unwrap()
+fn other_control_node(node: &str) -> &'static str {
+    CONTROL_NODES.into_iter().find(|other| *other != node).unwrap()
 }
 
 /// Moves etcd's leadership to this node, so that its loss causes an election.
@@ -111,20 +111,20 @@ fn move_etcd_leader_to(demo: &Demo, node: &str) {
     };
     let member = status()["header"]["member_id"].as_u64().unwrap();
     eventually("it leads Kubernetes' etcd", LIMIT, || {
-        MASTERS.iter().for_each(|leader| drop(demo.try_sh(leader, &format!("{etcdctl} move-leader {member:x}"))));
+        CONTROL_NODES.iter().for_each(|leader| drop(demo.try_sh(leader, &format!("{etcdctl} move-leader {member:x}"))));
         status()["leader"] == member
     });
 }
 
 fn stopped_components_fire_alerts(demo: &Demo, alerts: &Prometheus) {
-    alerts.fires(MEMBERS, &[]);
+    alerts.await_alerts(MEMBER_ALERTS, &[]);
     demo.sh("node5", "systemctl stop kubelet");
     demo.sh("node2", "pkill -STOP -x kube-scheduler");
-    alerts.fires(MEMBERS, &["KubeletNoMargin", "KubernetesReduced"]);
+    alerts.await_alerts(MEMBER_ALERTS, &["KubeletNoMargin", "KubernetesReduced"]);
     demo.sh("node5", "systemctl start kubelet");
     demo.sh("node2", "pkill -CONT -x kube-scheduler || true");
-    alerts.fires(MEMBERS, &[]);
-    alerts.fires("KubeAddons.*|NamesMissing", &[]);
+    alerts.await_alerts(MEMBER_ALERTS, &[]);
+    alerts.await_alerts("KubeAddons.*|NamesMissing", &[]);
     demo.wait_until_healthy();
 }
 
@@ -141,7 +141,7 @@ fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
     assert!(output.says(msg!("note-kubernetes-unpulled")) && !output.contains("level=debug"), "{output}");
     assert_eq!(settings(), before);
     demo.edit(&wrong, version);
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
 }
 
 fn snapshots_are_taken(demo: &Demo) {
@@ -174,7 +174,7 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
     let nowhere = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"nodeSelector":{"no":"where"}}}}}"#;
     demo.kubectl("node1", &format!("-n kube-system patch deployment coredns -p '{nowhere}'"));
     eventually("CoreDNS is missed", LIMIT, || demo.run(&["status", "--json"]).stdout.contains("kubernetes-no-dns"));
-    alerts.fires("KubeAddons.*", &["KubeAddonsDns"]);
+    alerts.await_alerts("KubeAddons.*", &["KubeAddonsDns"]);
     demo.kubectl(
         "node1",
         &format!("-n kube-system patch deployment coredns -p '{}'", nowhere.replace(r#""where""#, "null")),
@@ -184,11 +184,11 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
 }
 
 fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, control_node: &str) {
-    let (holds_vip, address) = (demo.api_holder() == control_node, demo.web_at("node5"));
+    let (holds_vip, address) = (demo.api_vip_holder() == control_node, demo.web_address("node5"));
     // Before the fault: Kubernetes may report the lost node before the alerts fire, and reports it only once.
     demo.kubectl(control_node, "delete --raw /api/v1/namespaces/default/events");
     let write = demo.api_write();
-    let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
+    let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web_responds(address)));
     std::thread::sleep(Duration::from_secs(1));
     match fault {
         "kill" => demo.lab.kill(control_node),
@@ -196,18 +196,18 @@ fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, co
         _ => demo.lab.pause(control_node),
     }
     .unwrap();
-    std::thread::sleep(2 * FAILOVER);
+    std::thread::sleep(2 * MAX_GAP);
     // bench/kubernetes.py enforces the upper limit for the gap.
-    eventually("the API accepts writes without this node", 2 * FAILOVER, write);
+    eventually("the API accepts writes without this node", 2 * MAX_GAP, write);
     let (writes, pages) = (writes.longest_gap(), pages.longest_gap());
     println!(
         "{fault} {control_node} (holds the address: {holds_vip}): no write for {writes:.2?}, no page for {pages:.2?}"
     );
-    assert!(pages < FAILOVER / 2, "pods on other nodes must keep serving");
-    alerts.fires(MEMBERS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
+    assert!(pages < MAX_GAP / 2, "pods on other nodes must keep serving");
+    alerts.await_alerts(MEMBER_ALERTS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
     if fault == "freeze" && holds_vip {
         // By the time the frozen node is NotReady, any kubelet that was stuck on it would be NotReady too.
-        let other = another_than(control_node);
+        let other = other_control_node(control_node);
         let events =
             || demo.try_sh(other, "kubectl get events --field-selector reason=NodeNotReady,involvedObject.kind=Node").1;
         eventually("the frozen node is given up", LIMIT, || events().contains(control_node));

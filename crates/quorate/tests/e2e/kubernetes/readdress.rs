@@ -26,11 +26,11 @@ fn a_cluster_keeps_its_objects_in_another_subnet() {
     let [old_address, new_address] = [12, 22].map(|number| format!("{}{number}", demo.prefix()));
     demo.lab.readdress("node2", new_address.parse().unwrap()).unwrap();
     demo.edit(&old_address, &new_address);
-    demo.settles(&["node", "readdress", "--yes"]);
+    demo.run_until_healthy(&["node", "readdress", "--yes"]);
 
     assert_eq!(objects(&demo), before);
-    demo.pods_answer("node1", &NODES);
-    demo.api_answer()().unwrap();
+    demo.await_pods_reachable("node1", &NODES);
+    demo.try_api_write()().unwrap();
     demo.assert_plan_is_empty();
     eventually("no object has a former address", LIMIT, || {
         !demo.kubectl("node1", "get nodes,endpoints,configmaps,pods -A -o yaml").contains(&previous)

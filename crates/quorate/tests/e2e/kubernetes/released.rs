@@ -6,8 +6,8 @@ use lab::{Options, Release};
 
 use super::NODES;
 use super::site::LIMIT;
-use super::workflows::without;
-use crate::compatibility::released::released;
+use super::workflows::packaged_without;
+use crate::compatibility::released::released_binary;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, untouched};
 
@@ -36,12 +36,12 @@ fn assert_encrypted(demo: &Demo, secret: &str, snapshot: &str) {
 
 #[test]
 fn kubernetes_deployed_by_release_dba2f92f_is_taken_over() {
-    let file = without(&NODES[1..]).replace("1.29.4", WITH_SNAPSHOTS);
+    let file = packaged_without(&NODES[1..]).replace("1.29.4", WITH_SNAPSHOTS);
     let release = Release::Bookworm;
     let options = Options { bare: false, nested: true, release, ..untouched("e2e-kube-released", 1) };
-    let mut demo = Demo::of_options(&file, options);
+    let mut demo = Demo::with_options(&file, options);
     demo.sh("node1", "mkdir /mnt/backup");
-    let current = demo.use_program(released("dba2f92f"));
+    let current = demo.use_binary(released_binary("dba2f92f"));
     let mut demo = Demo::deploy_kubernetes(demo, (&file, "node1"), &["1.29.4"], release);
     eventually("the first scheduled snapshot is complete", LIMIT, || {
         demo.try_sh("node1", "ls /mnt/backup/demo/kubernetes/*.pki").0 == 0
@@ -57,22 +57,22 @@ fn kubernetes_deployed_by_release_dba2f92f_is_taken_over() {
     let (before, write) = (identities(&demo), demo.api_write());
     assert!(before.iter().all(|ids| !ids.trim().is_empty()), "{before:?}");
 
-    let earlier_binary = demo.use_program(current.clone());
+    let earlier_binary = demo.use_binary(current.clone());
     let bundle = demo.directory().join("site.tar");
-    let applied = demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
+    let applied = demo.run_until_healthy(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
     assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
     // The earlier release would restart the API server without the encryption key.
-    demo.use_program(earlier_binary);
+    demo.use_binary(earlier_binary);
     assert_ne!(demo.run(&["apply", "--yes"]).code, 0);
     let checked = demo.run(&["check", "--hosts"]);
     let printed = format!("{}{}", checked.stdout, checked.stderr);
     assert!(printed.contains("lock.json"), "{printed}");
-    demo.use_program(current);
+    demo.use_binary(current);
     demo.assert_plan_is_empty();
     assert_encrypted(&demo, &secret, "migrated");
-    demo.pods_answer("node1", &["node1"]);
+    demo.await_pods_reachable("node1", &["node1"]);
     assert_eq!(identities(&demo), before);
-    super::production::nodes::serves_a_verified_certificate(&demo, "node1");
+    super::production::nodes::assert_kubelet_certificate(&demo, "node1");
     eventually("the old kubeconfig still works", LIMIT, write);
     // etcd may restart while the host still has the old binary, which has no monitor.
     eventually("the etcd integrity monitor runs", LIMIT, || {
@@ -85,6 +85,6 @@ fn kubernetes_deployed_by_release_dba2f92f_is_taken_over() {
     // This snapshot has a plaintext Secret, and its `.pki` file has no encryption key.
     demo.kubectl("node1", "delete secret migrated");
     let plaintext = demo.directory().join("before").display().to_string();
-    demo.settles(&["snapshot", "restore", "--kubernetes", "--replace", "--yes", &plaintext]);
+    demo.run_until_healthy(&["snapshot", "restore", "--kubernetes", "--replace", "--yes", &plaintext]);
     assert_encrypted(&demo, &secret, "restored");
 }

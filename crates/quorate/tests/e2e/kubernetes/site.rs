@@ -15,31 +15,31 @@ use net::kubernetes::Api;
 use serde_json::{Value, json};
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, StopSignal, eventually, options, timed};
+use crate::support::{CommandOutput, Demo, StopSignal, eventually, options, timed};
 
 /// The preset, with the newest Kubernetes that conda-forge has.
 pub static EXAMPLE: std::sync::LazyLock<String> =
     std::sync::LazyLock::new(|| include_str!("../../../../../examples/kubernetes.yaml").replace("1.36.4", "1.34.3"));
 /// The same hosts with Kubernetes 1.29.4, and with etcd and containerd from the distribution.
 pub const PACKAGED: &str = include_str!("../../../../model/tests/fixtures/kubernetes-packages.yaml");
-pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
+pub const CONTROL_NODES: [&str; 3] = ["node1", "node2", "node3"];
 pub const LIMIT: Duration = Duration::from_secs(180);
 
 /// Grants CoreDNS access to EndpointSlices: the version in these images needs it, unlike the one in Kubernetes 1.20.
-pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
+pub const GRANT_COREDNS_ACCESS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
     --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
 /// Reads a JSON file of `scripts/kubernetes`, which first builds these releases if they are not cached.
-pub fn built(versions: &[&str], name: &str) -> Value {
+pub fn build_output(versions: &[&str], name: &str) -> Value {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
-    let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
+    let cache = CommandOutput::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
     serde_json::from_slice(&fs::read(format!("{}/{name}.json", cache.trim())).unwrap()).unwrap()
 }
 
 /// The version of an upstream release that the tests have, by its key. It changes with Debian unstable.
 pub fn upstream_version(key: &str) -> String {
-    built(&[], "upstream")[key].as_str().unwrap().to_owned()
+    build_output(&[], "upstream")[key].as_str().unwrap().to_owned()
 }
 
 /// The value of `platform.upstream` that selects all upstream releases.
@@ -56,9 +56,10 @@ fn upstream_in(file: &str) -> Option<&str> {
 
 /// The bundle has the upstream releases if the file mentions the key, even in a comment.
 fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
-    let mut recipes: Vec<_> = versions.iter().map(|version| built(versions, &format!("recipe-{version}"))).collect();
+    let mut recipes: Vec<_> =
+        versions.iter().map(|version| build_output(versions, &format!("recipe-{version}"))).collect();
     if file.contains("upstream") {
-        recipes[0]["kubernetes"][0]["upstream"] = built(&[], "upstream");
+        recipes[0]["kubernetes"][0]["upstream"] = build_output(&[], "upstream");
     }
     let all = |key: &'static str| recipes.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
     let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
@@ -85,19 +86,19 @@ impl Demo {
     pub fn with_kubernetes_on(hosts: Options, (file, source): (&str, &str), versions: &[&str]) -> Self {
         // Bare hosts use none of the bundle's packages.
         let release = if hosts.bare { Release::default() } else { hosts.release };
-        let demo = Self::of_options(file, Options { nested: true, ..hosts });
+        let demo = Self::with_options(file, Options { nested: true, ..hosts });
         Self::deploy_kubernetes(demo, (file, source), versions, release)
     }
 
     /// Creates the bundle and deploys it, both with the binary that `demo` uses.
     pub fn deploy_kubernetes(demo: Self, (file, source): (&str, &str), versions: &[&str], release: Release) -> Self {
         fs::write(demo.directory().join("bundle.yaml"), recipe(file, versions, release).to_string()).unwrap();
-        let mut create = Command::new(&demo.program);
+        let mut create = Command::new(&demo.binary);
         create
             .args(["bundle", "create", "-o", "site.tar"])
             .current_dir(demo.directory())
             .env("XDG_STATE_HOME", demo.state());
-        let stdout = Ended::from(timed("bundle create", || create.output()).unwrap()).expect(0).stdout;
+        let stdout = CommandOutput::from(timed("bundle create", || create.output()).unwrap()).expect(0).stdout;
         let roles = format!("{}1{}, roles: [", demo.prefix(), &source[4..]);
         demo.edit(&roles, &format!("{roles}bootstrap, "));
         let bootstrap = format!("  bootstrap: {{ signer: {} }}\n", stdout.rsplit(' ').next().unwrap().trim());
@@ -108,19 +109,19 @@ impl Demo {
             demo.edit(upstream, &upstream_versions());
         }
         if versions[0].starts_with("1.20.") {
-            demo.sh("node1", NEWER_COREDNS);
+            demo.sh("node1", GRANT_COREDNS_ACCESS);
         }
         if file.contains("/srv/backup") {
             demo.sh("node3", "mkdir /srv/backup");
         }
         let bundle = demo.directory().join("site.tar");
-        demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
+        demo.run_until_healthy(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
         demo
     }
 
     /// Runs a command that must succeed. Then waits for the platform's checks, which only `status` runs.
     #[track_caller]
-    pub fn settles(&self, args: &[&str]) -> Ended {
+    pub fn run_until_healthy(&self, args: &[&str]) -> CommandOutput {
         let result = self.run(args).expect(0);
         result
             .stdout
@@ -173,15 +174,17 @@ impl Demo {
     }
 
     /// The address of the pods' NodePort on a node.
-    pub fn web_at(&self, host: &str) -> SocketAddr {
+    pub fn web_address(&self, host: &str) -> SocketAddr {
         (self.lab.host(host).unwrap().address, 30080).into()
     }
 
     /// Waits until the Service responds through each node, and resolves from a pod.
     #[track_caller]
-    pub fn pods_answer(&self, control_node: &str, nodes: &[&str]) {
+    pub fn await_pods_reachable(&self, control_node: &str, nodes: &[&str]) {
         for node in nodes {
-            eventually(&format!("the service answers at {node}"), LIMIT, || (0..4).all(|_| web(self.web_at(node))));
+            eventually(&format!("the service answers at {node}"), LIMIT, || {
+                (0..4).all(|_| web_responds(self.web_address(node)))
+            });
         }
         let fetch = "kubectl exec deployment/web -- sh -c 'wget -qO- http://10.96.0.80 && nslookup web.default.svc.cluster.local'";
         eventually("a pod finds the service", LIMIT, || {
@@ -191,12 +194,12 @@ impl Demo {
 
     /// Returns a function that writes once through the virtual IP, on a new connection, with `quorate kubeconfig`.
     pub fn api_write(&self) -> impl Fn() -> bool + Send + Sync + use<> {
-        let write = self.api_answer();
+        let write = self.try_api_write();
         move || write().is_ok()
     }
 
     /// Like [`Demo::api_write`], but the function returns the error.
-    pub fn api_answer(&self) -> impl Fn() -> Result<(), wire::Note> + Send + Sync + use<> {
+    pub fn try_api_write(&self) -> impl Fn() -> Result<(), wire::Note> + Send + Sync + use<> {
         let text = self.run(&["kubeconfig"]).expect(0).stdout;
         let value = |key: &str| text.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"');
         let data =
@@ -211,12 +214,12 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn api_holder(&self) -> &'static str {
-        self.holders(&MASTERS, &self.platform_vip())[0]
+    pub fn api_vip_holder(&self) -> &'static str {
+        self.holders(&CONTROL_NODES, &self.platform_vip())[0]
     }
 }
 
-pub fn web(address: SocketAddr) -> bool {
+pub fn web_responds(address: SocketAddr) -> bool {
     let fetch = || -> std::io::Result<String> {
         let (mut stream, mut page) = (TcpStream::connect_timeout(&address, Duration::from_secs(1))?, String::new());
         stream.set_read_timeout(Some(Duration::from_secs(2)))?;

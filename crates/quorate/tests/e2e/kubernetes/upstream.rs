@@ -2,10 +2,10 @@
 
 use lab::Release;
 
-use super::FAILOVER;
+use super::MAX_GAP;
 use super::production::runtime::start_registries;
-use super::site::{MASTERS, Requests, upstream_version, upstream_versions};
-use super::workflows::{refused, without};
+use super::site::{CONTROL_NODES, Requests, upstream_version, upstream_versions};
+use super::workflows::{assert_refused_with, packaged_without};
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
@@ -22,7 +22,7 @@ pub(super) fn assert_in_use(demo: &Demo, hosts: &[&str]) {
 
 #[test]
 fn a_cluster_moves_from_packages_to_upstream_releases() {
-    let file = without(&["node4", "node5"]) + "# The bundle also has the upstream releases.\n";
+    let file = packaged_without(&["node4", "node5"]) + "# The bundle also has the upstream releases.\n";
     let demo = Demo::with_kubernetes("e2e-kube-upstream", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
     let containers =
@@ -30,29 +30,29 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
     let before = containers();
 
     demo.set_platform("upstream", "{ etcd: 3.6.5 }");
-    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-etcd-path", why = "jump"));
-    let members = || MASTERS.map(|node| demo.invocation(node, "quorate-kube-etcd"));
+    assert_refused_with(&demo, &["apply", "--yes"], msg!("note-kubernetes-etcd-path", why = "jump"));
+    let members = || CONTROL_NODES.map(|node| demo.invocation(node, "quorate-kube-etcd"));
     let unchanged = members();
     demo.set_platform("upstream", "{ etcd: 3.5.999 }");
-    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-upstream-unfetched"));
+    assert_refused_with(&demo, &["apply", "--yes"], msg!("note-kubernetes-upstream-unfetched"));
     assert_eq!(members(), unchanged);
 
     demo.set_platform("upstream", &upstream_versions());
     let writes = Requests::start(demo.api_write());
-    let applied = demo.settles(&["apply", "--yes"]);
+    let applied = demo.run_until_healthy(&["apply", "--yes"]);
     let gap = writes.longest_gap();
     // The gap is the only evidence that the members restarted one at a time.
-    assert!(gap <= FAILOVER, "no write for {gap:.2?}");
+    assert!(gap <= MAX_GAP, "no write for {gap:.2?}");
     assert!(applied.stdout.says(msg!("note-plan-kubernetes-etcd-version")), "{applied:?}");
-    assert_in_use(&demo, &MASTERS);
+    assert_in_use(&demo, &CONTROL_NODES);
     assert_eq!(containers(), before);
     demo.assert_plan_is_empty();
     demo.kubectl("node1", "delete pods --all --now");
     demo.start_pods();
-    demo.pods_answer("node1", &MASTERS);
+    demo.await_pods_reachable("node1", &CONTROL_NODES);
 
     demo.unset_platform("upstream");
-    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-upstream-stays"));
+    assert_refused_with(&demo, &["apply", "--yes"], msg!("note-kubernetes-upstream-stays"));
     demo.set_platform("upstream", &upstream_versions());
     a_snapshot_is_restored(&demo);
     system_images_come_from_a_private_registry(&demo);
@@ -60,7 +60,7 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     let find_leftovers = "pgrep -l 'kube|containerd|coredns'; ls -d /usr/local/lib/quorate-kubernetes /var/lib/kubelet/config.json; \
                 find /usr/local -name ctr -o -name containerd.service";
-    for host in MASTERS {
+    for host in CONTROL_NODES {
         assert_eq!(demo.try_sh(host, find_leftovers).1, "", "{host}");
     }
 }
@@ -69,16 +69,16 @@ fn a_snapshot_is_restored(demo: &Demo) {
     let snapshot = demo.directory().join("saved").display().to_string();
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     demo.kubectl("node1", "create configmap later");
-    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    demo.run_until_healthy(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert!(!demo.kubectl("node2", "get configmaps").contains("later"));
-    demo.pods_answer("node2", &MASTERS);
+    demo.await_pods_reachable("node2", &CONTROL_NODES);
 }
 
 fn system_images_come_from_a_private_registry(demo: &Demo) {
     let ([_, tls], entries) = start_registries(demo, "node1");
     demo.set_platform("registries", &entries);
     demo.set_platform("imageRepository", &format!("'{tls}/private'"));
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     let manifest = demo.sh("node2", "cat /etc/kubernetes/manifests/kube-apiserver.yaml");
     assert!(manifest.contains(&format!("{tls}/private/kube-apiserver")), "{manifest}");
 }

@@ -45,7 +45,7 @@ fn status_summarises_healthy_hosts() {
 #[test]
 fn two_hundred_hosts_are_deployed() {
     let release = std::env::var_os("QUORATE_RELEASE").expect("scripts/test builds the release binary for this suite");
-    let mut demo = Demo::of_options(&cluster_file(200), untouched("e2e-large", 200));
-    demo.use_program(release.into());
+    let mut demo = Demo::with_options(&cluster_file(200), untouched("e2e-large", 200));
+    demo.use_binary(release.into());
     deploy_and_lose_a_host(demo);
 }

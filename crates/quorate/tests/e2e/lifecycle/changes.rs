@@ -8,7 +8,7 @@ use crate::changes::upgrade::offer_newer_packages;
 use crate::console::cluster::Client;
 use crate::everyday::scene::Mode;
 use crate::support::web::Load;
-use crate::support::{Ended, HOSTS};
+use crate::support::{CommandOutput, HOSTS};
 
 /// The gateway never retries a POST, so every interruption is visible.
 pub fn post_requests(site: &Site) -> Load {
@@ -16,7 +16,7 @@ pub fn post_requests(site: &Site) -> Load {
 }
 
 pub fn update_service(site: &mut Site) {
-    let (load, version) = (post_requests(site), site.release());
+    let (load, version) = (post_requests(site), site.bump_service_version());
     site.demo.apply().expect(0);
     assert_eq!(site.responses("VERSION"), [version]);
     load.assert_none_failed();
@@ -76,7 +76,7 @@ fn assert_https_works(site: &Site) {
     let mut curl = Command::new("curl");
     curl.args(["-fsS", "--max-time", "10", "--noproxy", "*", "--cacert", &site.path(trusted)]);
     curl.args(["--resolve", &format!("platform.example.com:443:{address}"), "https://platform.example.com/"]);
-    Ended::from(curl.output().unwrap()).expect(0);
+    CommandOutput::from(curl.output().unwrap()).expect(0);
 }
 
 /// The site with an image has no newer engines. `image::a_live_database_moves_to_newer_engines` builds some.

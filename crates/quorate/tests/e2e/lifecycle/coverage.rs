@@ -7,10 +7,10 @@ use super::{DESTROY, STAGES};
 /// Generated from the binary, and compared with it by `make test`.
 const REFERENCE: &str = include_str!("../../../../../docs/cli.md");
 /// Every command that opens SSH connections has this option.
-const CONNECTS: &str = "--accept-new-host-keys";
+const SSH_OPTION: &str = "--accept-new-host-keys";
 
 /// Commands that need Kubernetes, a platform or the bootstrap pair, with the tests that run them instead.
-const ELSEWHERE: [(&str, &str); 12] = [
+const TESTED_ELSEWHERE: [(&str, &str); 12] = [
     ("node fence", include_str!("../kubernetes/production/failover.rs")),
     ("kubeconfig", include_str!("../kubernetes/production/nodes.rs")),
     ("handover", include_str!("../platforms/mod.rs")),
@@ -27,12 +27,12 @@ const ELSEWHERE: [(&str, &str); 12] = [
 
 #[test]
 fn every_workflow_has_a_stage() {
-    let sections = REFERENCE.split("\n#").filter(|section| section.contains(CONNECTS));
+    let sections = REFERENCE.split("\n#").filter(|section| section.contains(SSH_OPTION));
     let workflows: BTreeSet<_> = sections
         .filter_map(|section| Some(section.lines().next()?.split_once("quorate ")?.1.trim_matches('`')))
         .collect();
     let mut covered: BTreeSet<_> = STAGES.iter().flat_map(|stage| stage.4.split(", ")).chain([DESTROY]).collect();
-    for (command, source) in ELSEWHERE {
+    for (command, source) in TESTED_ELSEWHERE {
         assert!(source.contains(&format!("\"{}\"", command.replace(' ', "\", \""))), "no test runs `{command}`");
         covered.insert(command);
     }

@@ -48,7 +48,7 @@ pub fn replace_lost_and_running(site: &mut Site) {
     site.run("status");
 
     site.demo.lab.start("node2").unwrap();
-    assert_claims_no_address(site, "node2");
+    assert_claims_no_vip(site, "node2");
     site.run(&format!("node clean node2={} --delete-data --yes", site.address("node2")));
     assert_uninstalled(site, "node2");
     site.demo.sh("node2", WIPE);
@@ -67,7 +67,7 @@ pub fn destroy(site: &mut Site) {
 }
 
 /// The host has booted with its old configuration, and the others no longer send it VRRP advertisements.
-fn assert_claims_no_address(site: &Site, host: &str) {
+fn assert_claims_no_vip(site: &Site, host: &str) {
     let verdict = || site.demo.try_sh(host, "/usr/local/lib/quorate/quorate verdict vip-platform 2>&1").1;
     eventually("the agent decides", LIMIT, || {
         ["reach-isolated", "reach-outdated"].iter().any(|it| verdict().contains(it))

@@ -8,7 +8,7 @@ use crate::support::eventually;
 
 pub fn operate_during_a_stuck_run(site: &mut Site) {
     const STEP: &str = "service/node1/run";
-    site.release();
+    site.bump_service_version();
     let demo = &site.demo;
     let mut stuck = demo.spawn(&["apply", "--yes", "--hold-at", &format!("{STEP}:operator")]);
     eventually("the run is stuck", LIMIT, || demo.is_step_pending(stuck.id(), STEP));

@@ -7,18 +7,18 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use super::site::{Operator, Site};
-use crate::everyday::checks::{self, Expect, Servers, outages, overlap_ms};
+use crate::everyday::checks::{self, Expect, ServerIds, outages, overlap_ms};
 use crate::everyday::client::{Client, Recording};
-use crate::everyday::{HOST_DOWN, attempt};
+use crate::everyday::{HOST_DOWN, catch_panic};
 use crate::support::{HOSTS, eventually, timed};
 
 /// Services are measured by periodic checks, which are less precise than the database's heartbeat.
 const TOLERANCE_MS: i64 = 6000;
 /// Only the agent on a singleton's own host sees its mount hang. Without that agent, the peers report the faulty link
 /// this much later.
-const UNOBSERVED_MS: i64 = 13_000;
+const LATE_DETECTION_MS: i64 = 13_000;
 /// A longer outage of the database must fire a critical alert.
-const ALERTED_MS: i64 = 25_000;
+const ALERT_THRESHOLD_MS: i64 = 25_000;
 /// The longest interruption of any client when a role moves. It includes the start of the singleton.
 const HANDOVER_MS: i64 = 15_000;
 /// The members that Galera's flow control is pausing now.
@@ -41,13 +41,13 @@ impl Site {
     /// Returns whether the step passed. On failure, prints the problems and diagnostics.
     pub fn observe(&mut self, name: &str, operator: Operator, impact: Impact, step: impl FnOnce(&mut Self)) -> bool {
         println!("=== {name} ({operator:?})");
-        let problems = timed(name, || attempt(|| self.find_problems(name, operator, impact, step)));
+        let problems = timed(name, || catch_panic(|| self.find_problems(name, operator, impact, step)));
         let problems = problems.unwrap_or_else(|panic| vec![panic]);
         if problems.is_empty() {
             println!("=== {name} passed");
         } else {
             println!("=== {name} FAILED: {}", problems.join("; "));
-            let _ = attempt(|| self.print_evidence());
+            let _ = catch_panic(|| self.print_diagnostics());
         }
         problems.is_empty()
     }
@@ -65,7 +65,7 @@ impl Site {
             self.await_quiet();
         }
         self.begin();
-        let (servers, started, notified) = (Servers::read(self), Instant::now(), self.notifications.taken().len());
+        let (servers, started, notified) = (ServerIds::read(self), Instant::now(), self.notifications.received().len());
         let store = format!("{}105:8081", self.demo.vip_prefix());
         let is_unobserved = name == "loss-without-agent"
             && self.demo.holders(&HOSTS, &(self.demo.vip_prefix() + "105")) == [self.member];
@@ -78,7 +78,7 @@ impl Site {
             self.remove_faults();
             self.await_health();
         }
-        let mut problems = Vec::from_iter(attempt(|| self.run("status")).err());
+        let mut problems = Vec::from_iter(catch_panic(|| self.run("status")).err());
         clients.iter().for_each(Client::await_writes);
         self.demo.assert_plan_is_empty();
         assert_eq!(self.responses("HOST"), ["node1", self.service_host]);
@@ -98,13 +98,18 @@ impl Site {
         }
         // These sites have recorders that outlive a power failure of the database hosts, and observe it.
         let observed = |it: &Expect| if *it == HOST_DOWN { Expect::Cause("history-host-unreachable") } else { *it };
-        problems.extend(checks::all(self, database, &servers, &Vec::from_iter(expected.iter().map(observed))));
+        problems.extend(checks::find_problems(
+            self,
+            database,
+            &servers,
+            &Vec::from_iter(expected.iter().map(observed)),
+        ));
         problems.extend(self.lost_files(store));
         let history = self.history();
         problems
             .extend(history.to_string().contains("brick-not-prepared").then(|| "a brick is reported as lost".into()));
         problems.extend(self.disagreements(&history, web, &["ingress", "service/web"], 0));
-        let late_ms = if is_unobserved { UNOBSERVED_MS } else { 0 };
+        let late_ms = if is_unobserved { LATE_DETECTION_MS } else { 0 };
         problems.extend(self.disagreements(&history, store, &["storage", "service/store"], late_ms));
 
         let alarms = self.alarms(started.elapsed(), notified);
@@ -113,7 +118,7 @@ impl Site {
             problems.push(format!("no client paused, but there were alarms: {alarms:?}"));
         }
         if alarms.is_empty() {
-            problems.extend(self.problem("no alarm for a database outage", &database.gaps(ALERTED_MS)));
+            problems.extend(self.problem("no alarm for a database outage", &database.gaps(ALERT_THRESHOLD_MS)));
         }
         problems
     }
@@ -148,7 +153,7 @@ impl Site {
         let seconds = period.as_secs();
         let fired =
             self.alerts(&format!("max_over_time(ALERTS{{alertstate='firing',severity='critical'}}[{seconds}s])"));
-        let sent = self.notifications.taken().into_iter().skip(skipped);
+        let sent = self.notifications.received().into_iter().skip(skipped);
         let outages = sent.filter(|body| serde_json::from_str::<Value>(body).unwrap()["state"] == "lost");
         fired.into_iter().chain(outages).collect()
     }

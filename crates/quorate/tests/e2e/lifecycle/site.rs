@@ -8,13 +8,13 @@ use std::path::PathBuf;
 
 use lab::Options;
 
-use crate::everyday::attempt;
+use crate::everyday::catch_panic;
 use crate::everyday::scene::{Mode, Scene};
 use crate::monitoring::notify::{Inbox, TOKEN, http};
 use crate::networks::FIREWALL;
 use crate::support::prometheus::Prometheus;
 use crate::support::web::server_report;
-use crate::support::{CALLABLE, Demo, Ended, options};
+use crate::support::{CommandOutput, Demo, LINK_ENGINE_BINARIES, options};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operator {
@@ -60,7 +60,7 @@ impl Site {
                 let networks = ["service", "management"];
                 (Demo::with_networks(include_str!("replication.yaml"), networks, lab(7)), "node6", "node7")
             }
-            Mode::Galera => (Demo::of_options(include_str!("galera.yaml"), lab(5)), "node4", "node5"),
+            Mode::Galera => (Demo::with_options(include_str!("galera.yaml"), lab(5)), "node4", "node5"),
         };
         let common = include_str!("common.yaml").replace("SERVICE_HOST", service_host);
         demo.append(&common.replace("STORE_VIP", &(demo.vip_prefix() + "105")));
@@ -75,8 +75,8 @@ impl Site {
             Mode::Galera => {
                 let build = || crate::image::image_for("lifecycle", &[&fs::read_to_string(demo.file()).unwrap()]);
                 let image = std::env::var_os("LIFECYCLE_IMAGE").map_or_else(build, PathBuf::from);
-                std::os::unix::fs::symlink(image, private(&demo, "engines.img")).unwrap();
-                CALLABLE.to_owned()
+                std::os::unix::fs::symlink(image, private_path(&demo, "engines.img")).unwrap();
+                LINK_ENGINE_BINARIES.to_owned()
             }
         };
         demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, &preparation)));
@@ -95,12 +95,12 @@ impl Site {
 
     /// Runs a command that must succeed at the first attempt.
     #[track_caller]
-    pub fn run(&self, line: &str) -> Ended {
+    pub fn run(&self, line: &str) -> CommandOutput {
         self.try_run(line).expect(0)
     }
 
     #[track_caller]
-    pub fn try_run(&self, line: &str) -> Ended {
+    pub fn try_run(&self, line: &str) -> CommandOutput {
         self.demo.run(&Vec::from_iter(line.split_whitespace()))
     }
 
@@ -109,7 +109,7 @@ impl Site {
         let cluster = self.demo.cluster();
         let has = |name: &str| cluster.host(&name.into()).is_some();
         let has_same_hosts = self.demo.lab.hosts().iter().all(|host| has(&host.name) != (host.name == self.spare));
-        has_same_hosts && attempt(|| (self.run("status"), self.demo.assert_plan_is_empty())).is_ok()
+        has_same_hosts && catch_panic(|| (self.run("status"), self.demo.assert_plan_is_empty())).is_ok()
     }
 
     /// For unique names, because the soak repeats stages.
@@ -119,7 +119,7 @@ impl Site {
     }
 
     /// Changes the local source of the published service, and returns the version that it will report.
-    pub fn release(&mut self) -> String {
+    pub fn bump_service_version(&mut self) -> String {
         let version = self.next_serial();
         write_version(&self.demo, version);
         version.to_string()
@@ -165,24 +165,24 @@ impl Site {
     /// Runs `work` as this operator. Returns a panic's message as an error.
     pub fn operate_as(&mut self, operator: Operator, work: impl FnOnce(&mut Self)) -> Result<(), String> {
         if operator == Operator::First {
-            return attempt(|| work(self));
+            return catch_panic(|| work(self));
         }
         let paths = ["state", "private"].map(|name| (self.path(name), self.path(&format!("{name}.first"))));
         paths.iter().for_each(|(path, hidden)| fs::rename(path, hidden).unwrap());
         fs::create_dir(self.demo.state()).unwrap();
-        let result = attempt(|| work(self));
+        let result = catch_panic(|| work(self));
         fs::remove_dir_all(self.demo.state()).unwrap();
         paths.iter().for_each(|(path, hidden)| fs::rename(hidden, path).unwrap());
         result
     }
 }
 
-fn private(demo: &Demo, name: &str) -> PathBuf {
+fn private_path(demo: &Demo, name: &str) -> PathBuf {
     demo.directory().join("private").join(name)
 }
 
 fn write_inputs(demo: &Demo, hook_port: u16) {
-    fs::create_dir_all(private(demo, "dist")).unwrap();
+    fs::create_dir_all(private_path(demo, "dist")).unwrap();
     let certificate = rcgen::generate_simple_self_signed(["platform.example.com".to_owned()]).unwrap();
     for (name, text) in [
         ("dist/server.py", include_str!("../fixtures/server.py")),
@@ -192,11 +192,12 @@ fn write_inputs(demo: &Demo, hook_port: u16) {
         ("site.crt", &certificate.cert.pem()),
         ("site.key", &certificate.signing_key.serialize_pem()),
     ] {
-        fs::write(private(demo, name), text).unwrap();
+        fs::write(private_path(demo, name), text).unwrap();
     }
     write_version(demo, 0);
 }
 
 fn write_version(demo: &Demo, version: u32) {
-    fs::write(private(demo, "dist/run"), format!("VERSION={version} exec python3 /opt/web/server.py 8080\n")).unwrap();
+    fs::write(private_path(demo, "dist/run"), format!("VERSION={version} exec python3 /opt/web/server.py 8080\n"))
+        .unwrap();
 }

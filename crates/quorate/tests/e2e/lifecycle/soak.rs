@@ -14,8 +14,8 @@ use super::observe::Impact;
 use super::site::{Operator, Site};
 use super::{run_stage, stages};
 use crate::everyday::scene::{LIMIT, Mode, wait};
-use crate::everyday::{SITUATIONS, attempt, select};
-use crate::support::{Ended, HOSTS, eventually};
+use crate::everyday::{SCENARIOS, catch_panic, select};
+use crate::support::{CommandOutput, HOSTS, eventually};
 
 /// Commands that the operator completes by repeating them.
 const RESUMABLE: [&str; 5] =
@@ -37,7 +37,7 @@ fn soak(lab: &str, mode: Mode) {
     println!("SOAK_SEED={seed}");
     let mut random = StdRng::seed_from_u64(seed);
     // The logs of the large transaction would slow down every later clone.
-    let all = || SITUATIONS.iter().filter(|row| row.0 != "large-transaction").collect();
+    let all = || SCENARIOS.iter().filter(|row| row.0 != "large-transaction").collect();
     let selection = std::env::var("SITUATIONS").ok();
     let faults = selection.as_deref().map_or_else(all, select).into_iter();
     let faults = faults.filter_map(|row| Some((row.0, row.1, (if mode == Mode::Galera { row.3 } else { row.2 })?)));
@@ -57,7 +57,7 @@ fn soak(lab: &str, mode: Mode) {
                 let (name, fault, expected) = faults.next().unwrap();
                 let passed = site.observe(name, Operator::First, Impact::Fault(expected), |site| fault(site));
                 // A fault can leave a gap in the binary logs, which `status` reports ten minutes later.
-                (name.to_owned(), passed && attempt(|| site.run("db backup")).is_ok())
+                (name.to_owned(), passed && catch_panic(|| site.run("db backup")).is_ok())
             }
             _ => {
                 let (command, host) = (operations.next().unwrap(), *HOSTS.choose(&mut random).unwrap());
@@ -69,7 +69,7 @@ fn soak(lab: &str, mode: Mode) {
         };
         if !passed {
             failed.push(format!("step {step}: {name}"));
-            if attempt(|| (site.remove_faults(), site.await_health())).is_err() || !site.is_intact() {
+            if catch_panic(|| (site.remove_faults(), site.await_health())).is_err() || !site.is_intact() {
                 break;
             }
         }
@@ -90,7 +90,7 @@ fn shuffled<T: Clone>(items: impl Iterator<Item = T>, random: &mut StdRng) -> st
 fn interrupt(site: &mut Site, command: &str, host: &str, delay: Duration) {
     if command.starts_with("apply") {
         site.edit_setting();
-        site.release();
+        site.bump_service_version();
     }
     let args = Vec::from_iter(command.split(' '));
     let child = site.demo.spawn(&args);
@@ -100,7 +100,7 @@ fn interrupt(site: &mut Site, command: &str, host: &str, delay: Duration) {
     wait(8);
     site.demo.lab.start(host).unwrap();
     eventually("the interrupted command ends", 3 * LIMIT, || running.is_finished());
-    let result = Ended::from(running.join().unwrap().unwrap());
+    let result = CommandOutput::from(running.join().unwrap().unwrap());
     println!("exit code {}\n{}", result.code, result.stderr);
     result.assert_no_panic(&args);
     eventually("the cluster has its redundancy again", LIMIT, || {

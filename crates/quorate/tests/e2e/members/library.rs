@@ -55,7 +55,7 @@ fn spawn<T: serde::Serialize + Send + 'static, F: Future<Output = Result<T, Fail
     let settings = Settings {
         state_directory: demo.state().join("quorate"),
         unknown_host_keys: UnknownHostKeys::Accept,
-        binary: Some(ssh::Program::new(std::fs::read(&demo.program).unwrap())),
+        binary: Some(ssh::Binary::new(std::fs::read(&demo.binary).unwrap())),
         ..Settings::from_environment()
     };
     let (file, recorder) = (ClusterFile::load(&demo.file(), &settings).unwrap(), Arc::new(recorder));
@@ -70,14 +70,14 @@ fn spawn<T: serde::Serialize + Send + 'static, F: Future<Output = Result<T, Fail
 
 #[test]
 fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
-    let (demo, runtime) = (Demo::of("e2e-library", model::Preset::ThreeNode, 4), Runtime::new().unwrap());
+    let (demo, runtime) = (Demo::from_preset("e2e-library", model::Preset::ThreeNode, 4), Runtime::new().unwrap());
     let site = (&runtime, &demo);
     let target = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
     demo.add_backups("    schemas:\n", target);
     demo.sh("node1", "mkdir /srv/backup");
     let apply = async |session, file| ops::apply::apply(&session, &file, &Default::default()).await;
     let applied = spawn(site, Recorder::default(), apply).0.unwrap();
-    assert!(matches!(&applied, Outcome::Applied(report) if report.complete()), "{applied:?}");
+    assert!(matches!(&applied, Outcome::Applied(report) if report.is_complete()), "{applied:?}");
 
     let address = demo.lab.host("node4").unwrap().address.into();
     let replace = move |session, file| async move {
@@ -95,7 +95,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     assert_eq!(["node3", "node4"].map(has_database), [true, true]);
 
     let (replaced, phases, previews) = spawn(site, Recorder::default(), replace);
-    assert!(replaced.unwrap().report.unwrap().complete() && previews.len() == 1);
+    assert!(replaced.unwrap().report.unwrap().is_complete() && previews.len() == 1);
     assert_eq!(phases, [Phase::CopyImage, Phase::JoinSuccessors, Phase::RemoveHosts, Phase::Reconfigure]);
     assert_eq!(["node3", "node4"].map(has_database), [false, true]);
     assert!(demo.cluster().host(&"node3".into()).is_none());
@@ -115,7 +115,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     assert_eq!(upgraded(), [false; 3]);
 
     let (outcome, phases, _) = spawn(site, Recorder::default(), upgrade);
-    assert!(outcome.unwrap().report.unwrap().complete());
+    assert!(outcome.unwrap().report.unwrap().is_complete());
     assert!(matches!(&phases[..], [Phase::SafetyBackup, Phase::Backup { .. }, Phase::UpgradeEngines]), "{phases:?}");
     assert_eq!(upgraded(), [true; 3]);
     // The workflows are over, so their connections and helpers must be gone although the runtime lives on.

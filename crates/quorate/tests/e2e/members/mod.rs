@@ -6,7 +6,7 @@ pub mod readdress;
 
 use std::time::{Duration, Instant};
 
-use crate::changes::kill_walk::{Point, pause_apply, retry_when_unlocked};
+use crate::changes::kill_walk::{PausePoint, pause_apply, retry_when_unlocked};
 use crate::drills::assert_as_predicted;
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
@@ -18,7 +18,7 @@ const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml
 const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
 /// A longer gap between writes is an outage, which nothing else would detect. It allows for one failover (at most the 5
 /// s lease) and one 5 s read timeout of the writer.
-pub const PAUSE: Duration = Duration::from_secs(10);
+pub const MAX_WRITE_GAP: Duration = Duration::from_secs(10);
 
 /// Turns a host into a new machine with the same name: kills its services and wipes its data.
 const NEW_MACHINE: &str = "systemctl kill -s KILL quorate-agent mariadb etcd keepalived haproxy nginx; \
@@ -58,13 +58,13 @@ fn replace_replicas_one_by_one() {
             output.says(msg!("note-node-successor-first")) && output.says(msg!("note-node-successor-copies")),
             "{output}"
         );
-        writer.write(20, Duration::from_secs(20));
+        writer.await_writes(20, Duration::from_secs(20));
         assert_tolerates_loss(&demo, "node3");
     }
     assert_eq!(demo.etcd_members("node5"), ["node3", "node4", "node5"]);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for host in ["node3", "node4", "node5"] {
         written.assert_on(&demo, host);
     }
@@ -83,7 +83,7 @@ fn replace_by_editing_the_file() {
     assert!(is_accepted(&demo));
     let list = demo.etcdctl("node2", "member list");
     let old_member_id = list.lines().find(|line| line.contains("node1")).unwrap().split(',').next().unwrap();
-    swap(&demo, 1, 4);
+    swap_host(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
     assert!(planned.stdout.says(msg!("note-node-successor-first", former = "node1")), "{}", planned.stderr);
@@ -109,20 +109,20 @@ fn replace_by_editing_the_file() {
     let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{pattern}'"));
     assert!(changes.starts_with("promote") && changes.contains("removed"), "{changes}");
     assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
-    assert_eq!(demo.galera("node4").1, "3");
+    assert_eq!(demo.galera_uuid_and_size("node4").1, "3");
     assert!(!is_accepted(&demo), "its certificate is accepted");
     demo.wait_for_recovery("all is healthy");
     if is_full_suite() {
         // Replace a majority of the members at once.
-        swap(&demo, 2, 5);
-        swap(&demo, 3, 6);
+        swap_host(&demo, 2, 5);
+        swap_host(&demo, 3, 6);
         demo.run(&["apply", "--yes", "--remove-hosts", "--keep-authorities"]).expect(0);
         assert_eq!(demo.etcd_members("node4"), ["node4", "node5", "node6"]);
     }
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     written.assert_on(&demo, "node4");
 }
 
@@ -138,15 +138,16 @@ fn replace_after_a_failed_successor() {
     let writer = Writer::start(&demo);
     let [first, second] = [4, 5].map(|n| format!("node{n}={}1{n}", demo.prefix()));
     let mut operator = demo.spawn(&["node", "replace", "node3", &first, "--yes"]);
-    eventually("it is a member of Galera", Duration::from_secs(120), || demo.galera("node1").1 == "4");
+    eventually("it is a member of Galera", Duration::from_secs(120), || demo.galera_uuid_and_size("node1").1 == "4");
     operator.kill().unwrap();
     operator.wait().unwrap();
     demo.lab.kill("node4").unwrap();
     eventually("its donor serves again", Duration::from_secs(180), || {
         let state = "mariadb -NBe \"SHOW STATUS LIKE 'wsrep_local_state_comment'\"";
-        demo.galera("node1").1 == "3" && HOSTS.iter().all(|host| demo.try_sh(host, state).1.contains("Synced"))
+        demo.galera_uuid_and_size("node1").1 == "3"
+            && HOSTS.iter().all(|host| demo.try_sh(host, state).1.contains("Synced"))
     });
-    writer.write(20, Duration::from_secs(60));
+    writer.await_writes(20, Duration::from_secs(60));
     let replace = ["node", "replace", "node3", &second, "--yes", "--keep-authorities"];
     for args in [&["apply", "--yes"][..], &replace, &["node", "replace", "--lost", "node4", &second]] {
         let refused = demo.run(args);
@@ -159,11 +160,11 @@ fn replace_after_a_failed_successor() {
     assert_eq!(demo.etcd_members("node1"), ["node1", "node2", "node5"]);
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     assert!(!listed["backups"].as_array().unwrap().is_empty(), "{listed:#}");
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     writer.stop().assert_on(&demo, "node5");
 }
 
-fn swap(demo: &Demo, old: u8, new: u8) {
+fn swap_host(demo: &Demo, old: u8, new: u8) {
     demo.edit(&format!("name: node{old}"), &format!("name: node{new}"));
     demo.edit(&format!("{}1{old}", demo.prefix()), &format!("{}1{new}", demo.prefix()));
 }
@@ -179,10 +180,10 @@ fn scale_out_and_in() {
     demo.run(&["node", "add", &new, "--roles", "control,gateway,database"]).expect(0);
     demo.apply().expect(0);
     assert_eq!(demo.etcd_members("node5"), ["node1", "node2", "node3", "node4", "node5"]);
-    assert_eq!(demo.galera("node5").1, "5");
+    assert_eq!(demo.galera_uuid_and_size("node5").1, "5");
     assert_eq!(HOSTS.map(member), before, "nobody restarts for those who come");
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     assert_tolerates_loss(&demo, "node1,node4");
 
     // Two members lose their etcd data at once. Neither can rejoin while the other's vote is missing.
@@ -200,13 +201,13 @@ fn scale_out_and_in() {
         demo.sh(host, "! pgrep -x 'etcd|mariadbd|keepalived|haproxy|quorate' && test ! -e /etc/quorate");
     }
     assert_eq!(demo.etcd_members("node5"), ["node3", "node4", "node5"]);
-    assert_eq!(demo.galera("node3").1, "3");
+    assert_eq!(demo.galera_uuid_and_size("node3").1, "3");
     assert_eq!(demo.status().code, 0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     assert_tolerates_loss(&demo, "node5");
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for host in ["node3", "node4", "node5"] {
         written.assert_on(&demo, host);
     }
@@ -228,7 +229,7 @@ pub fn assert_tolerates_loss(demo: &Demo, hosts: &str) {
 fn a_host_with_wiped_disks_rejoins() {
     let demo = Demo::deployed_as("e2e-replaced", REPLICATION, HOSTS.len());
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let status = demo.run(&["db", "status", "--json"]).expect(0).stdout;
     let primary = HOSTS.into_iter().find(|h| demo.try_sh(h, "mariadb -NBe 'SELECT @@read_only'").1 == "0\n");
     let lost = primary.unwrap_or_else(|| panic!("{status}"));
@@ -239,7 +240,7 @@ fn a_host_with_wiped_disks_rejoins() {
     assert_eq!(demo.try_sh(lost, "pgrep -x mariadbd").1, "", "the agent has started the server again");
     demo.sh(lost, &format!("rm {slow}/slow.conf; systemctl daemon-reload"));
     demo.sh(lost, NEW_MACHINE);
-    writer.write(20, Duration::from_secs(30));
+    writer.await_writes(20, Duration::from_secs(30));
     demo.apply().expect(0);
     assert_eq!(demo.etcd_members(lost), HOSTS);
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
@@ -264,14 +265,14 @@ fn a_host_with_wiped_disks_rejoins() {
 fn a_single_host_scales_out_to_three_galera_members() {
     let demo = Demo::deployed_as("e2e-grows", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let host = |n: u8| {
         format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
     };
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
     // The run is interrupted while the server is the only member. It still serves, and `status` reports that.
-    let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
+    let mut operator = pause_apply(&demo, "galera/node2/run", PausePoint::Operator);
     // keepalived is reloaded, so a new host may get the virtual IP at any time.
     eventually("a new host has the address", Duration::from_secs(120), || {
         let holds_vip = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
@@ -289,13 +290,13 @@ fn a_single_host_scales_out_to_three_galera_members() {
     });
     operator.kill().unwrap();
     operator.wait().unwrap();
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     retry_when_unlocked(|| demo.apply());
     demo.assert_single_etcd_and_galera();
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     // The conversion also restarts the only server.
-    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < 2 * MAX_WRITE_GAP, "{:?}", written.longest_gap);
     for host in HOSTS {
         written.assert_on(&demo, host);
     }
@@ -313,7 +314,7 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     };
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
-    let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
+    let mut operator = pause_apply(&demo, "galera/node2/run", PausePoint::Operator);
     let is_running = |host: &&str| {
         demo.try_sh(host, "systemctl is-active --quiet etcd && systemctl is-active quorate-galera-recover").0 == 0
     };
@@ -323,7 +324,7 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     operator.kill().unwrap();
     operator.wait().unwrap();
     demo.sh("node2", "systemctl start --no-block mariadb");
-    eventually("it is in the group", Duration::from_secs(60), || demo.galera("node1").1 == "2");
+    eventually("it is in the group", Duration::from_secs(60), || demo.galera_uuid_and_size("node1").1 == "2");
     demo.sh("node2", "systemctl kill --signal=KILL mariadb; rm -f /var/lib/mysql/gvwstate.dat");
     let primary =
         || demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2").1 == "Primary\n";
@@ -331,7 +332,7 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     eventually("it comes back by itself", Duration::from_secs(180), primary);
     retry_when_unlocked(|| demo.apply());
     demo.assert_single_etcd_and_galera();
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     HOSTS.into_iter().for_each(|host| written.assert_on(&demo, host));
 }
@@ -353,7 +354,7 @@ fn converting_to_replication_copies_all_existing_data() {
     demo.run(&["db", "backup"]).expect(0);
     demo.sh("node1", "mariadb -e 'CREATE DATABASE later; CREATE TABLE later.t (id INT)'");
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let host = |n: u8| {
         format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
     };
@@ -361,10 +362,10 @@ fn converting_to_replication_copies_all_existing_data() {
     demo.edit("single: {}", "replication: {}");
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "mkdir -p /mnt/backup")));
     demo.apply();
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     // The conversion also restarts the only server.
-    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < 2 * MAX_WRITE_GAP, "{:?}", written.longest_gap);
     let checksum =
         |host: &str| demo.try_sh(host, "mariadb -NBe 'CHECKSUM TABLE legacy.t, later.t; SHOW GRANTS FOR old'").1;
     assert!(checksum("node1").contains("GRANT"), "{}", checksum("node1"));
@@ -407,7 +408,7 @@ fn a_galera_cluster_recovers_from_one_survivor() {
     let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
     a_member_with_diverged_writes_is_resynced(&mut demo);
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
     for host in ["node2", "node3"] {
         demo.sh(host, NEW_MACHINE);
@@ -430,8 +431,8 @@ fn a_galera_cluster_recovers_from_one_survivor() {
 fn a_replicated_database_recovers_from_one_survivor() {
     let demo = Demo::deployed_as("e2e-last-replica", REPLICATION, HOSTS.len());
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
-    let (_, survivor) = demo.pair();
+    writer.await_writes(20, Duration::from_secs(20));
+    let (_, survivor) = demo.primary_and_sync();
     let written = writer.stop();
     HOSTS.into_iter().filter(|host| *host != survivor).for_each(|host| drop(demo.sh(host, NEW_MACHINE)));
     // One new machine has an empty data directory, without the initial data that the package creates.
@@ -466,9 +467,9 @@ fn a_dead_host_is_replaced_by_another_one() {
     assert!(without_lost_flag.code != 0 && without_lost_flag.stderr.contains("--lost"), "{}", without_lost_flag.stderr);
     demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost"]).expect(0);
     assert_eq!(demo.etcd_members("node4"), ["node1", "node2", "node4"]);
-    assert_eq!(demo.galera("node4").1, "3");
+    assert_eq!(demo.galera_uuid_and_size("node4").1, "3");
     assert_eq!(demo.status().code, 0);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
 
     // The dead host boots again with its old disks.
     demo.lab.start("node3").unwrap();
@@ -481,7 +482,7 @@ fn a_dead_host_is_replaced_by_another_one() {
         let holders = demo.holders(&all, &vip);
         assert!(holders.len() == 1 && holders != ["node3"], "{vip} is held by {holders:?}");
     }
-    assert_eq!(demo.galera("node1").1, "3", "it is no member");
+    assert_eq!(demo.galera_uuid_and_size("node1").1, "3", "it is no member");
     let etcdctl = "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --cacert ca.crt --cert member.crt --key member.key";
     let query = format!("{etcdctl} --endpoints https://{}11:2379 get --prefix / 2>&1", demo.prefix());
     let (code, output) = demo.try_sh("node3", &query);
@@ -500,9 +501,9 @@ fn a_dead_host_is_replaced_by_another_one() {
         "node3",
         "! systemctl is-active etcd mariadb haproxy keepalived nginx quorate-agent && ! test -e /etc/quorate",
     );
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let written = writer.stop();
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
     written.assert_on(&demo, "node4");
 }
 
@@ -533,7 +534,7 @@ fn a_host_in_maintenance_has_no_active_role() {
         entry["leads"].as_array().map_or(0, Vec::len)
     };
     let writer = Writer::start(&demo);
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     let leader = HOSTS.into_iter().max_by_key(|host| active_role_count(host)).unwrap();
     assert!(active_role_count(leader) > 0);
     demo.run(&["maintenance", "enter", leader]).expect(0);
@@ -550,13 +551,13 @@ fn a_host_in_maintenance_has_no_active_role() {
     assert!(refused.contains(&format!("quorate maintenance exit {leader}")), "{refused}");
     demo.edit("galera: { maxConnections: 300 }", "galera: {}");
 
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     demo.sh(leader, "systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx");
-    writer.write(20, Duration::from_secs(20));
+    writer.await_writes(20, Duration::from_secs(20));
     demo.sh(leader, "systemctl start etcd mariadb quorate-agent haproxy nginx keepalived");
     demo.run(&["maintenance", "exit", leader]).expect(0);
     let expected_note = demo.status().stdout;
-    assert!(!expected_note.says(crate::deploy::firewall::suspected()), "{expected_note}");
+    assert!(!expected_note.says(crate::deploy::firewall::firewall_finding()), "{expected_note}");
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     assert_eq!(active_role_count(leader), 0, "nothing moves back");
     let written = writer.stop();
@@ -610,7 +611,7 @@ fn an_interface_or_role_change_affects_only_its_host() {
         assert_only_changes(host);
         assert!(demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0"));
         demo.wait_for_recovery("all is healthy");
-        writer.write(20, Duration::from_secs(20));
+        writer.await_writes(20, Duration::from_secs(20));
         writer.stop().assert_on(&demo, host);
 
         let roles = |extra: &str| format!("{}13, roles: [{extra}", demo.prefix());

@@ -9,17 +9,17 @@ use std::time::Duration;
 
 use lab::Cut;
 
-use crate::changes::kill_walk::{Point, kill_at, pause_apply, retry_when_unlocked};
-use crate::members::{PAUSE, assert_tolerates_loss};
+use crate::changes::kill_walk::{PausePoint, kill_at, pause_apply, retry_when_unlocked};
+use crate::members::{MAX_WRITE_GAP, assert_tolerates_loss};
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
-use crate::support::writer::{Writer, Written, connect};
+use crate::support::writer::{WriteReport, Writer, connect};
 use crate::support::{Demo, HOSTS, eventually};
 
 const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
-const FIVE: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
+const FIVE_HOSTS: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
 const LIMIT: Duration = Duration::from_secs(90);
 
 fn add_two(demo: &Demo, roles: &str) {
@@ -27,7 +27,7 @@ fn add_two(demo: &Demo, roles: &str) {
 }
 
 /// Kills `node remove` once the first host has left etcd, and then repeats the command.
-fn remove_with_a_kill(demo: &Demo, hosts: &str, observer: &str) {
+fn remove_with_interruption(demo: &Demo, hosts: &str, observer: &str) {
     let args = ["node", "remove", hosts, "--yes", "--keep-authorities"];
     let mut removing = demo.spawn(&args);
     eventually("the first host has left etcd", LIMIT, || {
@@ -54,8 +54,8 @@ fn assert_members(demo: &Demo, hosts: &[&str]) {
 }
 
 #[track_caller]
-fn assert_equal_copies(demo: &Demo, writer: Writer, hosts: &[&str]) -> Written {
-    writer.write(20, LIMIT);
+fn assert_equal_copies(demo: &Demo, writer: Writer, hosts: &[&str]) -> WriteReport {
+    writer.await_writes(20, LIMIT);
     let written = writer.stop();
     let checksum = |host: &str| demo.sh(host, "mariadb -NBe 'CHECKSUM TABLE platform.written'");
     for host in hosts {
@@ -70,23 +70,23 @@ fn assert_equal_copies(demo: &Demo, writer: Writer, hosts: &[&str]) -> Written {
 fn galera_scales_out_and_in_despite_losing_a_host() {
     let losses = [("etcd/node4/run", "node4"), ("galera/node5/run", "node5"), ("etcd/node4/run", "node1")];
     for (step, lost) in cases(losses, 1) {
-        let mut demo = Demo::deployed_as("e2e-moves-galera", GALERA, FIVE.len());
-        let (writer, group) = (Writer::start(&demo), demo.galera("node3").0);
+        let mut demo = Demo::deployed_as("e2e-moves-galera", GALERA, FIVE_HOSTS.len());
+        let (writer, group) = (Writer::start(&demo), demo.galera_uuid_and_size("node3").0);
         add_two(&demo, "control,gateway,database");
-        let mut operator = pause_apply(&demo, step, Point::BeforeResult);
+        let mut operator = pause_apply(&demo, step, PausePoint::BeforeResult);
         demo.lab.kill(lost).unwrap();
         operator.kill().unwrap();
         operator.wait().unwrap();
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         demo.lab.start(lost).unwrap();
         eventually("it has booted", LIMIT, || demo.try_sh(lost, "systemctl is-system-running").1 != "starting\n");
         retry_when_unlocked(|| demo.apply());
-        assert_members(&demo, &FIVE);
+        assert_members(&demo, &FIVE_HOSTS);
 
-        remove_with_a_kill(&demo, "node1,node2", "node3");
-        assert_members(&demo, &FIVE[2..]);
-        assert_eq!(demo.galera("node5"), (group, "3".to_owned()));
-        assert_equal_copies(&demo, writer, &FIVE[2..]);
+        remove_with_interruption(&demo, "node1,node2", "node3");
+        assert_members(&demo, &FIVE_HOSTS[2..]);
+        assert_eq!(demo.galera_uuid_and_size("node5"), (group, "3".to_owned()));
+        assert_equal_copies(&demo, writer, &FIVE_HOSTS[2..]);
     }
 }
 
@@ -94,7 +94,8 @@ fn galera_scales_out_and_in_despite_losing_a_host() {
 /// three on five. It then shrinks to two members without the original host.
 #[test]
 fn replication_scales_from_one_host_to_five_and_back_to_three() {
-    let demo = Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE.len());
+    let demo =
+        Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE_HOSTS.len());
     let sql = |host: &str, text: &str| demo.sh(host, &format!("mariadb -NBe \"{text}\" mysql"));
     sql("node1", "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old");
     let rows = if is_full_suite() { 16_384 } else { 160 };
@@ -110,29 +111,29 @@ fn replication_scales_from_one_host_to_five_and_back_to_three() {
     add(host(2, "control, gateway, database"), host(3, "control, gateway"));
     demo.edit("single: {}", "replication: {}");
     // The single server keeps serving while etcd is only partly grown.
-    kill_at(&demo, "etcd/node2/run", Point::BeforeResult);
+    kill_at(&demo, "etcd/node2/run", PausePoint::BeforeResult);
     eventually("etcd is called incomplete", LIMIT, || {
         demo.run(&["status"]).stdout.says(msg!("note-etcd-members-differ", state = "incomplete", joined = 2, of = 3))
     });
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     retry_when_unlocked(|| demo.apply());
     assert_members(&demo, &HOSTS);
     assert_eq!(legacy("node2"), before);
     assert_tolerates_loss(&demo, "node3");
 
     add(host(4, "control, gateway, database"), host(5, "control, gateway"));
-    kill_at(&demo, "etcd/node4/run", Point::BeforeResult);
+    kill_at(&demo, "etcd/node4/run", PausePoint::BeforeResult);
     retry_when_unlocked(|| demo.apply());
-    assert_members(&demo, &FIVE);
+    assert_members(&demo, &FIVE_HOSTS);
     assert_tolerates_loss(&demo, "node3,node4");
 
-    remove_with_a_kill(&demo, "node1,node3", "node2");
+    remove_with_interruption(&demo, "node1,node3", "node2");
     assert_members(&demo, &["node2", "node4", "node5"]);
     assert_eq!(legacy("node4"), before);
     assert_tolerates_loss(&demo, "node5");
     let written = assert_equal_copies(&demo, writer, &["node2", "node4"]);
     // The longest gap is the restart of the single server.
-    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < 2 * MAX_WRITE_GAP, "{:?}", written.longest_gap);
 }
 
 /// The primary is partitioned and keeps running. It is replaced, and then the partition heals.
@@ -141,10 +142,10 @@ fn a_replaced_primary_is_rejected_when_it_returns() {
     let mut demo = Demo::deployed_as("e2e-moves-cut", REPLICATION, 4);
     let writer = Writer::start(&demo);
     let lost = demo.primary();
-    let others: Vec<_> = FIVE[..4].iter().copied().filter(|host| *host != lost).collect();
+    let others: Vec<_> = FIVE_HOSTS[..4].iter().copied().filter(|host| *host != lost).collect();
     let cut = Cut::Host(lost.to_owned());
     demo.lab.cut(cut.clone()).unwrap();
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.run(&["node", "replace", lost, &format!("node4={}14", demo.prefix()), "--yes", "--lost"]).expect(0);
 
     demo.lab.heal_cut(&cut).unwrap();
@@ -172,17 +173,17 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
     let mut demo = Demo::with("e2e-moves-lost", &five, 6);
     demo.apply().expect(0);
     let writer = Writer::start(&demo);
-    let (lost, remaining) = FIVE.split_at(2);
+    let (lost, remaining) = FIVE_HOSTS.split_at(2);
     let cuts: Vec<_> = lost.iter().map(|host| Cut::Host((*host).to_owned())).collect();
     demo.lab.cut(cuts[0].clone()).unwrap();
-    eventually("the others go on", LIMIT, || demo.galera("node3").1 == "4");
+    eventually("the others go on", LIMIT, || demo.galera_uuid_and_size("node3").1 == "4");
     demo.run(&["node", "add", &format!("node6={}16", demo.prefix()), "--roles", "gateway"]).expect(3);
     demo.apply().expect(3);
     demo.sh("node6", "systemctl is-active quorate-agent && systemctl is-active nginx");
 
     demo.lab.cut(cuts[1].clone()).unwrap();
-    eventually("three go on", LIMIT, || demo.galera("node3").1 == "3");
-    writer.write(20, LIMIT);
+    eventually("three go on", LIMIT, || demo.galera_uuid_and_size("node3").1 == "3");
+    writer.await_writes(20, LIMIT);
     demo.run(&["node", "drain", "node1"]).expect(3);
     demo.run(&["node", "remove", &lost.join(","), "--lost", "--yes"]).expect(0);
     assert!(!demo.run(&["node", "list"]).expect(0).stdout.contains("node1"), "it is drained no longer");
@@ -201,7 +202,7 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
         );
     }
     assert_members(&demo, remaining);
-    assert_eq!(demo.galera("node3").1, "3");
+    assert_eq!(demo.galera_uuid_and_size("node3").1, "3");
     assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
     assert_equal_copies(&demo, writer, remaining);
 
@@ -227,7 +228,7 @@ fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.says(msg!("note-remove-to-single")));
 
     demo.lab.kill("node3").unwrap();
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let mut replacing = demo.spawn(&["node", "replace", "node3", &successor, "--yes", "--lost"]);
     eventually("it has left", LIMIT, || file(&demo) != original);
     replacing.kill().unwrap();
@@ -241,9 +242,9 @@ fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
     assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
-    eventually("it has gone", LIMIT, || demo.galera("node1").1 == "3");
+    eventually("it has gone", LIMIT, || demo.galera_uuid_and_size("node1").1 == "3");
     demo.run(&rotate).expect(0);
     let remaining = ["node1", "node2", "node4"];
     assert_members(&demo, &remaining);
-    assert!(assert_equal_copies(&demo, writer, &remaining).longest_gap < PAUSE);
+    assert!(assert_equal_copies(&demo, writer, &remaining).longest_gap < MAX_WRITE_GAP);
 }

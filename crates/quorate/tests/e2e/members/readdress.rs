@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::changes::kill_walk::{Point, kill_command_at, retry_when_unlocked};
+use crate::changes::kill_walk::{PausePoint, kill_command_at, retry_when_unlocked};
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::writer::{self, Writer};
@@ -13,20 +13,20 @@ const LIMIT: Duration = Duration::from_secs(180);
 const READDRESS: [&str; 3] = ["node", "readdress", "--yes"];
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 /// Interruption points, the riskiest first. The selected ones run in the order of their numbers.
-const STEPS: [(usize, &str, Point); 9] = [
-    (4, "etcd/node2/reconnect", Point::BeforeResult),
-    (6, "etcd/node1/update", Point::BeforeResult),
-    (2, "galera/node2/stop", Point::BeforeAction),
-    (1, "agent/node2/stop", Point::Operator),
-    (3, "etcd/node2/configure", Point::BeforeResult),
-    (5, "etcd/node1/update", Point::Operator),
-    (7, "etcd/node3/finish", Point::BeforeAction),
-    (8, "etcd/node2/run", Point::BeforeAction),
-    (9, "vip/node2/run", Point::BeforeResult),
+const STEPS: [(usize, &str, PausePoint); 9] = [
+    (4, "etcd/node2/reconnect", PausePoint::BeforeResult),
+    (6, "etcd/node1/update", PausePoint::BeforeResult),
+    (2, "galera/node2/stop", PausePoint::BeforeAction),
+    (1, "agent/node2/stop", PausePoint::Operator),
+    (3, "etcd/node2/configure", PausePoint::BeforeResult),
+    (5, "etcd/node1/update", PausePoint::Operator),
+    (7, "etcd/node3/finish", PausePoint::BeforeAction),
+    (8, "etcd/node2/run", PausePoint::BeforeAction),
+    (9, "vip/node2/run", PausePoint::BeforeResult),
 ];
 
 /// Three hosts with a database, shared files and backups, and data in the database, the files and etcd.
-fn deployed(name: &str, example: &str) -> Demo {
+fn deploy(name: &str, example: &str) -> Demo {
     let storage = "  storage:\n    glusterfs: { replicas: 3 }\n    mounts: [{ path: /grdata }]\n\n  database:\n";
     let backup = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
     let file = example.replace("database],", "database, storage],").replace("  database:\n", storage);
@@ -54,7 +54,7 @@ fn assert_complete(demo: &Demo, before: &str) {
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
     let steps = demo.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
     assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
-    demo.assert_both_vips_answer();
+    demo.assert_both_vips_respond();
     for host in HOSTS {
         assert_eq!(checksums(demo, host), before, "{host}");
     }
@@ -78,8 +78,8 @@ fn assert_no_file_has(demo: &Demo, previous: &str) {
 
 #[test]
 fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
-    let mut demo = deployed("e2e-readdress-galera", model::preset(model::Preset::ThreeNode));
-    let (before, cluster) = (checksums(&demo, "node1"), demo.galera("node1"));
+    let mut demo = deploy("e2e-readdress-galera", model::preset(model::Preset::ThreeNode));
+    let (before, cluster) = (checksums(&demo, "node1"), demo.galera_uuid_and_size("node1"));
     let previous = move_machines(&mut demo);
     let refused = demo.apply().expect(1);
     assert!(format!("{refused:?}").says(msg!("note-relocation-needed")), "{refused:?}");
@@ -101,14 +101,14 @@ fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
     assert_complete(&demo, &before);
     assert_no_file_has(&demo, &previous);
     demo.assert_single_etcd_and_galera();
-    assert_eq!(demo.galera("node1"), cluster);
+    assert_eq!(demo.galera_uuid_and_size("node1"), cluster);
     demo.run(&["db", "backup"]).expect(0);
 }
 
 #[test]
 fn a_host_that_is_offline_during_a_subnet_move_is_readdressed_later() {
-    let mut demo = deployed("e2e-readdress-replicated", REPLICATION);
-    let (before, (primary, _)) = (checksums(&demo, "node1"), demo.pair());
+    let mut demo = deploy("e2e-readdress-replicated", REPLICATION);
+    let (before, (primary, _)) = (checksums(&demo, "node1"), demo.primary_and_sync());
     let late = HOSTS.into_iter().find(|host| *host != primary && *host != "node3").unwrap();
     demo.lab.kill_all(&HOSTS).unwrap();
     let previous = move_machines(&mut demo);
@@ -117,13 +117,13 @@ fn a_host_that_is_offline_during_a_subnet_move_is_readdressed_later() {
     let refused = demo.run(&READDRESS).expect(1);
     assert!(format!("{refused:?}").says(msg!("note-relocation-unreachable")), "{refused:?}");
     let without = [&READDRESS[..], &["--without", late]].concat();
-    kill_command_at(&demo, &without, "etcd/node3/update", Point::BeforeAction);
+    kill_command_at(&demo, &without, "etcd/node3/update", PausePoint::BeforeAction);
     eventually("the killed run has lost its lock", LIMIT, || {
         let result = demo.run(&without);
         assert!(result.code == 3 || result.stderr.says(msg!("note-lock-held")), "{result:?}");
         result.code == 3
     });
-    demo.assert_both_vips_answer();
+    demo.assert_both_vips_respond();
     assert!(demo.status().stdout.contains("relocation-incomplete"));
 
     demo.lab.start(late).unwrap();
@@ -135,7 +135,7 @@ fn a_host_that_is_offline_during_a_subnet_move_is_readdressed_later() {
 
 /// Readdresses one host and renames another while clients write. `active` returns the current writer.
 fn readdress_and_rename_online(name: &str, example: &str, active: fn(&Demo) -> String) {
-    let mut demo = deployed(name, example);
+    let mut demo = deploy(name, example);
     let before = checksums(&demo, "node1");
     let writer = Writer::start(&demo);
 
@@ -145,13 +145,13 @@ fn readdress_and_rename_online(name: &str, example: &str, active: fn(&Demo) -> S
     demo.lab.readdress(moved, address.parse().unwrap()).unwrap();
     demo.edit(&format!("{previous},"), &format!("{address},"));
     demo.run(&READDRESS).expect(0);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
 
     let renamed = active(&demo);
     let rename = ["node", "rename", &renamed, "db1", "--yes"];
-    kill_command_at(&demo, &rename, "etcd/db1/reconnect", Point::Operator);
+    kill_command_at(&demo, &rename, "etcd/db1/reconnect", PausePoint::Operator);
     retry_when_unlocked(|| demo.run(&rename));
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
 
     let written = writer.stop();
     // Each command takes longer than this limit, so it proves that the cluster stayed online.
@@ -170,5 +170,5 @@ fn a_galera_host_is_readdressed_and_another_renamed_while_clients_write() {
 
 #[test]
 fn a_replica_is_readdressed_and_the_primary_renamed_while_clients_write() {
-    readdress_and_rename_online("e2e-rename-replicated", REPLICATION, |demo| demo.pair().0);
+    readdress_and_rename_online("e2e-rename-replicated", REPLICATION, |demo| demo.primary_and_sync().0);
 }

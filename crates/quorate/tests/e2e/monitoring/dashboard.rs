@@ -6,7 +6,7 @@ use std::time::Duration;
 use ::messages::Texts;
 use serde_json::Value;
 
-use crate::support::prometheus::{Prometheus, printed};
+use crate::support::prometheus::{Prometheus, run_offline};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(90);
@@ -18,8 +18,8 @@ struct Dashboard {
 }
 
 impl Dashboard {
-    fn of(demo: &Demo) -> Self {
-        let mut panels = printed(demo, &["export", "grafana"]).json()["panels"].as_array().unwrap().clone();
+    fn export(demo: &Demo) -> Self {
+        let mut panels = run_offline(demo, &["export", "grafana"]).json()["panels"].as_array().unwrap().clone();
         panels.retain(|panel| panel["type"] != "row");
         Self { panels, prometheus: Prometheus::exported(demo), texts: Texts::choose(Some("en")) }
     }
@@ -94,7 +94,7 @@ impl Dashboard {
 
     /// Waits until `status` has this state and database margin, and the dashboard agrees with all of it.
     #[track_caller]
-    fn agrees_with_status(&self, demo: &Demo, state: &str, expected_margin: Option<u64>) {
+    fn assert_matches_status(&self, demo: &Demo, state: &str, expected_margin: Option<u64>) {
         eventually(&format!("the dashboard shows the {state} cluster as status does"), LIMIT, || {
             let status = demo.status().json();
             let differences = self.differences(demo, &status);
@@ -107,7 +107,7 @@ impl Dashboard {
 
     /// Asserts that every query has a result, except those of the tables, which list problems. -1 stands for a missing
     /// series.
-    fn has_all_data(&self) {
+    fn assert_has_all_data(&self) {
         for panel in &self.panels {
             let has_data = |series: Vec<Value>| match panel["type"] == "table" {
                 true => series.is_empty(),
@@ -120,10 +120,10 @@ impl Dashboard {
     }
 
     /// Kills the writer and returns its name. Its values, and only those, must change to "no data".
-    fn follows_the_loss_of_the_writer(&self, demo: &mut Demo) -> String {
+    fn kill_writer_and_check(&self, demo: &mut Demo) -> String {
         let writer = self.panel("dashboard-writer").into_keys().next().unwrap();
         demo.lab.kill(&writer).unwrap();
-        self.agrees_with_status(demo, "degraded", Some(0));
+        self.assert_matches_status(demo, "degraded", Some(0));
         for id in ["dashboard-database-members", "dashboard-disk-free", "dashboard-certificate-cluster"] {
             let displayed = self.panel(id);
             let is_missing = |text: &String| text.ends_with(&self.texts.plain("dashboard-no-data"));
@@ -140,10 +140,10 @@ impl Dashboard {
 #[test]
 fn the_dashboard_agrees_with_status_while_hosts_fail() {
     let mut demo = Demo::deployed("e2e-dashboard");
-    let dashboard = Dashboard::of(&demo);
+    let dashboard = Dashboard::export(&demo);
     let Dashboard { prometheus, texts, .. } = &dashboard;
-    dashboard.agrees_with_status(&demo, "healthy", Some(1));
-    dashboard.has_all_data();
+    dashboard.assert_matches_status(&demo, "healthy", Some(1));
+    dashboard.assert_has_all_data();
 
     // Every agent reports the host in maintenance, and the scrape configuration must not relabel that.
     demo.run(&["maintenance", "enter", "node3", "--yes"]).expect(0);
@@ -152,14 +152,14 @@ fn the_dashboard_agrees_with_status_while_hosts_fail() {
         HOSTS.map(|host| hosts[host].ends_with(&texts.plain("state-maintenance"))) == [false, false, true]
     });
     demo.run(&["maintenance", "exit", "node3"]).expect(0);
-    dashboard.agrees_with_status(&demo, "healthy", Some(1));
+    dashboard.assert_matches_status(&demo, "healthy", Some(1));
 
-    let writer = dashboard.follows_the_loss_of_the_writer(&mut demo);
+    let writer = dashboard.kill_writer_and_check(&mut demo);
 
     demo.lab.kill(HOSTS.iter().find(|host| **host != writer).unwrap()).unwrap();
-    dashboard.agrees_with_status(&demo, "lost", None);
+    dashboard.assert_matches_status(&demo, "lost", None);
     eventually("there is no writer", LIMIT, || dashboard.panel("dashboard-writer").into_values().eq(["0"]));
-    prometheus.fires("EtcdLost|GaleraLost", &["EtcdLost", "GaleraLost"]);
+    prometheus.await_alerts("EtcdLost|GaleraLost", &["EtcdLost", "GaleraLost"]);
     for table in ["dashboard-alerts", "dashboard-probes"] {
         assert!(!dashboard.panel(table).is_empty(), "{table}");
     }
@@ -171,9 +171,9 @@ fn the_dashboard_shows_replication_and_backups() {
     demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
     demo.sh("node3", "mkdir /mnt/backup");
     demo.apply().expect(0);
-    let dashboard = Dashboard::of(&demo);
-    dashboard.agrees_with_status(&demo, "healthy", Some(1));
-    dashboard.has_all_data();
+    let dashboard = Dashboard::export(&demo);
+    dashboard.assert_matches_status(&demo, "healthy", Some(1));
+    dashboard.assert_has_all_data();
 
     let text = |id: &str| format!("✓ {}", dashboard.texts.plain(id));
     let mut roles: Vec<_> = dashboard.panel("dashboard-database-members").into_values().collect();
@@ -181,7 +181,7 @@ fn the_dashboard_shows_replication_and_backups() {
     assert_eq!(roles, ["primary", "replica", "replica"].map(|role| text(&format!("dashboard-member-{role}"))));
     assert_eq!(dashboard.panel("component-backup")["node3"], text("dashboard-backup-current"));
 
-    if dashboard.follows_the_loss_of_the_writer(&mut demo) != "node3" {
+    if dashboard.kill_writer_and_check(&mut demo) != "node3" {
         demo.lab.kill("node3").unwrap();
     }
     eventually("the backup host's last result is no longer shown", LIMIT, || {

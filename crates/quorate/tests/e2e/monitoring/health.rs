@@ -24,10 +24,10 @@ fn add_webhook(demo: &Demo) -> Inbox {
 
 #[test]
 fn adding_hosts_is_not_reported_as_an_outage() {
-    let demo = Demo::of("e2e-health-growth", model::Preset::Single, 3);
+    let demo = Demo::from_preset("e2e-health-growth", model::Preset::Single, 3);
     let hook = add_webhook(&demo);
     demo.apply().expect(0);
-    let events = || hook.taken().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
+    let events = || hook.received().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
     eventually("the first message arrives", LIMIT, || events().len() == 1);
 
     let mut hosts = String::new();
@@ -51,8 +51,8 @@ fn adding_hosts_is_not_reported_as_an_outage() {
     }
     let before = events().len();
     eventually("the missing members are reported", LIMIT, || events().len() > before);
-    println!("{:#?}", hook.taken());
-    writer.write(5, LIMIT);
+    println!("{:#?}", hook.received());
+    writer.await_writes(5, LIMIT);
     let written = writer.stop();
     assert_eq!(events().last().unwrap()["state"], demo.status().expect(3).json()["state"]);
     // The conversion restarts the only server, which on a slow machine is a real outage. The notifier reports one after
@@ -71,7 +71,7 @@ fn status_the_guard_and_notifications_agree() {
     demo.edit("  endpoints:\n", &format!("{SERVICES}  endpoints:\n"));
     demo.add_backups("    schemas:", "    backup: { to: { directory: { host: node3, path: /srv } } }\n    schemas:");
     demo.apply().expect(0);
-    let latest = || hook.taken().last().map_or(Value::Null, |body| serde_json::from_str(body).unwrap());
+    let latest = || hook.received().last().map_or(Value::Null, |body| serde_json::from_str(body).unwrap());
     eventually("a new cluster without a backup is healthy", LIMIT, || latest()["state"] == "healthy");
 
     // The new backup host has an empty directory and has never seen a backup.
@@ -93,7 +93,7 @@ fn status_the_guard_and_notifications_agree() {
     eventually("one message reports all four problems", LIMIT, || {
         expected.iter().all(|name| latest()["alerts"].as_array().unwrap().contains(&format!("Quorate{name}").into()))
     });
-    println!("{}\n{:#?}\n{}", refusal.stderr, hook.taken(), demo.run(&["status"]).stdout);
+    println!("{}\n{:#?}\n{}", refusal.stderr, hook.received(), demo.run(&["status"]).stdout);
     let status = demo.status().expect(4).json();
     assert_eq!(latest()["state"], status["state"]);
     let parts = &status["capabilities"][0]["parts"];

@@ -19,7 +19,7 @@ pub const TOKEN: &str = "t0ken-of-the-hook";
 /// A server on this machine that stores the messages that it accepts.
 #[derive(Clone, Default)]
 pub struct Inbox {
-    taken: Arc<Mutex<Vec<String>>>,
+    received: Arc<Mutex<Vec<String>>>,
     refuses: Arc<AtomicBool>,
 }
 
@@ -32,14 +32,14 @@ impl Inbox {
             for stream in listener.incoming().flatten() {
                 stream.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
                 let message = protocol(&mut BufReader::new(stream), inbox.refuses.load(Ordering::SeqCst));
-                inbox.taken.lock().unwrap().extend(message);
+                inbox.received.lock().unwrap().extend(message);
             }
         });
         port
     }
 
-    pub fn taken(&self) -> Vec<String> {
-        self.taken.lock().unwrap().clone()
+    pub fn received(&self) -> Vec<String> {
+        self.received.lock().unwrap().clone()
     }
 }
 
@@ -83,12 +83,12 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     );
     let notify = format!("  notify:\n    webhook: {{ urlFrom: {{ file: {} }} }}\n    email: {email}\n", url.display());
     demo.edit("  endpoints:\n", &(notify + "  endpoints:\n"));
-    let events = || hook.taken().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
+    let events = || hook.received().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
 
     // A failing webhook is reported, does not block other channels, and gets its message later.
     hook.refuses.store(true, Ordering::SeqCst);
     demo.apply();
-    eventually("the first letter has come", MINUTE, || mail.taken().len() == 1);
+    eventually("the first letter has come", MINUTE, || mail.received().len() == 1);
     eventually("status names the hook", MINUTE, || {
         demo.run(&["status"]).stdout.says(msg!("note-notify-not-taken", channel = "webhook"))
     });
@@ -103,7 +103,7 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     // A new URL triggers a test message.
     std::fs::write(&url, std::fs::read_to_string(&url).unwrap().replace("/hook?", "/other?")).unwrap();
     demo.apply().expect(0);
-    eventually("both have a second message", MINUTE, || events().len() == 2 && mail.taken().len() == 2);
+    eventually("both have a second message", MINUTE, || events().len() == 2 && mail.received().len() == 2);
     // If a sender dies before its peers learn of the delivery, the message is sent twice with the same ID.
     let has_pending =
         |host: &&str| demo.sh(host, "cat /var/lib/quorate/notify/ledger.json").matches("\"owed\":[]").count() != 2;
@@ -116,12 +116,12 @@ fn each_event_is_sent_once_by_a_surviving_host() {
         .spawn()
         .unwrap();
 
-    eventually("the watcher has tried its ways", MINUTE, || events().len() == 3 && mail.taken().len() == 3);
+    eventually("the watcher has tried its ways", MINUTE, || events().len() == 3 && mail.received().len() == 3);
     let (password, started) = (demo.password("platform"), Instant::now());
     demo.lab.kill_all(&HOSTS[..2]).unwrap();
     let await_messages = |count: usize| {
         let since = Instant::now();
-        while (events().len() < count || mail.taken().len() < count) && since.elapsed() < MINUTE {
+        while (events().len() < count || mail.received().len() < count) && since.elapsed() < MINUTE {
             std::thread::sleep(Duration::from_millis(200));
         }
     };
@@ -129,21 +129,23 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     println!("two of three: {:?}", started.elapsed());
     demo.lab.kill("node3").unwrap();
     await_messages(5);
-    let (first_events, emails) = (events(), mail.taken());
+    let (first_events, emails) = (events(), mail.received());
     if is_full_suite() {
         // All hosts of a healthy site fail at once.
         demo.lab.start_all(&HOSTS).unwrap();
         demo.wait_for_recovery("all is back");
         eventually("that is told", MINUTE * 2, || events().last().unwrap()["state"] == "healthy");
         std::thread::sleep(MINUTE / 2);
-        let before = [events().len(), mail.taken().len()];
+        let before = [events().len(), mail.received().len()];
         demo.lab.kill_all(&HOSTS).unwrap();
-        eventually("the watcher tells of it", MINUTE, || events().len() > before[0] && mail.taken().len() > before[1]);
+        eventually("the watcher tells of it", MINUTE, || {
+            events().len() > before[0] && mail.received().len() > before[1]
+        });
         std::thread::sleep(MINUTE / 2);
-        assert_eq!([events().len(), mail.taken().len()], before.map(|count| count + 1), "{:#?}", events());
+        assert_eq!([events().len(), mail.received().len()], before.map(|count| count + 1), "{:#?}", events());
         assert_eq!(events()[before[0]]["alerts"][0], "QuorateSiteLost");
     }
-    let all = [hook.taken(), mail.taken()].concat().concat();
+    let all = [hook.received(), mail.received()].concat().concat();
     assert!(!all.contains(TOKEN) && !all.contains(&password), "{all}");
     watcher.kill().unwrap();
     watcher.wait().unwrap();

@@ -11,7 +11,7 @@ use survival::alerts::{Alert, Level, alerts};
 
 use crate::messages::{Says, msg};
 use crate::support::exhaustion;
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 #[test]
 fn preflight_and_status_report_each_fault() {
@@ -208,7 +208,7 @@ fn failover(demo: &mut Demo) {
     let victim = demo.holders(&HOSTS, &vip)[0];
     demo.lab.kill(victim).unwrap();
     let started = Instant::now();
-    let mut last: Option<Ended> = None;
+    let mut last: Option<CommandOutput> = None;
     let mut codes = Vec::new();
     while started.elapsed() < Duration::from_secs(12) {
         let result = demo.status();
@@ -263,7 +263,7 @@ web.urlopen(web.Request("https://127.0.0.1:2379/v3/maintenance/alarm", order), c
     assert_eq!(capability(&status, "coordination")["state"], "lost", "{status:#}");
     let output = demo.run(&["status"]).expect(4).stdout;
     assert!(output.says(msg!("note-etcd-full")) && output.contains("NOSPACE"), "{output}");
-    eventually("the alert fires", Duration::from_secs(10), || alert(demo, "etcd") == Some(Level::Lost));
+    eventually("the alert fires", Duration::from_secs(10), || alert_level(demo, "etcd") == Some(Level::Lost));
     demo.etcdctl("node1", "alarm disarm");
     eventually("etcd takes writes again", Duration::from_secs(10), || demo.status().code == 0);
 }
@@ -283,7 +283,7 @@ pub fn scrape(demo: &Demo) -> Vec<String> {
 }
 
 /// The most severe alert for a component, as Prometheus would evaluate it from the current metrics.
-fn alert(demo: &Demo, component: &str) -> Option<Level> {
+fn alert_level(demo: &Demo, component: &str) -> Option<Level> {
     let probe = format!("quorate_probe_ok{{component=\"{component}\"");
     let works = |text: &&String| {
         let mut probes = text.lines().filter(|l| l.starts_with(&probe)).peekable();
@@ -297,7 +297,7 @@ fn alert(demo: &Demo, component: &str) -> Option<Level> {
 
 /// Two of three hosts fail. Capabilities that need a quorum are lost, the exit code shows it, and an alert fires.
 fn quorum_loss_is_reported(demo: &mut Demo) {
-    eventually("no alert fires", Duration::from_secs(10), || alert(demo, "galera").is_none());
+    eventually("no alert fires", Duration::from_secs(10), || alert_level(demo, "galera").is_none());
     let metrics = scrape(demo);
     for (name, value) in [("cluster_size", 3), ("local_state", 4), ("ready", 1)] {
         let line = format!("quorate_galera_{name}{{cluster=\"demo\"}} {value}\n");
@@ -311,7 +311,7 @@ fn quorum_loss_is_reported(demo: &mut Demo) {
     assert!(metrics.iter().all(canary), "what the writer writes is read back on each member: {metrics:#?}");
     demo.lab.kill_all(&["node1", "node2"]).unwrap();
     let started = Instant::now();
-    eventually("the alert fires", Duration::from_secs(10), || alert(demo, "galera") == Some(Level::Lost));
+    eventually("the alert fires", Duration::from_secs(10), || alert_level(demo, "galera") == Some(Level::Lost));
     println!("alert {:?} after the loss of two of three", started.elapsed());
     eventually("status says what is lost", Duration::from_secs(30), || {
         let result = demo.status();

@@ -48,7 +48,7 @@ fn missed_checks(demo: &Demo, host: &str) -> usize {
 /// Cuts and restores the holder's link. The address must move to the standby and stay there. Returns the former holder.
 ///
 /// A health check that times out also moves the address. Only such a trial is repeated, and one trial must pass.
-fn fails_over_and_stays(
+fn assert_failover_without_failback(
     demo: &mut Demo,
     vip: &str,
     cut: impl Fn(&mut Demo, &str),
@@ -92,8 +92,8 @@ fn vips_on_a_bonded_vlan_and_on_lvs_fail_over_when_a_link_is_lost() {
     assert!(demo.sh(holder, "ip -4 -o address show dev uplink.7").contains(&vip));
     demo.sh(standby, &connect);
     let cut = |demo: &mut Demo, holder: &str| drop(demo.sh(holder, "ip link set host2 down"));
-    let previous = fails_over_and_stays(&mut demo, &vip, cut, |demo, holder| {
-        eventually("status reports the link", LIMIT, || demo.reported().1.contains("link-no-carrier"));
+    let previous = assert_failover_without_failback(&mut demo, &vip, cut, |demo, holder| {
+        eventually("status reports the link", LIMIT, || demo.status_report().1.contains("link-no-carrier"));
         demo.sh(holder, "ip link set host2 up");
     });
     demo.sh(previous, &connect);
@@ -102,7 +102,7 @@ fn vips_on_a_bonded_vlan_and_on_lvs_fail_over_when_a_link_is_lost() {
     let is_served = || http_request(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;
     eventually("clients are served through a director", LIMIT, is_served);
     let cut = |demo: &mut Demo, holder: &str| demo.cut_link(holder, "service", false);
-    fails_over_and_stays(&mut demo, &vip, cut, |demo, _| {
+    assert_failover_without_failback(&mut demo, &vip, cut, |demo, _| {
         eventually("clients are served through the other director", LIMIT, is_served);
         demo.lab.heal().unwrap();
     });

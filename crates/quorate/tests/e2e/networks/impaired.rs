@@ -32,7 +32,7 @@ spec:
       run: { once: true, storage: true, user: root, command: [/bin/sleep, infinity] }
 ";
 /// The host with the highest VRRP priority.
-const SICK: &str = "node1";
+const IMPAIRED: &str = "node1";
 const HEALTHY: [&str; 2] = ["node2", "node3"];
 const LIMIT: Duration = Duration::from_secs(60);
 /// Covers the time before any of the faults is detected.
@@ -46,7 +46,7 @@ fn an_impaired_host_is_reported_and_gives_up_its_roles() {
     eventually("the first host holds the address", LIMIT, || {
         let others = demo.holders(&HEALTHY, &vip);
         others.iter().for_each(|host| drop(demo.sh(host, "systemctl restart keepalived")));
-        demo.holders(&HOSTS, &vip) == [SICK]
+        demo.holders(&HOSTS, &vip) == [IMPAIRED]
     });
     // The first fault hits the holder, and the others a standby.
     for (impairment, code) in [
@@ -54,44 +54,44 @@ fn an_impaired_host_is_reported_and_gives_up_its_roles() {
         (Impairment::Loss { percent: 30 }, "network-loss"),
         (Impairment::Flap, "network-flapping"),
     ] {
-        move_singleton_to_sick_host(&demo);
-        demo.move_etcd_leader_to(SICK);
+        move_singleton_to_impaired_host(&demo);
+        demo.move_etcd_leader_to(IMPAIRED);
         let (holder, clients) = (demo.holders(&HEALTHY, &vip), FileClients::start(&demo, code, &HEALTHY));
         let session = (!holder.is_empty()).then(|| use_one_connection(&vip));
-        demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment }).unwrap();
+        demo.lab.cut(Cut::Impaired { host: IMPAIRED.to_owned(), impairment }).unwrap();
         await_withdrawal(&demo, code);
         if let Some(session) = session {
             session.join().unwrap();
             assert_eq!(demo.holders(&HOSTS, &vip), holder, "{code}");
         }
-        clients.await_writes(&demo, SICK);
-        clients.stop(&demo, SICK);
+        clients.await_writes(&demo, IMPAIRED);
+        clients.stop(&demo, IMPAIRED);
         demo.lab.heal().unwrap();
         demo.wait_for_recovery("the host returns by itself");
     }
     roles_move_from_an_impaired_host_without_an_agent(&mut demo);
     let clients = FileClients::start(&demo, "stalling", &HEALTHY);
-    demo.lab.stall(SICK, "quorate-brick.service", LIMIT).unwrap();
+    demo.lab.stall(IMPAIRED, "quorate-brick.service", LIMIT).unwrap();
     eventually("the stalling brick is stopped", LIMIT, || {
         demo.status().stdout.contains("\"brick-withdrawn-stalling\"")
     });
-    clients.await_writes(&demo, SICK);
-    clients.stop(&demo, SICK);
+    clients.await_writes(&demo, IMPAIRED);
+    clients.stop(&demo, IMPAIRED);
 }
 
 fn roles_move_from_an_impaired_host_without_an_agent(demo: &mut Demo) {
-    move_singleton_to_sick_host(demo);
-    demo.move_etcd_leader_to(SICK);
+    move_singleton_to_impaired_host(demo);
+    demo.move_etcd_leader_to(IMPAIRED);
     let clients = FileClients::start(demo, "agentless", &HEALTHY);
-    demo.sh(SICK, "systemctl stop quorate-agent");
-    demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
-    eventually("the brick is stopped", LIMIT, || demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
+    demo.sh(IMPAIRED, "systemctl stop quorate-agent");
+    demo.lab.cut(Cut::Impaired { host: IMPAIRED.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
+    eventually("the brick is stopped", LIMIT, || demo.try_sh(IMPAIRED, "systemctl is-active quorate-brick").0 != 0);
     eventually("a healthy host leads etcd", LIMIT, || HEALTHY.iter().any(|host| demo.leads_etcd(host)));
     eventually("a healthy host runs the singleton", LIMIT, || HEALTHY.iter().any(|host| runs_singleton(demo, host)));
-    clients.await_writes(demo, SICK);
-    clients.stop(demo, SICK);
+    clients.await_writes(demo, IMPAIRED);
+    clients.stop(demo, IMPAIRED);
     demo.lab.heal().unwrap();
-    demo.sh(SICK, "systemctl start quorate-agent");
+    demo.sh(IMPAIRED, "systemctl start quorate-agent");
     demo.wait_for_recovery("the host returns by itself");
 }
 
@@ -99,10 +99,10 @@ fn runs_singleton(demo: &Demo, host: &str) -> bool {
     demo.try_sh(host, "systemctl is-active quorate-service-job").0 == 0
 }
 
-fn move_singleton_to_sick_host(demo: &Demo) {
+fn move_singleton_to_impaired_host(demo: &Demo) {
     let controllers = |verb: &str| HEALTHY.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-keeper-job")));
     controllers("stop");
-    eventually("the singleton moves", LIMIT, || runs_singleton(demo, SICK));
+    eventually("the singleton moves", LIMIT, || runs_singleton(demo, IMPAIRED));
     controllers("start");
     demo.wait_for_recovery("the standbys are back");
 }
@@ -118,12 +118,12 @@ fn await_withdrawal(demo: &Demo, code: &str) {
             "bash -c 'exec 3<>/dev/tcp/127.0.0.1/9346; printf \"GET /metrics HTTP/1.0\\r\\n\\r\\n\" >&3; cat <&3'";
         demo.sh(host, metrics).contains("quorate_network_impaired{cluster=\"demo\"} 1")
     };
-    step("the host is marked", &|| is_marked(SICK));
+    step("the host is marked", &|| is_marked(IMPAIRED));
     step(
         "a healthy host holds the address",
-        &|| matches!(demo.holders(&HOSTS, &demo.platform_vip())[..], [holder] if holder != SICK),
+        &|| matches!(demo.holders(&HOSTS, &demo.platform_vip())[..], [holder] if holder != IMPAIRED),
     );
-    step("the brick is stopped", &|| demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
+    step("the brick is stopped", &|| demo.try_sh(IMPAIRED, "systemctl is-active quorate-brick").0 != 0);
     step("a healthy host leads etcd", &|| HEALTHY.iter().any(|host| demo.leads_etcd(host)));
     step("a healthy host runs the singleton", &|| HEALTHY.iter().any(|host| runs_singleton(demo, host)));
     step("status names the fault", &|| {

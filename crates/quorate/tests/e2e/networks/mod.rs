@@ -15,7 +15,7 @@ use crate::support::{Demo, HOSTS, eventually, options};
 
 const LIMIT: Duration = Duration::from_secs(120);
 /// Longer than a returning host needs to become a candidate again.
-const OBSERVED: Duration = Duration::from_secs(10);
+const OBSERVATION_PERIOD: Duration = Duration::from_secs(10);
 
 /// Added to the example, whose virtual IPs are held by keepalived and by the primary.
 const SINGLETON: &str = "  firewall: managed
@@ -58,7 +58,7 @@ impl Demo {
     /// A lab with two additional networks, which the file has as 10.88.1.0/24 and 10.88.2.0/24.
     pub fn with_networks(file: &str, names: [&str; 2], options: Options) -> Self {
         let networks = names.map(|name| name.parse().unwrap()).into();
-        let demo = Self::of_options(file, Options { networks, ..options });
+        let demo = Self::with_options(file, Options { networks, ..options });
         (1..=2).for_each(|number| demo.edit(&format!("10.88.{number}."), &demo.network_prefix(number)));
         demo
     }
@@ -69,14 +69,14 @@ impl Demo {
     }
 
     /// The exit code and output of `status`, without the check that this machine reaches the virtual IPs.
-    fn reported(&self) -> (Option<i32>, String) {
+    fn status_report(&self) -> (Option<i32>, String) {
         let output = self.command(&["status", "--json"]).output().unwrap();
         (output.status.code(), String::from_utf8(output.stdout).unwrap())
     }
 
     fn await_health(&self) {
         let started = Instant::now();
-        while let (Some(1..) | None, report) = self.reported() {
+        while let (Some(1..) | None, report) = self.status_report() {
             assert!(started.elapsed() < LIMIT, "not healthy: {report}");
         }
     }
@@ -102,15 +102,15 @@ impl Demo {
         for address in [format!("{gateway}:80"), format!("{service}:8080")] {
             eventually(&format!("{address} answers"), LIMIT, || http_request(&address, "GET /", HOST).0 == 200);
         }
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         println!("other hosts served {:?} after the link of {lost} was cut", started.elapsed());
         self.placement()
     }
 
     #[track_caller]
-    fn assert_stays(&self, placement: &[Vec<&str>; 3], why: &str) {
+    fn assert_placement_is_stable(&self, placement: &[Vec<&str>; 3], why: &str) {
         let started = Instant::now();
-        while started.elapsed() < OBSERVED {
+        while started.elapsed() < OBSERVATION_PERIOD {
             assert_eq!(&self.placement(), placement, "{why}");
             std::thread::sleep(Duration::from_millis(200));
         }
@@ -136,7 +136,7 @@ fn each_network_link_fails_independently() {
 
     let placement = demo.placement();
     HOSTS.iter().for_each(|host| demo.cut_link(host, "management", true));
-    demo.assert_stays(&placement, "a lost management link moves nothing");
+    demo.assert_placement_is_stable(&placement, "a lost management link moves nothing");
     demo.lab.heal().unwrap();
     let written = writer.stop();
     HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
@@ -177,12 +177,12 @@ fn a_lost_service_link_moves_every_vip(demo: &mut Demo, writer: &Writer, unplugg
         demo.cut_link(lost, "service", unplugged);
         let after = demo.await_takeover(lost, writer);
         eventually("status reports the link", LIMIT, || {
-            let (_, report) = demo.reported();
+            let (_, report) = demo.status_report();
             let health: serde_json::Value = serde_json::from_str(&report).unwrap();
             health["state"] == "degraded" && report.contains(code)
         });
         demo.lab.heal().unwrap();
-        demo.assert_stays(&after, "a returning link brings no second holder and no failback");
+        demo.assert_placement_is_stable(&after, "a returning link brings no second holder and no failback");
         demo.await_health();
         has_moved.iter_mut().zip(&before).for_each(|(moved, holders)| *moved |= holders[0] == lost);
     }
@@ -192,7 +192,7 @@ fn a_lost_cluster_link_leaves_one_holder_per_vip(demo: &mut Demo, writer: &Write
     let lost = demo.placement()[0][0];
     demo.cut_link(lost, "cluster", false);
     let (started, mut was_doubled) = (Instant::now(), false);
-    while started.elapsed() < OBSERVED * 2 {
+    while started.elapsed() < OBSERVATION_PERIOD * 2 {
         // The hosts are queried one after another, so one sample may span a handover.
         let placement = demo.placement();
         let is_doubled = placement.iter().any(|holders| holders.len() > 1);

@@ -15,12 +15,12 @@ fn db_status_shows_a_catch_up_and_recommends_the_member_to_recover_from() {
     assert!(healthy["recovery"].is_null() && HOSTS.contains(&healthy["writer"].as_str().unwrap()), "{healthy}");
     for host in HOSTS {
         let member = &healthy["hosts"][host];
-        assert!(member["state"] == "synced" && member["uuid"] == demo.galera(host).0, "{healthy}");
+        assert!(member["state"] == "synced" && member["uuid"] == demo.galera_uuid_and_size(host).0, "{healthy}");
     }
 
     // Each member executes this statement itself, and only node3 takes long.
     demo.lab.kill("node3").unwrap();
-    eventually("the others continue", LIMIT, || demo.galera("node1").1 == "2");
+    eventually("the others continue", LIMIT, || demo.galera_uuid_and_size("node1").1 == "2");
     let slow =
         "CREATE EVENT slow ON SCHEDULE AT NOW() + INTERVAL 1 + SLEEP(IF(@@hostname = 'node3', 20, 0)) DAY DO DO 0";
     demo.sh("node1", &format!("mariadb platform -e \"{slow}; CREATE TABLE ahead (v INT PRIMARY KEY)\""));
@@ -65,7 +65,7 @@ fn db_status_shows_a_catch_up_and_recommends_the_member_to_recover_from() {
 
 #[test]
 fn db_search_finds_the_restore_point_just_before_a_drop() {
-    let demo = Demo::of("e2e-db-search", model::Preset::Single, 1);
+    let demo = Demo::from_preset("e2e-db-search", model::Preset::Single, 1);
     demo.add_backups("single: {}", "single: {}\n    backup: { to: { directory: { path: /mnt/backup } } }\n#");
     demo.sh("node1", "mkdir /mnt/backup");
     demo.apply().expect(0);

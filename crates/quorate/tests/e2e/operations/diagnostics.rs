@@ -14,7 +14,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(90);
 const STOP_ENGINES: &str = "systemctl stop --no-block quorate-galera-recover quorate-agent etcd mariadb";
@@ -130,8 +130,8 @@ fn logs_are_merged_and_followed_while_hosts_fail() {
 }
 
 /// Runs the CLI as an operator whose working directory and state directory are `home`.
-fn elsewhere(demo: &Demo, home: &Path, args: &[&str]) -> Ended {
-    let mut command = Command::new(&demo.program);
+fn run_in_home(demo: &Demo, home: &Path, args: &[&str]) -> CommandOutput {
+    let mut command = Command::new(&demo.binary);
     command.args(args).current_dir(home).env("XDG_STATE_HOME", home).env("LANG", "C").stdin(Stdio::null());
     command.output().unwrap().into()
 }
@@ -160,15 +160,19 @@ fn the_cluster_file_is_recovered_through_any_host() {
     let (home, key) = (tempfile::tempdir().unwrap(), demo.lab.key_file());
     let show = |home: &Path, host: &str, options: &[&str]| {
         let address = demo.lab.host(host).unwrap().address.to_string();
-        elsewhere(&demo, home, &[&["config", "show", "--ssh", &address, "-i", key.to_str().unwrap()], options].concat())
+        run_in_home(
+            &demo,
+            home,
+            &[&["config", "show", "--ssh", &address, "-i", key.to_str().unwrap()], options].concat(),
+        )
     };
     assert!(show(home.path(), "node4", &[]).expect(2).stderr.says(msg!("note-host-keys-unknown")));
     let recovered = show(home.path(), "node4", &["--accept-new-host-keys"]).expect(0).stdout;
     assert_eq!(recovered, second);
     // The host keys are pinned by now.
     fs::write(home.path().join("cluster.yaml"), recovered).unwrap();
-    elsewhere(&demo, home.path(), &["status"]).expect(0);
-    assert_eq!(elsewhere(&demo, home.path(), &["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    run_in_home(&demo, home.path(), &["status"]).expect(0);
+    assert_eq!(run_in_home(&demo, home.path(), &["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 
     // A control host with an outdated copy, as after a restore from a snapshot.
     demo.sh("node1", "cp -p /root/first.json /var/lib/quorate/state.json");
@@ -184,7 +188,7 @@ fn the_cluster_file_is_recovered_through_any_host() {
     assert!(refused.code != 0 && refused.stdout.is_empty() && refused.stderr.contains("known_hosts"), "{refused:?}");
 }
 
-const SUPPLIED: &str = "planted/supplied \"one\"+&";
+const SUPPLIED_SECRET: &str = "planted/supplied \"one\"+&";
 /// A service that prints its secrets without a keyword that marks them as secrets.
 const LEAKER: &str = r#"  services:
     # planted-comment
@@ -213,8 +217,9 @@ fn a_support_bundle_of_a_broken_cluster_has_all_secrets_redacted() {
         demo.sh(host, "install -m 644 /etc/quorate/pki/host.key /etc/leaked.key");
     }
     demo.append(LEAKER);
-    Ended::from(demo.command(&["apply", "--yes"]).env("QUORATE_PLANTED", SUPPLIED).output().unwrap()).expect(0);
-    let mut secrets = vec![demo.password("platform"), demo.password("service/leaker/made"), SUPPLIED.to_owned()];
+    CommandOutput::from(demo.command(&["apply", "--yes"]).env("QUORATE_PLANTED", SUPPLIED_SECRET).output().unwrap())
+        .expect(0);
+    let mut secrets = vec![demo.password("platform"), demo.password("service/leaker/made"), SUPPLIED_SECRET.to_owned()];
     secrets.extend(["planted-plain", "planted-file"].map(str::to_owned));
     secrets.extend(secrets.clone().iter().map(|secret| STANDARD.encode(secret)));
     let key = demo.sh("node1", "cat /etc/leaked.key");
@@ -241,7 +246,7 @@ fn a_support_bundle_of_a_broken_cluster_has_all_secrets_redacted() {
 
     let extract = |pattern: &str| {
         let tar = Command::new("tar").arg("-xzOf").arg(&path).args(["--wildcards", pattern]).output().unwrap();
-        Ended::from(tar).expect(0).stdout
+        CommandOutput::from(tar).expect(0).stdout
     };
     let everything = extract("*");
     for secret in secrets.iter().map(String::as_str).chain(["planted"]) {

@@ -46,7 +46,7 @@ fn await_event(demo: &Demo, from_ms: i64, wanted: &str) -> Value {
 }
 
 /// Waits until the incident of the hosts' boot is over, and returns that time and the primary.
-fn settled(demo: &Demo) -> (i64, &'static str) {
+fn await_settled(demo: &Demo) -> (i64, &'static str) {
     let from_ms = now_ms();
     eventually("the database has been observed working", LIMIT, || {
         let report = demo.run(&["history", "--availability", "--json", &since(from_ms - 1)]).expect(0).json();
@@ -69,18 +69,18 @@ fn assert_measured(outage: &Value, writer: Writer) {
 fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
     for example in cases([REPLICATION, GALERA], 1) {
         let mut demo = Demo::deployed_as("e2e-history", example, 4);
-        let (started_ms, primary) = settled(&demo);
+        let (started_ms, primary) = await_settled(&demo);
         let rest: Vec<_> = HOSTS.into_iter().filter(|host| *host != primary).collect();
 
         let writer = Writer::start(&demo);
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         demo.lab.kill(primary).unwrap();
         let first = await_event(&demo, started_ms, "outageEnded database");
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         assert_measured(&first, writer);
 
         let writer = Writer::start(&demo);
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         let cut_ms = now_ms();
         demo.lab.cut(Cut::Between(vec![rest[0].to_owned()], vec![rest[1].to_owned()])).unwrap();
         // The history is written and read while etcd and the database are down. The outage starts at the last
@@ -90,7 +90,7 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         await_event(&demo, cut_ms, "outageStarted coordination");
         demo.lab.heal().unwrap();
         let second = await_event(&demo, cut_ms, "outageEnded database");
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         assert_measured(&second, writer);
 
         await_event(&demo, cut_ms, "outageEnded coordination");
@@ -154,7 +154,7 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
 #[test]
 fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     let mut demo = Demo::deployed("e2e-history-damage");
-    let (_, primary) = settled(&demo);
+    let (_, primary) = await_settled(&demo);
     let rest: Vec<_> = HOSTS.into_iter().filter(|host| *host != primary).collect();
     let mut exec = std::process::Command::new(demo.command(&[]).get_program());
     exec.args(["exec", "-f"]).arg(demo.file()).args([primary, "echo", "planted-secret"]);
@@ -172,7 +172,7 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     eventually("the damaged copy is repaired", LIMIT, || {
         demo.try_sh(rest[0], &format!("grep -q '\"exec\"' {DIRECTORY}/*.jsonl")).0 == 0
     });
-    let (started_ms, primary_now) = settled(&demo);
+    let (started_ms, primary_now) = await_settled(&demo);
     assert_eq!(primary_now, primary);
     demo.apply().expect(0);
     assert!(events(&demo, started_ms).iter().all(|event| event["kind"] != "actionStarted"), "nothing was changed");
@@ -184,10 +184,10 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
         lines.map(|line| label(&serde_json::from_str(&line).unwrap())).try_for_each(|it| sender.send(it))
     });
     let writer = Writer::start(&demo);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.lab.kill(primary).unwrap();
     let outage = await_event(&demo, started_ms, "outageEnded database");
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     assert_measured(&outage, writer);
     demo.lab.start(primary).unwrap();
     let reachable_label = format!("hostReachable {primary}");
@@ -229,7 +229,7 @@ mod emulated {
                 serde_json::from_str(&demo.sh("node4", &format!("cat {DIRECTORY}/position.json"))).unwrap();
             position["correctionMs"].as_i64() > Some(300 * wire::history::DAY_MS)
         });
-        let (started_ms, primary) = settled(&demo);
+        let (started_ms, primary) = await_settled(&demo);
         let mark = |demo: &Demo| demo.sh("node4", &format!("{} record-exec ann true", wire::PROGRAM));
         mark(&demo);
         demo.lab.kill(primary).unwrap();

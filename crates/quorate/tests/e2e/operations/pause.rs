@@ -11,7 +11,7 @@ use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// Longer than any lease and any failover.
-const FAILOVER: Duration = Duration::from_secs(12);
+const FAILOVER_TIMEOUT: Duration = Duration::from_secs(12);
 
 impl Demo {
     pub fn database_writer(&self) -> &'static str {
@@ -37,8 +37,8 @@ fn sessions_outlast_the_agents(demo: &Demo, while_stopped: impl Fn(&str)) {
         demo.run(&["db", "pause"]).expect(0);
     }
     on_all(demo, "systemctl stop quorate-agent");
-    sleep(FAILOVER);
-    writer.write(20, LIMIT);
+    sleep(FAILOVER_TIMEOUT);
+    writer.await_writes(20, LIMIT);
     while_stopped(host);
     let status = demo.run(&["db", "status", "--json"]).expect(3).json();
     assert!(status["margin"] == 0 && status["notes"][0]["code"] == "failover-paused", "{status:#}");
@@ -53,7 +53,7 @@ fn sessions_outlast_the_agents(demo: &Demo, while_stopped: impl Fn(&str)) {
     for other in HOSTS.into_iter().filter(|other| *other != host) {
         demo.sh(other, "systemctl start quorate-agent");
     }
-    sleep(FAILOVER);
+    sleep(FAILOVER_TIMEOUT);
     demo.sh(host, "systemctl start quorate-agent");
     let agent = (demo.lab.host(host).unwrap().address, wire::AGENT_PORT).into();
     eventually("the metric is set", LIMIT, || {
@@ -72,7 +72,7 @@ fn a_lost_writer_is_not_replaced_until_the_pause_ends(demo: &mut Demo, end_pause
     let (host, address, password) = (demo.database_writer(), demo.database_vip(), demo.password("platform"));
     demo.run(&["db", "pause"]).expect(0);
     demo.lab.kill(host).unwrap();
-    sleep(FAILOVER);
+    sleep(FAILOVER_TIMEOUT);
     assert_eq!(server_at(&address, &password), None);
     demo.run(&["db", "status"]).expect(4);
     demo.run(end_pause.0).expect(end_pause.1);

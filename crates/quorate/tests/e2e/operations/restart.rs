@@ -143,7 +143,7 @@ fn a_singleton_restarts_on_its_active_host() {
 
 #[test]
 fn the_only_host_enters_maintenance_with_force_and_leaves_it() {
-    let demo = Demo::of("e2e-force-single", model::Preset::Single, 1);
+    let demo = Demo::from_preset("e2e-force-single", model::Preset::Single, 1);
     demo.apply().expect(0);
     assert!(demo.run(&["maintenance", "enter", "node1"]).expect(1).stderr.says(msg!("note-maintenance-needs-force")));
     let forced = demo.run(&["maintenance", "enter", "node1", "--force", "--yes"]).expect(0).stdout;

@@ -10,7 +10,7 @@ use mysql::prelude::Queryable;
 
 use crate::messages::{Says, msg};
 use crate::support::cases::is_full_suite;
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const CLOUDPODS: &str = include_str!("../../../../../examples/cloudpods-3.yaml");
 const RAINBOND: &str = include_str!("../../../../../examples/rainbond-5.17.yaml");
@@ -18,14 +18,14 @@ const DCE: &str = include_str!("../../../../../examples/dce-5.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// Starts stub servers that listen on all addresses of a host, as platforms do.
-fn install(demo: &Demo, host: &str, ports: &[u16]) {
+fn start_stubs(demo: &Demo, host: &str, ports: &[u16]) {
     for port in ports {
         let server = format!("socat TCP-LISTEN:{port},fork,reuseaddr SYSTEM:hostname");
         demo.sh(host, &format!("systemd-run --quiet --collect --unit theirs-{port} --property Type=exec {server}"));
     }
 }
 
-fn ingress(status: &Ended) -> String {
+fn ingress_state(status: &CommandOutput) -> String {
     let health = status.json();
     let found = health["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == "ingress").unwrap();
     found["state"].as_str().unwrap().to_owned()
@@ -64,7 +64,7 @@ fn cloudpods_handover_provides_free_ports_a_vip_and_a_database() {
     let logins: Vec<_> = printed.lines().filter(|line| line.trim().starts_with("quorate exec")).collect();
     let script = format!("quorate() {{ {} \"$@\"; }}\n{}", env!("CARGO_BIN_EXE_quorate"), logins.join("\n"));
     let login_run = Command::new("sh").args(["-ec", &script]).env("XDG_STATE_HOME", demo.state()).output().unwrap();
-    Ended::from(login_run).expect(0);
+    CommandOutput::from(login_run).expect(0);
     demo.sh("node1", &format!("ssh -o BatchMode=yes {} true", demo.address("node3")));
     assert!(!handover().expect(0).stdout.contains("quorate exec"));
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
@@ -94,7 +94,7 @@ fn cloudpods_handover_provides_free_ports_a_vip_and_a_database() {
 
     // The platform is installed, with its own etcd and its address on any control plane node. From then on, a closed
     // port is an outage.
-    HOSTS.into_iter().for_each(|host| install(&demo, host, &[80, 443, 2379, 2380, 6443]));
+    HOSTS.into_iter().for_each(|host| start_stubs(&demo, host, &[80, 443, 2379, 2380, 6443]));
     demo.sh("node3", &format!("ip address add {}/24 dev host0", demo.platform_vip()));
     eventually("the agents have seen it", LIMIT, || {
         HOSTS.iter().all(|h| demo.sh(h, "ls /var/lib/quorate/seen") == "443\n6443\n80\n")
@@ -107,9 +107,9 @@ fn cloudpods_handover_provides_free_ports_a_vip_and_a_database() {
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-preflight-vip-on-host")));
     demo.edit(" portsBy: platform", " by: platform");
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop theirs-443")));
-    assert_eq!(ingress(&demo.status().expect(4)), "lost");
+    assert_eq!(ingress_state(&demo.status().expect(4)), "lost");
 
-    HOSTS.into_iter().for_each(|host| install(&demo, host, &[443]));
+    HOSTS.into_iter().for_each(|host| start_stubs(&demo, host, &[443]));
     let snapshot = demo.directory().join("etcd.snapshot");
     demo.run(&["snapshot", "save", snapshot.to_str().unwrap()]).expect(0);
     demo.run(&["snapshot", "restore", snapshot.to_str().unwrap(), "--replace", "--yes"]).expect(0);
@@ -124,7 +124,7 @@ fn the_vip_moves_to_a_host_where_rainbonds_gateway_listens() {
     const PORTS: [u16; 5] = [80, 443, 6060, 7070, 8443];
     let demo = Demo::with("e2e-rainbond", &RAINBOND.replace(" portsBy: platform,", ""), HOSTS.len());
     demo.apply().expect(0);
-    let unmet = demo.unmet("rke", "node1", "127.0.0.1");
+    let unmet = demo.unmet_requirements("rke", "node1", "127.0.0.1");
     assert!(["port 2379", "port 80"].iter().all(|rule| unmet.iter().any(|it| it == rule)), "{unmet:?}");
     demo.edit("vip: 10", "portsBy: platform, vip: 10");
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("clientPort: 2379, peerPort: 2380"));
@@ -140,11 +140,11 @@ fn the_vip_moves_to_a_host_where_rainbonds_gateway_listens() {
     let holders = || demo.holders(&HOSTS, &demo.platform_vip());
     eventually("one host has the address", LIMIT, || holders().len() == 1);
     let others: Vec<_> = HOSTS.into_iter().filter(|host| *host != holders()[0]).collect();
-    install(&demo, others[1], &PORTS);
+    start_stubs(&demo, others[1], &PORTS);
     eventually("the address is where the platform listens", LIMIT, || holders() == [others[1]]);
     eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-listeners-not-yet")));
-    assert!(!demo.run(&["status"]).stdout.says(crate::deploy::firewall::suspected()));
-    HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
+    assert!(!demo.run(&["status"]).stdout.says(crate::deploy::firewall::firewall_finding()));
+    HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| start_stubs(&demo, host, &PORTS));
     demo.wait_for_recovery("all is healthy");
 
     // Quorate does not reclaim ports that the platform is using.
@@ -171,7 +171,7 @@ fn the_vip_moves_to_a_host_where_rainbonds_gateway_listens() {
 }
 
 /// Responds to every request with 200, and uses TLS on port 443.
-const PAGES: &str = "import http.server, ssl, sys
+const PAGE_SERVER: &str = "import http.server, ssl, sys
 class Page(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.send_response(200)
@@ -188,7 +188,7 @@ server.serve_forever()
 ";
 
 fn serve_pages(demo: &Demo, host: &str, ports: &[u16]) {
-    demo.sh(host, &format!("cat > /root/pages.py <<'END'\n{PAGES}END"));
+    demo.sh(host, &format!("cat > /root/pages.py <<'END'\n{PAGE_SERVER}END"));
     for port in ports {
         demo.sh(host, &format!("systemd-run --quiet --collect --unit theirs-{port} python3 /root/pages.py {port}"));
     }
@@ -297,7 +297,7 @@ fn single_host_addresses_in_rainbond_are_reported_and_its_region_is_repaired() {
 fn assert_rke_requirements_met(demo: &Demo) {
     let ports = [2379, 2380, 6443, 10250];
     demo.start_docker("node1");
-    install(demo, "node2", &ports);
-    assert_eq!(demo.unmet("rke", "node1", &format!("{}12", demo.prefix())), [""; 0]);
+    start_stubs(demo, "node2", &ports);
+    assert_eq!(demo.unmet_requirements("rke", "node1", &format!("{}12", demo.prefix())), [""; 0]);
     demo.sh("node2", "systemctl stop 'theirs-*'");
 }

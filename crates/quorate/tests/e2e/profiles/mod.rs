@@ -24,7 +24,7 @@ fn manage_firewall(demo: &Demo, firewall: &str, options: &[&str]) {
 }
 
 /// Runs a command of the network manager that may remove addresses, on each host that holds a virtual IP.
-fn virtual_ips_outlast(demo: &Demo, command: &str) {
+fn assert_vips_survive(demo: &Demo, command: &str) {
     for vip in [demo.platform_vip(), demo.database_vip()] {
         demo.sh(demo.holders(&HOSTS, &vip)[0], command);
         demo.wait_for_recovery(command);
@@ -39,7 +39,7 @@ fn three_rocky_like_hosts_pass_a_drill() {
     manage_firewall(&demo, "firewalld", &["--engines", &image]);
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     demo.wait_for_recovery("the new cluster is healthy");
-    demo.assert_both_vips_answer();
+    demo.assert_both_vips_respond();
 
     // The managed firewall does not open etcd to this machine, so a drill omits that client and reports it.
     let omits_etcd = |report: &serde_json::Value| {
@@ -65,7 +65,7 @@ fn three_rocky_like_hosts_pass_a_drill() {
                      systemctl is-active chronyd; ps -o uid:1= -p $(systemctl show -p MainPID --value mariadb)";
         assert_eq!(demo.sh(host, state), "running\nhost0\n100 (connected)\nactive\n27\n", "{host}");
     }
-    virtual_ips_outlast(&demo, "nmcli connection up host0");
+    assert_vips_survive(&demo, "nmcli connection up host0");
     demo.assert_plan_is_empty();
 }
 
@@ -108,7 +108,7 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     set_name_servers(&demo, "node3", &["node1", "node2"]);
 
     demo.lab.kill("node1").unwrap();
-    eventually("the standby serves under the name", LIMIT, || demo.text_at(NAME) == "200 this is first");
+    eventually("the standby serves under the name", LIMIT, || demo.fetch_text_file(NAME) == "200 this is first");
     demo.lab.start("node1").unwrap();
     demo.run(&["bootstrap", "failback"]).expect(0);
     demo.wait_for_recovery("the restarted host has rejoined");
@@ -116,6 +116,6 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
         "ufw status | head -n 1; grep ^nameserver /etc/resolv.conf; networkctl list host0 | grep -ow configured";
     assert_eq!(demo.sh("node1", state), "Status: active\nnameserver 127.0.0.53\nconfigured\n");
     // `netplan apply` does this.
-    virtual_ips_outlast(&demo, "networkctl reconfigure host0");
+    assert_vips_survive(&demo, "networkctl reconfigure host0");
     demo.assert_converged();
 }

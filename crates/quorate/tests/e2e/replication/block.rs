@@ -35,7 +35,7 @@ fn hang_new_connections(demo: &Demo, host: &str) {
 }
 
 /// Drops only the replication traffic, for `time`.
-fn replication_cut(demo: &Demo, primary: &str, time: Duration) {
+fn cut_replication(demo: &Demo, primary: &str, time: Duration) {
     let chain = |name: &str, hook: &str, port: &str| {
         format!(
             "add chain inet cut {name} {{ type filter hook {hook} priority -20; }}; add rule inet cut {name} tcp {port} 3307 drop"
@@ -82,9 +82,9 @@ fn writes_wait_for_a_replica_in_block_mode() {
     run_on(&[&sync, &third], start);
     demo.wait_for_recovery("the replicas are back");
     // With such a short lease, the primary may have changed.
-    let second = demo.pair().0;
+    let second = demo.primary_and_sync().0;
     // Also cut the replicas off silently, for long enough that TCP retransmissions back off.
-    replication_cut(&demo, &second, Duration::from_secs(8));
+    cut_replication(&demo, &second, Duration::from_secs(8));
     demo.wait_for_recovery("replication goes on");
     // One replica loses its disk. Commits that wait for it must not block its clone.
     let (last, sync, third) = demo.roles();
@@ -127,12 +127,17 @@ fn writes_wait_for_a_replica_in_block_mode() {
         demo.wait_for_recovery(&format!("{host} was restarted"));
     }
     let report = witness.stop(&demo, &HOSTS);
-    println!("{:?}; writers waited {:?} for a new primary", report.acknowledged(), report.silence(lost, recovered_at));
+    println!(
+        "{:?}; writers waited {:?} for a new primary",
+        report.acknowledged(),
+        report.longest_gap(lost, recovered_at)
+    );
     report.assert_consistent();
-    let gap = report.silence(sync_lost_at, confirmed);
+    let gap = report.longest_gap(sync_lost_at, confirmed);
     println!("writers waited {gap:?} for the third host");
     // The window lasts 8 s. A shorter gap is the only evidence that the third host released the waiting commits.
     assert!(gap <= Duration::from_secs(5), "{gap:?} without the synchronous host");
-    let unreplicated = report.history.operations.iter().filter(|o| o.good() && o.sent >= begun && o.ended <= ended);
+    let unreplicated =
+        report.history.operations.iter().filter(|o| o.succeeded() && o.sent >= begun && o.ended <= ended);
     assert_eq!(unreplicated.count(), 0, "acknowledged with no replica");
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::messages::{Says, msg};
 use crate::support::writer::Writer;
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(240);
@@ -40,7 +40,7 @@ impl Demo {
     }
 
     /// Forces a failover to the restarted replica, which must have the writes of [`Self::hold_writes_in_relay_log`].
-    pub fn force_without_loss(&self, replica: &str, applied: usize) {
+    pub fn force_failover_without_loss(&self, replica: &str, applied: usize) {
         eventually("the replica waits for an operator", LIMIT, || {
             self.db_status()["hosts"][replica]["status"]["why"] == "not-eligible"
         });
@@ -56,7 +56,7 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
     let mut demo = Demo::with("e2e-durability", &two_members, HOSTS.len());
     demo.apply().expect(0);
-    assert_eq!(demo.select(&demo.pair().1, "@@sync_relay_log"), "1");
+    assert_eq!(demo.select(&demo.primary_and_sync().1, "@@sync_relay_log"), "1");
 
     let writer = Writer::start(&demo);
     for (from, to, sync_relay_log) in
@@ -69,18 +69,18 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         let keys: Vec<_> = changes.filter_map(|change| change["key"].as_str()).collect();
         assert!(keys.contains(&"unit:quorate-agent.service") && !keys.contains(&"unit:mariadb.service"), "{keys:?}");
         demo.apply().expect(0);
-        eventually(to, LIMIT, || demo.select(&demo.pair().1, "@@sync_relay_log") == sync_relay_log);
+        eventually(to, LIMIT, || demo.select(&demo.primary_and_sync().1, "@@sync_relay_log") == sync_relay_log);
         let in_memory = sync_relay_log != "1";
         let mut survive = Command::new(demo.command(&[]).get_program());
-        let survey = Ended::from(survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap());
+        let survey = CommandOutput::from(survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap());
         assert_eq!(survey.expect(0).stdout.says(msg!("note-replication-memory-risk")), in_memory);
         assert_eq!(demo.run(&["db", "status"]).stdout.says(msg!("db-durability-memory")), in_memory);
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
     }
     let written = writer.stop();
     MEMBERS.iter().for_each(|host| written.assert_on(&demo, host));
 
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     demo.hold_writes_in_relay_log(&primary, &replica, APPLIED);
     demo.lab.kill(&primary).unwrap();
     // As after a power loss: the last event is incomplete, and the files that MariaDB does not flush are empty.
@@ -91,7 +91,7 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
          truncate -s 0 master.info relay-log.info
          systemctl start quorate-agent",
     );
-    demo.force_without_loss(&replica, APPLIED);
+    demo.force_failover_without_loss(&replica, APPLIED);
 
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the former primary follows");
@@ -107,7 +107,7 @@ fn a_relay_log_that_cannot_be_applied_is_kept_after_a_forced_failover() {
         EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
     let mut demo = Demo::with("e2e-relay-kept", &two_members, HOSTS.len());
     demo.apply().expect(0);
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     demo.hold_writes_in_relay_log(&primary, &replica, 1);
     demo.lab.kill(&primary).unwrap();
     // Without its table, the first held write fails in every attempt.

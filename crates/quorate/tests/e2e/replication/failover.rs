@@ -9,7 +9,7 @@ use drill::{Expected, HostFault, InjectionMethod, Prediction, Trial};
 use wire::Fault;
 use wire::fault::{Cut, Direction};
 
-use crate::drills::{assert_as_predicted, lose_one_by_one, prediction_and_observation, with_gateway};
+use crate::drills::{assert_as_predicted, kill_hosts_in_turn, prediction_and_observation, with_gateway};
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::exhaustion;
@@ -24,7 +24,7 @@ impl Demo {
     }
 
     /// The primary and the synchronous replica.
-    pub fn pair(&self) -> (String, String) {
+    pub fn primary_and_sync(&self) -> (String, String) {
         let mut found = None;
         eventually("there are a primary and a synchronous host", Duration::from_secs(60), || {
             let status = self.db_status();
@@ -70,7 +70,7 @@ const HOLD: &str = "16";
 fn cloudpods_on_three_hosts_fails_over_as_predicted() {
     let demo = Demo::with("e2e-failover-cp2", &with_gateway(CP3), 3);
     demo.apply().expect(0);
-    let (hosts, report) = lose_one_by_one(&demo, HOLD, &HOSTS, 1);
+    let (hosts, report) = kill_hosts_in_turn(&demo, HOLD, &HOSTS, 1);
     for host in hosts.into_iter().filter(|h| *h != "node3") {
         assert_eq!(prediction_and_observation(&report, &format!("kill host {host}"), "database"), (true, "served"));
     }
@@ -90,7 +90,7 @@ fn cloudpods_on_three_hosts_fails_over_as_predicted() {
         "stop etcd node2 + stop etcd node3",
     ];
     for fault in cases(faults, 2) {
-        let (primary, replica) = demo.pair();
+        let (primary, replica) = demo.primary_and_sync();
         let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         let seen = report["trials"][0]["observation"]["capabilities"].as_array().unwrap();
         println!("{fault}: {seen:?}");
@@ -114,12 +114,12 @@ fn the_database_survives_one_way_partitions() {
     let demo = Demo::with("e2e-failover-deaf", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for replica in cases([false, true], 1) {
-        let (primary, other) = demo.pair();
+        let (primary, other) = demo.primary_and_sync();
         let fault = format!("cut host {} in", if replica { other } else { primary });
         assert_eq!(prediction_and_observation(&demo.drill_fault(&fault), &fault, "database"), (true, "served"));
     }
     // The third host reaches both. Either may end up as the primary, but no write may be lost.
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     demo.drill_fault(&format!("cut {primary} from {replica}"));
 }
 
@@ -136,10 +136,10 @@ fn cloudpods_on_five_hosts_fails_over_as_predicted() {
         assert_eq!(prediction_and_observation(&report, &fault, "database"), (true, "served"));
     }
     let etcd = || -> Vec<IpAddr> { [11, 12, 13].map(|n| format!("{}{n}", demo.prefix()).parse().unwrap()).into() };
-    let primary = || demo.pair().0;
+    let primary = || demo.primary_and_sync().0;
     let cuts: [&dyn Fn(); 3] = [
         &|| demo.cut_from("etcd", &primary(), etcd(), true),
-        &|| demo.cut_from("etcd", &demo.pair().1, etcd(), true),
+        &|| demo.cut_from("etcd", &demo.primary_and_sync().1, etcd(), true),
         &|| demo.cut_from("its clients", &primary(), vec![demo.lab.operator().into()], false),
     ];
     cases(cuts, 1).iter().for_each(|cut| cut());
@@ -148,7 +148,7 @@ fn cloudpods_on_five_hosts_fails_over_as_predicted() {
 
 /// The primary's host is lost and the replica's server has restarted, so the replica is not known to have every write.
 fn forced_failover(demo: &mut Demo) {
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     demo.lab.kill(&primary).unwrap();
     demo.sh(&replica, "kill -9 $(pidof mariadbd)");
     std::thread::sleep(Duration::from_secs(8));
@@ -158,7 +158,7 @@ fn forced_failover(demo: &mut Demo) {
     eventually("it is primary", Duration::from_secs(30), || demo.db_status()["primary"] == replica.as_str());
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the old primary follows");
-    assert_eq!(demo.pair(), (replica, primary));
+    assert_eq!(demo.primary_and_sync(), (replica, primary));
 }
 
 /// A primary with a full disk hands over. A replica with a full disk counts as unhealthy until there is space again and
@@ -168,7 +168,7 @@ fn the_database_reacts_to_full_disks_as_predicted() {
     let demo = Demo::with_small_disks("e2e-failover-full", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for fault in cases(["fill replication PRIMARY", "fill replication REPLICA"], 1) {
-        let (primary, replica) = demo.pair();
+        let (primary, replica) = demo.primary_and_sync();
         let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         println!("{fault}: {}", report["trials"][0]["observation"]["capabilities"]);
     }

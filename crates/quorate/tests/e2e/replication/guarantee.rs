@@ -37,7 +37,7 @@ fn replicas_are_failover_candidates_only_while_they_have_all_writes() {
         binlog_files_are_deleted,
         the_binlog_index_is_deleted_too,
     ] {
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         stage(&demo, primary);
         demo.wait_for_recovery("a replica can take over");
         assert_eq!(demo.primary(), primary);
@@ -68,7 +68,7 @@ fn binlog_rotation_fails(demo: &Demo, primary: &str) {
 }
 
 fn a_failed_transaction_is_skipped(demo: &Demo, primary: &str) {
-    let replica = &demo.pair().1;
+    let replica = &demo.primary_and_sync().1;
     sql(demo, replica, "SET sql_log_bin = 0; INSERT INTO unlogged VALUES (1)");
     sql(demo, primary, "INSERT INTO unlogged VALUES (1), (2)");
     await_code(demo, "status", "replication-apply-fails");
@@ -114,7 +114,7 @@ fn a_healthy_replica_skips_a_transaction(demo: &Demo, primary: &str) {
 }
 
 fn replication_is_restarted_without_a_skip(demo: &Demo, _primary: &str) {
-    let replica = &demo.pair().1;
+    let replica = &demo.primary_and_sync().1;
     let data_file_id = || demo.sh(replica, "stat -c '%i %w' /var/lib/mysql/ibdata1");
     let before = data_file_id();
     // The agent may restart replication first.

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use crate::messages::{Expected, Says, msg};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, eventually};
 
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(90);
@@ -14,7 +14,7 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 }
 
 #[track_caller]
-fn status_says(demo: &Demo, code: i32, expected: &[impl Into<Expected> + Clone + std::fmt::Debug]) {
+fn await_status(demo: &Demo, code: i32, expected: &[impl Into<Expected> + Clone + std::fmt::Debug]) {
     eventually(&format!("status says {expected:?}"), LIMIT, || {
         let status = demo.run(&["status"]);
         status.code == code && expected.iter().all(|text| status.stdout.says(text.clone()))
@@ -36,7 +36,7 @@ fn write_blocking_galera_members_are_reported() {
 
     sql(&demo, others[0], "SET GLOBAL read_only = ON");
     sql(&demo, others[1], "SET GLOBAL wsrep_reject_queries = ALL");
-    status_says(&demo, 3, &["SET GLOBAL read_only = OFF", "SET GLOBAL wsrep_reject_queries = NONE"]);
+    await_status(&demo, 3, &["SET GLOBAL read_only = OFF", "SET GLOBAL wsrep_reject_queries = NONE"]);
     demo.run(&["node", "ok-to-stop", writer]).expect(1);
     for host in &others {
         demo.sh(host, "mariadb -e 'SET GLOBAL read_only = OFF, GLOBAL wsrep_reject_queries = NONE'");
@@ -48,7 +48,7 @@ fn write_blocking_galera_members_are_reported() {
     eventually("locked members cannot replace the writer", LIMIT, || {
         demo.run(&["node", "ok-to-stop", writer]).code != 0
     });
-    status_says(&demo, 3, &[msg!("note-galera-locked")]);
+    await_status(&demo, 3, &[msg!("note-galera-locked")]);
     let unlock = "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'";
     others.iter().for_each(|host| drop(sql(&demo, host, sql(&demo, host, unlock).trim())));
     demo.wait_for_recovery("the locks are released");
@@ -64,22 +64,22 @@ fn write_blocking_galera_members_are_reported() {
     eventually("the table is locked", LIMIT, || !session().is_empty());
     sql(&demo, writer, "SET wsrep_sync_wait = 1; SELECT * FROM t");
     start(writer, "yes 'INSERT INTO t VALUES ();' | head -n 100");
-    status_says(&demo, 4, &[msg!("note-held-up", host = locker)]);
+    await_status(&demo, 4, &[msg!("note-held-up", host = locker)]);
     // The wait state has a different name while `mariadb-upgrade` runs, as it does after a full state transfer.
     let waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
     eventually("status says what it waits for", LIMIT, || {
         demo.run(&["status"]).stdout.contains(&format!("({})", sql(&demo, locker, waits).trim()))
     });
     demo.sh(locker, "systemctl start quorate-galera-recover");
-    status_says(&demo, 3, &[msg!("note-galera-applier-locked")]);
+    await_status(&demo, 3, &[msg!("note-galera-applier-locked")]);
     eventually("the others accept writes", LIMIT, || sql(&demo, writer, "SELECT COUNT(*) FROM t") == "100\n");
     sql(&demo, locker, &format!("KILL {}", session()));
     demo.wait_for_recovery("writes go on");
 
     sql(&demo, locker, "SET GLOBAL wsrep_on = OFF");
-    status_says(&demo, 3, &[msg!("note-galera-was-switched-off")]);
+    await_status(&demo, 3, &[msg!("note-galera-was-switched-off")]);
     sql(&demo, locker, "SET GLOBAL wsrep_on = ON");
-    status_says(&demo, 3, &[msg!("note-galera-was-switched-off"), "/var/lib/mysql/grastate.dat".into()]);
+    await_status(&demo, 3, &[msg!("note-galera-was-switched-off"), "/var/lib/mysql/grastate.dat".into()]);
     demo.sh(locker, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
     demo.wait_for_recovery("it has a new copy");
 }
@@ -96,7 +96,7 @@ fn replicas_that_lack_writes_are_reported_and_not_promoted() {
 }
 
 #[track_caller]
-fn all_have(demo: &Demo, rows: &str) {
+fn await_rows_on_all_hosts(demo: &Demo, rows: &str) {
     for host in HOSTS {
         eventually("the host has the rows", LIMIT, || {
             demo.try_sh(host, "mariadb -NBe 'SELECT * FROM platform.t'").1 == rows
@@ -106,12 +106,12 @@ fn all_have(demo: &Demo, rows: &str) {
 }
 
 fn a_replication_filter_is_set(demo: &Demo) {
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     // The agent restarts stopped replication, and a filter can be set only while it is stopped.
     let set = "STOP SLAVE SQL_THREAD; SET GLOBAL replicate_wild_ignore_table = 'platform.%'; START SLAVE";
     eventually("it is set", LIMIT, || demo.try_sh(&replica, &format!("mariadb -e \"{set}\"")).0 == 0);
     sql(demo, &primary, "INSERT INTO t VALUES (1)");
-    status_says(demo, 3, &["replicate_wild_ignore_table=platform.%"]);
+    await_status(demo, 3, &["replicate_wild_ignore_table=platform.%"]);
     assert_ne!(demo.run(&["db", "switchover", "--to", &replica]).code, 0);
     eventually("another host is synchronous", LIMIT, || {
         demo.db_status()["record"]["sync"].as_array().is_some_and(|sync| sync.len() == 1 && sync[0] != *replica)
@@ -119,20 +119,20 @@ fn a_replication_filter_is_set(demo: &Demo) {
     let unset = "test -e /var/lib/mysql/quorate-filtered && mariadb -e \"SET GLOBAL replicate_wild_ignore_table = ''\"";
     eventually("it is removed", LIMIT, || demo.try_sh(&replica, unset).0 == 0);
     eventually("the data are copied", LIMIT, || demo.try_sh(&replica, "test -d /var/lib/mysql/.quorate-old").0 == 0);
-    all_have(demo, "1\n");
+    await_rows_on_all_hosts(demo, "1\n");
 }
 
 fn a_write_cannot_be_applied(demo: &Demo) {
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     sql(demo, &replica, "SET sql_log_bin = 0; INSERT INTO t VALUES (2)");
     sql(demo, &primary, "INSERT INTO t VALUES (2), (3)");
-    status_says(demo, 3, &["Duplicate entry", &format!("quorate db reinit {replica}")]);
+    await_status(demo, 3, &["Duplicate entry", &format!("quorate db reinit {replica}")]);
     // The applier is restarted every second, and briefly looks healthy each time.
     for _ in 0..10 {
         assert_ne!(demo.status().code, 0);
     }
     demo.run(&["db", "reinit", &replica, "--yes"]).expect(0);
-    all_have(demo, "1\n2\n3\n");
+    await_rows_on_all_hosts(demo, "1\n2\n3\n");
 }
 
 fn drop_incoming(demo: &Demo, host: &str, packets: &str) {
@@ -160,7 +160,7 @@ fn a_replica_is_cut_off_from_the_primary(demo: &Demo) {
     let (primary, _, third) = demo.roles();
     drop_incoming(demo, &third, "tcp sport 3307");
     let expected = msg!("note-replication-not-receiving", leader = primary);
-    status_says(demo, 3, &[&expected]);
+    await_status(demo, 3, &[&expected]);
     let status = demo.run(&["db", "status"]).expect(3).stdout;
     assert!(status.says(&expected), "{status}");
     demo.run(&["db", "switchover", "--to", &third]).expect(1);
@@ -181,7 +181,7 @@ fn an_agent_is_stopped(demo: &Demo) {
     assert_eq!(waits, "0\n", "the write was acknowledged by a replica that is not recorded as synchronous");
     demo.sh(&third, "nft delete table inet trial");
     demo.sh(&replica, "systemctl start quorate-agent");
-    all_have(demo, "1\n2\n3\n4\n");
+    await_rows_on_all_hosts(demo, "1\n2\n3\n4\n");
 }
 
 #[test]
@@ -199,8 +199,8 @@ fn a_backup_on_a_replica_includes_all_earlier_writes() {
     let primary = demo.primary();
     sql(&demo, primary, "CREATE TABLE t (id INT PRIMARY KEY)");
     sql(&demo, primary, "INSERT INTO t VALUES (1)");
-    all_have(&demo, "1\n");
-    let sequence_number = wire::database::replication::last;
+    await_rows_on_all_hosts(&demo, "1\n");
+    let sequence_number = wire::database::replication::gtid_sequence_sum;
     let write =
         |id: u8| sequence_number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
     let back_up = |demo: &Demo, without_primary: bool| {
@@ -220,13 +220,13 @@ fn a_backup_on_a_replica_includes_all_earlier_writes() {
     sql(&demo, "node3", "SET sql_log_bin = 0; INSERT INTO t VALUES (3)");
     let written = write(3);
     let waiting = demo.spawn(&["db", "backup"]);
-    status_says(&demo, 3, &["Duplicate entry"]);
+    await_status(&demo, 3, &["Duplicate entry"]);
     demo.run(&["db", "restore", "latest"]).expect(0);
-    let refused = Ended::from(waiting.wait_with_output().unwrap()).expect(1);
+    let refused = CommandOutput::from(waiting.wait_with_output().unwrap()).expect(1);
     assert!(refused.stderr.says(msg!("note-backup-replica-behind")), "{}", refused.stderr);
     sql(&demo, "node3", "SET sql_log_bin = 0; DELETE FROM t WHERE id = 3");
     assert!(back_up(&demo, false) >= written);
-    all_have(&demo, "1\n2\n3\n");
+    await_rows_on_all_hosts(&demo, "1\n2\n3\n");
 
     // The last surviving copy needs a backup most.
     demo.lab.kill("node1").unwrap();
@@ -239,7 +239,7 @@ fn a_backup_on_a_replica_includes_all_earlier_writes() {
 #[test]
 fn a_failed_reinit_keeps_the_replica_marked_as_diverged() {
     let demo = Demo::deployed_as("e2e-abandoned", REPLICATION, HOSTS.len());
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     sql(&demo, &primary, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)");
     eventually("the replica has the row", LIMIT, || {
         demo.try_sh(&replica, "mariadb -NBe 'SELECT id FROM platform.t'").1 == "1\n"
@@ -249,6 +249,6 @@ fn a_failed_reinit_keeps_the_replica_marked_as_diverged() {
 
     demo.sh(&replica, "mv /usr/bin/mbstream /root");
     assert!(demo.run(&["db", "reinit", &replica, "--yes"]).expect(1).stderr.says(msg!("note-db-reinit-abandoned")));
-    status_says(&demo, 3, &[msg!("note-replication-rows-differ")]);
-    assert_ne!(demo.pair().1, replica);
+    await_status(&demo, 3, &[msg!("note-replication-rows-differ")]);
+    assert_ne!(demo.primary_and_sync().1, replica);
 }

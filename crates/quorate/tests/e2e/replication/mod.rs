@@ -12,9 +12,9 @@ mod takeover;
 
 use std::time::Duration;
 
-use crate::members::PAUSE;
+use crate::members::MAX_WRITE_GAP;
 use crate::messages::{Says, msg};
-use crate::support::writer::{Writer, Written};
+use crate::support::writer::{WriteReport, Writer};
 use crate::support::{Demo, ETCDCTL, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
@@ -83,7 +83,7 @@ impl Demo {
     /// A reader on the synchronous replica locks a table that the primary then alters. The replica has received
     /// everything, but cannot apply it.
     fn a_reader_blocks_the_applier(&self) {
-        let (primary, replica) = self.pair();
+        let (primary, replica) = self.primary_and_sync();
         self.sh(&primary, "mariadb platform -e 'CREATE OR REPLACE TABLE held (v INT); INSERT INTO held VALUES (1)'");
         eventually("the table is there", LIMIT, || {
             self.try_sh(&replica, "mariadb platform -e 'SELECT * FROM held'").1.contains('1')
@@ -95,7 +95,7 @@ impl Demo {
         eventually("nothing is applied any more", LIMIT, || {
             self.sh(&replica, "mariadb -e 'SHOW PROCESSLIST'").contains("Waiting for table metadata lock")
         });
-        assert_eq!(self.pair(), (primary, replica));
+        assert_eq!(self.primary_and_sync(), (primary, replica));
     }
 
     /// Flushes the nftables ruleset on every host, as a firewall reload does.
@@ -103,19 +103,19 @@ impl Demo {
         let primary = self.primary();
         HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));
         for host in HOSTS {
-            let gate = format!("nft list table inet {}", wire::database::replication::GATE);
+            let gate = format!("nft list table inet {}", wire::database::replication::NFTABLES_TABLE);
             eventually("the gate is built again", Duration::from_secs(5), || self.try_sh(host, &gate).0 == 0);
         }
         // Longer than the virtual IP's lifetime without renewal.
         std::thread::sleep(Duration::from_secs(5));
-        writer.write(50, LIMIT);
+        writer.await_writes(50, LIMIT);
         assert_eq!(self.primary(), primary);
         self.wait_for_recovery("replicas are admitted again");
     }
 
     /// Asserts that every host has all acknowledged writes. Replicas may lag briefly.
     #[track_caller]
-    fn assert_no_write_is_lost(&self, written: &Written) {
+    fn assert_no_write_is_lost(&self, written: &WriteReport) {
         assert!(!written.acknowledged.is_empty());
         for host in HOSTS {
             written.assert_on(self, host);
@@ -124,7 +124,7 @@ impl Demo {
 
     /// No commit waits for the asynchronous replica, but its stale thread on the primary would block its reconnection.
     fn the_connection_to_a_dead_replica_is_closed(&mut self) {
-        let (primary, sync) = self.pair();
+        let (primary, sync) = self.primary_and_sync();
         let replica = HOSTS.into_iter().find(|host| *host != primary && *host != sync).unwrap();
         let connections = |demo: &Self| demo.sh(&primary, "ss -Htn state established sport = :3307 | wc -l");
         eventually("both replicas are connected", LIMIT, || connections(self) == "2\n");
@@ -165,11 +165,11 @@ fn a_replicated_database_fails_over_without_losing_writes() {
 
     // The server is killed.
     let writer = Writer::start(&demo);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     demo.sh(demo.primary(), "kill -9 $(pidof mariadbd)");
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     demo.wait_for_recovery("the killed server is part of it again");
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     demo.the_ruleset_is_flushed(&writer);
     let written = writer.stop();
     demo.assert_no_write_is_lost(&written);
@@ -178,15 +178,15 @@ fn a_replicated_database_fails_over_without_losing_writes() {
     // The host is killed, and comes back.
     demo.sh(demo.primary(), "mariadb platform -e 'DROP TABLE written'");
     let writer = Writer::start(&demo);
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     demo.a_reader_blocks_the_applier();
     let lost = demo.primary();
     demo.lab.kill(lost).unwrap();
-    writer.write(50, LIMIT / 2);
+    writer.await_writes(50, LIMIT / 2);
     demo.lab.start(lost).unwrap();
     demo.wait_for_recovery("the killed host is part of it again");
     assert_ne!(demo.primary(), lost, "the former primary must not fail back");
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let written = writer.stop();
     demo.assert_no_write_is_lost(&written);
     println!("host killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
@@ -202,7 +202,7 @@ fn a_replicated_database_fails_over_without_losing_writes() {
     let handovers_before = handovers();
     demo.edit("timing: safe ", "timing: safe\n      maxConnections: 123 ");
     demo.apply().expect(0);
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
     let written = writer.stop();
     for host in HOSTS {
         assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT @@max_connections'").trim(), "123", "{host}");
@@ -210,11 +210,11 @@ fn a_replicated_database_fails_over_without_losing_writes() {
     demo.assert_no_write_is_lost(&written);
     println!("restarts: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
     assert!(handovers() > handovers_before, "{primary} restarted without a planned handover");
-    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    assert!(written.longest_gap < MAX_WRITE_GAP, "{:?}", written.longest_gap);
 
-    crate::services::vip::filtered_at_the_address(&demo);
+    crate::services::vip::only_the_vip_is_firewalled(&demo);
 
-    let (_, replica) = demo.pair();
+    let (_, replica) = demo.primary_and_sync();
     demo.move_etcd_leader_to(&replica);
     demo.run(&["node", "drain", &replica]).expect(0);
     let sync = demo.db_status()["record"]["sync"].to_string();
@@ -224,7 +224,7 @@ fn a_replicated_database_fails_over_without_losing_writes() {
     demo.run(&["node", "undrain", &replica]).expect(0);
     demo.wait_for_recovery("no host is drained");
 
-    crate::services::vip::moved_under_a_reconnecting_client(&demo);
+    crate::services::vip::the_vip_changes_under_a_reconnecting_client(&demo);
 
     // On a slow host, the agent starts the server before the unit's earlier state is recorded.
     let record = r#"sed -i '/"unit:mariadb.service"/,/}/s/"active": false/"active": true/w /dev/stdout'"#;

@@ -44,14 +44,14 @@ impl Clients {
     }
 
     /// The session's host, and whether it is read-only.
-    fn who(&self, session: &mut Conn) -> Result<(String, bool), mysql::Error> {
+    fn session_host(&self, session: &mut Conn) -> Result<(String, bool), mysql::Error> {
         let row: Option<(String, bool)> = session.query_first("SELECT @@hostname, @@read_only")?;
         row.ok_or_else(|| std::io::Error::other("no row").into())
     }
 
     /// The hosts that serve eight new read sessions.
-    fn read_from(&self) -> BTreeSet<String> {
-        let who = |_| self.reader().and_then(|mut session| self.who(&mut session)).ok();
+    fn read_hosts(&self) -> BTreeSet<String> {
+        let who = |_| self.reader().and_then(|mut session| self.session_host(&mut session)).ok();
         (0..8).filter_map(who).map(|(host, _)| host).collect()
     }
 
@@ -74,7 +74,7 @@ impl Clients {
 
     /// The host behind the write endpoint, unless it is read-only.
     fn primary(&self) -> Option<String> {
-        let (host, read_only) = self.writer().and_then(|mut session| self.who(&mut session)).ok()?;
+        let (host, read_only) = self.writer().and_then(|mut session| self.session_host(&mut session)).ok()?;
         (!read_only).then_some(host)
     }
 }
@@ -103,7 +103,7 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     writer.query_drop("CREATE TABLE seen (v BIGINT PRIMARY KEY)").unwrap();
     writer.query_drop("INSERT INTO seen VALUES (1)").unwrap();
     let mut reader = clients.reader().unwrap();
-    let (host, read_only) = clients.who(&mut reader).unwrap();
+    let (host, read_only) = clients.session_host(&mut reader).unwrap();
     assert!(replicas.contains(&host) && read_only, "{host} {read_only}");
     eventually("the write is read from the replica", LIMIT, || {
         // The table may not exist yet.
@@ -111,7 +111,7 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     });
     assert!(reader.query_drop("INSERT INTO seen VALUES (2)").is_err(), "a reader cannot write");
     // A new replica must replicate for a while before it gets readers.
-    eventually("both replicas are read from", LIMIT, || clients.read_from() == replicas);
+    eventually("both replicas are read from", LIMIT, || clients.read_hosts() == replicas);
 
     // A replica whose applier fails has an unknown lag. Its sessions are closed, and it gets no new ones.
     let unlogged = |statement: &str| format!("mariadb platform -e 'SET sql_log_bin = 0; {statement}'");
@@ -127,11 +127,11 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
         let sync = &demo.db_status()["record"]["sync"];
         sync.as_array().is_some_and(|sync| sync.len() == 1) && sync[0] == last.as_str()
     });
-    eventually("only the other replica is read from", LIMIT, || clients.read_from() == other);
+    eventually("only the other replica is read from", LIMIT, || clients.read_hosts() == other);
     // The agent keeps restarting the applier, which keeps failing.
     let since = Instant::now();
     while since.elapsed() < Duration::from_secs(4) {
-        assert_eq!(clients.read_from(), other, "{}", clients.recent_logs());
+        assert_eq!(clients.read_hosts(), other, "{}", clients.recent_logs());
     }
 
     // The other replica exceeds the lag limit too, so the primary serves the reads.
@@ -141,10 +141,10 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     });
     clients.write(3);
     let since = Instant::now();
-    eventually("readers are led to the primary", LIMIT, || clients.read_from() == [old.clone()].into());
+    eventually("readers are led to the primary", LIMIT, || clients.read_hosts() == [old.clone()].into());
     println!("readers were led to the primary {:?} after the write, with a bound of 2 s", since.elapsed());
     let mut reader = clients.reader().unwrap();
-    assert_eq!(clients.who(&mut reader).unwrap().0, old);
+    assert_eq!(clients.session_host(&mut reader).unwrap().0, old);
     let status = demo.status().expect(3).json();
     assert!(status.to_string().contains("haproxy-no-replica"), "{status:#}");
 
@@ -152,7 +152,7 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     demo.sh(last, "for id in $(mariadb -NBe \"SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP%'\"); do mariadb -e \"KILL $id\"; done");
     demo.sh(&host, &unlogged("RENAME TABLE hidden TO seen"));
     eventually("the primary's readers go back", LIMIT, || reader.query_drop("DO 1").is_err());
-    eventually("both replicas are read from again", LIMIT, || clients.read_from() == replicas);
+    eventually("both replicas are read from again", LIMIT, || clients.read_hosts() == replicas);
     eventually("all is well", LIMIT, || demo.status().code == 0);
 
     // After a switchover, the old primary's sessions are closed on both sides, and it gets no more writers.
@@ -170,11 +170,11 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     println!("writers were led to the new primary {:?} after the order", since.elapsed());
     for value in 10..30_u64 {
         let mut writer = clients.writer().unwrap();
-        assert_eq!(clients.who(&mut writer).unwrap(), (new.clone(), false));
+        assert_eq!(clients.session_host(&mut writer).unwrap(), (new.clone(), false));
         writer.exec_drop("INSERT INTO seen VALUES (?)", (value,)).unwrap();
     }
     let readers: BTreeSet<String> = HOSTS.iter().map(|h| (*h).to_owned()).filter(|h| *h != new).collect();
-    eventually("the old primary is read from", LIMIT, || clients.read_from() == readers);
+    eventually("the old primary is read from", LIMIT, || clients.read_hosts() == readers);
     let mut reader = clients.reader().unwrap();
     eventually("reads go on, and see what was written", LIMIT, || {
         reader.query_first("SELECT COUNT(*) FROM seen").unwrap() == Some(23_u64)

@@ -14,15 +14,15 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const OUTAGE_MS: [u64; 7] = [500, 1000, 2000, 3000, 4000, 5000, 6000];
 
 #[derive(Clone, Copy, Debug)]
-enum Absence {
+enum Outage {
     CutOff,
     Frozen,
     /// The outage also includes the boot time.
     WithoutPower,
 }
 
-impl Absence {
-    fn of(self, demo: &mut Demo, host: &str, length: Duration) {
+impl Outage {
+    fn inject(self, demo: &mut Demo, host: &str, length: Duration) {
         let cut = Cut::Host(host.to_owned());
         let begun = Instant::now();
         match self {
@@ -46,20 +46,20 @@ fn no_write_is_lost_if_the_old_primary_returns_in_any_failover_phase() {
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
     let mut trials = Vec::new();
-    let outages = [Absence::CutOff, Absence::Frozen, Absence::WithoutPower];
+    let outages = [Outage::CutOff, Outage::Frozen, Outage::WithoutPower];
     for outage in outages {
         for duration in cases(OUTAGE_MS.map(Duration::from_millis), 1) {
-            let (old, _) = demo.pair();
+            let (old, _) = demo.primary_and_sync();
             let begun = witness.now();
-            outage.of(&mut demo, &old, duration);
+            outage.inject(&mut demo, &old, duration);
             demo.wait_for_recovery(&format!("{outage:?} for {duration:?}"));
-            let (new, _) = demo.pair();
+            let (new, _) = demo.primary_and_sync();
             trials.push((outage, duration, old, new, begun, witness.now()));
         }
     }
     let report = witness.stop(&demo, &HOSTS);
     for (outage, duration, old, new, begun, ended) in trials {
-        let (gap, recovery_time) = (report.silence(begun, ended), Duration::from_micros(ended - begun));
+        let (gap, recovery_time) = (report.longest_gap(begun, ended), Duration::from_micros(ended - begun));
         println!(
             "{outage:?} for {duration:?}: {old} → {new}, writers waited {gap:.1?}, whole after {recovery_time:.1?}"
         );

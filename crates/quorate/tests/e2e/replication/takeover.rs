@@ -20,7 +20,7 @@ fn epoch(demo: &Demo) -> u64 {
     leader_key(demo, "create_revision")
 }
 
-fn lease_lasts(demo: &Demo, seconds: u64) -> bool {
+fn has_lease_ttl(demo: &Demo, seconds: u64) -> bool {
     let lease = leader_key(demo, "lease");
     demo.etcdctl("node1", &format!("lease timetolive {lease:016x}")).contains(&format!("TTL({seconds}s)"))
 }
@@ -28,7 +28,7 @@ fn lease_lasts(demo: &Demo, seconds: u64) -> bool {
 /// Powers the primary's host off, waits for writes on its successor, and starts the host again.
 fn lose_primary(demo: &mut Demo, writer: &Writer, primary: &str) {
     demo.lab.kill(primary).unwrap();
-    writer.write(50, LIMIT);
+    writer.await_writes(50, LIMIT);
     demo.lab.start(primary).unwrap();
     demo.wait_for_recovery("the lost host is a replica");
     assert_ne!(demo.primary(), primary);
@@ -37,7 +37,7 @@ fn lose_primary(demo: &mut Demo, writer: &Writer, primary: &str) {
 #[test]
 fn a_replica_deposes_only_a_lost_primary() {
     let mut demo = Demo::deployed_as("e2e-takeover", EXAMPLE, HOSTS.len());
-    let (primary, replica) = demo.pair();
+    let (primary, replica) = demo.primary_and_sync();
     let writer = Writer::start(&demo);
 
     // An alarm stops the heartbeats. The sleep outlasts the lease and the challenge window.
@@ -45,7 +45,7 @@ fn a_replica_deposes_only_a_lost_primary() {
     for alarm in ["NOSPACE", "CORRUPT"] {
         raise_alarm(&demo, alarm);
         std::thread::sleep(Duration::from_secs(10));
-        writer.write(20, LIMIT);
+        writer.await_writes(20, LIMIT);
         demo.etcdctl("node1", "alarm disarm");
         demo.wait_for_recovery("etcd accepts writes");
         assert_eq!(epoch(&demo), before, "the primary lost its lease during a {alarm} alarm");
@@ -68,14 +68,14 @@ fn a_replica_deposes_only_a_lost_primary() {
     demo.edit("timing: safe ", "timing: fast ");
     demo.apply().expect(0);
     demo.run(&["db", "switchover"]).expect(0);
-    eventually("the lease lasts 2 s", LIMIT, || lease_lasts(&demo, 2));
+    eventually("the lease lasts 2 s", LIMIT, || has_lease_ttl(&demo, 2));
     demo.wait_for_recovery("the switchover has ended");
     demo.edit("timing: fast ", "timing: safe ");
     let before = epoch(&demo);
     demo.apply().expect(0);
-    eventually("the lease lasts 5 s", LIMIT, || lease_lasts(&demo, 5));
+    eventually("the lease lasts 5 s", LIMIT, || has_lease_ttl(&demo, 5));
     println!("epoch {before} with `fast`, {} with `safe`", epoch(&demo));
-    writer.write(20, LIMIT);
+    writer.await_writes(20, LIMIT);
 
     let written = writer.stop();
     HOSTS.iter().for_each(|host| written.assert_on(&demo, host));

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::messages::{Expected, Says, msg};
 use crate::support::web::{HOST, http_request, server, server_report};
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
 const BLOCK_PORT: &str =
@@ -38,7 +38,7 @@ fn an_external_balancer_works_with_the_exported_config_and_is_monitored() {
     let demo = Demo::with("e2e-outside", &(FILE.to_owned() + &server()), 3);
     let mut export = Command::new(env!("CARGO_BIN_EXE_quorate"));
     export.args(["export", "balancer", "--for", "haproxy"]).arg(demo.file());
-    let exported = Ended::from(export.output().unwrap()).expect(0).stdout;
+    let exported = CommandOutput::from(export.output().unwrap()).expect(0).stdout;
     let install_config = ["sh", "-c", "cat >> /etc/haproxy/haproxy.cfg && systemctl restart haproxy"];
     assert_eq!(demo.lab.exec_with_stdin("node3", &install_config, exported.as_bytes()).unwrap().code, 0, "{exported}");
     demo.apply().expect(0);
@@ -75,12 +75,12 @@ fn an_external_balancer_works_with_the_exported_config_and_is_monitored() {
     eventually("the balancer is named", LIMIT, || demo.run(&["status"]).stdout.contains(&address));
     demo.sh("node3", "sed -i /httpchk/d /etc/haproxy/haproxy.cfg; systemctl start haproxy");
     eventually("all is well", LIMIT, || demo.status().code == 0);
-    set(&demo, "disable", &["node1", "node2"]);
+    set_gateway_state(&demo, "disable", &["node1", "node2"]);
     eventually("a balancer without servers is named", LIMIT, || demo.run(&["status"]).stdout.contains(&address));
 }
 
 /// Enables or disables these gateways in the balancer, for port 7070.
-fn set(demo: &Demo, state: &str, gateways: &[&str]) {
+fn set_gateway_state(demo: &Demo, state: &str, gateways: &[&str]) {
     for gateway in gateways {
         let command = format!("{state} server demo_platform_7070/{gateway}");
         assert_eq!(demo.sh("node3", &format!("echo {command} | socat - /run/haproxy/admin.sock")).trim(), "");
@@ -91,12 +91,12 @@ fn set(demo: &Demo, state: &str, gateways: &[&str]) {
 fn each_gateway_is_probed(demo: &Demo) {
     let await_status =
         |text: Expected| eventually(&format!("{text:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&text));
-    set(demo, "disable", &["node2"]);
+    set_gateway_state(demo, "disable", &["node2"]);
     await_status(msg!("note-endpoint-external-unused", port = 7070, endpoint = "platform", hosts = "node2"));
     demo.sh("node2", BLOCK_PORT);
     await_status(msg!("note-endpoint-external-shut", port = 7070, hosts = "node2"));
     demo.sh("node2", "nft delete table inet shut");
-    set(demo, "enable", &["node2"]);
+    set_gateway_state(demo, "enable", &["node2"]);
     eventually("both are used again", LIMIT, || {
         let seen = demo.run(&["status"]);
         seen.code == 0
@@ -124,10 +124,10 @@ fn the_balancer_is_addressed_by_name(demo: &Demo) {
         eventually(&line, LIMIT, || http_request(&agent, "GET /metrics", HOST).1.contains(&line));
     };
     exports(1);
-    set(demo, "disable", &["node1", "node2"]);
+    set_gateway_state(demo, "disable", &["node1", "node2"]);
     exports(0);
     assert!(demo.run(&["status"]).expect(4).stdout.contains(&format!("{NAME}:7070")));
-    set(demo, "enable", &["node1", "node2"]);
+    set_gateway_state(demo, "enable", &["node1", "node2"]);
     demo.edit(NAME, &address);
     on_hosts(&format!("sed -i -e 1d -e 's/\\bloopback\\b/{NAME}/' /etc/hosts"));
     demo.apply().expect(0);

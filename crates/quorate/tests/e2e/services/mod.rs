@@ -63,7 +63,7 @@ fn a_service_is_published_and_updated_without_a_failed_request() {
     demo.append(&(WEB.to_owned() + &server()));
     let output = demo.apply().expect(0).stdout;
     demo.assert_plan_is_empty();
-    published(&demo, &address);
+    assert_published(&demo, &address);
     let password = demo.password("platform");
     let readable = "cat /proc/[0-9]*/cmdline; systemctl show 'quorate-*'; find /etc /run /opt -type f -perm -o=r -size -99k | xargs cat";
     assert!(!(output + &demo.try_sh("node1", &format!("({readable}) | tr -cd '[:print:]'")).1).contains(&password));
@@ -74,7 +74,7 @@ fn a_service_is_published_and_updated_without_a_failed_request() {
     demo.apply().expect(0);
     assert_eq!(distinct_values(&address, "VERSION"), ["two".to_owned()].into());
     demo.sh("node3", "test ! -e /opt/web/server.py");
-    rolled_back(&demo, &password);
+    assert_bad_versions_roll_back(&demo, &password);
     load.assert_none_failed();
     assert_eq!(distinct_values(&address, "VERSION"), ["two".to_owned()].into());
 
@@ -93,7 +93,7 @@ fn a_service_is_published_and_updated_without_a_failed_request() {
     assert_eq!(demo.sh("node1", "ls /etc/systemd/system | grep quorate; ss -Hltn sport 80 or sport 8080"), "");
 }
 
-fn published(demo: &Demo, address: &str) {
+fn assert_published(demo: &Demo, address: &str) {
     assert_eq!(distinct_values(address, "HOST"), HOSTS.map(str::to_owned).into());
     let seen = server_report(address);
     assert_eq!(seen["argv"][0], format!("100% $HOME; \"{}\"", seen["HOST"].as_str().unwrap()));
@@ -105,7 +105,7 @@ fn published(demo: &Demo, address: &str) {
 }
 
 /// Versions that exit at once, fail their health check or do not open their port are tried only on the first host.
-fn rolled_back(demo: &Demo, password: &str) {
+fn assert_bad_versions_roll_back(demo: &Demo, password: &str) {
     let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
     let before = others();
     for (valid, invalid, expected) in [
@@ -328,7 +328,7 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
         an_image_is_pulled_by_digest(&demo, image.trim());
     }
     unmanaged_servers(&demo);
-    tls(&demo);
+    assert_tls_termination(&demo);
     if is_full_suite() {
         volume_owner_and_endpoint_address_are_updated(&demo);
     }
@@ -412,7 +412,7 @@ fn unmanaged_servers(demo: &Demo) {
     demo.sh("node1", "systemd-run --quiet --collect socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
 }
 
-fn tls(demo: &Demo) {
+fn assert_tls_termination(demo: &Demo) {
     let client = |options: &str| {
         let connect =
             format!("-connect {}:443 -verify_hostname platform.example.com -verify_return_error", demo.platform_vip());

@@ -9,7 +9,7 @@ use mysql::prelude::Queryable;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS, StopSignal, eventually};
+use crate::support::{CommandOutput, Demo, HOSTS, StopSignal, eventually};
 
 /// The number of times that the holders are sampled. Each sample queries three hosts and takes tens of milliseconds.
 const SAMPLES: usize = 60;
@@ -29,14 +29,14 @@ fn vips_keep_one_reachable_holder_through_kills_firewalls_and_changes() {
     the_vip_fails_over_during_a_query(&demo);
     the_holder_is_firewalled(&demo);
     all_hosts_are_firewalled(&demo);
-    filtered_at_the_address(&demo);
-    moved(&demo);
+    only_the_vip_is_firewalled(&demo);
+    the_vip_changes(&demo);
     the_vip_changes_while_a_host_is_offline(&mut demo);
 }
 
 /// A firewall blocks only the virtual IP. The host's own address responds, so the fault shows only while it is the
 /// holder.
-pub fn filtered_at_the_address(demo: &Demo) {
+pub fn only_the_vip_is_firewalled(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
     let rule = format!("iifname != lo ip daddr {vip} drop");
@@ -57,11 +57,11 @@ pub fn filtered_at_the_address(demo: &Demo) {
 const CLIENT: &str = "while :; do timeout 1 bash -c 'exec 3<>/dev/tcp/TARGET/3306 && head -c 5 <&3 | grep -q .' \
     && date +%s%3N; sleep 0.1; done > /run/LOG 2>/dev/null";
 /// A client's longest gap in milliseconds while an address moves: one VRRP failover and one attempt in flight.
-const PAUSE: u64 = 3000;
+const MAX_GAP_MS: u64 = 3000;
 
 /// The database's virtual IP changes. Clients of its name are served throughout, and the old address works until the
 /// names are updated.
-fn moved(demo: &Demo) {
+fn the_vip_changes(demo: &Demo) {
     let (old, new) = (demo.database_vip(), format!("{}111", demo.prefix()));
     for host in HOSTS {
         let client = CLIENT.replace("TARGET", "database.demo").replace("LOG", "by-name");
@@ -69,7 +69,7 @@ fn moved(demo: &Demo) {
     }
     std::thread::sleep(Duration::from_secs(2));
     demo.edit(&old, &new);
-    interrupted(demo, (&old, &new));
+    the_vip_change_is_interrupted(demo, (&old, &new));
     demo.apply().expect(0);
     std::thread::sleep(Duration::from_secs(2));
     for host in HOSTS {
@@ -80,23 +80,23 @@ fn moved(demo: &Demo) {
             "{host}: {} answers by name while the address moved, longest pause {longest} ms",
             response_times.len()
         );
-        assert!(longest < PAUSE, "{host}: {longest} ms");
+        assert!(longest < MAX_GAP_MS, "{host}: {longest} ms");
     }
     assert_eq!((demo.holders(&HOSTS, &old).len(), demo.holders(&HOSTS, &new).len()), (0, 1));
 }
 
 /// The operator presses Ctrl-C at the first step, so the new address probably has no holder. Clients are served at the
 /// old one, and `status` reports that.
-fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
+fn the_vip_change_is_interrupted(demo: &Demo, (old, new): (&str, &str)) {
     let run = demo.spawn(&["apply", "--yes"]);
     let pid = run.id();
     eventually("a step is under way", Duration::from_secs(60), || demo.pending_steps(pid) > 0);
     assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
-    assert_ne!(Ended::from(run.wait_with_output().unwrap()).code, 0);
+    assert_ne!(CommandOutput::from(run.wait_with_output().unwrap()).code, 0);
     let moved = || !demo.holders(&HOSTS, new).is_empty();
     let before = moved();
     let status = demo.status().expect(3).json();
-    let codes = notes(&status);
+    let codes = note_codes(&status);
     assert!(codes.iter().any(|code| code == "run-not-ended"), "{status:#}");
     // keepalived may take the new address while `status` runs.
     let reports_moved = !codes.iter().any(|code| code == "endpoint-at-former");
@@ -117,7 +117,7 @@ fn the_vip_changes_while_a_host_is_offline(demo: &mut Demo) {
         assert_eq!(demo.holders(&HOSTS, &old), Vec::<&str>::new(), "after {:?}", since.elapsed());
     }
     let status = demo.status().expect(3).json();
-    assert!(notes(&status).contains(&"host-older".to_owned()), "{status:#}");
+    assert!(note_codes(&status).contains(&"host-older".to_owned()), "{status:#}");
     demo.apply().expect(0);
     demo.status().expect(0);
 }
@@ -134,15 +134,15 @@ fn a_host_is_firewalled_before_deployment(demo: &Demo) {
 }
 
 /// The codes of all notes in a status, at any depth.
-fn notes(value: &Value) -> Vec<String> {
+fn note_codes(value: &Value) -> Vec<String> {
     match value {
-        Value::Array(all) => all.iter().flat_map(notes).collect(),
+        Value::Array(all) => all.iter().flat_map(note_codes).collect(),
         Value::Object(map) => map
             .get("code")
             .and_then(Value::as_str)
             .map(str::to_owned)
             .into_iter()
-            .chain(map.values().flat_map(notes))
+            .chain(map.values().flat_map(note_codes))
             .collect(),
         _ => vec![],
     }
@@ -159,10 +159,10 @@ fn the_holder_is_firewalled(demo: &Demo) {
             demo.unresponsive_endpoints(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
         });
         println!("{vip} left {holder} {:?} after the filter came", begun.elapsed());
-        demo.assert_both_vips_answer();
+        demo.assert_both_vips_respond();
         let now = vips.each_ref().map(|vip| demo.holders(&HOSTS, vip));
         let status = demo.status().expect(3).json();
-        assert!(notes(&status).contains(&"reach-yields".to_owned()), "{status:#}");
+        assert!(note_codes(&status).contains(&"reach-yields".to_owned()), "{status:#}");
         for sample in 0..SAMPLES {
             assert_eq!(vips.each_ref().map(|vip| demo.holders(&HOSTS, vip)), now, "sample {sample}");
         }
@@ -179,7 +179,7 @@ fn all_hosts_are_firewalled(demo: &Demo) {
     eventually("it is called lost", Duration::from_secs(10), || {
         let status = demo.status();
         status.code == 4 && {
-            let notes = notes(&status.json());
+            let notes = note_codes(&status.json());
             ["endpoint-unreached", "endpoint-shut"].iter().any(|code| notes.iter().any(|n| n == code))
         }
     });
@@ -241,7 +241,7 @@ fn the_vip_fails_over_during_a_query(demo: &Demo) {
 }
 
 /// A client that knows only the old address, and reconnects after every error, never hangs.
-pub fn moved_under_a_reconnecting_client(demo: &Demo) {
+pub fn the_vip_changes_under_a_reconnecting_client(demo: &Demo) {
     let (old, password) = (demo.database_vip(), demo.password("platform"));
     let stop = StopSignal::default();
     let done = stop.flag();

@@ -68,7 +68,7 @@ fn copies_of_virtual_ips_are_removed_and_bridges_are_followed() {
     let primary = sole_holder(&demo, &database, "dynamic");
     demo.run(&["db", "switchover"]).expect(0);
     assert_ne!(sole_holder(&demo, &database, "br0"), primary);
-    demo.assert_both_vips_answer();
+    demo.assert_both_vips_respond();
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     assert!(plan["steps"].as_array().unwrap().iter().all(|step| step["component"] != "vip"), "{plan:#}");
 }

@@ -78,7 +78,7 @@ with open("/mnt/log", "w") as file:
     fn the_kernel_nfs_client_keeps_its_open_file_and_lock_across_failovers() {
         let file = format!("{FILE}{}", EXPORT.replace("106 }", "106, clients: [10.88.0.15] }"));
         let vms = ["node5".to_owned()].into();
-        let demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-export-locks", 5) });
+        let demo = Demo::with_options(&file, Options { vms, bare: false, ..options("e2e-export-locks", 5) });
         // A lab with an emulated host has no additional filesystems.
         for host in ["node1", "node2"] {
             demo.sh(host, "mkdir /srv/glusterfs; mount -t tmpfs brick /srv/glusterfs");

@@ -36,15 +36,15 @@ pub const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
 const BRICKS: [&str; 3] = ["node1", "node2", "node3"];
 pub const BRICK: &str = "/srv/glusterfs/brick";
 const LIMIT: Duration = Duration::from_secs(60);
-const HEALING: Duration = Duration::from_secs(120);
+const HEAL_TIMEOUT: Duration = Duration::from_secs(120);
 /// Seconds for which writers may wait after the loss of a host. This is the only evidence that the 5 s ping-timeout
 /// applies instead of the default of 42 s. bench/storage.py checks the performance target.
-const PAUSE: f64 = 15.0;
+const MAX_PAUSE_S: f64 = 15.0;
 
 pub fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
     // Bare hosts have no Python for the writers.
-    let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(name, hosts) });
+    let demo = Demo::with_options(file, Options { filesystems, bare: false, ..options(name, hosts) });
     for host in demo.lab.hosts() {
         demo.lab
             .exec_with_stdin(&host.name, &["sh", "-c", "cat > /srv/files.py"], include_bytes!("../fixtures/files.py"))
@@ -114,7 +114,7 @@ impl FileClients {
             let waited = log.lines().filter_map(|line| line.strip_prefix("wrote ")?.split(' ').nth(1)?.parse().ok());
             let longest = waited.fold(0.0, f64::max);
             println!("{host} waited {longest} s at most");
-            assert!(*host == lost || (longest <= PAUSE && !failed), "{host}: {log}");
+            assert!(*host == lost || (longest <= MAX_PAUSE_S && !failed), "{host}: {log}");
             let check = ["python3", "/srv/files.py", "check", &self.directory];
             let checked = demo.lab.exec_with_stdin(self.hosts[0], &check, log.as_bytes()).unwrap();
             assert_eq!(checked.code, 0, "{host}: {}", checked.stderr);
@@ -124,7 +124,7 @@ impl FileClients {
 
 impl Demo {
     /// The state and the failure tolerance.
-    pub fn storage(&self) -> (Value, Value) {
+    pub fn storage_health(&self) -> (Value, Value) {
         let status = self.status().json();
         let storage = status["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == "storage").unwrap();
         (storage["state"].clone(), storage["margin"].clone())
@@ -132,14 +132,14 @@ impl Demo {
 
     #[track_caller]
     pub fn await_healed(&self, copies: [&str; 2]) {
-        eventually("all is healed", HEALING, || self.status().code == 0);
+        eventually("all is healed", HEAL_TIMEOUT, || self.status().code == 0);
         let sums = format!("cd {BRICK} && find * -type f -exec sha256sum {{}} + | sort");
         let [one, other] = copies.map(|host| self.sh(host, &sums));
         assert!(one == other && !one.is_empty(), "{one}\n{other}");
     }
 
     #[track_caller]
-    pub fn refuses(&self, expected: impl Into<Expected>) {
+    pub fn assert_apply_refused(&self, expected: impl Into<Expected>) {
         let refused = self.apply().expect(1);
         assert!(refused.stderr.says(expected), "{refused:?}");
     }
@@ -149,10 +149,10 @@ impl Demo {
 fn flushed_data_survives_the_loss_of_any_host_and_stale_data_is_not_served() {
     let mut demo = fresh("e2e-storage", FILE, ALL.len());
     demo.sh("node4", "mkdir /grdata; touch /grdata/theirs");
-    demo.refuses(msg!("note-mount-hides", path = "/grdata").on("node4"));
+    demo.assert_apply_refused(msg!("note-mount-hides", path = "/grdata").on("node4"));
     demo.sh("node4", "rm /grdata/theirs");
     demo.edit("replicas: 2,", "replicas: 2, directory: /srv/other,");
-    demo.refuses(msg!("note-brick-on-system-disk", directory = "/srv/other").on("node2"));
+    demo.assert_apply_refused(msg!("note-brick-on-system-disk", directory = "/srv/other").on("node2"));
     demo.edit(" directory: /srv/other,", "");
     assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "the refused run changed the host");
     demo.apply().expect(0);
@@ -202,7 +202,7 @@ fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
             _ => drop(demo.try_sh(host, "cd /srv/glusterfs; fallocate -l 2G full; cat /dev/zero >> full")),
         }
         clients.await_writes(demo, host);
-        eventually("no further host may fail", LIMIT, || demo.storage() == (json!("degraded"), json!(0)));
+        eventually("no further host may fail", LIMIT, || demo.storage_health() == (json!("degraded"), json!(0)));
         clients.await_writes(demo, host);
         match fault {
             "kill" => demo.lab.start(host).unwrap(),
@@ -222,7 +222,7 @@ fn a_partly_created_file_is_healed(demo: &Demo) {
     demo.sh("node1", &format!("systemctl stop quorate-brick; find {BRICK}/.glusterfs -samefile {BRICK}/half -delete"));
     demo.sh("node4", "mv /grdata/half /grdata/whole");
     demo.sh("node1", "systemctl start quorate-brick");
-    eventually("it has its new name", HEALING, || demo.try_sh("node1", &format!("test ! -e {BRICK}/half")).0 == 0);
+    eventually("it has its new name", HEAL_TIMEOUT, || demo.try_sh("node1", &format!("test ! -e {BRICK}/half")).0 == 0);
     demo.await_healed(["node1", "node2"]);
 }
 
@@ -241,7 +241,9 @@ fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
     let names = |host: &str| demo.sh(host, &format!("cd {BRICK}; find a b c -mindepth 1 | sort | xargs"));
     assert!(names("node1").starts_with("a/emptied a/emptied/file c/left"), "{}", names("node1"));
     healers("start");
-    eventually("all agree", HEALING, || BRICKS.iter().all(|host| names(host) == "b/filled b/filled/file c/moved\n"));
+    eventually("all agree", HEAL_TIMEOUT, || {
+        BRICKS.iter().all(|host| names(host) == "b/filled b/filled/file c/moved\n")
+    });
     demo.await_healed(["node1", "node2"]);
 }
 
@@ -261,14 +263,14 @@ fn a_stale_copy_is_not_served(demo: &mut Demo) {
     std::fs::remove_file(unit_link).unwrap();
     demo.lab.start("node1").unwrap();
     eventually("it is known to be behind", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-brick-behind")));
-    assert_eq!(demo.storage(), (json!("degraded"), json!(0)));
+    assert_eq!(demo.storage_health(), (json!("degraded"), json!(0)));
     assert_ne!(demo.run(&["node", "ok-to-stop", "node2"]).code, 0);
     demo.lab.kill("node2").unwrap();
     for host in ["node1", "node3", "node4"] {
         let (code, read) = demo.try_sh(host, "dd if=/grdata/big iflag=direct bs=1M count=1");
         assert!(code != 0 && read.is_empty(), "{host} was served {} bytes", read.len());
     }
-    assert_eq!(demo.storage().0, "lost");
+    assert_eq!(demo.storage_health().0, "lost");
     demo.lab.start("node2").unwrap();
     demo.run(&["apply", "--yes"]);
     demo.await_healed(["node1", "node2"]);
@@ -328,13 +330,13 @@ fn replaced_under_open_files(from_image: bool) {
                 );
                 assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-brick-not-prepared")));
                 assert!(demo.run(&["apply", "--yes"]).stdout.says(msg!("note-plan-brick-copies", host = "node2")));
-                eventually("it has the file", HEALING, || {
+                eventually("it has the file", HEAL_TIMEOUT, || {
                     demo.try_sh("node2", &format!("ls {BRICK}/early-name")).0 == 0
                 });
                 // The old disk is reinserted, and the new one misses a rename.
                 let swap = "systemctl stop quorate-brick; cd /srv/glusterfs; mkdir .new; mv * .new; mv .old/* .; rmdir .old; mv .new .old";
                 demo.sh("node2", &format!("{swap}; ! systemctl start quorate-brick"));
-                demo.refuses(msg!("note-brick-outdated"));
+                demo.assert_apply_refused(msg!("note-brick-outdated"));
                 demo.sh("node4", "mv /grdata/early-name /grdata/late-name");
                 demo.sh("node2", &format!("{swap}; systemctl start quorate-brick"));
             }
@@ -396,7 +398,7 @@ fn replaced_under_open_files(from_image: bool) {
         demo.sh("node4", "! touch /grdata/early; systemctl show --value -p SubState quorate-service-notes").trim(),
         "start-pre"
     );
-    assert_eq!(demo.storage().0, "lost");
+    assert_eq!(demo.storage_health().0, "lost");
     demo.lab.start_all(&copies).unwrap();
     demo.await_healed(copies);
     assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
@@ -420,9 +422,9 @@ fn split_brain_occurs_only_with_two_copies_and_no_arbiter() {
             demo.take_glusterfs_from_the_image();
         }
         let warning = msg!("note-glusterfs-may-split", one = "node1", other = "node2");
-        let mut survive = std::process::Command::new(&demo.program);
+        let mut survive = std::process::Command::new(&demo.binary);
         let output = survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap();
-        let stdout = crate::support::Ended::from(output).expect(0).stdout;
+        let stdout = crate::support::CommandOutput::from(output).expect(0).stdout;
         assert_eq!(stdout.says(warning), splits, "{stdout}");
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
@@ -438,7 +440,7 @@ fn split_brain_occurs_only_with_two_copies_and_no_arbiter() {
         demo.lab.heal().unwrap();
         if splits {
             let mut stdout = String::new();
-            eventually("the file is named", HEALING, || {
+            eventually("the file is named", HEAL_TIMEOUT, || {
                 stdout = demo.run(&["status"]).stdout;
                 stdout.says(msg!("note-brick-split-brain", files = "/file"))
             });
@@ -458,7 +460,7 @@ fn bare_hosts_mount_glusterfs_in_the_host_mount_namespace() {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
     let bare =
         Options { filesystems, bare: true, release: Release::Trixie, ..untouched("e2e-storage-bare", ALL.len()) };
-    let mut demo = Demo::of_options(&FILE.replace("/grdata", "/var/data/shared"), bare);
+    let mut demo = Demo::with_options(&FILE.replace("/grdata", "/var/data/shared"), bare);
     demo.take_glusterfs_from_the_image();
     ALL.into_iter().for_each(|host| drop(demo.sh(host, "mkdir /mnt/data; ln -s /mnt/data /var/data")));
     let mounts = |demo: &Demo| demo.sh("node1", "findmnt -rno TARGET | grep -v '^/run/' | sort");
@@ -471,7 +473,7 @@ fn bare_hosts_mount_glusterfs_in_the_host_mount_namespace() {
 
     let export = "    export: { vip: 10.88.0.106 }\n    mounts:".replace("10.88.0.", &demo.prefix());
     demo.edit("    mounts:", &export);
-    demo.refuses(msg!("note-preflight-not-in-image", package = "*nfs-ganesha-gluster"));
+    demo.assert_apply_refused(msg!("note-preflight-not-in-image", package = "*nfs-ganesha-gluster"));
     demo.edit(&export, "    mounts:");
     // Brick fencing also comes from the image.
     demo.append(

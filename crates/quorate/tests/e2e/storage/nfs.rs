@@ -28,7 +28,7 @@ const CLIENTS: [&str; 2] = ["node2", "node3"];
 const NAS: &str = "node4";
 
 #[track_caller]
-fn refused(demo: &Demo, expected: impl Into<Expected>) {
+fn assert_refused(demo: &Demo, expected: impl Into<Expected>) {
     let stderr = demo.apply().expect(1).stderr;
     assert!(stderr.says(expected), "{stderr}");
 }
@@ -36,14 +36,14 @@ fn refused(demo: &Demo, expected: impl Into<Expected>) {
 #[test]
 fn an_unreachable_server_is_refused_for_new_and_running_clusters() {
     let demo = Demo::with("e2e-nfs-silent", FILE, 4);
-    refused(&demo, msg!("note-export-unreachable", port = 2049));
+    assert_refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate && test ! -e /grdata");
 
     let file_with_mounts = std::fs::read(demo.file()).unwrap();
     demo.edit(", export: /srv/a }\n    mounts: [{ path: /grdata, roles: [compute] }]", " }");
     demo.apply().expect(0);
     std::fs::write(demo.file(), file_with_mounts).unwrap();
-    refused(&demo, msg!("note-export-unreachable", port = 2049));
+    assert_refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate/mount && test ! -e /grdata");
 }
 
@@ -51,7 +51,7 @@ fn an_unreachable_server_is_refused_for_new_and_running_clusters() {
 fn the_single_nfs_server_is_refused_on_the_system_disk() {
     let file = FILE.replace("external: { address: 10.88.0.14, export: /srv/a }", "nfs: {}");
     let demo = Demo::with("e2e-nfs-disk", &file.replace("12, roles: [compute]", "12, roles: [storage]"), 3);
-    refused(&demo, msg!("note-nfs-on-system-disk", directory = "/srv/nfs"));
+    assert_refused(&demo, msg!("note-nfs-on-system-disk", directory = "/srv/nfs"));
     demo.sh("node2", "test ! -e /etc/quorate && test ! -e /srv/nfs");
 }
 
@@ -74,7 +74,7 @@ mod emulated {
         eventually(what, LIMIT, || demo.status().code == 0);
     }
 
-    fn says(demo: &Demo, expected: impl Into<Expected>) {
+    fn await_status(demo: &Demo, expected: impl Into<Expected>) {
         let expected = expected.into();
         eventually(&format!("{expected:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&expected));
     }
@@ -84,14 +84,14 @@ mod emulated {
         let vms = [CLIENTS[0], CLIENTS[1], NAS].map(str::to_owned).into();
         // An emulated host starts with a clock that is seconds off.
         let file = format!("{FILE}  time: {{}}\n");
-        let mut demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-nfs", 4) });
+        let mut demo = Demo::with_options(&file, Options { vms, bare: false, ..options("e2e-nfs", 4) });
         demo.install(NAS, &["nfs-kernel-server"]);
         // On an emulated host, nft starts more slowly than the probe timeout allows.
         CLIENTS.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
         demo.sh(NAS, SERVE);
-        refused(&demo, msg!("note-export-denied", export = "*/srv/a"));
+        assert_refused(&demo, msg!("note-export-denied", export = "*/srv/a"));
         export(&demo, "rw,root_squash");
-        refused(&demo, msg!("note-export-unwritable"));
+        assert_refused(&demo, msg!("note-export-unwritable"));
         demo.sh(NAS, "chmod 777 /srv/a");
         assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.says(msg!("note-export-squashes")));
         export(&demo, "rw,no_root_squash");
@@ -113,11 +113,11 @@ mod emulated {
         // Only writes wait for the server.
         demo.lab.pause(NAS).unwrap();
         demo.sh("node2", "systemd-run --quiet sh -c 'echo two > /grdata/late && sync /grdata/late'");
-        says(&demo, msg!("note-export-hangs"));
+        await_status(&demo, msg!("note-export-hangs"));
         demo.sh("node2", "timeout 60 systemctl restart quorate-agent");
         demo.lab.kill("node3").unwrap();
         demo.lab.start("node3").unwrap();
-        says(&demo, msg!("note-export-unreachable", port = 2049));
+        await_status(&demo, msg!("note-export-unreachable", port = 2049));
         demo.sh(
             "node3",
             "systemctl is-system-running --wait; systemctl is-active multi-user.target && ! touch /grdata/lost",
@@ -135,7 +135,7 @@ mod emulated {
         demo.edit(&old, &new);
         demo.sh(NAS, "echo vers4=n >> /etc/nfs.conf && systemctl restart nfs-server");
         demo.edit("/srv/a }", "/srv/b }");
-        refused(&demo, msg!("note-export-other-version", other = 3));
+        assert_refused(&demo, msg!("note-export-other-version", other = 3));
         CLIENTS.iter().for_each(|host| demo.install(host, &["nfs-common"]));
         demo.edit("/srv/b }", "/srv/b, version: 3 }");
         assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-export-left", export = "*/srv/a")));

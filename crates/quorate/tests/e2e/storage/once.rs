@@ -54,7 +54,7 @@ const FAILOVER: Duration = Duration::from_secs(25);
 
 pub fn with_bricks(name: &str, file: &str) -> Demo {
     // Bare hosts have no Python for the server.
-    Demo::of_options(
+    Demo::with_options(
         file,
         Options { filesystems: vec!["/srv/glusterfs=2G".parse().unwrap()], bare: false, ..options(name, 4) },
     )
@@ -69,7 +69,7 @@ impl Demo {
     }
 
     #[track_caller]
-    fn serves(&self, host: &str, version: &str) {
+    fn await_served_by(&self, host: &str, version: &str) {
         let page = format!("{host} {version}");
         eventually(&page, LIMIT, || self.pages().iter().all(|got| *got == page));
     }
@@ -104,7 +104,7 @@ fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     let [first, standby] = demo.active_and_standby("store");
-    demo.serves(first, "v1");
+    demo.await_served_by(first, "v1");
     demo.sh(standby, "systemctl start quorate-service-store; ! pgrep -f '^/usr/bin/python3 /srv/once.py'");
     assert_eq!(demo.writers(), format!("{first}\n"));
 
@@ -119,7 +119,7 @@ fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
             "cut" => demo.lab.cut(Cut::Host(former.to_owned())).unwrap(),
             _ => demo.lab.pause(former).unwrap(),
         }
-        demo.serves(next, "v1");
+        demo.await_served_by(next, "v1");
         println!("{fault} {former}: served again after {:?}", begun.elapsed());
         assert!(begun.elapsed() < FAILOVER, "{:?}", begun.elapsed());
         assert!(demo.sh(next, "nft list table inet quorate_fence").contains("reject"));
@@ -139,7 +139,7 @@ fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
     demo.edit("log, v1]", "log, v2]");
     assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-once-restarts", service = "store", host = holder)));
     demo.apply().expect(0);
-    demo.serves(holder, "v2");
+    demo.await_served_by(holder, "v2");
     demo.edit("log, v2]", "log, broken]");
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.contains("this version cannot read its files"), "{refused:?}");
@@ -149,7 +149,7 @@ fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
 
     let [holder, standby] = demo.active_and_standby("store");
     demo.run(&["node", "drain", holder]).expect(0);
-    demo.serves(standby, "v2");
+    demo.await_served_by(standby, "v2");
     demo.run(&["node", "undrain", holder]).expect(0);
 
     if is_full_suite() {
@@ -159,7 +159,7 @@ fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
         let all = ["node1", "node2", "node3", "node4"];
         demo.lab.kill_all(&all).unwrap();
         demo.lab.start_all(&all).unwrap();
-        demo.serves(demo.active_and_standby("store")[0], "v2");
+        demo.await_served_by(demo.active_and_standby("store")[0], "v2");
         a_container_moves_with_its_volume(&mut demo);
     }
 

@@ -7,7 +7,7 @@ use std::process::Command;
 use std::sync::{PoisonError, mpsc};
 use std::time::Duration;
 
-use crate::support::{Demo, Ended};
+use crate::support::{CommandOutput, Demo};
 
 const APPLY_LIMIT: Duration = Duration::from_secs(600);
 /// For large labs, whose hosts share the processors.
@@ -22,7 +22,7 @@ impl Drop for Demo {
             return;
         }
         let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(self.lab.name());
-        match self.keep_journals(&directory) {
+        match self.save_journals(&directory) {
             Ok(()) => eprintln!("the hosts' journals are in {}", directory.display()),
             Err(error) => eprintln!("the hosts' journals were not kept: {error}"),
         }
@@ -32,7 +32,7 @@ impl Drop for Demo {
 impl Demo {
     /// Runs a command. If `apply` hangs, fails the test with its output and the hosts' pending jobs. The test runner's
     /// own timeout would show neither.
-    pub fn run_to_completion(&self, args: &[&str]) -> Ended {
+    pub fn run_to_completion(&self, args: &[&str]) -> CommandOutput {
         let child = self.spawn(args);
         if args[0] != "apply" {
             return child.wait_with_output().unwrap().into();
@@ -44,7 +44,7 @@ impl Demo {
             return output.unwrap().into();
         }
         Command::new("kill").args(["-KILL", &pid]).status().unwrap();
-        let killed: Ended = receiver.recv().unwrap().unwrap().into();
+        let killed: CommandOutput = receiver.recv().unwrap().unwrap().into();
         for host in self.lab.hosts() {
             let pending_jobs = self.lab.exec(&host.name, &["sh", "-c", PENDING_JOBS]).map(|output| output.stdout);
             eprintln!("{}:\n{}", host.name, pending_jobs.unwrap_or_else(|error| error.to_string()));
@@ -52,9 +52,12 @@ impl Demo {
         panic!("`{}` did not end within {limit:?}:\n{}{}", args.join(" "), killed.stdout, killed.stderr);
     }
 
-    fn keep_journals(&self, directory: &Path) -> Result<(), Box<dyn std::error::Error>> {
+    fn save_journals(&self, directory: &Path) -> Result<(), Box<dyn std::error::Error>> {
         fs::create_dir_all(directory)?;
-        fs::write(directory.join("last-command.log"), &*self.last.lock().unwrap_or_else(PoisonError::into_inner))?;
+        fs::write(
+            directory.join("last-command.log"),
+            &*self.last_command.lock().unwrap_or_else(PoisonError::into_inner),
+        )?;
         for host in self.lab.hosts() {
             Command::new("journalctl")
                 .args(["--output=short-precise", "--directory"])

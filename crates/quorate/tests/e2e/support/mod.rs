@@ -26,7 +26,7 @@ use lab::{Architecture, Hosts, LabGuard, Options, Profile, Release};
 use mysql::prelude::Queryable;
 use tempfile::TempDir;
 
-pub use crate::ended::Ended;
+pub use crate::ended::CommandOutput;
 use crate::image::image;
 use crate::messages::{Says, msg};
 
@@ -34,7 +34,7 @@ use crate::messages::{Says, msg};
 pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
 
 /// A script that puts the engines' binaries on the `PATH`.
-pub const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
+pub const LINK_ENGINE_BINARIES: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
                         ln -sf /opt/quorate/bin/$p /usr/local/bin/$p; done";
 
 /// The `etcdctl` command for a host's local etcd member.
@@ -48,7 +48,7 @@ pub fn on_bare_hosts() -> bool {
 
 /// Options for a lab whose hosts already have the binary.
 pub fn options(name: &str, hosts: usize) -> Options {
-    Options { layer: Some(crate::support::saved::uploaded()), ..untouched(name, hosts) }
+    Options { layer: Some(crate::support::saved::binary_layer()), ..untouched(name, hosts) }
 }
 
 /// Options for a lab whose hosts have no trace of Quorate.
@@ -60,9 +60,9 @@ pub fn untouched(name: &str, hosts: usize) -> Options {
 pub struct Demo {
     pub lab: LabGuard,
     directory: TempDir,
-    pub program: PathBuf,
+    pub binary: PathBuf,
     /// The last command and its output.
-    pub last: Mutex<String>,
+    pub last_command: Mutex<String>,
     /// The arguments of all commands so far.
     pub commands: Mutex<Vec<String>>,
 }
@@ -70,39 +70,39 @@ pub struct Demo {
 impl Demo {
     /// Three fresh hosts with the three-node example.
     pub fn fresh(name: &str) -> Self {
-        Self::of(name, model::Preset::ThreeNode, HOSTS.len())
+        Self::from_preset(name, model::Preset::ThreeNode, HOSTS.len())
     }
 
     /// Like [`Demo::fresh`], but the hosts do not have the binary yet.
     pub fn untouched(name: &str) -> Self {
-        Self::of_options(model::preset(model::Preset::ThreeNode), untouched(name, HOSTS.len()))
+        Self::with_options(model::preset(model::Preset::ThreeNode), untouched(name, HOSTS.len()))
     }
 
     /// Fresh hosts with a preset as the cluster file.
-    pub fn of(name: &str, preset: model::Preset, hosts: usize) -> Self {
+    pub fn from_preset(name: &str, preset: model::Preset, hosts: usize) -> Self {
         Self::with(name, model::preset(preset), hosts)
     }
 
     /// Fresh hosts with this cluster file, which must use the examples' host names and network.
     pub fn with(name: &str, example: &str, hosts: usize) -> Self {
-        Self::of_options(example, options(name, hosts))
+        Self::with_options(example, options(name, hosts))
     }
 
     /// Like [`Demo::with`], but each database has its own small filesystem that a test can fill.
     pub fn with_small_disks(name: &str, example: &str, hosts: usize) -> Self {
         let filesystems = vec!["/var/lib/mysql=512M".parse().unwrap()];
-        Self::of_options(example, Options { filesystems, ..options(name, hosts) })
+        Self::with_options(example, Options { filesystems, ..options(name, hosts) })
     }
 
     /// Like [`Demo::with`], but one host is emulated.
     pub fn with_vm(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
-        Self::of_options(example, Options { vms: vec![vm.to_owned()], ..options(name, hosts) })
+        Self::with_options(example, Options { vms: vec![vm.to_owned()], ..options(name, hosts) })
     }
 
     /// Like [`Demo::with`], but one host is an emulated bare ARM host. The containers are bare too.
     pub fn with_arm_host(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
         let (vms, vm_architecture) = (vec![vm.to_owned()], Architecture::Aarch64);
-        Self::of_options(example, Options { vms, vm_architecture, bare: true, ..untouched(name, hosts) })
+        Self::with_options(example, Options { vms, vm_architecture, bare: true, ..untouched(name, hosts) })
     }
 
     /// Hosts that imitate another system. With SELinux, node1 is an emulated host and the others are bare containers.
@@ -111,15 +111,15 @@ impl Demo {
             Profile::Selinux => Options { vms: vec![HOSTS[0].to_owned()], bare: true, ..untouched(name, hosts) },
             _ => options(name, hosts),
         };
-        Self::of_options(example, Options { profile, ..options })
+        Self::with_options(example, Options { profile, ..options })
     }
 
     /// Like [`Demo::with`], on another Debian release.
-    pub fn on(release: Release, name: &str, example: &str, hosts: usize) -> Self {
-        Self::of_options(example, Options { release, ..untouched(name, hosts) })
+    pub fn on_release(release: Release, name: &str, example: &str, hosts: usize) -> Self {
+        Self::with_options(example, Options { release, ..untouched(name, hosts) })
     }
 
-    pub fn of_options(example: &str, options: Options) -> Self {
+    pub fn with_options(example: &str, options: Options) -> Self {
         let lab = timed("lab up", || LabGuard::up(options)).unwrap();
         let key = lab.key_file();
         Self::on_lab(lab, example, &key)
@@ -128,14 +128,14 @@ impl Demo {
     /// Adapts the example to an existing lab and its SSH key.
     pub fn on_lab(lab: LabGuard, example: &str, key: &Path) -> Self {
         // The test build alone saturates an emulated host.
-        let emulated = lab.hosts().iter().any(|host| host.kind == lab::Kind::Vm);
+        let emulated = lab.hosts().iter().any(|host| host.kind == lab::HostKind::Vm);
         let release = std::env::var_os("QUORATE_RELEASE").filter(|_| emulated);
         let program = release.map_or_else(|| env!("CARGO_BIN_EXE_quorate").into(), PathBuf::from);
         let demo = Self {
             lab,
-            program,
+            binary: program,
             directory: tempfile::tempdir().unwrap(),
-            last: Mutex::default(),
+            last_command: Mutex::default(),
             commands: Mutex::default(),
         };
         std::fs::create_dir(demo.host_binaries()).unwrap();
@@ -151,7 +151,7 @@ impl Demo {
         std::fs::write(demo.file(), text).unwrap();
         if on_bare_hosts() {
             demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", image().display()));
-            demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, CALLABLE)));
+            demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, LINK_ENGINE_BINARIES)));
         }
         demo
     }
@@ -208,8 +208,8 @@ impl Demo {
     }
 
     /// Runs all later commands with another binary, and returns the previous one.
-    pub fn use_program(&mut self, program: PathBuf) -> PathBuf {
-        std::mem::replace(&mut self.program, program)
+    pub fn use_binary(&mut self, program: PathBuf) -> PathBuf {
+        std::mem::replace(&mut self.binary, program)
     }
 
     /// Builds a command with these arguments and the cluster file.
@@ -220,7 +220,7 @@ impl Demo {
     /// Builds a command with these arguments and another cluster file.
     pub fn command_on(&self, file: &Path, args: &[&str]) -> Command {
         self.commands.lock().unwrap().push(args.join(" "));
-        let mut command = Command::new(&self.program);
+        let mut command = Command::new(&self.binary);
         command
             .args(args)
             .arg(file)
@@ -237,16 +237,17 @@ impl Demo {
 
     /// Runs a command. If `status` reports a healthy cluster, also asserts that clients are served.
     #[track_caller]
-    pub fn run(&self, args: &[&str]) -> Ended {
+    pub fn run(&self, args: &[&str]) -> CommandOutput {
         let line = args.join(" ");
-        let ended: Ended = timed(&line, || self.run_to_completion(args));
-        *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        let ended: CommandOutput = timed(&line, || self.run_to_completion(args));
+        *self.last_command.lock().unwrap() =
+            format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
         if args[0] == "status" && ended.code == 0 {
             // `status` evaluates the file that was applied last. Upgrade tests also run earlier releases, which have
             // their own wording.
             let file_differs =
                 ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
-            self.assert_served(&if file_differs { self.applied() } else { self.cluster() }, &ended);
+            self.assert_served(&if file_differs { self.applied_cluster() } else { self.cluster() }, &ended);
         }
         ended
     }
@@ -257,7 +258,7 @@ impl Demo {
 
     /// Runs `apply`. If it succeeds, also asserts that clients are served.
     #[track_caller]
-    pub fn apply(&self) -> Ended {
+    pub fn apply(&self) -> CommandOutput {
         let ended = self.run(&["apply", "--yes"]);
         if ended.code == 0 {
             self.assert_served(&self.cluster(), &ended);
@@ -266,7 +267,7 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn status(&self) -> Ended {
+    pub fn status(&self) -> CommandOutput {
         self.run(&["status", "--json"])
     }
 
@@ -274,7 +275,7 @@ impl Demo {
         model::parse(&std::fs::read_to_string(self.file()).unwrap()).unwrap()
     }
 
-    fn applied(&self) -> model::Cluster {
+    fn applied_cluster(&self) -> model::Cluster {
         let state_file = |host: &str| self.lab.exec(host, &["cat", "/var/lib/quorate/state.json"]).ok();
         let states = self
             .lab
@@ -287,7 +288,7 @@ impl Demo {
     }
 
     #[track_caller]
-    fn assert_served(&self, cluster: &model::Cluster, ended: &Ended) {
+    fn assert_served(&self, cluster: &model::Cluster, ended: &CommandOutput) {
         let unresponsive = self.unresponsive_endpoints(cluster);
         assert!(
             unresponsive.is_empty(),
@@ -329,7 +330,7 @@ impl Demo {
             if tls || api || endpoint.pair || cluster.routes().any(|(_, route)| tcp(route)) {
                 return TcpStream::connect_timeout(&(*address, *port).into(), Duration::from_secs(2)).is_err();
             }
-            !answers((*address, *port).into(), database)
+            !responds((*address, *port).into(), database)
         });
         unresponsive
             .map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name))
@@ -363,7 +364,7 @@ impl Demo {
     }
 
     /// `wsrep_cluster_state_uuid` and `wsrep_cluster_size` of a host's server.
-    pub fn galera(&self, host: &str) -> (String, String) {
+    pub fn galera_uuid_and_size(&self, host: &str) -> (String, String) {
         let query = |name: &str| {
             let (_, out) = self.try_sh(host, &format!("mariadb -NBe \"show status like '{name}'\" | cut -f2"));
             out.trim().to_owned()
@@ -380,7 +381,7 @@ impl Demo {
     /// Asserts that the engines report one Galera cluster and one etcd cluster, each with three members.
     #[track_caller]
     pub fn assert_single_etcd_and_galera(&self) {
-        let galera: Vec<_> = HOSTS.iter().map(|h| self.galera(h)).collect();
+        let galera: Vec<_> = HOSTS.iter().map(|h| self.galera_uuid_and_size(h)).collect();
         assert!(galera.iter().all(|g| *g == galera[0] && g.1 == "3" && g.0.len() == 36), "{galera:?}");
         let etcd: Vec<_> = HOSTS
             .iter()
@@ -436,7 +437,7 @@ impl Demo {
 
     /// Asserts that the gateway serves a page and the database acknowledges a write, each at its virtual IP.
     #[track_caller]
-    pub fn assert_both_vips_answer(&self) {
+    pub fn assert_both_vips_respond(&self) {
         let mut gateway = TcpStream::connect((self.platform_vip(), 80)).unwrap();
         gateway.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
         gateway.write_all(b"GET / HTTP/1.0\r\nHost: platform.example.com\r\n\r\n").unwrap();
@@ -453,7 +454,7 @@ impl Demo {
     #[track_caller]
     pub fn assert_converged(&self) {
         self.assert_single_etcd_and_galera();
-        self.assert_both_vips_answer();
+        self.assert_both_vips_respond();
         let steps = self.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
         assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
     }
@@ -476,7 +477,7 @@ impl Drop for StopSignal {
 }
 
 /// Whether the address sends a database handshake or, unless `database` is set, an HTTP 200 response.
-fn answers(address: std::net::SocketAddr, database: bool) -> bool {
+fn responds(address: std::net::SocketAddr, database: bool) -> bool {
     let request = || -> std::io::Result<Vec<u8>> {
         let mut stream = TcpStream::connect_timeout(&address, Duration::from_secs(2))?;
         stream.set_read_timeout(Some(Duration::from_secs(2)))?;

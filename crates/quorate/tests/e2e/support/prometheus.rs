@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 /// Replaces each rule's `for` duration, which may be an hour.
 const HOLD: &str = "2s";
 const LIMIT: Duration = Duration::from_secs(90);
 
 /// Runs a command that only reads the cluster file.
-pub fn printed(demo: &Demo, args: &[&str]) -> Ended {
+pub fn run_offline(demo: &Demo, args: &[&str]) -> CommandOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
-    Ended::from(command.args(args).arg(demo.file()).args(["--lang", "en"]).output().unwrap()).expect(0)
+    CommandOutput::from(command.args(args).arg(demo.file()).args(["--lang", "en"]).output().unwrap()).expect(0)
 }
 
 pub struct Prometheus {
@@ -26,7 +26,7 @@ pub struct Prometheus {
 
 impl Prometheus {
     pub fn watch(demo: &Demo) -> Self {
-        let mut rules = printed(demo, &["alerts"]).json();
+        let mut rules = run_offline(demo, &["alerts"]).json();
         rules["groups"][0]["rules"].as_array_mut().unwrap().iter_mut().for_each(|rule| rule["for"] = HOLD.into());
         let targets: Vec<_> = demo.cluster().hosts.iter().map(|host| format!("{}:9346", host.address)).collect();
         let settings = json!({
@@ -42,8 +42,9 @@ impl Prometheus {
     /// Runs the output of `quorate export prometheus` and `quorate alerts` unchanged.
     pub fn exported(demo: &Demo) -> Self {
         let rules = format!("quorate-{}.rules.yml", demo.cluster().name);
-        fs::write(demo.directory().join(rules), printed(demo, &["alerts"]).stdout).unwrap();
-        fs::write(demo.directory().join("prometheus.yml"), printed(demo, &["export", "prometheus"]).stdout).unwrap();
+        fs::write(demo.directory().join(rules), run_offline(demo, &["alerts"]).stdout).unwrap();
+        fs::write(demo.directory().join("prometheus.yml"), run_offline(demo, &["export", "prometheus"]).stdout)
+            .unwrap();
         Self::start(demo)
     }
 
@@ -56,7 +57,7 @@ impl Prometheus {
                 { "job_name": "quorate", "honor_labels": true, "file_sd_configs": [{ "files": ["targets.json"] }] },
             ],
         });
-        fs::write(demo.directory().join("rules.yml"), printed(demo, &["alerts"]).stdout).unwrap();
+        fs::write(demo.directory().join("rules.yml"), run_offline(demo, &["alerts"]).stdout).unwrap();
         fs::write(demo.directory().join("prometheus.yml"), settings.to_string()).unwrap();
         Self::discover(demo);
         Self::start(demo)
@@ -98,7 +99,7 @@ impl Prometheus {
 
     /// Waits until exactly `expected` fire among the alerts that match `pattern`. Both omit the `Quorate` prefix.
     #[track_caller]
-    pub fn fires(&self, pattern: &str, expected: &[&str]) {
+    pub fn await_alerts(&self, pattern: &str, expected: &[&str]) {
         let (query, mut last) = (format!("ALERTS{{alertstate='firing',alertname=~'Quorate({pattern})'}}"), None);
         let mut expected: Vec<_> = expected.iter().map(|name| format!("Quorate{name}")).collect();
         expected.sort();

@@ -35,7 +35,7 @@ impl Store {
     /// Starts the server again, without its previous contents.
     pub fn restart(&mut self) {
         let log = std::fs::File::create(self.directory.path().join("log")).unwrap();
-        let server = Command::new(installed().join("bin/moto_server"))
+        let server = Command::new(ensure_venv().join("bin/moto_server"))
             .args(["-H", &self.address.to_string(), "-p", &PORT.to_string(), "-c", "store.crt", "-k", "store.key"])
             .current_dir(self.directory.path())
             .stdin(Stdio::null())
@@ -49,7 +49,7 @@ impl Store {
         });
     }
 
-    pub fn make_bucket(&self) {
+    pub fn create_bucket(&self) {
         self.python("s3.create_bucket(Bucket=bucket)");
     }
 
@@ -65,12 +65,12 @@ impl Store {
     }
 
     /// The CA certificate, as PEM.
-    pub fn authority(&self) -> Vec<u8> {
+    pub fn ca_certificate(&self) -> Vec<u8> {
         std::fs::read(self.directory.path().join("ca.crt")).unwrap()
     }
 
     /// The object keys in the bucket.
-    pub fn names(&self) -> Vec<String> {
+    pub fn object_keys(&self) -> Vec<String> {
         let print = "for o in s3.list_objects_v2(Bucket=bucket).get('Contents', []): print(o['Key'])";
         self.python(print).lines().map(str::to_owned).collect()
     }
@@ -83,7 +83,7 @@ impl Store {
              region_name='us-east-1', aws_access_key_id='a', aws_secret_access_key='b')\n{lines}",
             self.endpoint()
         );
-        run(Command::new(installed().join("bin/python3")).args(["-c", &script]).current_dir(self.directory.path()))
+        run(Command::new(ensure_venv().join("bin/python3")).args(["-c", &script]).current_dir(self.directory.path()))
     }
 }
 
@@ -94,7 +94,7 @@ impl Drop for Store {
 }
 
 /// The virtual environment in the lab's cache. It is created in place, because its scripts contain absolute paths.
-fn installed() -> PathBuf {
+fn ensure_venv() -> PathBuf {
     let venv = Site::from_env().cache.join(PACKAGES[0]);
     if !venv.join("complete").exists() {
         std::fs::create_dir_all(&venv).unwrap();

@@ -29,11 +29,11 @@ impl Demo {
         let cluster_directory = build_directory.join(digest(&(example, hosts, on_bare_hosts())));
         loop {
             if let Some(demo) =
-                saved(&cluster_directory).iter().find_map(|snapshot| boot_snapshot(name, example, snapshot))
+                list_snapshots(&cluster_directory).iter().find_map(|snapshot| boot_snapshot(name, example, snapshot))
             {
                 return demo;
             }
-            remove_older(&site, &build_directory);
+            remove_other_builds(&site, &build_directory);
             let lab = timed("lab up", || LabGuard::up(options(name, hosts))).unwrap();
             let snapshot = cluster_directory.join(lab.subnet().network().to_string());
             // Another test may have saved a snapshot and released this network since the check above.
@@ -44,14 +44,14 @@ impl Demo {
         }
     }
 
-    fn once_healthy(self) -> Self {
+    fn into_healthy(self) -> Self {
         eventually("all is well after the hosts have booted", LIMIT, || self.status().code == 0);
         self
     }
 }
 
 /// The complete snapshots in a directory.
-fn saved(cluster_directory: &Path) -> Vec<PathBuf> {
+fn list_snapshots(cluster_directory: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(cluster_directory).into_iter().flatten().flatten();
     entries.map(|e| e.path()).filter(|snapshot| snapshot.join(OPERATOR).exists()).collect()
 }
@@ -65,7 +65,7 @@ fn boot_snapshot(name: &str, example: &str, snapshot: &Path) -> Option<Demo> {
     };
     let demo = Demo::on_lab(lab, example, &key_file(snapshot));
     copy(&snapshot.join(OPERATOR), &demo.state());
-    Some(demo.once_healthy())
+    Some(demo.into_healthy())
 }
 
 fn deploy_and_save(lab: LabGuard, example: &str, snapshot: &Path) -> Demo {
@@ -83,11 +83,11 @@ fn deploy_and_save(lab: LabGuard, example: &str, snapshot: &Path) -> Demo {
     let unfinished = snapshot.join("unfinished");
     copy(&demo.state(), &unfinished);
     fs::rename(unfinished, snapshot.join(OPERATOR)).unwrap();
-    demo.once_healthy()
+    demo.into_healthy()
 }
 
 /// Removes the snapshots of other builds, unless a lab uses them.
-fn remove_older(site: &Site, current: &Path) {
+fn remove_other_builds(site: &Site, current: &Path) {
     let labs = site.lab_names().into_iter().filter_map(|name| State::load(site, &name).ok());
     let used: Vec<PathBuf> = labs.flat_map(|state| [state.saved, state.layer]).flatten().collect();
     let builds = fs::read_dir(site.saved()).into_iter().flatten().flatten().map(|e| e.path());
@@ -99,7 +99,7 @@ fn remove_older(site: &Site, current: &Path) {
 
 /// Returns a file or directory that all tests of this build share. The first caller creates it at the path passed to
 /// `create`, and the others wait.
-pub fn made_once(name: &str, create: impl FnOnce(&Path)) -> PathBuf {
+pub fn create_once(name: &str, create: impl FnOnce(&Path)) -> PathBuf {
     let directory = Site::from_env().saved().join(build_id());
     fs::create_dir_all(&directory).unwrap();
     let path = directory.join(name);
@@ -115,10 +115,10 @@ pub fn made_once(name: &str, create: impl FnOnce(&Path)) -> PathBuf {
 
 /// A filesystem layer with the binary already uploaded. The test build is five times as large as a release, and
 /// uploading it to every host would take a seventh of the hosts' processor time.
-pub fn uploaded() -> PathBuf {
-    made_once("uploaded", |root| {
+pub fn binary_layer() -> PathBuf {
+    create_once("uploaded", |root| {
         let bytes = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
-        let program = ssh::Program::new(bytes);
+        let program = ssh::Binary::new(bytes);
         let path = root.join(&ssh::HELPER_DIR[1..]).join(format!("quorate-{}", program.sha256()));
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(&path, program.bytes()).unwrap();

@@ -14,7 +14,7 @@ use secret::Secret;
 use tempfile::TempDir;
 use wire::database::external::ExternalServer;
 
-use crate::support::{Ended, eventually, timed};
+use crate::support::{CommandOutput, eventually, timed};
 
 pub const MYSQL_5_7: Engine = Engine::MySql("5.7.20");
 pub const MYSQL_8_0: Engine = Engine::MySql("8.0.33");
@@ -41,7 +41,7 @@ impl Engine {
         match self {
             Self::MySql(version) => {
                 let output = Command::new("../../scripts/mysql").arg(version).output().unwrap();
-                Ended::from(output).expect(0).stdout.trim().into()
+                CommandOutput::from(output).expect(0).stdout.trim().into()
             }
             Self::MariaDb => lab::root::ensure(&Site::from_env(), Release::Bookworm, false).unwrap().join("usr"),
         }
@@ -52,7 +52,7 @@ pub struct SqlServer {
     pub engine: Engine,
     pub address: SocketAddr,
     /// The value of `TZ` at the next start.
-    pub zone: &'static str,
+    pub time_zone: &'static str,
     prefix: PathBuf,
     directory: TempDir,
     process: Option<Child>,
@@ -68,7 +68,7 @@ impl SqlServer {
         let listener = TcpListener::bind((address, 0)).unwrap();
         let address = listener.local_addr().unwrap();
         let server =
-            Self { engine, address, zone: "UTC", prefix, directory, process: None, reservation: Some(listener) };
+            Self { engine, address, time_zone: "UTC", prefix, directory, process: None, reservation: Some(listener) };
         let mut daemon = server.daemon();
         if engine == Engine::MariaDb {
             // `mariadb-install-db` does the same, but cannot run programs outside their root filesystem.
@@ -81,7 +81,7 @@ impl SqlServer {
         } else {
             daemon.arg("--initialize-insecure");
         }
-        Ended::from(timed("initialize the server", || daemon.output()).unwrap()).expect(0);
+        CommandOutput::from(timed("initialize the server", || daemon.output()).unwrap()).expect(0);
         server
     }
 
@@ -146,7 +146,7 @@ impl SqlServer {
             self.process.take().unwrap().wait().unwrap();
         }
         let mut daemon = self.daemon();
-        daemon.arg("--skip-name-resolve").env("TZ", self.zone);
+        daemon.arg("--skip-name-resolve").env("TZ", self.time_zone);
         daemon.args(match self.engine {
             Engine::MySql(_) => ["--loose-mysqlx=OFF", "--log-error-verbosity=1"],
             Engine::MariaDb => ["--silent-startup", "--log-warnings=0"],

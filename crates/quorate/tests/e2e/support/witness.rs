@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use components::Capability;
 use drill::checker::{Findings, check};
-use drill::history::{Act, Client, DataCopy, FinalState, History, Kind, Operation, Outcome, Value};
+use drill::history::{Client, ClientKind, DataCopy, FinalState, History, Operation, OperationKind, Outcome, Value};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 
@@ -57,7 +57,7 @@ impl Witness {
             witness.clients.push(Client {
                 name: member.clone().unwrap_or_else(|| "endpoint".to_owned()),
                 capability: Capability::Database,
-                kind: Kind::WriteAnew,
+                kind: ClientKind::WriteAnew,
                 member,
                 interval: INTERVAL.as_micros().try_into().unwrap(),
                 timeout: TIMEOUT.as_micros().try_into().unwrap(),
@@ -74,13 +74,13 @@ impl Witness {
     }
 
     /// Stops the clients' writes.
-    pub fn rest(&self) {
+    pub fn stop_writes(&self) {
         self.stop.store(true, Ordering::Relaxed);
     }
 
     /// Stops the clients and compares their results with the data on each of these hosts.
     pub fn stop(mut self, demo: &Demo, hosts: &[&str]) -> WitnessReport {
-        self.rest();
+        self.stop_writes();
         let mut history = History { clients: self.clients.clone(), ..History::default() };
         for thread in self.threads.drain(..) {
             history.operations.extend(thread.join().unwrap());
@@ -106,7 +106,7 @@ impl Witness {
 
 impl Drop for Witness {
     fn drop(&mut self) {
-        self.rest();
+        self.stop_writes();
     }
 }
 
@@ -114,15 +114,15 @@ impl WitnessReport {
     /// The number of acknowledged writes per host.
     pub fn acknowledged(&self) -> BTreeMap<&str, usize> {
         let mut counts = BTreeMap::new();
-        for host in self.history.operations.iter().filter_map(Operation::by) {
+        for host in self.history.operations.iter().filter_map(Operation::acknowledged_by) {
             *counts.entry(host).or_insert(0) += 1;
         }
         counts
     }
 
     /// The longest gap between acknowledgements of the endpoint's client, from `from` to `until`.
-    pub fn silence(&self, from: u64, until: u64) -> Duration {
-        let good = self.history.operations.iter().filter(|o| o.client == 0 && o.good());
+    pub fn longest_gap(&self, from: u64, until: u64) -> Duration {
+        let good = self.history.operations.iter().filter(|o| o.client == 0 && o.succeeded());
         let mut last = from;
         let mut longest = 0;
         for ended in good.map(|o| o.ended).filter(|at| (from..until).contains(at)).chain([until]) {
@@ -135,7 +135,7 @@ impl WitnessReport {
     /// Asserts that the checker found no violation and read every copy, and that over 100 writes were acknowledged.
     #[track_caller]
     pub fn assert_consistent(&self) {
-        assert!(self.findings.faults().is_empty(), "{:#?}", self.findings);
+        assert!(self.findings.anomaly_kinds().is_empty(), "{:#?}", self.findings);
         assert!(self.findings.unread.is_empty(), "{:#?}", self.findings.unread);
         assert!(self.acknowledged().values().sum::<usize>() > 100, "hardly anything was written");
     }
@@ -175,7 +175,7 @@ fn write(number: u16, address: &str, password: &str, begun: Instant, stop: &Atom
             if matches!(outcome, Outcome::Unknown(_)) {
                 session = None;
             }
-            let act = Act::Write(Value { writer: number, sequence });
+            let act = OperationKind::Write(Value { writer: number, sequence });
             operations.push(Operation { client: number, sent, ended: micros(begun), late: 0, act, outcome });
         }
         std::thread::sleep(INTERVAL);

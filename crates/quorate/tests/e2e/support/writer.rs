@@ -18,11 +18,11 @@ const APPLY_TIMEOUT: Duration = Duration::from_secs(30);
 pub struct Writer {
     stop: StopSignal,
     progress: Arc<AtomicUsize>,
-    thread: JoinHandle<Written>,
+    thread: JoinHandle<WriteReport>,
 }
 
 #[derive(Debug, Default)]
-pub struct Written {
+pub struct WriteReport {
     /// Values whose write was acknowledged.
     pub acknowledged: Vec<u64>,
     pub failed: usize,
@@ -61,7 +61,7 @@ impl Writer {
         let progress = Arc::new(AtomicUsize::new(0));
         let count = Arc::clone(&progress);
         let thread = std::thread::spawn(move || {
-            let mut written = Written::default();
+            let mut written = WriteReport::default();
             let mut session = Some(connection);
             let mut last = Instant::now();
             let mut value = 0;
@@ -92,19 +92,19 @@ impl Writer {
 
     /// Waits until `more` additional writes are acknowledged.
     #[track_caller]
-    pub fn write(&self, more: usize, limit: Duration) {
+    pub fn await_writes(&self, more: usize, limit: Duration) {
         let goal = self.progress.load(Ordering::Relaxed) + more;
         eventually("writes are acknowledged", limit, || self.progress.load(Ordering::Relaxed) >= goal);
     }
 
     /// Stops writing and returns the results.
-    pub fn stop(self) -> Written {
+    pub fn stop(self) -> WriteReport {
         drop(self.stop);
         self.thread.join().unwrap()
     }
 }
 
-impl Written {
+impl WriteReport {
     fn record_gap(&mut self, gap: Duration) {
         if gap > self.longest_gap {
             (self.longest_gap, self.gap_ended_s) = (gap, time::OffsetDateTime::now_utc().unix_timestamp());

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::support::Ended;
+use crate::support::CommandOutput;
 
 #[track_caller]
 fn follow(tutorial: &str) {
@@ -34,7 +34,8 @@ fn air_gapped() {
 #[test]
 fn the_demo_prints_no_error() {
     let mut demo = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../demo/run"));
-    let ended = Ended::from(demo.env("QUORATE_PROGRAM", env!("CARGO_BIN_EXE_quorate")).output().unwrap()).expect(0);
+    let ended =
+        CommandOutput::from(demo.env("QUORATE_PROGRAM", env!("CARGO_BIN_EXE_quorate")).output().unwrap()).expect(0);
     // The shell prefixes its own errors with the script's name and a line number.
     let is_error = |line: &&str| line.contains("run: line ") || line.to_lowercase().starts_with("error");
     let errors: Vec<_> = ended.stdout.lines().chain(ended.stderr.lines()).filter(is_error).collect();

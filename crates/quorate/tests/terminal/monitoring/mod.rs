@@ -8,7 +8,7 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::run::{EXAMPLE, Ended, Place};
+use crate::run::{CommandOutput, EXAMPLE, TestDir};
 
 /// The name and the text of every example.
 fn examples() -> Vec<(String, String)> {
@@ -21,13 +21,13 @@ fn examples() -> Vec<(String, String)> {
     examples
 }
 
-fn export(place: &Place, file: &str, format: &str, language: &str) -> Ended {
+fn export(place: &TestDir, file: &str, format: &str, language: &str) -> CommandOutput {
     fs::write(place.path().join("cluster.yaml"), file).unwrap();
     place.run(&["export", format, "--lang", language]).expect(0)
 }
 
 fn dashboard(file: &str) -> Value {
-    export(&Place::new(), file, "grafana", "en").json()
+    export(&TestDir::new(), file, "grafana", "en").json()
 }
 
 fn panels(dashboard: &Value) -> &[Value] {
@@ -45,8 +45,10 @@ fn metrics(text: &str) -> impl Iterator<Item = &str> {
 }
 
 #[track_caller]
-fn promtool(place: &Place, args: &[&str]) -> String {
-    Ended::from(Command::new("promtool").args(args).current_dir(place.path()).output().unwrap()).expect(0).stdout
+fn promtool(place: &TestDir, args: &[&str]) -> String {
+    CommandOutput::from(Command::new("promtool").args(args).current_dir(place.path()).output().unwrap())
+        .expect(0)
+        .stdout
 }
 
 #[test]
@@ -54,7 +56,7 @@ fn prometheus_accepts_the_configuration_with_and_without_rules() {
     if !without_lab::has_tool("promtool") {
         return;
     }
-    let place = Place::new();
+    let place = TestDir::new();
     let mut files = Vec::new();
     for (name, file) in examples() {
         fs::write(place.path().join(&name), export(&place, &file, "prometheus", "en").stdout).unwrap();
@@ -81,7 +83,7 @@ spec:
     - { name: node3, address: 10.88.0.13, roles: [control] }
   endpoints: [{ name: platform, vip: "fd00::100" }]
 "#;
-    let place = Place::new();
+    let place = TestDir::new();
     let configuration = export(&place, file, "prometheus", "en").stdout;
     let target = "targets: [\"[fd00::11]:9346\"]\n        labels: { cluster: \"no\", host: \"1e3\" }";
     assert!(configuration.contains(target), "{configuration}");
@@ -111,7 +113,7 @@ fn every_query_is_valid_and_uses_the_metrics_of_this_clusters_agents() {
         }
     }
     if without_lab::has_tool("promtool") {
-        let place = Place::new();
+        let place = TestDir::new();
         let rules = json!({ "groups": [{ "name": "queries", "rules": rules }] });
         fs::write(place.path().join("rules.json"), rules.to_string()).unwrap();
         promtool(&place, &["check", "rules", "rules.json"]);
@@ -166,7 +168,7 @@ fn every_text_is_translated_and_the_uid_is_the_same_in_both_languages() {
         keys(include_str!("../../../../messages/locales/zh-CN/dashboard.ftl"))
     );
     for (name, file) in examples() {
-        let chinese = export(&Place::new(), &file, "grafana", "zh-CN");
+        let chinese = export(&TestDir::new(), &file, "grafana", "zh-CN");
         assert!(!chinese.stdout.contains("dashboard-"), "{name}: {}", chinese.stdout);
         let chinese = chinese.json();
         assert!(!panels(&chinese)[0]["title"].as_str().unwrap().is_ascii());

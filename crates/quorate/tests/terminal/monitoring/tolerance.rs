@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use wire::{Probe, ProbeReport};
 
 use super::{dashboard, examples, panels, promtool};
-use crate::run::Place;
+use crate::run::TestDir;
 
 #[derive(Debug, Default)]
 struct Failure {
@@ -58,8 +58,8 @@ fn status(cluster: &Cluster, failure: &Failure) -> Vec<CapabilityHealth> {
     }
     let operator_reports: Vec<_> =
         components::published(cluster).into_iter().map(|port| report(port.probe, true)).collect();
-    let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
-    let capabilities = health::health_from(seen, &operator_reports).capabilities.into_iter();
+    let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None };
+    let capabilities = health::health_with_operator_probes(seen, &operator_reports).capabilities.into_iter();
     capabilities.flat_map(|parent| if parent.parts.is_empty() { vec![parent] } else { parent.parts }).collect()
 }
 
@@ -74,7 +74,7 @@ fn series(cluster: &Cluster, host: &Host, failures: &[Failure]) -> Vec<Value> {
         };
         failures.iter().map(value).collect::<Vec<_>>().join(" ")
     };
-    let probes = components::on(cluster, host).flat_map(|c| c.monitoring().agent_probes(cluster, host));
+    let probes = components::components_on_host(cluster, host).flat_map(|c| c.monitoring().agent_probes(cluster, host));
     let mut probes: BTreeSet<_> = probes.map(|(_, probe)| (probe.component, probe.name)).collect();
     probes.insert(("agent".to_owned(), "answers".to_owned()));
     let probes = probes.iter().map(|(component, name)| {
@@ -89,7 +89,7 @@ fn the_dashboard_shows_the_same_failure_tolerance_as_status() {
     if !without_lab::has_tool("promtool") {
         return;
     }
-    let (place, texts) = (Place::new(), Texts::choose(Some("en")));
+    let (place, texts) = (TestDir::new(), Texts::choose(Some("en")));
     for (name, file) in examples() {
         let (cluster, dashboard) = (model::parse(&file).unwrap(), dashboard(&file));
         let tiles: Vec<_> = panels(&dashboard)[1..].iter().take_while(|panel| panel["type"] == "stat").collect();

@@ -11,12 +11,12 @@ pub enum PushRequest<'b, B> {
         bundle: &'b B,
         older: bool,
     },
-    Back,
+    Rollback,
 }
 
 /// The generation to push. `served` is the newest generation on the target hosts, and `newest` is the highest number
 /// that any host knows. `misses_uploads` means that all target hosts are out of service because they lack uploads.
-pub(super) fn next(
+pub(super) fn next_generation(
     served: Option<&Generation>,
     newest: u64,
     misses_uploads: bool,
@@ -45,11 +45,13 @@ pub(super) fn next(
         }
         (PushRequest::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
         // The content on these hosts already is the rollback target.
-        (PushRequest::Back, Some(served)) if is_behind || misses_uploads => {
+        (PushRequest::Rollback, Some(served)) if is_behind || misses_uploads => {
             new(&served.content, served.previous.as_ref())
         }
-        (PushRequest::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
-        (PushRequest::Back, _) => Err(Note::new("bootstrap-no-way-back")),
+        (PushRequest::Rollback, Some(Generation { content, previous: Some(previous), .. })) => {
+            new(previous, Some(content))
+        }
+        (PushRequest::Rollback, _) => Err(Note::new("bootstrap-no-way-back")),
     }
 }
 
@@ -73,7 +75,7 @@ mod tests {
     #[test]
     fn generations_only_increase_and_an_older_bundle_must_be_allowed_explicitly() {
         let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous: Some(content(1)) };
-        let outcome = |served, newest, request| match next(served, newest, false, request, 9) {
+        let outcome = |served, newest, request| match next_generation(served, newest, false, request, 9) {
             Ok(new) => {
                 format!("{} {} {}", new.number, new.content.bundle, new.previous.map(|c| c.bundle).unwrap_or_default())
             }
@@ -87,21 +89,25 @@ mod tests {
         assert_eq!(outcome(Some(&served), 3, push(&two)), "4 b2 b1", "a repeated push");
         assert_eq!(outcome(Some(&served), 4, push(&one)), "bootstrap-older");
         assert_eq!(outcome(Some(&served), 4, PushRequest::Bundle { bundle: &one, older: true }), "5 b1 b2");
-        assert_eq!(outcome(Some(&served), 4, PushRequest::Back), "5 b1 b2");
+        assert_eq!(outcome(Some(&served), 4, PushRequest::Rollback), "5 b1 b2");
         assert_eq!(outcome(Some(&served), 5, push(&two)), "bootstrap-not-newest");
         assert_eq!(outcome(Some(&served), 5, push(&three)), "6 b3 b2");
-        assert_eq!(outcome(Some(&served), 5, PushRequest::Back), "6 b2 b1", "the host with generation 5 is lost");
-        assert_eq!(outcome(None, 0, PushRequest::Back), "bootstrap-no-way-back");
+        assert_eq!(outcome(Some(&served), 5, PushRequest::Rollback), "6 b2 b1", "the host with generation 5 is lost");
+        assert_eq!(outcome(None, 0, PushRequest::Rollback), "bootstrap-no-way-back");
     }
 
     #[test]
     fn a_rollback_accepts_lost_uploads_and_keeps_the_bundle() {
         for previous in [None, Some(content(1))] {
             let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous };
-            let accepted = next(Some(&served), 4, true, PushRequest::Back, 9).unwrap();
+            let accepted = next_generation(Some(&served), 4, true, PushRequest::Rollback, 9).unwrap();
             assert_eq!(accepted, Generation { number: 5, pushed_ms: 9, ..served.clone() });
             let again = PushRequest::Bundle { bundle: &served.content, older: false };
-            assert_eq!(next(Some(&served), 4, true, again, 9).unwrap(), served, "a repeated push accepts nothing");
+            assert_eq!(
+                next_generation(Some(&served), 4, true, again, 9).unwrap(),
+                served,
+                "a repeated push accepts nothing"
+            );
         }
     }
 }

@@ -12,6 +12,6 @@ pub use architectures::check_architectures;
 pub(crate) use architectures::served_gaps;
 pub use decide::PushRequest;
 pub use hosts::{member, pair, uploads};
-pub use push::{Prepared, Step, execute, prepare};
+pub use push::{PreparedPush, Step, execute, prepare};
 pub use survey::{Member, Survey, survey};
 pub use switch::{fail_back, switch, verify};

@@ -24,7 +24,7 @@ const CHUNK_SIZE: u64 = 1 << 20;
 const PARALLEL_BLOBS: usize = 8;
 
 /// A planned push.
-pub struct Prepared<'b> {
+pub struct PreparedPush<'b> {
     pub generation: Generation,
     /// Whether the generation differs from the served one.
     pub is_new: bool,
@@ -60,7 +60,7 @@ pub async fn prepare<'b>(
     fleet: &Fleet,
     push_request: PushRequest<'b, Bundle>,
     only: Option<&str>,
-) -> Result<Prepared<'b>, Error> {
+) -> Result<PreparedPush<'b>, Error> {
     let hosts = only.map_or_else(|| pair(cluster), |name| member(cluster, name).map(|host| vec![host]))?;
     let link = |host: &&model::Host| {
         let other = hosts
@@ -94,13 +94,13 @@ pub async fn prepare<'b>(
     }
     let misses_uploads = without_uploads.len() == links.len();
     let next = |push_request: PushRequest<'_, Content>| {
-        decide::next(served.as_ref(), newest, misses_uploads, push_request, now_ms())
+        decide::next_generation(served.as_ref(), newest, misses_uploads, push_request, now_ms())
     };
     let (bundle, generation) = match push_request {
         PushRequest::Bundle { bundle, older } => {
             (Some(bundle), next(PushRequest::Bundle { bundle: &bundle.content().0, older })?)
         }
-        PushRequest::Back => (None, next(PushRequest::Back)?),
+        PushRequest::Rollback => (None, next(PushRequest::Rollback)?),
     };
     let is_new = served.as_ref() != Some(&generation);
     without_uploads.retain(|_| is_new);
@@ -120,12 +120,21 @@ pub async fn prepare<'b>(
     let differs = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
     let shadowing = uploads.live().filter(|(name, upload)| differs(name, upload.image.manifest.clone()));
     let shadowed = shadowing.map(|(name, _)| name.clone()).collect();
-    Ok(Prepared { generation, is_new, difference, shadowed_tags: shadowed, without_uploads, bundle, catalogue, links })
+    Ok(PreparedPush {
+        generation,
+        is_new,
+        difference,
+        shadowed_tags: shadowed,
+        without_uploads,
+        bundle,
+        catalogue,
+        links,
+    })
 }
 
-fn is_switched(cluster: &Cluster) -> bool {
+fn has_movable_endpoint(cluster: &Cluster) -> bool {
     cluster
-        .pair_endpoint()
+        .bootstrap_pair_endpoint()
         .is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Dns { .. }))
 }
 
@@ -133,7 +142,7 @@ fn is_switched(cluster: &Cluster) -> bool {
 async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let seen = survey(cluster, fleet).await?;
     match (seen.hosts.iter().find(|host| host.active && !host.primary), seen.hosts.first()) {
-        (Some(standby), _) if is_switched(cluster) => {
+        (Some(standby), _) if has_movable_endpoint(cluster) => {
             Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host))
         }
         // A primary that does not serve may need this very push.
@@ -162,20 +171,21 @@ pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &
 pub async fn execute(
     cluster: &Cluster,
     fleet: &Fleet,
-    push: &Prepared<'_>,
+    push: &PreparedPush<'_>,
     on_progress: &(dyn Fn(Step<'_>) + Sync),
 ) -> Result<Survey, Error> {
-    let Prepared { generation, links, .. } = push;
-    wire::frame::reuse_memory();
+    let PreparedPush { generation, links, .. } = push;
+    wire::frame::raise_mmap_threshold();
     let mut blobs = push.catalogue.sizes.clone();
     blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
     let lacking =
         try_join_all(links.iter().map(|link| request(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
-    let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
+    let source =
+        BlobSource { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
     // Blobs that the bundle omits must exist on one of the hosts, possibly a reachable one that is not pushed to.
     let unavailable =
         blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|missing| missing.contains_key(digest)));
-    let unavailable = push.catalogue.needing(&unavailable.cloned().collect());
+    let unavailable = push.catalogue.items_using(&unavailable.cloned().collect());
     if !unavailable.is_empty()
         && cluster.bootstrap_hosts().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
     {
@@ -227,20 +237,20 @@ pub async fn execute(
         && switch::manages_endpoint(cluster);
     match pair(cluster)?[..] {
         [primary, _] if prefers_primary && seen.hosts.iter().any(|host| host.active && !host.primary) => {
-            switch::order_switch(cluster, fleet, primary).await
+            switch::command_switch(cluster, fleet, primary).await
         }
         _ => Ok(seen),
     }
 }
 
 /// The blobs that this machine can send.
-struct Source<'a> {
+struct BlobSource<'a> {
     bundle: Option<&'a Bundle>,
     catalogue: Option<Vec<u8>>,
     generation: &'a Generation,
 }
 
-impl Source<'_> {
+impl BlobSource<'_> {
     fn has(&self, digest: &Digest) -> bool {
         self.bundle.is_some_and(|bundle| bundle.contains_blob(digest) || *digest == self.generation.content.catalogue)
     }
@@ -287,7 +297,7 @@ impl Source<'_> {
                     (offset, resumed) = (0, false)
                 }
                 Err(Error::AtHost { host, note }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => {
-                    self.bundle.map_or(Ok(()), |bundle| bundle.report_damaged(&[digest].into()))?;
+                    self.bundle.map_or(Ok(()), |bundle| bundle.fail_if_damaged(&[digest].into()))?;
                     return Err(Error::AtHost { host, note });
                 }
                 Err(error) => return Err(error),

@@ -15,7 +15,7 @@ use crate::{Error, Fleet};
 /// Whether Quorate controls the endpoint, through DNS or a virtual IP.
 pub(super) fn manages_endpoint(cluster: &Cluster) -> bool {
     let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
-    by_dns || cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)))
+    by_dns || cluster.bootstrap_pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)))
 }
 
 /// Has a host hash all of its blobs now. Returns the names of the damaged items.
@@ -63,14 +63,14 @@ async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: 
     // The host's own probes have checked its certificate for the name, and it never serves an outdated generation.
     if !before.is_ready(to) {
         let why = before.faults.iter().find(|(hosts, _)| hosts.contains(&to.name)).map(|(_, why)| why.clone());
-        return Err(refused(&why.unwrap_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))).into());
+        return Err(refused(&why.unwrap_or_else(|| Note::new(code::BOOTSTRAP_NO_DAEMON))).into());
     }
     if !manages_endpoint(cluster) {
         let note =
             Note::new("bootstrap-switch-by-hand").with("name", before.name.split(':').next().unwrap_or_default());
         return Err(note.with("host", &to.name).with("address", to.address).into());
     }
-    order_switch(cluster, fleet, to).await
+    command_switch(cluster, fleet, to).await
 }
 
 async fn is_drained(fleet: &mut Fleet, host: &Host) -> bool {
@@ -83,7 +83,7 @@ pub async fn fail_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
         return false;
     };
     let can_fail_back = manages_endpoint(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
-    can_fail_back && !is_drained(fleet, primary).await && order_switch(cluster, fleet, primary).await.is_ok()
+    can_fail_back && !is_drained(fleet, primary).await && command_switch(cluster, fleet, primary).await.is_ok()
 }
 
 /// Also checks `pointed_at`, because a DNS server may lag behind the bootstrap daemons' choice.
@@ -91,7 +91,7 @@ fn points_to(seen: &Survey, to: &Host) -> bool {
     seen.hosts.iter().all(|host| if host.host == to.name { host.active } else { !host.active && !host.pointed_at })
 }
 
-pub(super) async fn order_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
+pub(super) async fn command_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
     let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
     let send_to_pair = |host: Option<String>| {
         join_all(links.iter().map(move |link| request(link, call::registry_order(host.clone()), QUERY_TIMEOUT)))

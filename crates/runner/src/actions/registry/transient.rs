@@ -63,7 +63,7 @@ async fn is_booting(fleet: &Fleet, host: &Host) -> bool {
 fn is_catching_up(faults: &[&str], has_source: bool, waited: Duration) -> bool {
     let is_transient = |fault: &&str| match *fault {
         code::BOOTSTRAP_BEHIND | code::BOOTSTRAP_UPLOADS_BEHIND => has_source,
-        code::BOOTSTRAP_NO_KEEPER | code::BOOTSTRAP_UNPOINTED => waited < STARTUP_GRACE,
+        code::BOOTSTRAP_NO_DAEMON | code::BOOTSTRAP_UNPOINTED => waited < STARTUP_GRACE,
         _ => false,
     };
     !faults.is_empty() && faults.iter().all(is_transient)
@@ -79,9 +79,9 @@ mod tests {
             (vec![code::BOOTSTRAP_BEHIND], true, 30, true),
             (vec![code::BOOTSTRAP_UPLOADS_BEHIND], true, 30, true),
             (vec![code::BOOTSTRAP_BEHIND], false, 0, false),
-            (vec![code::BOOTSTRAP_BEHIND, code::BOOTSTRAP_NO_ROOM], true, 0, false),
-            (vec![code::BOOTSTRAP_NO_KEEPER, code::BOOTSTRAP_UNPOINTED], true, 1, true),
-            (vec![code::BOOTSTRAP_NO_KEEPER], true, 5, false),
+            (vec![code::BOOTSTRAP_BEHIND, code::BOOTSTRAP_NO_SPACE], true, 0, false),
+            (vec![code::BOOTSTRAP_NO_DAEMON, code::BOOTSTRAP_UNPOINTED], true, 1, true),
+            (vec![code::BOOTSTRAP_NO_DAEMON], true, 5, false),
             (vec![], true, 0, false),
         ] {
             let waits = is_catching_up(&faults, has_source, Duration::from_secs(seconds));

@@ -14,50 +14,51 @@ const MIN_KEY_LENGTH: usize = 12;
 
 pub struct Collector {
     pub redactor: Redactor,
-    public: BTreeSet<String>,
+    public_names: BTreeSet<String>,
 }
 
 impl Collector {
     pub fn new<'c>(redactor: Redactor, clusters: impl IntoIterator<Item = &'c Cluster>) -> Self {
-        Self { redactor, public: clusters.into_iter().flat_map(public_names).collect() }
+        Self { redactor, public_names: clusters.into_iter().flat_map(public_names).collect() }
     }
 
     /// Also adds the forms in which hosts quote the value: tabs become spaces, and a [`LINE_SEPARATOR`] splits it.
-    pub fn secret(&mut self, value: &str) {
+    pub fn add_secret(&mut self, value: &str) {
         self.redactor.add(value);
         if value.contains('\t') || value.contains(LINE_SEPARATOR) {
             value.replace('\t', " ").split(LINE_SEPARATOR).for_each(|part| self.redactor.add(part));
         }
     }
 
-    pub fn variable(&mut self, name: &str, value: &str) {
+    pub fn add_variable(&mut self, name: &str, value: &str) {
         self.redactor.learn(value);
         if is_sensitive_name(name) && value.contains(char::is_alphanumeric) {
-            self.secret(value);
-        } else if !self.plain(value) {
+            self.add_secret(value);
+        } else if !self.add_plain_value(value) {
             self.redactor.add(&format!("{name}={value}"));
         }
     }
 
     /// Adds a value that is not known to be a secret, unless it is short, public or a URL scheme. Returns whether it
     /// was added.
-    fn plain(&mut self, value: &str) -> bool {
+    fn add_plain_value(&mut self, value: &str) -> bool {
         let value = value.trim();
-        let should_add = value.len() >= MIN_PLAIN_LENGTH && !self.public.contains(value) && !value.ends_with("://");
+        let should_add =
+            value.len() >= MIN_PLAIN_LENGTH && !self.public_names.contains(value) && !value.ends_with("://");
         if should_add {
-            self.secret(value);
+            self.add_secret(value);
         }
         should_add
     }
 
     /// Adds a file's lines and values: a service may print its whole file, one line, or one value.
-    pub fn file(&mut self, content: &str) {
+    pub fn add_file(&mut self, content: &str) {
         self.redactor.learn(content);
         let lines = content.lines().map(str::trim).filter(|line| !line.starts_with("-----"));
-        for value in lines.flat_map(values).collect::<BTreeSet<_>>() {
-            self.plain(value);
+        for value in lines.flat_map(candidate_values).collect::<BTreeSet<_>>() {
+            self.add_plain_value(value);
             if value.contains(['\\', '&']) {
-                self.plain(&unescaped(value));
+                self.add_plain_value(&unescaped(value));
             }
         }
     }
@@ -76,7 +77,7 @@ fn public_names(cluster: &Cluster) -> BTreeSet<String> {
 }
 
 /// The line, and each part of it that is a value in some common format. The file's format is not known.
-fn values(line: &str) -> Vec<&str> {
+fn candidate_values(line: &str) -> Vec<&str> {
     let code = [" #", "\t#", " ;", " //"].iter().fold(line, |code, mark| code.split(mark).next().unwrap_or(code));
     let mut bare = Vec::new();
     // A comment marker may also be part of a value.
@@ -98,7 +99,7 @@ fn values(line: &str) -> Vec<&str> {
 
     let mut found = vec![line];
     found.extend(bare.into_iter().map(|value| value.trim_matches([' ', '\t', '"', '\'', ',', ';'])));
-    found.extend(['"', '\''].into_iter().flat_map(|quote| quoted(line, quote)));
+    found.extend(['"', '\''].into_iter().flat_map(|quote| quoted_strings(line, quote)));
     if line.contains("</") || line.starts_with('<') {
         // XML text, which may begin or end on another line.
         found.extend(line.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text)));
@@ -111,7 +112,7 @@ fn values(line: &str) -> Vec<&str> {
 }
 
 /// The quoted strings of a line, except the keys of an object.
-fn quoted(line: &str, quote: char) -> Vec<&str> {
+fn quoted_strings(line: &str, quote: char) -> Vec<&str> {
     let (mut found, mut start, mut is_escaped) = (Vec::new(), None, false);
     for (at, c) in line.char_indices() {
         if c == quote && !is_escaped {
@@ -139,7 +140,7 @@ mod tests {
 
     fn redacted(file: &str, log: &str) -> String {
         let mut collector = Collector::new(Redactor::default(), []);
-        collector.file(file);
+        collector.add_file(file);
         collector.redactor.redact(log)
     }
 

@@ -18,19 +18,19 @@ use crate::connection::link::Link;
 /// Hosts join the lines of a log with this.
 const LINE_SEPARATOR: &str = "; ";
 /// The names of the note arguments that quote a unit's journal or a command's output.
-const QUOTES: [&str; 2] = ["log", "said"];
+const OUTPUT_ARGUMENTS: [&str; 2] = ["log", "said"];
 /// Applies to each of the two requests for a host's private files.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) fn quotes_output(note: &Note) -> bool {
-    note.args.keys().any(|name| name.rsplit('.').next().is_some_and(|name| QUOTES.contains(&name)))
+    note.args.keys().any(|name| name.rsplit('.').next().is_some_and(|name| OUTPUT_ARGUMENTS.contains(&name)))
 }
 
 /// Redacts the cluster's secrets, the contents of `files`, and everything that matches a pattern.
 pub(crate) fn scrub(note: Note, cluster: &Cluster, secrets: &ClusterSecrets, files: &[Secret]) -> Note {
     let mut collector = Collector::new(Redactor::default(), [cluster]);
-    secrets.values().iter().for_each(|secret| collector.secret(secret.expose()));
-    files.iter().map(Secret::expose).collect::<BTreeSet<_>>().iter().for_each(|content| collector.file(content));
+    secrets.values().iter().for_each(|secret| collector.add_secret(secret.expose()));
+    files.iter().map(Secret::expose).collect::<BTreeSet<_>>().iter().for_each(|content| collector.add_file(content));
     map_arguments(note, &|_, text| redact_joined(&collector.redactor, text))
 }
 
@@ -43,10 +43,11 @@ pub(crate) async fn scrub_failure(
     host: &HostName,
 ) -> Note {
     // A rollback may have removed a copy that came from another host of the service.
-    let services: Vec<_> = files::with_private_sources(cluster).filter(|it| it.hosts().contains(host)).collect();
+    let services: Vec<_> =
+        files::services_with_private_sources(cluster).filter(|it| it.hosts().contains(host)).collect();
     let peers = links.iter().filter(|(name, _)| *name == host || services.iter().any(|it| it.hosts().contains(*name)));
     let reads =
-        peers.map(|(name, link)| async move { (name, files::private_on_host(cluster, link, READ_TIMEOUT).await) });
+        peers.map(|(name, link)| async move { (name, files::read_private_files(cluster, link, READ_TIMEOUT).await) });
     let (mut contents, mut is_complete) = (Vec::new(), true);
     for (name, copies) in join_all(reads).await {
         match copies {
@@ -66,7 +67,7 @@ pub(crate) async fn scrub_failure(
 }
 
 fn withhold_quotes(note: Note) -> Note {
-    map_arguments(note, &|name, text| if QUOTES.contains(&name) { REDACTED } else { text }.to_owned())
+    map_arguments(note, &|name, text| if OUTPUT_ARGUMENTS.contains(&name) { REDACTED } else { text }.to_owned())
 }
 
 /// The patterns need separate lines: some extend to the end of a line, and a private key is recognized by its lines.

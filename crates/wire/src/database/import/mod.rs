@@ -31,7 +31,7 @@ pub enum ImportRequest {
     /// For the writer, after `Begin`: loads the rows of a dump.
     Dump(DumpRequest),
     /// For the writer: instructs the worker. Answered with the status.
-    Order { id: String, order: Order },
+    Order { id: String, order: WorkerCommand },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ pub struct Options {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Order {
+pub enum WorkerCommand {
     /// Stops writes on the source, catches up, verifies and publishes. With `verify_all`, every table is compared once more
     /// while writes are stopped.
     Cutover { verify_all: bool },

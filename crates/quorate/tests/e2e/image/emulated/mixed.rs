@@ -51,7 +51,7 @@ fn make_primary(demo: &Demo, host: &str) {
 }
 
 /// etcd needs an odd number of members, so the ARM host replaces a third x86-64 host.
-fn join(demo: &Demo) {
+fn join_arm_host(demo: &Demo) {
     demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
     let writable = ["node1", "node2", "node3"].into_iter().find(|host| sql(demo, host, "SELECT @@read_only") == "0\n");
     sql(demo, writable.unwrap(), TABLE);
@@ -81,7 +81,7 @@ fn join(demo: &Demo) {
 #[test]
 fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
     let demo = Demo::with_arm_host("e2e-mixed", CLUSTER, 4, ARM);
-    join(&demo);
+    join_arm_host(&demo);
 
     // From here on, the operator has neither the image files nor the first operator's state.
     fs::remove_dir_all(demo.state()).unwrap();
@@ -119,7 +119,7 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
 #[test]
 fn an_arm_host_joins_galera_by_state_transfer() {
     let demo = Demo::with_arm_host("e2e-mixed-galera", &CLUSTER.replace("replication: {}", "galera: {}"), 4, ARM);
-    join(&demo);
+    join_arm_host(&demo);
     insert(&demo, ARM, 2);
     wait_for_rows(&demo, "node1", "platform", 2);
     demo.assert_plan_is_empty();

@@ -9,9 +9,9 @@ use lab::{Options, Release};
 use serde_json::{Value, json};
 use wire::platform::HttpRequest;
 
-use crate::kubernetes::site::{LIMIT, built};
+use crate::kubernetes::site::{LIMIT, build_output};
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, eventually, options, timed};
+use crate::support::{CommandOutput, Demo, eventually, options, timed};
 
 /// The bundle has the images of these versions. The first one is installed.
 pub const VERSIONS: [&str; 3] = ["4.0.3", "4.0.4", "4.0.5"];
@@ -26,26 +26,26 @@ pub const VOLUME: &str = "/opt/cloud/workspace/data/glance/kube-volumes/onecloud
 pub const OBSERVER: &str = "node2";
 const KUBERNETES: &str = "1.34.3";
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/e2e/kubernetes/install/chart");
-const KEY: &str = "  platform: ";
+const PLATFORM_KEY: &str = "  platform: ";
 
 /// A value of `platform.json`, which `scripts/kubernetes` writes.
-pub fn tool(key: &str) -> String {
-    built(&["platform"], "platform")[key].as_str().unwrap().to_owned()
+pub fn platform_artifact(key: &str) -> String {
+    build_output(&["platform"], "platform")[key].as_str().unwrap().to_owned()
 }
 
 /// Three hosts and their cluster file. Nothing is deployed.
 pub fn hosts(name: &str) -> Demo {
-    let mut upstream = built(&[], "upstream");
+    let mut upstream = build_output(&[], "upstream");
     upstream.as_object_mut().unwrap().remove("from");
     let values = json!({ "cluster": { "imageRepository": REPOSITORY } });
     // The chart has no operator that would set it.
     let reconciled = json!({ "kind": "OnecloudCluster", "merge": { "status": { "specChecksum": "none" } } });
     let platform = json!({
         "kind": "cloudpods", "version": VERSIONS[0], "kubernetes": KUBERNETES, "upstream": upstream, "storageClass": "shared",
-        "install": { "helm": tool("helm"), "timeoutSeconds": 240, "values": values, "patches": [reconciled] },
+        "install": { "helm": platform_artifact("helm"), "timeoutSeconds": 240, "values": values, "patches": [reconciled] },
     });
-    let file = format!("{}{KEY}{platform}\n", include_str!("cluster.yaml"));
-    let demo = Demo::of_options(&file, Options { bare: false, nested: true, ..options(name, 3) });
+    let file = format!("{}{PLATFORM_KEY}{platform}\n", include_str!("cluster.yaml"));
+    let demo = Demo::with_options(&file, Options { bare: false, nested: true, ..options(name, 3) });
     demo.sh("node3", "mkdir /srv/backup");
     demo
 }
@@ -53,10 +53,10 @@ pub fn hosts(name: &str) -> Demo {
 /// Changes the value of the cluster file's `platform` key.
 pub fn edit_platform<T>(demo: &Demo, edit: impl FnOnce(&mut Value) -> T) -> T {
     let text = fs::read_to_string(demo.file()).unwrap();
-    let (start, value) = text.split_once(KEY).unwrap();
+    let (start, value) = text.split_once(PLATFORM_KEY).unwrap();
     let mut platform = serde_json::from_str(value).unwrap();
     let result = edit(&mut platform);
-    fs::write(demo.file(), format!("{start}{KEY}{platform}\n")).unwrap();
+    fs::write(demo.file(), format!("{start}{PLATFORM_KEY}{platform}\n")).unwrap();
     result
 }
 
@@ -70,7 +70,8 @@ pub fn version(demo: &Demo) -> String {
 }
 
 fn run_locally(demo: &Demo, args: &[&str]) {
-    Ended::from(Command::new(args[0]).args(&args[1..]).current_dir(demo.directory()).output().unwrap()).expect(0);
+    CommandOutput::from(Command::new(args[0]).args(&args[1..]).current_dir(demo.directory()).output().unwrap())
+        .expect(0);
 }
 
 /// Writes `chart.tgz` next to the cluster file, and returns its SHA-256.
@@ -94,26 +95,26 @@ pub fn use_version(demo: &Demo, version: &str) {
 
 /// Creates a bundle for the cluster file. The recipe only points to local copies of the downloads.
 pub fn create_bundle(demo: &Demo, chart: Option<&str>) -> String {
-    let mut recipe = built(&[KUBERNETES], &format!("recipe-{KUBERNETES}"));
-    recipe["kubernetes"][0]["upstream"] = json!({ "from": built(&[], "upstream")["from"] });
-    let images =
-        VERSIONS.map(|version| json!({ "from": tool("python"), "as": format!("{REPOSITORY}/web:v{version}") }));
+    let mut recipe = build_output(&[KUBERNETES], &format!("recipe-{KUBERNETES}"));
+    recipe["kubernetes"][0]["upstream"] = json!({ "from": build_output(&[], "upstream")["from"] });
+    let images = VERSIONS
+        .map(|version| json!({ "from": platform_artifact("python"), "as": format!("{REPOSITORY}/web:v{version}") }));
     recipe["archives"].as_array_mut().unwrap().extend(images);
     recipe["name"] = json!("site");
     recipe["cluster"] = json!("cluster.yaml");
     recipe["packages"] = json!({ "release": Release::Bookworm.suite(), "names": [] });
-    recipe["platform"] = json!({ "helmFrom": tool("helmFrom"), "chart": chart });
+    recipe["platform"] = json!({ "helmFrom": platform_artifact("helmFrom"), "chart": chart });
     fs::write(demo.directory().join("bundle.yaml"), recipe.to_string()).unwrap();
-    let mut create = Command::new(&demo.program);
+    let mut create = Command::new(&demo.binary);
     create
         .args(["bundle", "create", "-o", "site.tar"])
         .current_dir(demo.directory())
         .env("XDG_STATE_HOME", demo.state());
-    Ended::from(timed("bundle create", || create.output()).unwrap()).expect(0);
+    CommandOutput::from(timed("bundle create", || create.output()).unwrap()).expect(0);
     demo.directory().join("site.tar").display().to_string()
 }
 
-pub fn output(result: &Ended) -> String {
+pub fn output(result: &CommandOutput) -> String {
     format!("{}{}", result.stdout, result.stderr)
 }
 
@@ -123,7 +124,7 @@ pub fn url(demo: &Demo) -> String {
 
 /// Asserts that the run reported the URL and the cluster file's version.
 #[track_caller]
-pub fn assert_ready(demo: &Demo, applied: &Ended) {
+pub fn assert_ready(demo: &Demo, applied: &CommandOutput) {
     assert!(output(applied).says(msg!("note-platform-ready", url = url(demo), version = version(demo))), "{applied:?}");
 }
 
@@ -147,17 +148,17 @@ pub fn revisions(demo: &Demo) -> Vec<String> {
 
 /// How often the chart's Job has started.
 #[track_caller]
-pub fn hook_runs(demo: &Demo) -> usize {
+pub fn hook_run_count(demo: &Demo) -> usize {
     demo.sh(OBSERVER, &format!("cat {VOLUME}/hook.log")).lines().count()
 }
 
 /// The UIDs of the objects whose loss would cause data loss or an outage.
 #[track_caller]
-pub fn identities(demo: &Demo) -> String {
+pub fn object_uids(demo: &Demo) -> String {
     field(demo, "onecloudclusters,notes,pvc,deployments,services", ".items[*].metadata.uid")
 }
 
-pub fn logs_in(demo: &Demo, user: &str, password: &str) -> bool {
+pub fn can_log_in(demo: &Demo, user: &str, password: &str) -> bool {
     net::crypto::install_provider();
     let body = json!({ "username": user, "password": base64::engine::general_purpose::STANDARD.encode(password) });
     let request = HttpRequest::new("POST", format!("{}/api/v1/auth/login", url(demo))).json(&body);
@@ -193,7 +194,7 @@ pub fn query(demo: &Demo, sql: &str) -> String {
 #[track_caller]
 pub fn await_login(demo: &Demo, account: &Value) {
     let [user, password] = ["user", "password"].map(|key| account[key].as_str().unwrap());
-    eventually("the administrator logs in", LIMIT, || logs_in(demo, user, password));
+    eventually("the administrator logs in", LIMIT, || can_log_in(demo, user, password));
 }
 
 #[track_caller]

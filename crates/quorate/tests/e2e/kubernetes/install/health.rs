@@ -22,7 +22,7 @@ pub fn status_reports_failed_logins(demo: &mut Demo) {
 pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
     demo.sh("node1", &format!("rm {}/etcd.service.d/* && systemctl daemon-reload", wire::LOCAL_UNITS));
     demo.sh("node2", "systemctl set-property keepalived.service CPUWeight=3000");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     demo.wait_until_healthy();
     let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
     let weights = |unit: &str| each_host(&format!("systemctl show --property=CPUWeight --value {unit}"));
@@ -47,7 +47,7 @@ pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
 pub fn a_drill_uses_the_platform(demo: &mut Demo) {
     let written = |demo: &Demo| query(demo, "SELECT value FROM parameters WHERE user = 'quorate-monitor'");
     // The drill refuses to stop node3, which is the only bootstrap host.
-    let host = Some(demo.api_holder()).filter(|holder| *holder != "node3").unwrap_or("node1");
+    let host = Some(demo.api_vip_holder()).filter(|holder| *holder != "node3").unwrap_or("node1");
     let (before, fault) = (written(demo), format!("kill host {host}"));
     // At the default rate, the clients and a starting host overload two cores.
     let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault, "--interval", "200"]), 1);

@@ -6,15 +6,15 @@ use serde_json::json;
 
 use super::fixture::*;
 use crate::kubernetes::site::LIMIT;
-use crate::support::{Demo, Ended, eventually};
+use crate::support::{CommandOutput, Demo, eventually};
 
 /// Starts a release that sets the region to `name`, and whose hook waits for [`end_hook`].
 fn start_release(demo: &Demo, name: &str) -> Child {
-    let runs = hook_runs(demo);
+    let runs = hook_run_count(demo);
     set_value(demo, "region", name);
     set_value(demo, "hook", &format!("until [ -e /data/{name} ]; do sleep 1; done"));
     let run = demo.spawn(&["apply", "--yes"]);
-    eventually("the hook runs", LIMIT, || hook_runs(demo) > runs);
+    eventually("the hook runs", LIMIT, || hook_run_count(demo) > runs);
     run
 }
 
@@ -23,20 +23,20 @@ fn end_hook(demo: &Demo, name: &str) {
 }
 
 pub fn a_release_outlives_the_cli(demo: &mut Demo) {
-    let (count, runs) = (revisions(demo).len(), hook_runs(demo));
+    let (count, runs) = (revisions(demo).len(), hook_run_count(demo));
     demo.kill_run(start_release(demo, "killed"));
     assert_eq!(revisions(demo)[count..], ["pending-upgrade"]);
     end_hook(demo, "killed");
     // The plan is empty only after the steps that follow Helm, too.
     eventually("the release finishes", LIMIT, || demo.run(&["plan", "--json"]).json()["steps"] == json!([]));
     assert_eq!(revisions(demo)[count..], ["deployed"]);
-    assert_eq!((field(demo, CLUSTER, ".spec.region").as_str(), hook_runs(demo)), ("killed", runs + 1));
+    assert_eq!((field(demo, CLUSTER, ".spec.region").as_str(), hook_run_count(demo)), ("killed", runs + 1));
     demo.wait_until_healthy();
 }
 
 pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     write_state(demo, "resumed");
-    let (count, objects, account) = (revisions(demo).len(), identities(demo), administrator(demo));
+    let (count, objects, account) = (revisions(demo).len(), object_uids(demo), administrator(demo));
     let run = start_release(demo, "lost");
     assert_eq!(revisions(demo)[count..], ["pending-upgrade"]);
     demo.sh("node1", "systemctl is-active quorate-release");
@@ -48,7 +48,7 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     demo.lab.kill("node1").unwrap();
     eventually("the connections to node1 are reset", LIMIT, || !demo.sh(OBSERVER, &list).contains("sport=6443"));
     end_hook(demo, "lost");
-    let interrupted = Ended::from(run.wait_with_output().unwrap());
+    let interrupted = CommandOutput::from(run.wait_with_output().unwrap());
     assert_ne!(interrupted.code, 0, "{interrupted:?}");
 
     // Exit code 3 reports the host that was skipped.
@@ -61,7 +61,7 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     // node1 reports its interrupted step until a run reaches it.
     eventually("a run includes node1", LIMIT, || demo.run(&["apply", "--yes"]).code == 0);
     demo.wait_until_healthy();
-    assert_eq!((revisions(demo).len(), identities(demo)), (count + 2, objects));
+    assert_eq!((revisions(demo).len(), object_uids(demo)), (count + 2, objects));
     assert_state(demo, "resumed");
     // The release has placed all replicas on the other nodes.
     eventually("node1 has its replicas again", LIMIT, || {

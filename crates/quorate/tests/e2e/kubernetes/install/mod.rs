@@ -11,7 +11,7 @@ mod versions;
 
 use serde_json::json;
 
-use self::fixture::{SECRET_VALUES, assert_ready, edit_platform, hook_runs, revisions};
+use self::fixture::{SECRET_VALUES, assert_ready, edit_platform, hook_run_count, revisions};
 use super::production::run_stages_on;
 use crate::support::Demo;
 
@@ -26,9 +26,9 @@ fn a_platform_is_installed_from_a_bundle_upgraded_and_restored() {
     });
     let bundle = fixture::create_bundle(&demo, Some("chart.tgz"));
 
-    let applied = demo.settles(&["apply", "--yes", "--from", &bundle]);
+    let applied = demo.run_until_healthy(&["apply", "--yes", "--from", &bundle]);
     assert_ready(&demo, &applied);
-    assert_eq!((revisions(&demo), hook_runs(&demo)), (vec!["deployed".to_owned()], 1));
+    assert_eq!((revisions(&demo), hook_run_count(&demo)), (vec!["deployed".to_owned()], 1));
     run_stages_on(
         demo,
         &[
@@ -65,6 +65,6 @@ fn the_generated_password_logs_in(demo: &mut Demo) {
     let account = demo.run(&["platform", "password", "--json"]).expect(0).json();
     assert_eq!((&account["password"], &account["url"]), (&json!(password.trim()), &json!(fixture::url(demo))));
     let user = account["user"].as_str().unwrap();
-    assert!(fixture::logs_in(demo, user, password.trim()));
-    assert!(!fixture::logs_in(demo, user, "wrong-password"));
+    assert!(fixture::can_log_in(demo, user, password.trim()));
+    assert!(!fixture::can_log_in(demo, user, "wrong-password"));
 }

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use super::fixture::*;
-use crate::kubernetes::workflows::refused;
+use crate::kubernetes::workflows::assert_refused_with;
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
@@ -20,7 +20,7 @@ fn next_upgrade(demo: &Demo) -> (&'static str, &'static str) {
 }
 
 /// The versions of the Deployment, of the CRD in `crds/` and of the CRD that is a hook.
-fn deployed(demo: &Demo) -> [String; 3] {
+fn deployed_versions(demo: &Demo) -> [String; 3] {
     let image = field(demo, WEB, ".spec.template.spec.containers[0].image");
     let crd = |name: &str| field(demo, &format!("crd/{name}"), ".spec.versions[0].schema.openAPIV3Schema.description");
     [image, crd("notes.lab.quorate.dev"), crd("onecloudclusters.onecloud.yunion.io")]
@@ -33,11 +33,17 @@ fn is_migrated_to(demo: &Demo, version: &str) -> bool {
 
 pub fn a_missing_image_and_a_downgrade_change_nothing(demo: &mut Demo) {
     let file = fs::read(demo.file()).unwrap();
-    let observe =
-        || (revisions(demo), hook_runs(demo), deployed(demo), field(demo, CLUSTER, ".metadata.resourceVersion"));
+    let observe = || {
+        (
+            revisions(demo),
+            hook_run_count(demo),
+            deployed_versions(demo),
+            field(demo, CLUSTER, ".metadata.resourceVersion"),
+        )
+    };
     let before = observe();
     let assert_refused = |reason| {
-        refused(demo, &["apply", "--yes"], &reason);
+        assert_refused_with(demo, &["apply", "--yes"], &reason);
         fs::write(demo.file(), &file).unwrap();
         assert_eq!(observe(), before);
         demo.assert_plan_is_empty();
@@ -56,25 +62,25 @@ pub fn a_missing_image_and_a_downgrade_change_nothing(demo: &mut Demo) {
 
 pub fn an_upgrade_takes_a_backup_and_upgrades_crds(demo: &mut Demo) {
     write_state(demo, "upgraded");
-    let ((from, to), objects) = (next_upgrade(demo), identities(demo));
+    let ((from, to), objects) = (next_upgrade(demo), object_uids(demo));
     let manual = demo.run(&["platform", "backup", "--json"]).expect(0).json();
     let sets = backup_sets(demo);
     assert_eq!((&sets.last().unwrap()["name"], &manual["reason"]), (&manual["name"], &json!("manual")));
-    assert_eq!(deployed(demo), [from; 3]);
+    assert_eq!(deployed_versions(demo), [from; 3]);
     use_version(demo, to);
     let plan = demo.run(&["plan", "--json"]).json();
     assert!(plan["remarks"].to_string().contains("platform-upgrade-set"), "{plan:#}");
-    assert_ready(demo, &demo.settles(&["apply", "--yes"]));
+    assert_ready(demo, &demo.run_until_healthy(&["apply", "--yes"]));
 
     let set = backup_sets(demo).pop().unwrap();
     assert!(
         !sets.contains(&set) && set["reason"] == "upgrade" && set["version"] == from && set["complete"] == true,
         "{set:#}"
     );
-    assert_eq!(deployed(demo), [to; 3]);
+    assert_eq!(deployed_versions(demo), [to; 3]);
     assert_eq!(field(demo, CLUSTER, ".spec.version"), format!("v{to}"));
     assert!(is_migrated_to(demo, to));
-    assert_eq!(identities(demo), objects);
+    assert_eq!(object_uids(demo), objects);
     assert_state(demo, "upgraded");
     demo.assert_plan_is_empty();
 }
@@ -82,7 +88,7 @@ pub fn an_upgrade_takes_a_backup_and_upgrades_crds(demo: &mut Demo) {
 pub fn a_failed_upgrade_is_not_rolled_back_but_can_be_restored(demo: &mut Demo) {
     write_state(demo, "before");
     let (file, (from, to), account) = (fs::read(demo.file()).unwrap(), next_upgrade(demo), administrator(demo));
-    let (history, runs, objects) = (revisions(demo), hook_runs(demo), identities(demo));
+    let (history, runs, objects) = (revisions(demo), hook_run_count(demo), object_uids(demo));
     use_version(demo, to);
     set_value(demo, "hook", "exit 1");
     let failed = demo.run(&["apply", "--yes"]).expect(1);
@@ -90,20 +96,20 @@ pub fn a_failed_upgrade_is_not_rolled_back_but_can_be_restored(demo: &mut Demo) 
     kubectl(demo, &format!("rollout status {WEB} --timeout=120s"));
     // A rollback or a second attempt would have added a revision.
     assert_eq!(revisions(demo), [&history[..], &["failed".to_owned()]].concat());
-    assert_eq!(hook_runs(demo), runs + 1);
-    assert_eq!(deployed(demo), [to; 3]);
+    assert_eq!(hook_run_count(demo), runs + 1);
+    assert_eq!(deployed_versions(demo), [to; 3]);
     assert!(is_migrated_to(demo, to));
 
     write_state(demo, "after");
     fs::write(demo.file(), file).unwrap();
-    refused(demo, &["apply", "--yes"], msg!("note-platform-downgrade", from = to, to = from));
+    assert_refused_with(demo, &["apply", "--yes"], msg!("note-platform-downgrade", from = to, to = from));
     let restored = demo.run(&["platform", "restore", "--yes", "--json"]).expect(0).json();
     assert_eq!(restored["set"]["version"], from, "{restored:#}");
     demo.wait_until_healthy();
-    assert_eq!(deployed(demo), [from; 3]);
+    assert_eq!(deployed_versions(demo), [from; 3]);
     assert!(!is_migrated_to(demo, to));
     assert_state(demo, "before");
-    assert_eq!((revisions(demo), identities(demo)), (history, objects));
+    assert_eq!((revisions(demo), object_uids(demo)), (history, objects));
     await_login(demo, &account);
     demo.assert_plan_is_empty();
 }

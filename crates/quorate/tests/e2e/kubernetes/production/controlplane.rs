@@ -6,8 +6,8 @@ use std::time::Duration;
 use net::kubernetes::Api;
 use serde_json::{Value, json};
 
-use crate::kubernetes::FAILOVER;
-use crate::kubernetes::site::{LIMIT, MASTERS, Requests};
+use crate::kubernetes::MAX_GAP;
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT, Requests};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
@@ -46,7 +46,7 @@ pub(in crate::kubernetes) fn secrets_are_encrypted(demo: &mut Demo) {
     let value = demo.create_secret("at-rest");
     // A later ConfigMap shows that the search finds unencrypted values, and that the Secret has been flushed.
     demo.kubectl("node1", "create configmap at-rest --from-literal=key=visible-control-value");
-    for node in MASTERS {
+    for node in CONTROL_NODES {
         eventually("the member has flushed", LIMIT, || demo.etcd_database_contains(node, "visible-control-value"));
         assert_eq!(demo.try_sh(node, &format!("grep -rlaF {value} {ETCD_DATA}")), (1, String::new()), "{node}");
         assert_eq!(demo.secret_value(node, "at-rest"), value);
@@ -58,7 +58,7 @@ pub(in crate::kubernetes) fn secrets_are_encrypted(demo: &mut Demo) {
 
 pub(super) fn requests_are_audited_and_debug_endpoints_are_closed(demo: &mut Demo) {
     let value = demo.create_secret("audited");
-    let log = MASTERS.map(|node| demo.sh(node, "cat /var/log/kubernetes/audit/audit.log")).concat();
+    let log = CONTROL_NODES.map(|node| demo.sh(node, "cat /var/log/kubernetes/audit/audit.log")).concat();
     let events: Vec<Value> = log.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     let creation = events.iter().find(|event| event["objectRef"]["name"] == "audited" && event["verb"] == "create");
     let creation = creation.expect("the creation of the Secret is logged");
@@ -87,12 +87,12 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
     assert!(content.contains(&old_prefix));
 
     let writes = Requests::start(demo.api_write());
-    demo.settles(&["secret", "rotate", "--encryption-key", "--yes"]);
+    demo.run_until_healthy(&["secret", "rotate", "--encryption-key", "--yes"]);
     let gap = writes.longest_gap();
-    assert!(gap <= FAILOVER, "no write for {gap:.2?}");
+    assert!(gap <= MAX_GAP, "no write for {gap:.2?}");
     let new_key = key_names();
     assert!(new_key.lines().count() == 1 && !new_key.contains(&old_key), "{new_key}");
-    for node in MASTERS {
+    for node in CONTROL_NODES {
         assert!(!demo.etcd_database_contains(node, &old_prefix), "{node}");
         assert_eq!(demo.try_sh(node, &format!("grep -rl {old_key} /etc/kubernetes")).1, "", "{node}");
         assert_eq!(demo.secret_value(node, "rotated"), value);
@@ -113,9 +113,9 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
         list["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap()
     };
     let last_seen = revision();
-    demo.settles(&restore);
+    demo.run_until_healthy(&restore);
     assert!(revision() > last_seen + 1_000_000, "the restore did not invalidate the watches of controllers");
-    for node in MASTERS {
+    for node in CONTROL_NODES {
         assert_eq!(demo.secret_value(node, "rotated"), value);
         assert!(!demo.etcd_database_contains(node, &old_prefix), "{node}");
     }
@@ -136,7 +136,7 @@ pub(super) fn flags_files_and_oidc_take_effect(demo: &mut Demo) {
     let args = json!({ "admission-control-config-file": admission, "service-node-port-range": "29000-32767" });
     demo.set_platform("apiServer", &json!({ "args": args, "files": { "admission.yaml": plugins } }).to_string());
     demo.set_platform("controllerManager", "{ args: { terminated-pod-gc-threshold: 500 } }");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
 
     demo.kubectl("node1", "create service nodeport low --tcp=80 --node-port=29500 && kubectl delete service low");
     assert!(demo.sh("node3", "pgrep -af ^kube-controller-manager").contains("--terminated-pod-gc-threshold=500"));
@@ -171,7 +171,7 @@ pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
     demo.kill_run(run);
     eventually("it is rolled back", LIMIT, || !has_wrong_flag());
     demo.unset_platform("scheduler");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     demo.assert_plan_is_empty();
     assert_eq!(others(), before);
 }

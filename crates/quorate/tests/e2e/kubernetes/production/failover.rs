@@ -7,15 +7,15 @@ use serde_json::Value;
 
 use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::NODES;
-use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
+use crate::kubernetes::site::{CONTROL_NODES, EXAMPLE, LIMIT};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 /// The default of `failoverSeconds`. The elapsed time is the only evidence that the timing flags take effect.
-const FAILOVER: Duration = Duration::from_secs(60);
+const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
 
 /// The nodes of an application's ready, non-terminating pods. Empty while the API is unavailable.
-fn ready_on(demo: &Demo, node: &str, app: &str) -> Vec<String> {
+fn ready_pod_nodes(demo: &Demo, node: &str, app: &str) -> Vec<String> {
     std::thread::sleep(Duration::from_millis(500));
     let listed = demo.try_sh(node, &format!("timeout 5 kubectl get pods -l app={app} -o json")).1;
     let list: Value = serde_json::from_str(&listed).unwrap_or_default();
@@ -36,7 +36,7 @@ fn await_schedulable(demo: &Demo, node: &str) {
 }
 
 /// Starts a Deployment whose only pod prefers this node.
-fn start_on(demo: &Demo, node: &str) {
+fn start_pod_on(demo: &Demo, node: &str) {
     await_schedulable(demo, node);
     let affinity = format!(
         "{{ weight: 100, preference: {{ matchFields: [{{ key: metadata.name, operator: In, values: [{node}] }}] }} }}"
@@ -53,7 +53,7 @@ fn start_on(demo: &Demo, node: &str) {
         "node1",
         &format!("apiVersion: apps/v1\nkind: Deployment\nmetadata: {{ name: moves }}\nspec: {spec}\n"),
     );
-    eventually("the pod runs on the preferred node", LIMIT, || ready_on(demo, "node1", "moves") == [node]);
+    eventually("the pod runs on the preferred node", LIMIT, || ready_pod_nodes(demo, "node1", "moves") == [node]);
 }
 
 /// Powers off the node of the pod from [`start_pod_on`], and waits for its replacement.
@@ -61,11 +61,15 @@ fn assert_replaced_in_time(demo: &mut Demo, node: &str, control_node: &str) {
     demo.lab.kill(node).unwrap();
     let killed_at = Instant::now();
     eventually("a replacement is ready", LIMIT, || {
-        ready_on(demo, control_node, "moves").iter().any(|other| other != node)
+        ready_pod_nodes(demo, control_node, "moves").iter().any(|other| other != node)
     });
     let elapsed = killed_at.elapsed();
     println!("pod failover after the loss of {node}: {elapsed:.1?}");
-    assert!(elapsed <= FAILOVER, "{elapsed:?}\n{}", demo.kubectl(control_node, "get events --sort-by=.lastTimestamp"));
+    assert!(
+        elapsed <= FAILOVER_LIMIT,
+        "{elapsed:?}\n{}",
+        demo.kubectl(control_node, "get events --sort-by=.lastTimestamp")
+    );
 }
 
 fn recover(demo: &mut Demo, node: &str, control_node: &str) {
@@ -75,7 +79,7 @@ fn recover(demo: &mut Demo, node: &str, control_node: &str) {
 }
 
 pub(super) fn pods_fail_over_from_a_lost_worker(demo: &mut Demo) {
-    start_on(demo, "node5");
+    start_pod_on(demo, "node5");
     assert_replaced_in_time(demo, "node5", "node1");
     recover(demo, "node5", "node1");
     // Other stages expect a pod on each worker.
@@ -107,9 +111,9 @@ pub(super) fn losing_the_leader_evicts_only_its_own_pods(demo: &mut Demo) {
         demo.kubectl("node1", "-n kube-system get lease kube-controller-manager -o jsonpath={.spec.holderIdentity}");
     // The identity starts with the host name.
     let is_leader = |control_node: &&str| holder.starts_with(&format!("{}_", demo.sh(control_node, "uname -n").trim()));
-    let leader = MASTERS.into_iter().find(is_leader).unwrap_or_else(|| panic!("unknown leader {holder}"));
-    let other = MASTERS.into_iter().find(|control_node| *control_node != leader).unwrap();
-    start_on(demo, leader);
+    let leader = CONTROL_NODES.into_iter().find(is_leader).unwrap_or_else(|| panic!("unknown leader {holder}"));
+    let other = CONTROL_NODES.into_iter().find(|control_node| *control_node != leader).unwrap();
+    start_pod_on(demo, leader);
     let web = |demo: &Demo| demo.kubectl(other, "get pods -l app=web -o name");
     let before = web(demo);
     demo.kubectl(other, "delete --raw /api/v1/namespaces/default/events");
@@ -169,11 +173,13 @@ fn a_volume_never_has_writers_on_two_nodes() {
     demo.create("node1", include_str!("writer.yaml"));
     let await_running = |demo: &Demo, control_node: &str, except: &str| {
         eventually("both pods run", 2 * LIMIT, || {
-            ["writer", "stateful"].iter().all(|app| ready_on(demo, control_node, app).iter().any(|node| node != except))
+            ["writer", "stateful"]
+                .iter()
+                .all(|app| ready_pod_nodes(demo, control_node, app).iter().any(|node| node != except))
         });
-        ready_on(demo, control_node, "writer").remove(0)
+        ready_pod_nodes(demo, control_node, "writer").remove(0)
     };
-    let other_node = |node: &str| MASTERS.into_iter().find(|control_node| *control_node != node).unwrap();
+    let other_node = |node: &str| CONTROL_NODES.into_iter().find(|control_node| *control_node != node).unwrap();
     let first = await_running(&demo, "node1", "");
     let observer = other_node(&first);
     assert!(
@@ -207,7 +213,7 @@ fn a_volume_never_has_writers_on_two_nodes() {
     assert_eq!(writers(&demo, observer), [first.as_str(), &second]);
 
     // The old writer may still have existed when the StatefulSet's pod was scheduled.
-    if ready_on(&demo, observer, "stateful") != [second.as_str()] {
+    if ready_pod_nodes(&demo, observer, "stateful") != [second.as_str()] {
         demo.kubectl(observer, "delete pod stateful-0");
         await_running(&demo, observer, &first);
     }

@@ -77,7 +77,7 @@ fn deploy(versions: &[&str]) -> Demo {
         let lab = LabGuard::resume(LAB).unwrap();
         let key = lab.key_file();
         let demo = Demo::on_lab(lab, &fs::read_to_string(file).unwrap(), &key);
-        demo.settles(&["apply", "--yes"]);
+        demo.run_until_healthy(&["apply", "--yes"]);
         return demo;
     }
     let with_backup = format!("version: {}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}", versions[0]);
@@ -99,7 +99,7 @@ pub(super) fn run_stages_on(mut demo: Demo, stages: &[Stage]) {
     for (name, stage) in stages.iter().filter(is_selected) {
         let file = fs::read(demo.file()).unwrap();
         if timed(&format!("stage {name}"), || catch_unwind(AssertUnwindSafe(|| stage(&mut demo)))).is_err() {
-            println!("stage {name} failed; its last command was {}", demo.last.lock().unwrap());
+            println!("stage {name} failed; its last command was {}", demo.last_command.lock().unwrap());
             failed.push(name);
             fs::write(demo.file(), file).unwrap();
         }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::kubernetes::site::{LIMIT, web};
+use crate::kubernetes::site::{LIMIT, web_responds};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
@@ -23,7 +23,7 @@ const REJECTS_EARLY: &str = "nft 'add table ip early; add chain ip early in { ty
 
 /// Waits until the check has this many healthy nodes of five, and returns its notes as `host code`.
 #[track_caller]
-fn network_faults(demo: &Demo, healthy: u64) -> Vec<String> {
+fn await_healthy_nodes(demo: &Demo, healthy: u64) -> Vec<String> {
     let mut check = Value::Null;
     eventually(&format!("{healthy} nodes pass the network check"), LIMIT, || {
         let status = demo.run(&["status", "--json"]).json();
@@ -37,9 +37,9 @@ fn network_faults(demo: &Demo, healthy: u64) -> Vec<String> {
 }
 
 pub(super) fn a_firewall_between_pods_is_reported_and_opened(demo: &mut Demo) {
-    network_faults(demo, 5);
+    await_healthy_nodes(demo, 5);
     demo.sh(NODE, REJECTS_EARLY);
-    assert_eq!(network_faults(demo, 4), ["node5 kubernetes-pods-isolated"]);
+    assert_eq!(await_healthy_nodes(demo, 4), ["node5 kubernetes-pods-isolated"]);
     // node4 is the only other worker.
     for command in [&["maintenance", "enter", "node4"][..], &["node", "reboot", "node4", "--yes"]] {
         let refused = demo.run(command).expect(1).stderr;
@@ -49,7 +49,7 @@ pub(super) fn a_firewall_between_pods_is_reported_and_opened(demo: &mut Demo) {
 
     let reload = "nft -f /etc/nftables.conf";
     demo.sh(NODE, &format!("cp /etc/nftables.conf /root/ && cat > /etc/nftables.conf <<'END'\n{RULES}END\n{reload}"));
-    assert_eq!(network_faults(demo, 4), ["node5 kubernetes-pods-firewalled"]);
+    assert_eq!(await_healthy_nodes(demo, 4), ["node5 kubernetes-pods-firewalled"]);
     let status = demo.run(&["status"]).expect(3).stdout;
     assert!(status.says(msg!("note-kubernetes-pods-firewalled", by = "nftables").on(NODE)), "{status}");
     let preflight = demo.run(&["check", "--hosts"]).expect(1).stdout;
@@ -60,25 +60,27 @@ pub(super) fn a_firewall_between_pods_is_reported_and_opened(demo: &mut Demo) {
 
     let printed: Vec<_> = status.lines().map(str::trim).filter(|line| line.starts_with("nft '")).collect();
     demo.sh(NODE, &format!("set -e\n{}", printed.join("\n")));
-    network_faults(demo, 5);
+    await_healthy_nodes(demo, 5);
     demo.sh(NODE, reload);
-    network_faults(demo, 4);
+    await_healthy_nodes(demo, 4);
 
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     demo.sh(NODE, reload);
-    network_faults(demo, 5);
+    await_healthy_nodes(demo, 5);
     assert!(demo.sh(NODE, "nft list chain inet hardened forward").contains("policy drop"));
     for node in ["node1", NODE] {
-        eventually(&format!("the NodePort answers at {node}"), LIMIT, || (0..8).all(|_| web(demo.web_at(node))));
+        eventually(&format!("the NodePort answers at {node}"), LIMIT, || {
+            (0..8).all(|_| web_responds(demo.web_address(node)))
+        });
     }
     demo.assert_plan_is_empty();
 
     demo.edit("  firewall: managed\n", "");
     demo.sh(NODE, "nft delete table inet hardened && mv /root/nftables.conf /etc/");
     demo.kubectl("node1", "-n kube-system delete daemonset quorate-network-probe");
-    demo.settles(&["apply", "--yes"]);
-    network_faults(demo, 5);
+    demo.run_until_healthy(&["apply", "--yes"]);
+    await_healthy_nodes(demo, 5);
 }
 
 pub(super) fn forwarding_survives_sysctl_conf(demo: &mut Demo) {

@@ -17,7 +17,7 @@ fn get(demo: &Demo, args: &str) -> Value {
 }
 
 /// Verifies the kubelet's certificate with the pods' CA, as metrics-server does, and through the API server.
-pub(in crate::kubernetes) fn serves_a_verified_certificate(demo: &Demo, node: &str) {
+pub(in crate::kubernetes) fn assert_kubelet_certificate(demo: &Demo, node: &str) {
     let ca = "kubectl get configmap kube-root-ca.crt -o 'jsonpath={.data.ca\\.crt}' > /root/pods-ca.crt";
     let connect = format!(
         "import socket, ssl; address = '{}'; ssl.create_default_context(cafile='/root/pods-ca.crt')\
@@ -30,7 +30,7 @@ pub(in crate::kubernetes) fn serves_a_verified_certificate(demo: &Demo, node: &s
 }
 
 pub(in crate::kubernetes) fn kubelet_certificates_are_verified(demo: &mut Demo) {
-    NODES.iter().for_each(|node| serves_a_verified_certificate(demo, node));
+    NODES.iter().for_each(|node| assert_kubelet_certificate(demo, node));
     let forged = format!(
         r#"cd /root; openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout forged.key -out forged.csr \
   -subj /O=system:nodes/CN=system:node:node2 -addext subjectAltName=IP:{}
@@ -47,7 +47,7 @@ END"#,
     eventually("the kubelet has a new certificate", LIMIT, || {
         demo.try_sh("node5", &format!("sleep 1; test -e {current} && sleep 1")).0 == 0
     });
-    serves_a_verified_certificate(demo, "node5");
+    assert_kubelet_certificate(demo, "node5");
     // The approver has seen the forged request, because it is older than the approved one.
     assert_eq!(get(demo, "csr a-forged -o json")["status"]["conditions"], Value::Null);
     demo.kubectl("node1", "delete csr a-forged");
@@ -68,7 +68,7 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     demo.edit(plain, labelled);
     demo.set_platform("kubelet", "{ maxPods: 150, systemReserved: { memory: 64Mi } }");
     demo.set_platform("manifests", "[site.yaml]");
-    let output = format!("{:?} {:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
+    let output = format!("{:?} {:?}", demo.run(&["plan", "--json"]), demo.run_until_healthy(&["apply", "--yes"]));
     assert!(output.contains("site.yaml") && !output.contains(PASSWORD), "{output}");
     eventually("the kubelet reports its new capacity", LIMIT, || node(demo)["status"]["capacity"]["pods"] == "150");
     let labels = node(demo)["metadata"]["labels"].take();
@@ -84,13 +84,13 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     assert!(output.says(msg!("note-kubernetes-secret-rejected")) && !output.contains(PASSWORD), "{output}");
     assert_eq!(size(demo), 1);
     fs::write(&manifest, resized).unwrap();
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     assert_eq!(size(demo), 2);
 
     demo.edit(labelled, plain);
     demo.unset_platform("kubelet");
     demo.unset_platform("manifests");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     eventually("the kubelet reports the default", LIMIT, || node(demo)["status"]["capacity"]["pods"] == "110");
     let labels = node(demo)["metadata"]["labels"].take();
     assert!(labels["disk"].is_null() && labels["foreign"] == "yes", "{labels}");
@@ -113,7 +113,7 @@ pub(super) fn a_wrong_kubelet_setting_is_rolled_back(demo: &mut Demo) {
     assert!(output.says(msg!("note-rollback-config")), "{output}");
     assert_eq!((first(demo), others(demo)), before);
     demo.unset_platform("kubelet");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     assert_eq!(others(demo), before.1);
 }
 

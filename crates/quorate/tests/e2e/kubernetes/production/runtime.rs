@@ -46,7 +46,7 @@ pub(super) fn pods_use_private_registries(demo: &mut Demo) {
 
     demo.set_platform("registries", &entries);
     let secret = PASSWORD.split(' ').next().unwrap();
-    let output = format!("{:?}{:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
+    let output = format!("{:?}{:?}", demo.run(&["plan", "--json"]), demo.run_until_healthy(&["apply", "--yes"]));
     assert!(output.contains("config.json") && !output.contains(secret), "{output}");
     demo.assert_plan_is_empty();
     start_pods();

@@ -2,11 +2,11 @@
 
 use lab::{Options, Release};
 
-use super::without;
+use super::packaged_without;
 use crate::drills::assert_as_predicted;
 use crate::image::image_for;
 use crate::kubernetes::NODES;
-use crate::kubernetes::site::{LIMIT, MASTERS, PACKAGED};
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT, PACKAGED};
 use crate::support::{Demo, eventually, options};
 
 const VERSION: &str = "1.29.4";
@@ -15,21 +15,21 @@ fn image() -> String {
     image_for("kubernetes", &[PACKAGED]).display().to_string()
 }
 
-fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo {
+fn deploy(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo {
     let file = example.replace("spec:\n", &format!("spec:\n  engines: {}\n", image()));
     let hosts = Options { bare: true, release, ..options(lab, nodes.len()) };
     let demo = Demo::with_kubernetes_on(hosts, (&file, nodes.last().unwrap()), &[VERSION]);
     demo.assert_plan_is_empty();
     demo.start_pods();
-    demo.pods_answer("node1", nodes);
+    demo.await_pods_reachable("node1", nodes);
     demo
 }
 
 /// Debian 11's C library is too old for the image's binaries.
 #[test]
 fn the_example_survives_the_loss_of_a_control_plane_node() {
-    let demo = deployed("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
-    assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_holder())]), 1);
+    let demo = deploy("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
+    assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_vip_holder())]), 1);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.try_sh("node4", "pgrep -x 'containerd|httpd'; ls -d /opt/quorate/engines").1, "");
 }
@@ -41,13 +41,13 @@ fn the_platforms_examples_are_deployed() {
         .replace("1.27.16", VERSION)
         .replace("glusterfs: {}", "glusterfs: { systemDisk: true }");
     for file in [cloudpods, rainbond] {
-        deployed("e2e-kube-platforms", &file, &MASTERS, Release::Trixie);
+        deploy("e2e-kube-platforms", &file, &CONTROL_NODES, Release::Trixie);
     }
 }
 
 #[test]
 fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
-    let file = without(&NODES[1..]);
+    let file = packaged_without(&NODES[1..]);
     let demo = Demo::with_kubernetes("e2e-kube-image", (&file, "node1"), 1, &[VERSION], Release::Bookworm);
     demo.start_pods();
     // Excludes the children that handle a single request.
@@ -55,7 +55,7 @@ fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
     for (source, directory) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
         eventually("both servers run", LIMIT, || processes().lines().count() == 2);
         let before = processes();
-        demo.settles(&["apply", "--yes", "--engines", source]);
+        demo.run_until_healthy(&["apply", "--yes", "--engines", source]);
         demo.assert_plan_is_empty();
         assert!(
             demo.sh("node1", "readlink /proc/$(systemctl show -p MainPID --value containerd)/exe")
@@ -64,6 +64,6 @@ fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
         assert_eq!(processes(), before);
         demo.kubectl("node1", "delete pods --all --now");
         demo.start_pods();
-        demo.pods_answer("node1", &["node1"]);
+        demo.await_pods_reachable("node1", &["node1"]);
     }
 }

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use lab::Release;
 
-use crate::kubernetes::FAILOVER;
-use crate::kubernetes::site::{LIMIT, PACKAGED, Requests, web};
+use crate::kubernetes::MAX_GAP;
+use crate::kubernetes::site::{LIMIT, PACKAGED, Requests, web_responds};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 /// Prints the HTTP status that a port returns for a client certificate, or 0 if the handshake fails.
-const ASK: &str = r#"import http.client, ssl, sys
+const HTTP_STATUS_SCRIPT: &str = r#"import http.client, ssl, sys
 pem, address, port, path = sys.argv[1:]
 context = ssl._create_unverified_context()
 context.load_cert_chain(pem)
@@ -33,7 +33,7 @@ const CONTROL_PLANE_CERTIFICATES: [(&str, (&str, &str)); 4] = [
 fn certificate_statuses(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [String; 2] {
     ["node2", "node3"].map(|node| {
         let probe = ["python3", "-", pem, &demo.address(node), port, path];
-        demo.lab.exec_with_stdin(from, &probe, ASK.as_bytes()).unwrap().stdout.trim().to_owned()
+        demo.lab.exec_with_stdin(from, &probe, HTTP_STATUS_SCRIPT.as_bytes()).unwrap().stdout.trim().to_owned()
     })
 }
 
@@ -63,16 +63,16 @@ fn is_trusted_as_api_server(demo: &Demo, pem: &str) -> [bool; 2] {
 
 /// Runs a command under load. The command revokes the clients' kubeconfig, so a rejection counts as a response.
 fn run_without_outage(demo: &Demo, args: &[&str]) -> String {
-    let (write, address) = (demo.api_answer(), demo.web_at("node4"));
+    let (write, address) = (demo.try_api_write(), demo.web_address("node4"));
     let is_refused =
         |note: wire::Note| ["status=401", "invalid peer certificate"].iter().any(|it| note.to_string().contains(it));
-    let old_credentials = demo.api_answer();
+    let old_credentials = demo.try_api_write();
     let requests =
-        [Requests::start(move || write().err().is_none_or(is_refused)), Requests::start(move || web(address))];
-    let output = demo.settles(args).stdout;
+        [Requests::start(move || write().err().is_none_or(is_refused)), Requests::start(move || web_responds(address))];
+    let output = demo.run_until_healthy(args).stdout;
     let gaps = requests.map(Requests::longest_gap);
     println!("{args:?}: no answer of the API, and no page, for {gaps:.2?}");
-    assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
+    assert!(gaps.iter().all(|gap| *gap <= MAX_GAP));
     assert!(old_credentials().is_err_and(is_refused) && demo.api_write()());
     demo.assert_plan_is_empty();
     output
@@ -132,9 +132,9 @@ fn the_certificates_of_removed_nodes_are_rejected() {
     demo.kubectl("node6", "logs deployment/web");
     the_new_ca_signs_kubelet_certificates(&demo);
 
-    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    demo.run_until_healthy(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert_rejected();
-    demo.pods_answer("node2", &["node4"]);
+    demo.await_pods_reachable("node2", &["node4"]);
 }
 
 fn the_new_ca_signs_kubelet_certificates(demo: &Demo) {

@@ -4,7 +4,7 @@ use std::fs;
 
 use lab::Release;
 
-use crate::kubernetes::site::{LIMIT, web};
+use crate::kubernetes::site::{LIMIT, web_responds};
 use crate::support::{Demo, eventually};
 
 const VERSION: &str = "1.34.3";
@@ -23,12 +23,12 @@ spec:
 ";
 
 /// Deploys the file and runs `handover`. Returns the cluster and the printed steps.
-fn handed_over(name: &str, file: &str) -> (Demo, String) {
+fn deploy_and_hand_over(name: &str, file: &str) -> (Demo, String) {
     let demo = Demo::with_kubernetes(name, (file, "node1"), 1, &[VERSION], Release::Trixie);
     demo.assert_plan_is_empty();
     let output = demo.directory().join("handover");
     let steps = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
-    assert!(!checks_console(&demo), "the platform is not installed yet");
+    assert!(!status_checks_console(&demo), "the platform is not installed yet");
     (demo, steps)
 }
 
@@ -40,14 +40,14 @@ fn value(values: &str, key: &str) -> String {
     values.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"').to_owned()
 }
 
-fn checks_console(demo: &Demo) -> bool {
+fn status_checks_console(demo: &Demo) -> bool {
     demo.run(&["status", "--json"]).json()["platform"].to_string().contains("\"pages\"")
 }
 
 #[test]
 fn rancher_2_handover_provides_a_ca_and_exposes_the_console_at_the_vip() {
     let file = format!("{ONE_HOST}  platform: {{ kind: rancher, version: 2.15.0, kubernetes: {VERSION} }}\n");
-    let (demo, steps) = handed_over("e2e-kube-rancher", &file);
+    let (demo, steps) = deploy_and_hand_over("e2e-kube-rancher", &file);
     let password = value(&generated(&demo, "rancher-values.yaml"), "bootstrapPassword: ");
     assert!(password.len() >= 12 && !steps.contains(&password) && steps.contains("helm install rancher"), "{steps}");
 
@@ -64,8 +64,8 @@ fn rancher_2_handover_provides_a_ca_and_exposes_the_console_at_the_vip() {
         .replace("port: 80", "port: 443");
     demo.create("node1", &pods);
     let console = format!("{}:443", demo.platform_vip()).parse().unwrap();
-    eventually("the console responds at the virtual IP", LIMIT, || web(console));
-    assert!(checks_console(&demo));
+    eventually("the console responds at the virtual IP", LIMIT, || web_responds(console));
+    assert!(status_checks_console(&demo));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn rainbond_6_handover_provides_free_ports_a_runtime_and_a_database() {
   platform: {{ kind: rainbond, version: 6.9.3, kubernetes: {VERSION} }}\n"
     );
     let file = ONE_HOST.replace("[control]", "[control, gateway, compute, database]") + &rest;
-    let (demo, steps) = handed_over("e2e-kube-rainbond6", &file);
+    let (demo, steps) = deploy_and_hand_over("e2e-kube-rainbond6", &file);
     assert!(steps.contains("helm install rainbond rainbond/rainbond --version 6.9.3"), "{steps}");
     assert!(!demo.kubectl("node1", "get secrets -A").contains("rbd-etcd-secret"));
     let listening = demo.sh("node1", "ss -Hltn");
@@ -102,6 +102,6 @@ fn rainbond_6_handover_provides_free_ports_a_runtime_and_a_database() {
         .replace("httpd -f", "httpd -p 8889 -h /tmp; httpd -p 7070 -f")
         .replace("port: 80", "port: 7070");
     demo.create("node1", &pods);
-    eventually("status checks the console", LIMIT, || checks_console(&demo));
+    eventually("status checks the console", LIMIT, || status_checks_console(&demo));
     demo.wait_until_healthy();
 }

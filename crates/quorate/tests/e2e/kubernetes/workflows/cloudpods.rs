@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use lab::Release;
 
-use crate::kubernetes::FAILOVER;
-use crate::kubernetes::site::{LIMIT, MASTERS, Requests, web};
+use crate::kubernetes::MAX_GAP;
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT, Requests, web_responds};
 use crate::support::{Demo, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../../examples/cloudpods-kubernetes.yaml");
@@ -49,17 +49,18 @@ fn the_cloudpods_console_fails_over_with_the_vip() {
         .filter(|line| line.contains("service default-cloudpods-web") || line.contains("label node"));
     demo.sh("node1", &printed.collect::<Vec<_>>().join("\n"));
     let console = format!("{}:443", demo.platform_vip()).parse().unwrap();
-    eventually("the console answers", LIMIT, || web(console));
+    eventually("the console answers", LIMIT, || web_responds(console));
     assert!(has_page_check(&demo));
     demo.assert_plan_is_empty();
 
-    let (holder, requests) = (demo.holders(&MASTERS, &demo.platform_vip())[0], Requests::start(move || web(console)));
+    let (holder, requests) =
+        (demo.holders(&CONTROL_NODES, &demo.platform_vip())[0], Requests::start(move || web_responds(console)));
     std::thread::sleep(Duration::from_secs(1));
     demo.lab.kill(holder).unwrap();
-    std::thread::sleep(3 * FAILOVER);
+    std::thread::sleep(3 * MAX_GAP);
     let gap = requests.longest_gap();
     println!("kill {holder}: no console for {gap:.2?}");
     // Only this limit proves that the console moves with the virtual IP, without waiting for the node to become
     // NotReady.
-    assert!(gap <= FAILOVER);
+    assert!(gap <= MAX_GAP);
 }

@@ -2,7 +2,7 @@
 
 use lab::Release;
 
-use super::without;
+use super::packaged_without;
 use crate::kubernetes::site::LIMIT;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
@@ -11,13 +11,13 @@ const NAME: &str = "bootstrap.example.com";
 
 #[test]
 fn an_address_pinned_in_coredns_is_reported() {
-    let file = without(&["node2", "node3", "node4", "node5"]);
+    let file = packaged_without(&["node2", "node3", "node4", "node5"]);
     let demo = Demo::with_kubernetes("e2e-kube-pinned", (&file, "node1"), 1, &["1.29.4"], Release::Bookworm);
     let address = demo.address("node1");
     demo.sh("node1", &format!("echo nameserver {address} > /etc/resolv.conf"));
     demo.edit(&format!("host: node1, names: [{NAME}]"), &format!("dns: {{ name: {NAME} }}"));
     demo.edit("bootstrap: { signer", "bootstrap: { dns: {}, signer");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     let edit = |script: &str| {
         demo.kubectl(
             "node1",

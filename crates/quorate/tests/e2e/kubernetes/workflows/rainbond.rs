@@ -11,7 +11,7 @@ use lab::Release;
 use serde_json::json;
 
 use crate::bootstrap::assert_output;
-use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
@@ -67,22 +67,22 @@ fn the_charts_prerequisites_are_met() {
             );
         }
     };
-    assert_eq!(members.len(), MASTERS.len());
+    assert_eq!(members.len(), CONTROL_NODES.len());
     write_to_all_members();
     workers_reach_etcd_while_a_member_hangs(&demo);
     demo.edit("etcdProxy: true", "etcdProxy: grpc");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     demo.assert_plan_is_empty();
     assert!(demo.sh("node2", "ss -Hltnp 'sport = 2379'").contains("\"etcd\""));
     workers_reach_etcd_while_a_member_hangs(&demo);
     demo.edit("etcdProxy: grpc", "etcdProxy: false");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     assert_eq!(demo.sh("node2", "ss -Hltn 'sport = 2379'; find /etc/quorate -name 'proxy.key'"), "");
     let class = values.lines().find_map(|line| line.trim().strip_prefix("storageClassName: ")).unwrap();
-    super::volumes::binds(&demo, "node1", "grdata", Some(class.trim_matches('"')));
+    super::volumes::assert_claim_binds(&demo, "node1", "grdata", Some(class.trim_matches('"')));
 
     demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     write_to_all_members();
     demo.kubectl(
         "node1",
@@ -129,7 +129,7 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
         code == 0 && !now.is_empty() && now != STANDARD.encode(&old_token)
     });
     demo.kill_run(killed);
-    assert!(demo.settles(&rotate).stdout.contains(secret));
+    assert!(demo.run_until_healthy(&rotate).stdout.contains(secret));
     assert!(!is_accepted(&old_token) && is_accepted(&token()));
     let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
     assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
@@ -137,14 +137,14 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     assert_eq!(mounted_ca, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
     demo.assert_plan_is_empty();
 
-    let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    let restored = demo.run_until_healthy(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert!(
         restored.stdout.says(msg!("note-kubernetes-authorities-replaced"))
             && !is_accepted(&old_token)
             && is_accepted(&token())
     );
     demo.start_pods();
-    demo.pods_answer("node1", &["node1"]);
+    demo.await_pods_reachable("node1", &["node1"]);
     demo.assert_plan_is_empty();
 }
 
@@ -177,7 +177,7 @@ fn images_come_through_the_proxy(demo: &Demo) {
     });
     let mirrors = format!("registryMirrors: {{ mirrored.invalid: 'http://{address}' }}");
     demo.edit("1.20.3", &format!("1.20.3, proxy: 'http://{address}', noProxy: [inside.invalid], {mirrors}"));
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     for (pod, registry) in [("a", "hub.inside.invalid"), ("b", "bootstrap.example.com"), ("c", "outside.invalid")] {
         demo.kubectl("node1", &format!("run {pod} --image={registry}/none:1"));
         eventually("it was tried", LIMIT, || demo.kubectl("node1", &format!("get pod {pod}")).contains("ImagePull"));

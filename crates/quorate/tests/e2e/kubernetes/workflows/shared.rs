@@ -2,9 +2,9 @@
 
 use lab::Release;
 
-use super::{refused, with_database};
+use super::{assert_refused_with, with_database};
 use crate::drills::{assert_as_predicted, prediction_and_observation};
-use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT};
 use crate::messages::{Says, msg};
 use crate::support::writer::Writer;
 use crate::support::{Demo, eventually};
@@ -16,14 +16,14 @@ fn one_etcd_serves_kubernetes_and_the_database() {
     demo.start_pods();
     demo.assert_plan_is_empty();
     assert_eq!(demo.sh("node1", "pgrep -cx etcd"), "1\n");
-    let holder = demo.api_holder();
+    let holder = demo.api_vip_holder();
     let faults = ["kill host", "stop etcd"].map(|fault| format!("{fault} {holder}"));
     let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &faults[0], "--fault", &faults[1]]), 2);
     assert!(faults.iter().all(|fault| prediction_and_observation(&report, fault, "control") == (true, "served")));
     demo.wait_until_healthy();
 
     // An API server that trusted only the old root CA could not reconnect to etcd.
-    let rotated = demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
+    let rotated = demo.run_until_healthy(&["secret", "rotate", "--authorities", "--yes"]);
     assert!(rotated.stdout.says(msg!("note-kubernetes-kubeconfigs-ended")), "{rotated:?}");
     demo.assert_plan_is_empty();
     the_clusters_snapshot_restores_kubernetes(&demo);
@@ -36,13 +36,13 @@ fn the_clusters_snapshot_restores_kubernetes(demo: &Demo) {
     assert!(demo.run(&["snapshot", "save", "--backup", "latest", &snapshot]).expect(0).stdout.contains("saved.pki"));
     demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
     let writer = Writer::start(demo);
-    writer.write(20, LIMIT);
-    refused(demo, &["snapshot", "restore", "--yes", "--kubernetes", &snapshot], "--replace");
-    demo.settles(&["snapshot", "restore", "--replace", "--yes", &snapshot]);
+    writer.await_writes(20, LIMIT);
+    assert_refused_with(demo, &["snapshot", "restore", "--yes", "--kubernetes", &snapshot], "--replace");
+    demo.run_until_healthy(&["snapshot", "restore", "--replace", "--yes", &snapshot]);
     assert!(!demo.kubectl("node2", "get configmaps").contains("later"));
-    demo.pods_answer("node2", &MASTERS);
-    writer.write(20, LIMIT);
-    writer.stop().assert_on(demo, demo.holders(&MASTERS, &demo.database_vip())[0]);
+    demo.await_pods_reachable("node2", &CONTROL_NODES);
+    writer.await_writes(20, LIMIT);
+    writer.stop().assert_on(demo, demo.holders(&CONTROL_NODES, &demo.database_vip())[0]);
     demo.assert_plan_is_empty();
 }
 

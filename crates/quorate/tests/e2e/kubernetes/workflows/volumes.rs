@@ -5,12 +5,12 @@ use std::time::Duration;
 use lab::Release;
 use serde_json::{Value, json};
 
-use super::{refused, without};
-use crate::kubernetes::site::{LIMIT, MASTERS};
+use super::{assert_refused_with, packaged_without};
+use crate::kubernetes::site::{CONTROL_NODES, LIMIT};
 use crate::messages::msg;
 use crate::support::{Demo, eventually};
 
-fn claim(demo: &Demo, node: &str, name: &str, mut spec: Value) {
+fn create_claim(demo: &Demo, node: &str, name: &str, mut spec: Value) {
     (spec["accessModes"], spec["resources"]) = (json!(["ReadWriteMany"]), json!({ "requests": { "storage": "1Gi" } }));
     let claim =
         json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": name }, "spec": spec });
@@ -26,21 +26,21 @@ fn await_output(demo: &Demo, node: &str, args: &str, wanted: &str) {
 }
 
 /// Asserts that a claim of this class, or of the default class, is bound.
-pub fn binds(demo: &Demo, node: &str, name: &str, class: Option<&str>) {
-    claim(demo, node, name, json!({ "storageClassName": class }));
+pub fn assert_claim_binds(demo: &Demo, node: &str, name: &str, class: Option<&str>) {
+    create_claim(demo, node, name, json!({ "storageClassName": class }));
     await_output(demo, node, &format!("get pvc {name}"), "Bound");
 }
 
 #[test]
 fn a_claim_binds_and_its_data_follow_the_pod() {
-    let file = without(&["node4", "node5"])
+    let file = packaged_without(&["node4", "node5"])
         .replace("[control]", "[control, storage]")
         .replace("1.29.4", "1.29.4, storageClass: shared, backup: { to: { directory: { path: /srv/backup } } }")
         + "  storage: { glusterfs: { systemDisk: true }, backup: true }\n";
     let mut demo = Demo::with_kubernetes("e2e-kube-volumes", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.assert_plan_is_empty();
-    claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
-    binds(&demo, "node1", "data", None);
+    create_claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
+    assert_claim_binds(&demo, "node1", "data", None);
     await_output(&demo, "node1", "describe pvc raw", "`volumeMode: Block`");
     demo.create("node1", include_str!("volumes.yaml"));
     demo.kubectl("node1", "rollout status deployment/keeps --timeout=120s");
@@ -68,30 +68,30 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     );
     await_data(&demo, "node1");
 
-    let other = MASTERS.into_iter().find(|control_node| *control_node != node).unwrap();
+    let other = CONTROL_NODES.into_iter().find(|control_node| *control_node != node).unwrap();
     demo.lab.kill(&node).unwrap();
     await_data(&demo, other);
-    binds(&demo, other, "later", Some("shared"));
+    assert_claim_binds(&demo, other, "later", Some("shared"));
     demo.lab.start(&node).unwrap();
     demo.wait_until_healthy();
 
     demo.kubectl("node1", "delete deployment/keeps pvc/data storageclass/shared");
     assert!(demo.run(&["status", "--json"]).expect(3).stdout.contains("kubernetes-no-class"));
     demo.create("node1", r#"{"apiVersion":"storage.k8s.io/v1","kind":"StorageClass","metadata":{"name":"shared"},"provisioner":"a.b/c"}"#);
-    refused(&demo, &["apply", "--yes"], "a.b/c");
+    assert_refused_with(&demo, &["apply", "--yes"], "a.b/c");
     demo.edit("Class: shared", "Class: files");
-    demo.settles(&["apply", "--yes"]);
-    binds(&demo, "node1", "data", None);
+    demo.run_until_healthy(&["apply", "--yes"]);
+    assert_claim_binds(&demo, "node1", "data", None);
     demo.edit(", storageClass: files", "");
     demo.edit("systemDisk: true }", "systemDisk: true }, mounts: [{ path: /shared }]");
-    demo.settles(&["apply", "--yes"]);
+    demo.run_until_healthy(&["apply", "--yes"]);
     assert_eq!(
         demo.kubectl("node1", "get storageclass -o name"),
         "storageclass.storage.k8s.io/shared\n",
         "somebody else's"
     );
     demo.edit("path: /shared", "path: /data");
-    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-volumes-there", volumes = "pvc-*"));
+    assert_refused_with(&demo, &["apply", "--yes"], msg!("note-kubernetes-volumes-there", volumes = "pvc-*"));
     demo.edit("path: /data", "path: /shared");
     assert_eq!(demo.sh("node2", "cd /shared/kube-volumes; ls | wc -l; cat default_data_*/part/file"), "3\nkept\n");
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);

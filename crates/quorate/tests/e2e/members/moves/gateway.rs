@@ -23,13 +23,14 @@ spec:
   services:
     - { name: web, hosts: [node1], publish: [{ port: 8080 }], run: { command: [/usr/bin/python3, -m, http.server, 8080] } }
 ";
-const TRUSTED: &str = "/etc/quorate/pki/ca.crt";
+const HOST_CA_BUNDLE: &str = "/etc/quorate/pki/ca.crt";
 
 #[test]
 fn hosts_reject_a_removed_gateways_certificate_and_browsers_keep_their_root_ca() {
-    let demo = Demo::of_options(FILE, lab::Options { bare: false, ..crate::support::options("e2e-gateway-leaves", 3) });
+    let demo =
+        Demo::with_options(FILE, lab::Options { bare: false, ..crate::support::options("e2e-gateway-leaves", 3) });
     demo.apply().expect(0);
-    demo.sh("node1", &format!("cp {TRUSTED} /root/browser.crt"));
+    demo.sh("node1", &format!("cp {HOST_CA_BUNDLE} /root/browser.crt"));
     let impersonate = "cd /root; cp /etc/quorate/gateway/issued/gateway.* .; \
         systemd-run -q -d openssl s_server -www -accept 8443 -key gateway.key -cert gateway.crt -cert_chain gateway.crt";
     demo.sh("node3", impersonate);
@@ -38,7 +39,7 @@ fn hosts_reject_a_removed_gateways_certificate_and_browsers_keep_their_root_ca()
         demo.try_sh("node1", &format!("{s_client} -CAfile {roots} -connect {server} </dev/null")).0 == 0
     };
     let (copy, gateways) = (format!("{}:8443", demo.address("node3")), format!("{}:443", demo.platform_vip()));
-    eventually("the copy is accepted", Duration::from_secs(10), || accepts(TRUSTED, &copy));
+    eventually("the copy is accepted", Duration::from_secs(10), || accepts(HOST_CA_BUNDLE, &copy));
 
     assert!(
         demo.run(&["node", "remove", "node3", "--yes"])
@@ -46,7 +47,11 @@ fn hosts_reject_a_removed_gateways_certificate_and_browsers_keep_their_root_ca()
             .stdout
             .says(msg!("note-node-had-outside-key", hosts = "node3"))
     );
-    assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
+    assert!(
+        !accepts(HOST_CA_BUNDLE, &copy)
+            && accepts(HOST_CA_BUNDLE, &gateways)
+            && accepts("/root/browser.crt", &gateways)
+    );
     assert!(accepts("/root/browser.crt", &copy), "as the command has said");
 
     // Resuming a CA rotation must not start another one, which would change the root that browsers trust.

@@ -11,7 +11,7 @@ use crate::support::cases::cases;
 use crate::support::{Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
-const SUMS: &str =
+const CHECKSUMS: &str =
     "cd /grdata && find old -type f | sort | xargs sha256sum; stat -c '%n %a %u:%g' . $(find old busy -type d | sort)";
 
 #[test]
@@ -28,7 +28,7 @@ fn grows(is_interrupted: bool) {
     // Looks up directories continuously, from the start of each mount.
     let lookup_loop = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
     ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, lookup_loop)));
-    let (sums, first) = (demo.sh("node4", SUMS), std::fs::read_to_string(demo.file()).unwrap());
+    let (sums, first) = (demo.sh("node4", CHECKSUMS), std::fs::read_to_string(demo.file()).unwrap());
 
     let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
     assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
@@ -45,10 +45,10 @@ fn grows(is_interrupted: bool) {
     demo.apply().expect(0);
     assert!(started.elapsed() < 2 * LIMIT);
     demo.assert_plan_is_empty();
-    assert_eq!(demo.storage(), (json!("healthy"), json!(1)));
+    assert_eq!(demo.storage_health(), (json!("healthy"), json!(1)));
     for host in ["node1", "node4", "node6", "node1", "node4", "node6"] {
         std::thread::sleep(Duration::from_millis(400));
-        assert_eq!(demo.sh(host, SUMS), sums, "{host}");
+        assert_eq!(demo.sh(host, CHECKSUMS), sums, "{host}");
     }
 
     let file_count =
@@ -92,7 +92,7 @@ fn grows(is_interrupted: bool) {
     assert_ne!(demo.run(&["node", "remove", "node5,node6", "--yes"]).code, 0);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     std::fs::write(demo.file(), first).unwrap();
-    demo.refuses("brick 1 of 6");
+    demo.assert_apply_refused("brick 1 of 6");
 }
 
 /// One host still has the old mount after the others have unmounted, and is then lost.

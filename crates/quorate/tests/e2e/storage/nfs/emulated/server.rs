@@ -31,7 +31,7 @@ const FILES: &str = "/srv/nfs/files";
 /// `node1` is a container.
 fn lab(name: &str, file: &str, vms: &[&str]) -> Demo {
     let emulated = vms.iter().map(|host| (*host).to_owned()).collect();
-    let demo = Demo::of_options(file, Options { vms: emulated, bare: false, ..options(name, vms.len() + 1) });
+    let demo = Demo::with_options(file, Options { vms: emulated, bare: false, ..options(name, vms.len() + 1) });
     // On an emulated host, nft starts more slowly than the probe timeout allows.
     vms.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
     demo
@@ -43,7 +43,7 @@ fn install_server(demo: &Demo, host: &str) {
 }
 
 #[track_caller]
-fn fails(demo: &Demo, command: &[&str], expected: Expected) {
+fn assert_fails(demo: &Demo, command: &[&str], expected: Expected) {
     let ended = demo.run(command);
     let output = ended.stdout + &ended.stderr;
     assert!(ended.code != 0 && output.says(expected), "{command:?} exited with {}: {output}", ended.code);
@@ -67,7 +67,7 @@ fn the_nfs_server_admits_only_its_clients_and_keeps_files_across_restarts() {
     a_missing_directory_is_not_recreated(&demo);
 
     demo.edit("systemDisk: true", "systemDisk: true, directory: /srv/other");
-    fails(&demo, &["apply", "--yes"], msg!("note-nfs-data-stays"));
+    assert_fails(&demo, &["apply", "--yes"], msg!("note-nfs-data-stays"));
     demo.edit(", directory: /srv/other", "");
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     demo.sh(CLIENT, "! grep ' nfs4\\? ' /proc/mounts");
@@ -90,7 +90,7 @@ fn locks_survive_restarts(demo: &mut Demo) {
     demo.sh(SERVER, "systemctl restart quorate-nfs");
     continues(demo);
     demo.lab.kill(SERVER).unwrap();
-    eventually("the storage is lost", LIMIT, || demo.storage().0 == "lost");
+    eventually("the storage is lost", LIMIT, || demo.storage_health().0 == "lost");
     demo.lab.start(SERVER).unwrap();
     continues(demo);
 
@@ -99,8 +99,8 @@ fn locks_survive_restarts(demo: &mut Demo) {
 }
 
 fn the_server_is_a_single_point_of_failure(demo: &Demo) {
-    eventually("no failure is tolerated", LIMIT, || demo.storage() == (json!("healthy"), json!(0)));
-    fails(demo, &["node", "reboot", SERVER, "--yes"], msg!("note-stop-loses"));
+    eventually("no failure is tolerated", LIMIT, || demo.storage_health() == (json!("healthy"), json!(0)));
+    assert_fails(demo, &["node", "reboot", SERVER, "--yes"], msg!("note-stop-loses"));
     let fault = "stop nfs node2";
     let report = assert_as_predicted(&demo.drill_for("20", &["--expect-loss", "--fault", fault]), 1);
     assert_eq!(prediction_and_observation(&report, fault, "storage"), (false, "lost"));
@@ -108,9 +108,9 @@ fn the_server_is_a_single_point_of_failure(demo: &Demo) {
 
 fn a_missing_directory_is_not_recreated(demo: &Demo) {
     demo.sh(SERVER, "systemctl stop quorate-nfs && mv /srv/nfs /srv/aside");
-    fails(demo, &["apply", "--yes"], msg!("note-nfs-data-missing"));
+    assert_fails(demo, &["apply", "--yes"], msg!("note-nfs-data-missing"));
     demo.sh(SERVER, "! systemctl start quorate-nfs && test ! -e /srv/nfs && mv /srv/aside /srv/nfs");
-    eventually("the server starts when its files are back", LIMIT, || demo.storage().0 == "healthy");
+    eventually("the server starts when its files are back", LIMIT, || demo.storage_health().0 == "healthy");
     demo.apply().expect(0);
     await_healthy(demo, "the failed run is completed");
 }
@@ -125,10 +125,10 @@ fn the_nfs_host_is_replaced_only_after_its_files_are_copied() {
     let replace = ["node", "replace", SERVER, &successor, "--yes", "--keep-authorities"];
 
     demo.sh("node4", &format!("mkdir -p {FILES}"));
-    fails(&demo, &replace, msg!("note-remove-loses"));
+    assert_fails(&demo, &replace, msg!("note-remove-loses"));
     demo.sh("node4", &format!("rmdir {FILES}"));
     demo.sh(SERVER, "systemctl stop quorate-nfs");
-    fails(&demo, &replace, msg!("note-nfs-data-not-migrated"));
+    assert_fails(&demo, &replace, msg!("note-nfs-data-not-migrated"));
 
     let word = demo.sh(SERVER, &format!("cat {FILES}/word"));
     demo.sh("node4", &format!("mkdir -p {FILES} && echo {} > {FILES}/word", word.trim()));
