@@ -6,6 +6,7 @@
 //! [`query_verdict`] is the client for keepalived's scripts. `history` records events, and failover does not depend on
 //! it.
 
+mod agent_check;
 mod board;
 mod candidacy;
 mod checks;
@@ -28,7 +29,6 @@ pub mod recover;
 pub mod replication;
 mod routes;
 mod server;
-mod servers;
 mod split_brain;
 pub mod uploads;
 mod verdict_query;

@@ -25,7 +25,7 @@ use wire::facts::GaleraPosition;
 use wire::{AGENT_PORT, Note};
 
 use crate::config::load;
-use crate::replication::events::{self, WriterEpoch};
+use crate::replication::scheduled_events::{self, WriterEpoch};
 use crate::replication::verifier::Verifier;
 use crate::{Error, clock, quarantine, split_brain, worker};
 
@@ -71,7 +71,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         last_note: None,
     };
     let writer_epoch = WriterEpoch::default();
-    events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over_events)?;
+    scheduled_events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over_events)?;
     // This runs here because the agent has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     quarantine::start(recovery.config.host.clone())?;

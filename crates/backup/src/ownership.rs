@@ -7,7 +7,7 @@ use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, RecoveryTarget};
 
 use crate::names::Binlog;
 use crate::replay::spans;
-use crate::window::is_past_target;
+use crate::replay_range::is_past_target;
 
 /// Derives a cluster's ID from its intermediate CA certificate, which is unique to it.
 pub fn cluster_id(certificate: &str) -> String {

@@ -2,7 +2,7 @@
 
 use model::Capability;
 
-use super::authorities::ComponentCas;
+use super::ca::ComponentCas;
 use super::membership::Membership;
 use super::monitoring::{Gauge, Metric};
 use super::package::Package;

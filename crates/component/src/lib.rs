@@ -56,7 +56,7 @@
 #![allow(unused_variables, reason = "default methods name their arguments for the reader")]
 
 pub mod agreement;
-pub mod authorities;
+pub mod ca;
 mod declaration;
 mod descriptor;
 mod disruption;
@@ -79,7 +79,7 @@ use wire::engines::Image;
 use wire::{FactQuery, Facts, FirewallRule, Resource};
 
 pub use agreement::Agreement;
-pub use authorities::ComponentCas;
+pub use ca::ComponentCas;
 pub use declaration::Declaration;
 pub use descriptor::{Descriptor, Engine, Messages, Order, Rollout, UpgradePath};
 pub use disruption::{Disruption, VipRoles};

@@ -4,7 +4,7 @@ use wire::state::ClusterSecrets;
 
 use crate::builtin;
 
-pub use crate::component::authorities::{ComponentCas, RotationPhase, SuppliedSecrets};
+pub use crate::component::ca::{ComponentCas, RotationPhase, SuppliedSecrets};
 
 /// The CAs of all components.
 pub fn all() -> impl Iterator<Item = ComponentCas> {

@@ -122,8 +122,8 @@ pub use shared::units::{
     AGENT as AGENT_UNIT, BALANCER as BALANCER_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT,
 };
 pub use shared::{agent_config, directory, plain_file, render};
+pub use singleton::config::SingletonConfig as SingletonSite;
 pub use singleton::lease_controller::active_host;
-pub use singleton::site::SingletonConfig as SingletonSite;
 pub use storage::class::storage_class;
 pub use storage::mounts::VERDICT as STORAGE_VERDICT;
 pub use vip::{AffectedAddress, CONFIGURATION as VIP_SETTINGS, DROP_IN as VIP_DROP_IN, UNIT as VIP_UNIT};

@@ -8,8 +8,8 @@ use host_system::Error;
 use import::lexer::rename_schemas;
 use wire::Note;
 
-use super::code::SchemaObjects;
 use super::schema::SchemaScope;
+use super::schema_objects::SchemaObjects;
 
 fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
     (!names.is_empty()).then(|| note.with("schema", schema).with("names", names.join(", ")))

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use backup::{BackupName, seal};
+use backup::{BackupName, encryption};
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
@@ -13,7 +13,7 @@ use super::context::Context;
 /// Finds the key in `keys` that decrypts this backup.
 pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secret) -> Result<Secret, Error> {
     // Report an invalid key as invalid, not as the wrong key.
-    seal::recipient(keys).map_err(|_| Error::Noted(Note::new("backup-identity")))?;
+    encryption::recipient(keys).map_err(|_| Error::Noted(Note::new("backup-identity")))?;
     find_object_key(context, &name.object_name("age"), keys)?.ok_or_else(|| {
         let note = Note::new("backup-other-key").with("backup", name);
         Error::Noted(note.with("target", context.target.to_string()))
@@ -22,13 +22,13 @@ pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secre
 
 /// Like [`find_backup_key`], for any object, such as a binary log from before a key rotation. `None` if no key fits.
 pub(super) fn find_object_key(context: &Context, object: &str, keys: &Secret) -> Result<Option<Secret>, Error> {
-    Ok(seal::find_decryption_key(&read_header(context, object)?, keys))
+    Ok(encryption::find_decryption_key(&read_header(context, object)?, keys))
 }
 
 fn read_header(context: &Context, object: &str) -> Result<Vec<u8>, Error> {
     let mut head = Vec::new();
     let object = context.target.read(object)?;
-    object.take(seal::HEADER_BYTES).read_to_end(&mut head).map_err(|e| context.target.wrap_error(&e))?;
+    object.take(encryption::HEADER_BYTES).read_to_end(&mut head).map_err(|e| context.target.wrap_error(&e))?;
     Ok(head)
 }
 

@@ -13,7 +13,7 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::AWAITS_WRITER;
 
-use super::change::{Change, Outcome};
+use super::publication::{Change, Outcome};
 use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, StagingSchemas};
 use super::{live, progress};
 

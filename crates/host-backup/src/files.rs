@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
+use backup::encryption::{self, EncryptionError, ObjectEncryptor};
 use backup::files::{ARCHIVE_SUFFIX, BEGUN_SUFFIX, FileBackups, PREFIX, VERIFIED_SUFFIX, object_name};
-use backup::seal::{self, EncryptionError, ObjectEncryptor};
 use backup::snapshot::Snapshot;
 use host_system::command::ChildProcess;
 use host_system::shared_mount::PROBE_INTERVAL;
@@ -22,9 +22,9 @@ use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::context::Context;
+use super::encrypted_objects::encryption_error;
 use super::progress::{self, ProgressWriter};
-use super::sealing::encryption_error;
-use super::{backup_keys, now_s, sets, tar};
+use super::{backup_keys, backup_sets, now_s, tar};
 
 /// The prefix of a restore's temporary directory in the storage root. The host's name follows.
 const EXTRACT_DIR_PREFIX: &str = ".quorate.restoring-";
@@ -130,7 +130,7 @@ pub(super) fn take(
     }
     super::record_history(Note::new("history-files-backup").with("name", new.name()));
     progress::start_stage("remove");
-    let in_sets = sets::referenced_backups(context, |set| set.files)?;
+    let in_sets = backup_sets::referenced_backups(context, |set| set.files)?;
     let outdated = self::list_stored(context)?.expired(context.config.keep, context.cluster_id(), now_s());
     for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
         [VERIFIED_SUFFIX, ARCHIVE_SUFFIX].iter().try_for_each(|kind| target.remove(&object_name(&old, kind)))?;
@@ -190,7 +190,7 @@ fn pipe_into_tar(context: &Context, backup: &Snapshot, identity: &Secret, mut ta
     let name = object_name(backup, ARCHIVE_SUFFIX);
     let mut input =
         ProgressWriter(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
-    let opened = seal::decrypt(context.target.read(&name)?, &name, identity, &mut input);
+    let opened = encryption::decrypt(context.target.read(&name)?, &name, identity, &mut input);
     let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(EncryptionError::Io));
     drop(input);
     match (opened, tar::finish_read(tar)) {

@@ -7,38 +7,38 @@
 mod accounts;
 mod adjust;
 mod backup_keys;
+mod backup_sets;
 mod catch_up;
-mod change;
 mod check;
-mod code;
-mod contents;
 mod context;
 mod copy;
 mod delegation;
+mod encrypted_objects;
+mod etcd_marker;
 mod files;
 mod grants;
-mod history;
-mod leftovers;
 mod live;
 mod load;
-mod outcome;
+mod load_cleanup;
 mod peer_logs;
 mod prepared;
 pub mod probe;
 mod progress;
+mod publication;
 mod replay;
 mod restore;
+mod restore_status;
 mod safety;
 mod schema;
+mod schema_objects;
 mod scratch;
 mod script;
-mod sealing;
 mod search;
-mod sets;
 mod ship;
 mod snapshots;
 mod staged;
 mod status;
+mod table_list;
 mod tables;
 mod take;
 mod tar;
@@ -67,7 +67,7 @@ pub fn handle_request(
     // These need no backup configuration, which only the hosts that reach the backups have.
     match request {
         BackupRequest::Progress => Ok(progress::read()),
-        BackupRequest::Settle => Ok(BackupReply::Settled { notes: leftovers::resolve_interrupted_swaps()? }),
+        BackupRequest::Settle => Ok(BackupReply::Settled { notes: load_cleanup::resolve_interrupted_swaps()? }),
         BackupRequest::Publish => delegation::publish().map(|()| BackupReply::Settled { notes: vec![] }),
         request => handle_with_context(request, is_abandoned, ensure_current),
     }
@@ -123,13 +123,13 @@ fn handle_with_context(
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
             // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
             BackupReply::Restored(match &load {
-                Some(load) => outcome::run_recorded(&load::display_name(load), is_abandoned, work)?,
+                Some(load) => restore_status::run_recorded(&load::display_name(load), is_abandoned, work)?,
                 None => work()?,
             })
         }
         BackupRequest::CheckRestore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
-            restore::precheck(&context, &change::LoadRequest { backup, until, load }, &identity, will_promote)?;
+            restore::precheck(&context, &publication::LoadRequest { backup, until, load }, &identity, will_promote)?;
             BackupReply::RestoreChecked
         }
         BackupRequest::Search { filter, identity } => {
@@ -159,9 +159,9 @@ fn handle_with_context(
             BackupReply::VolumesReplaced { previous: volumes::replace()? }
         }
         BackupRequest::ListSchemas => BackupReply::Schemas(accounts::users_by_schema()?),
-        BackupRequest::ListSets => BackupReply::Sets(sets::list(&context)?),
+        BackupRequest::ListSets => BackupReply::Sets(backup_sets::list(&context)?),
         BackupRequest::StoreSet(set) => {
-            sets::store(&context, &set)?;
+            backup_sets::store(&context, &set)?;
             BackupReply::Sets(vec![set])
         }
         BackupRequest::Progress | BackupRequest::Settle | BackupRequest::Publish => {

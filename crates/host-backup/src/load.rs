@@ -12,14 +12,14 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, LoadScope, Restored};
 
-use super::change::{Change, LoadRequest, Outcome, SchemaChange, TableMove};
-use super::code::SchemaObjects;
 use super::context::Context;
 use super::prepared::{PreparedLoad, take_sequence_defaults};
+use super::publication::{Change, LoadRequest, Outcome, SchemaChange, TableMove};
 use super::schema::{SchemaScope, charset_of, comment_of, require_charset};
+use super::schema_objects::SchemaObjects;
 use super::scratch::ScratchServer;
 use super::staged::{HeartbeatGuard, StagingSchemas};
-use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
+use super::{adjust, copy, delegation, grants, live, load_cleanup, progress, tables};
 
 /// Rejects an impossible load before anything is restored. `will_promote` means that this host becomes the primary once
 /// the data is ready to load.
@@ -30,14 +30,14 @@ pub(super) fn check_or_resume(
     request: &LoadRequest,
     will_promote: bool,
 ) -> Result<Option<Restored>, Error> {
-    if leftovers::can_be_completed(&mut live::session()?, request)? {
+    if load_cleanup::can_be_completed(&mut live::session()?, request)? {
         live::await_promotion(will_promote)?;
     }
     // A promotion ends the existing sessions.
     let mut session = live::session()?;
     require_writable(&mut session, will_promote)?;
     if session.is_writable()?
-        && let Some(resumed) = leftovers::resolve_interrupted_loads(context, request)?
+        && let Some(resumed) = load_cleanup::resolve_interrupted_loads(context, request)?
     {
         return Ok(Some(resumed));
     }
@@ -75,7 +75,7 @@ pub(super) fn load(
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
     live::await_promotion(will_promote)?;
-    if let Some(resumed) = leftovers::resolve_interrupted_loads(context, request)? {
+    if let Some(resumed) = load_cleanup::resolve_interrupted_loads(context, request)? {
         return Ok(resumed);
     }
     let mut session = live::long_session()?;
@@ -125,7 +125,7 @@ pub(super) fn load(
     }
     drop(heartbeat);
     // The loaded tables are live. A cleanup error does not fail the load, and the replaced data still exists.
-    leftovers::finish(context, &staged, &change).or_else(|error| {
+    load_cleanup::finish(context, &staged, &change).or_else(|error| {
         tracing::warn!(%error, "cannot remove the replaced data");
         let replaced_schemas = || {
             (0..change.schema_changes.len()).map(|index| staged.replaced_schema(index)).collect::<Vec<_>>().join(", ")

@@ -10,7 +10,7 @@ use host_system::tls::TlsFiles;
 use wire::backup::{BackupRecord, RecoveryTarget};
 
 use super::context::Context;
-use super::sealing::write_encrypted;
+use super::encrypted_objects::write_encrypted;
 use super::target::Target;
 
 /// Whether the database has a primary and replicas.

@@ -5,7 +5,7 @@ use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 use wire::Note;
 
-use super::change::{SchemaChange, SequenceDefault, TableMove};
+use super::publication::{SchemaChange, SequenceDefault, TableMove};
 
 /// The tables to copy from the restored server, and the metadata that the swap needs.
 #[derive(Default)]

@@ -8,7 +8,7 @@ use std::io::{self, BufWriter, Write};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use backup::{Binlog, BinlogFilter, Position, ReplayRange, seal};
+use backup::{Binlog, BinlogFilter, Position, ReplayRange, encryption};
 use host_database::mariadb::{Session, literal};
 use host_system::{Error, resources};
 use net::sanitize_line;
@@ -19,7 +19,7 @@ use wire::backup::{BackupRecord, RecoveryTarget};
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
 use super::scratch::{RELAY_LOG_PREFIX, ScratchServer, require_reserve};
-use super::{backup_keys, sealing};
+use super::{backup_keys, encrypted_objects};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Detects the end of a log whose last event does not advance the reported position.
@@ -54,10 +54,11 @@ pub(super) fn replay(
         let mut filter =
             BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, unchecked_bytes: 0 }), &mut window, from);
         let identity = backup_keys::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
-        let opened = seal::decrypt(context.target.read(&object)?, &object, &identity, &mut filter);
+        let opened = encryption::decrypt(context.target.read(&object)?, &object, &identity, &mut filter);
         // The MAC at the end of the object is verified before anything is applied.
-        opened
-            .map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::encryption_error(context, &object, e)))?;
+        opened.map_err(|e| {
+            require_reserve().err().unwrap_or_else(|| encrypted_objects::encryption_error(context, &object, e))
+        })?;
         filter.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
             earlier.wait_and_remove(session)?;
@@ -84,10 +85,11 @@ pub(super) fn verify_readable(context: &Context, logs: &[Binlog], keys: &Secret)
         let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { continue };
         let mut window = ReplayRange::unbounded();
         let mut filter = BinlogFilter::new(ProgressWriter(io::sink()), &mut window, 0);
-        let opened = context.target.read(&object).map(|from| seal::decrypt(from, &object, &identity, &mut filter));
+        let opened =
+            context.target.read(&object).map(|from| encryption::decrypt(from, &object, &identity, &mut filter));
         let read = match opened? {
             Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
-            Err(error) => Err(sealing::encryption_error(context, &object, error)),
+            Err(error) => Err(encrypted_objects::encryption_error(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
     }

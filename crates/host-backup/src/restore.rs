@@ -2,18 +2,20 @@
 
 use std::time::Instant;
 
-use backup::{BackupName, Binlog, UnreachableTarget, seal};
+use backup::{BackupName, Binlog, UnreachableTarget, encryption};
 use host_database::mariadb::time_zone;
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupRecord, Load, RecoveryTarget, Restored};
 
-use super::change::LoadRequest;
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
+use super::publication::LoadRequest;
 use super::scratch::ScratchServer;
-use super::{accounts, backup_keys, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship};
+use super::{
+    accounts, backup_keys, check, encrypted_objects, live, load, load_cleanup, now_s, replay, safety, ship, table_list,
+};
 
 /// A test restore applies at most this many logs of 128 MiB. It only checks that they fit the backup, and a late test
 /// may find many.
@@ -59,10 +61,10 @@ pub(super) fn precheck(
     let (parsed, listed) = context.find_backup(&request.backup)?;
     backup_keys::find_backup_key(context, &parsed, keys)?;
     load::precheck(&request.load, will_promote)?;
-    if leftovers::can_be_completed(&mut live::session()?, request)? {
+    if load_cleanup::can_be_completed(&mut live::session()?, request)? {
         return Ok(());
     }
-    contents::require_requested_tables(context, &parsed, &request.until, &request.load, keys)?;
+    table_list::require_requested_tables(context, &parsed, &request.until, &request.load, keys)?;
     let find_gap = || -> Result<Option<UnreachableTarget>, Error> {
         let binlogs = context.ownership(false).logs_for(&listed.record, context.binlogs()?);
         Ok(backup::select_binlogs(&listed.record, &request.until, &binlogs).err())
@@ -103,7 +105,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         return Ok(with_duration(ended));
     }
     if let Some((request, _)) = &request {
-        contents::require_requested_tables(context, &parsed, until, &request.load, keys)?;
+        table_list::require_requested_tables(context, &parsed, until, &request.load, keys)?;
     }
     // Take and verify the safety backup before any live data is replaced.
     let mut safety_backup = match &request {
@@ -127,14 +129,14 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let mut unpacking = scratch.unpack()?;
     let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of mbstream".to_owned()))?;
     let object = parsed.object_name("age");
-    let opened = seal::decrypt(context.target.read(&object)?, &object, identity, &mut ProgressWriter(&mut input));
+    let opened = encryption::decrypt(context.target.read(&object)?, &object, identity, &mut ProgressWriter(&mut input));
     drop(input);
     match (opened, unpacking.wait_checked()) {
         // If mbstream fails, the pipe breaks, and its own error is the cause.
-        (Err(seal::EncryptionError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => {
+        (Err(encryption::EncryptionError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => {
             return Err(error);
         }
-        (Err(error), _) => return Err(sealing::encryption_error(context, &object, error)),
+        (Err(error), _) => return Err(encrypted_objects::encryption_error(context, &object, error)),
         (Ok(_), ended) => ended?,
     }
     progress::start_stage("prepare");
@@ -167,7 +169,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     if let Some((request, will_promote)) = &request {
         let loaded = load::load(context, (&scratch, &mut session), (request, *will_promote), restored);
         safety::retain_if_needed(safety_backup.as_mut(), &loaded);
-        restored = loaded.map_err(|error| contents::explain_missing(context, &parsed, &request.load, keys, error))?;
+        restored = loaded.map_err(|error| table_list::explain_missing(context, &parsed, &request.load, keys, error))?;
         accounts::restore(&mut session, &request.load.accounts)?;
     }
     progress::start_stage("remove");

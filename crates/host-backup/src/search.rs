@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use backup::seal::{self, EncryptionError};
+use backup::encryption::{self, EncryptionError};
 use backup::search::Search;
 use host_system::Error;
 use secret::Secret;
@@ -11,7 +11,7 @@ use wire::backup::{SearchFilter, SearchResult};
 
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
-use super::{backup_keys, sealing, ship};
+use super::{backup_keys, encrypted_objects, ship};
 
 /// `is_abandoned` reports whether the operator has disconnected.
 pub(super) fn search(
@@ -37,16 +37,18 @@ pub(super) fn search(
             continue;
         };
         let encrypted = context.target.read(&object)?;
-        match search.scan(log, |to| seal::decrypt(encrypted, &object, &identity, &mut ProgressWriter(to)).map(drop)) {
+        match search
+            .scan(log, |to| encryption::decrypt(encrypted, &object, &identity, &mut ProgressWriter(to)).map(drop))
+        {
             Ok(()) => {}
             Err(EncryptionError::Io(error)) if error.kind() == ErrorKind::InvalidData => {
                 unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));
             }
             Err(EncryptionError::Tampered) => {
-                unreadable.push(sealing::encryption_error(context, &object, EncryptionError::Tampered).note())
+                unreadable.push(encrypted_objects::encryption_error(context, &object, EncryptionError::Tampered).note())
             }
             // The target has failed, and would fail for every other log too.
-            Err(error) => return Err(sealing::encryption_error(context, &object, error)),
+            Err(error) => return Err(encrypted_objects::encryption_error(context, &object, error)),
         }
     }
     Ok(SearchResult {

@@ -12,7 +12,7 @@ use retry::Retry;
 use wire::Note;
 
 use super::context::{self, Context};
-use super::{live, peer_logs, sealing};
+use super::{encrypted_objects, live, peer_logs};
 
 /// For a server that was just restarted.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -51,7 +51,7 @@ fn ship_local_logs(context: &Context) -> Result<Option<i64>, Error> {
         // Skip a log that retention has deleted, or would delete.
         if !archived.contains(&binlog) && !archived.contains(&legacy_binlog) && !binlog.is_obsolete(oldest) {
             let mut file = fs::File::open(&log).map_err(Error::file("cannot open", &log))?;
-            sealing::write_encrypted(context, &binlog.object_name(), &mut file)?;
+            encrypted_objects::write_encrypted(context, &binlog.object_name(), &mut file)?;
         }
         until = Some(to_s);
     }

@@ -13,7 +13,7 @@ use wire::etcd::snapshot::{EtcdInstance, SnapshotReply};
 use wire::kubernetes::{PKI, SNAPSHOT_PKI_FILES, pki_file};
 
 use super::context::{self, Context};
-use super::{backup_keys, now_s, sealing, sets, status};
+use super::{backup_keys, backup_sets, encrypted_objects, now_s, status};
 
 /// Every snapshot at the target, oldest first.
 fn list_stored(context: &Context, instance: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
@@ -88,12 +88,13 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     let pki = has_pki.then(read_pki_bundle);
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
-    sealing::write_encrypted(context, &new.object_name(instance), &mut stream)?;
+    encrypted_objects::write_encrypted(context, &new.object_name(instance), &mut stream)?;
     if let Some(pki) = pki {
-        sealing::write_encrypted(context, &new.ca_object_name(), &mut pki?.expose().as_bytes())?;
+        encrypted_objects::write_encrypted(context, &new.ca_object_name(), &mut pki?.expose().as_bytes())?;
     }
     super::record_history(Note::new("history-snapshot").with("name", new.name()));
-    let in_sets = if has_kubernetes { sets::referenced_backups(context, |set| Some(set.snapshot))? } else { vec![] };
+    let in_sets =
+        if has_kubernetes { backup_sets::referenced_backups(context, |set| Some(set.snapshot))? } else { vec![] };
     for old in expired(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name())) {
         if has_kubernetes && has_pki_bundle(context, old)? {
             context.target.remove(&old.ca_object_name())?;
@@ -142,8 +143,8 @@ fn decrypt_into(
     let identity = backup_keys::find_object_key(context, object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
-    let opened = backup::seal::decrypt(context.target.read(object)?, object, &identity, output);
-    opened.map(drop).map_err(|error| sealing::encryption_error(context, object, error))
+    let opened = backup::encryption::decrypt(context.target.read(object)?, object, &identity, output);
+    opened.map(drop).map_err(|error| encrypted_objects::encryption_error(context, object, error))
 }
 
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.

@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wire::Note;
 
-use super::{live, now_s, outcome};
+use super::{live, now_s, restore_status};
 
 const LOADING_PREFIX: &str = "quorate_loading_";
 const REPLACED_PREFIX: &str = "quorate_replaced_";
@@ -350,7 +350,7 @@ pub fn probe_interrupted() -> ProbeResult {
     let (loads, mut orphaned) = found.unwrap_or_default();
     orphaned.retain(|schema| is_stale(schema, now_s()));
     orphaned.sort();
-    let result = outcome::add_readings(evaluate(&loads));
+    let result = restore_status::add_readings(evaluate(&loads));
     if orphaned.is_empty() { result } else { result.with_reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 

@@ -8,7 +8,7 @@ use host_system::{Error, store};
 use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS};
 
 use super::context::{self, Context};
-use super::history::Marker;
+use super::etcd_marker::Marker;
 use super::{files, now_s};
 
 fn read() -> Option<BackupStatus> {

@@ -13,10 +13,10 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::LoadTable;
 
-use super::change::{SchemaChange, TableMove};
-use super::code::SchemaObjects;
 use super::prepared::{PreparedLoad, take_sequence_defaults};
+use super::publication::{SchemaChange, TableMove};
 use super::schema::{SchemaScope, require_charset};
+use super::schema_objects::SchemaObjects;
 use super::scratch::ScratchServer;
 use super::{adjust, live};
 

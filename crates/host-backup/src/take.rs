@@ -5,7 +5,7 @@ use std::process::Stdio;
 use std::{fs, io};
 
 use backup::BackupName;
-use backup::seal::ObjectEncryptor;
+use backup::encryption::ObjectEncryptor;
 use host_database::mariadb::{DATA_DIR, data_size};
 use host_system::Error;
 use host_system::command::ChildProcess;
@@ -16,9 +16,9 @@ use wire::transfer::Kind;
 
 use super::catch_up::Completeness;
 use super::context::Context;
+use super::encrypted_objects::encryption_error;
 use super::progress::{self, ProgressWriter};
-use super::sealing::encryption_error;
-use super::{backup_keys, contents, live, now_s, restore, sets};
+use super::{backup_keys, backup_sets, live, now_s, restore, table_list};
 
 /// A temporary directory for mariabackup's metadata. No data is written here.
 const METADATA_DIR: &str = "/run/quorate/backup";
@@ -52,7 +52,7 @@ pub(super) fn take_unverified(
     context.target.put(&name.object_name("begun"), context.marker_content())?;
     let written = write_backup(context, &name, completeness, held_until_s);
     if written.is_err() {
-        let _ = context.target.remove(&name.object_name(contents::OBJECT_KIND));
+        let _ = context.target.remove(&name.object_name(table_list::OBJECT_KIND));
     }
     let marker_removed = context.target.remove(&name.object_name("begun"));
     let record = written?;
@@ -109,7 +109,7 @@ fn write_backup(
     let canary = live::write_canary(&mut session, &name.to_string())?;
     drop(session);
     // The table list is useful, but its failure must not prevent the backup.
-    if let Err(error) = contents::write(context, name) {
+    if let Err(error) = table_list::write(context, name) {
         tracing::warn!(%error, "cannot record the backup's table list");
     }
     let _ = fs::remove_dir_all(METADATA_DIR);
@@ -176,7 +176,7 @@ fn parse_gtid(description: &str) -> String {
 pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> {
     context.target.put(&name.object_name("begun"), context.marker_content())?;
     // The record is removed first: without it, the rest no longer counts as a backup.
-    ["json", "verified", "failed", contents::OBJECT_KIND, "age", "begun"]
+    ["json", "verified", "failed", table_list::OBJECT_KIND, "age", "begun"]
         .iter()
         .try_for_each(|kind| context.target.remove(&name.object_name(kind)))
 }
@@ -189,7 +189,7 @@ pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Erro
     let mut expired =
         backup::select_expired(context.config.keep, &backups, &binlogs, context.ownership(proven), now_s());
     // A set is restored without binary logs, so it keeps none.
-    let in_sets = sets::referenced_backups(context, |set| Some(set.database?.backup))?;
+    let in_sets = backup_sets::referenced_backups(context, |set| Some(set.database?.backup))?;
     expired.backups.retain(|name| !in_sets.contains(name));
     for name in expired.backups.iter().filter_map(|n| BackupName::parse(n)) {
         remove(context, &name)?;

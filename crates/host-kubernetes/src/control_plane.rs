@@ -19,8 +19,8 @@ use wire::{Note, code};
 use super::api::{kubelet_version, node_path};
 use super::static_pod::{self, PODS, REVISION};
 use super::{
-    MANIFESTS, api, authorities, create_directory, credentials, encryption, read, release, retry_until, rollout,
-    state_file, write, write_if_changed,
+    MANIFESTS, api, ca, create_directory, credentials, encryption, read, release, retry_until, rollout, state_file,
+    write, write_if_changed,
 };
 
 /// Symlinks that make kubectl work for root. Existing files are not replaced.
@@ -53,7 +53,7 @@ pub(super) struct ControlPlaneRecord {
     /// [`credentials::etcd_ca_fingerprints`] when the pods started. Removing a CA needs no restart.
     #[serde(default)]
     roots: BTreeSet<String>,
-    /// [`authorities::fingerprint`] when the pods started.
+    /// [`ca::fingerprint`] when the pods started.
     #[serde(default)]
     authorities: Option<String>,
     /// The names of the encryption keys when the pods started.
@@ -104,7 +104,7 @@ impl ControlPlaneRecord {
 
     /// Whether the pods have loaded the current Kubernetes CAs, all CAs of a shared etcd, and the encryption keys.
     pub fn has_current_trust(&self) -> bool {
-        self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::fingerprint())
+        self.authorities.as_ref().is_none_or(|stamp| *stamp == ca::fingerprint())
             && credentials::etcd_ca_fingerprints(&self.master).is_subset(&self.roots)
             && (!self.encrypts() || self.keys == encryption::keyring().names())
     }
@@ -154,7 +154,7 @@ impl ControlPlaneRecord {
     /// Installs the manifests for the kubelet, and returns their revision.
     fn install_manifests(&mut self) -> Result<String, Error> {
         self.roots = credentials::etcd_ca_fingerprints(&self.master);
-        self.authorities = Some(authorities::fingerprint());
+        self.authorities = Some(ca::fingerprint());
         if self.encrypts() {
             self.keys = encryption::configure(self.write_key.as_deref())?;
         }

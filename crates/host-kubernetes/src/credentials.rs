@@ -16,7 +16,7 @@ use wire::kubernetes::{
     CA, CLIENT_CA, CLIENT_SIGNER, ControlPlaneNode, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, PKI, SERVER_SIGNER,
 };
 
-use super::authorities::{issuer, trusted, valid_until_if_current};
+use super::ca::{issuer, trusted, valid_until_if_current};
 use super::write_if_changed;
 
 pub(super) const ADMIN_KUBECONFIG: &str = wire::kubernetes::ADMIN_CONFIG;

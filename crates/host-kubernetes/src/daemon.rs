@@ -18,7 +18,7 @@ use super::fencing::attach::Attacher;
 use super::fencing::node::unfence_ready_nodes;
 use super::lease::Lease;
 use super::node::uncordon_after_maintenance;
-use super::{NFT_TABLE, ROUTE_PROTOCOL, api, credentials, settings, stale, volumes};
+use super::{NFT_TABLE, ROUTE_PROTOCOL, api, credentials, settings, stale_mounts, volumes};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 /// A month later than `apply` would renew.
@@ -42,7 +42,7 @@ pub fn run_daemon(run_delegated_probes: fn()) {
     // Separate threads, because these can block on the shared storage for a long time.
     let (mut idle_version, mut last_device) = (None, None);
     thread::spawn(move || repeat(|node| volumes::provision_pending(node, &mut idle_version), || true));
-    thread::spawn(move || repeat(|_| stale::restart_containers(&mut last_device), || true));
+    thread::spawn(move || repeat(|_| stale_mounts::restart_containers(&mut last_device), || true));
     let mut attacher = Attacher::default();
     thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
     thread::spawn(|| repeat(|_| unfence_ready_nodes().map_err(Error::Noted), || true));

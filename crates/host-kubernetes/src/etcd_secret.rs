@@ -13,7 +13,7 @@ use wire::Note;
 use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 
 use super::api::{items, secret_file};
-use super::authorities::{issuer, trusted, valid_until_if_current};
+use super::ca::{issuer, trusted, valid_until_if_current};
 use super::credentials::issue_error;
 use super::outdated_pods::{OutdatedPods, is_recreated};
 use super::{api, retry_until};

@@ -15,7 +15,7 @@ use super::control_plane::{self, ControlPlaneRecord};
 use super::node::{CordonReason, is_enrolled};
 use super::roles::roles;
 use super::static_pod::PODS;
-use super::{ADDONS_RECORD, api, authorities, etcd_secret, release, tokens, volumes};
+use super::{ADDONS_RECORD, api, ca, etcd_secret, release, tokens, volumes};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -50,7 +50,7 @@ pub fn facts() -> NodeFacts {
         self_signed: super::serving::is_self_signed(),
         whole: record.as_ref().is_some_and(ControlPlaneRecord::is_converged),
         encryption: record.as_ref().map(ControlPlaneRecord::encryption).unwrap_or_default(),
-        authorities: authorities::fingerprint(),
+        authorities: ca::fingerprint(),
         replaced: tokens::was_ca_rotated(),
         cluster: record.as_ref().and_then(query_api),
         master: record.map(|record| record.master),
@@ -70,7 +70,7 @@ fn api_facts(api: &Api) -> Result<ApiFacts, Note> {
         own_classes,
         volumes: volumes::by_mount(api)?,
         unfenced_claims: volumes::unfenced_claims(api)?,
-        former_authorities: authorities::are_retired_published(api)?,
+        former_authorities: ca::are_retired_published(api)?,
         encrypted_with: super::encryption::recorded_key(api)?,
         untold_pods: tokens::is_due(rollout.as_ref()),
         outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(rollout.and_then(|it| it.outdated)).is_some(),

@@ -15,7 +15,7 @@ use wire::Note;
 use wire::kubernetes::{AccessGrant, AccessRequest, CLIENT_CA};
 
 use super::api::namespaced_name;
-use super::{api, authorities, state_file, write_if_changed};
+use super::{api, ca, state_file, write_if_changed};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// The key of both the label with the ID and the annotation with the [`AccessGrant`].
@@ -54,7 +54,7 @@ fn grant_of(binding: &Value) -> Option<AccessGrant> {
 /// Whether the binding's certificate is unexpired and from a CA that the API servers trust.
 fn is_valid(binding: &Value) -> bool {
     let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
-    let until = pki::split_certificates(&authorities::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
+    let until = pki::split_certificates(&ca::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
     until.is_some_and(|until| until > OffsetDateTime::now_utc())
 }
 

@@ -3,7 +3,7 @@
 mod addons;
 mod api;
 mod api_connections;
-mod authorities;
+mod ca;
 mod control_plane;
 mod credentials;
 mod ctr;
@@ -29,7 +29,6 @@ mod network_plugin;
 mod node;
 mod outdated_pods;
 mod placement;
-mod pod;
 mod pod_network;
 mod probe;
 mod probe_pods;
@@ -40,9 +39,10 @@ mod reset;
 mod restart;
 mod roles;
 mod rollout;
+mod scheduler_probe;
 mod secret_rewrite;
 mod serving;
-mod stale;
+mod stale_mounts;
 mod static_pod;
 mod stop;
 mod suspension;
@@ -110,7 +110,7 @@ pub fn perform(work: &NodeOperation, purge_history: PurgeHistory) -> Result<(), 
         NodeOperation::EtcdSecret => etcd_secret::issue_secret(),
         NodeOperation::StorageClass { name } => volumes::create_class(name),
         NodeOperation::NoStorageClass { name } => volumes::remove_class(name),
-        NodeOperation::ForgetAuthorities => authorities::unpublish_retired(&api::admin_client().map_err(Error::Noted)?),
+        NodeOperation::ForgetAuthorities => ca::unpublish_retired(&api::admin_client().map_err(Error::Noted)?),
         NodeOperation::TellPods => tokens::propagate(),
         NodeOperation::RestartPods => restart::restart_outdated(),
         NodeOperation::Unenrol { .. } => node::unenrol(),

@@ -20,7 +20,7 @@ use super::api::{check_node_ready, kubelet_version, node_path};
 use super::control_plane::{self, ControlPlaneRecord};
 use super::drain::{API_TIMEOUT, drain_node, set_cordoned};
 use super::{
-    api, authorities, healthz, read, release, replace_symlink, retry_until, serving, settings, state_file, stop, write,
+    api, ca, healthz, read, release, replace_symlink, retry_until, serving, settings, state_file, stop, write,
     write_if_changed,
 };
 
@@ -95,7 +95,7 @@ impl CordonReason {
 
 pub(super) fn is_enrolled() -> bool {
     [(KUBELET_IDENTITY, CLIENT_CA), (serving::CURRENT, CA)].into_iter().all(|(file, stem)| {
-        let until = authorities::valid_until_if_current(&fs::read_to_string(file).unwrap_or_default(), stem);
+        let until = ca::valid_until_if_current(&fs::read_to_string(file).unwrap_or_default(), stem);
         until.is_some_and(|until| until - OffsetDateTime::now_utc() >= RENEW_BEFORE)
     })
 }

@@ -31,7 +31,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::Kubelet { address } => check_kubelet(*address),
         Check::KubeletStable { address } => check_kubelet_stable(*address),
         Check::Quota { address } => return super::quota::probe(*address),
-        Check::Schedules { image } => return super::pod::probe(image),
+        Check::Schedules { image } => return super::scheduler_probe::probe(image),
         Check::Resolves => return super::dns::probe(),
         Check::PodNetwork { dns, api } => {
             return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::failed);

@@ -16,7 +16,7 @@ use wire::kubernetes::{CA, FORMER_CAS, TOKEN_SIGNING_KEYS};
 use wire::registry::abbreviated_list;
 
 use super::api::{items, namespaced_name, secret_file};
-use super::authorities::{read, trusted};
+use super::ca::{read, trusted};
 use super::outdated_pods::{OutdatedPods, is_recreated, pods};
 use super::{api, retry_until};
 

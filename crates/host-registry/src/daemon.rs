@@ -23,7 +23,7 @@ use wire::registry::{
 use wire::{Note, PROGRAM};
 
 use super::blobs::BlobStore;
-use super::name::{self, Round};
+use super::dns_failover::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
     NEWEST, WITHHELD, connect, newest_generation, publish, read, repair, requested_switchover, runtime_path, scrub,
@@ -268,7 +268,7 @@ impl Daemon {
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| ActiveSelection { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
-            NameRouting::Vip(address) if has_address(address) => name::move_to(known, me, now_ms()),
+            NameRouting::Vip(address) if has_address(address) => dns_failover::move_to(known, me, now_ms()),
             NameRouting::Vip(_) | NameRouting::Outside => known,
             NameRouting::Dns { .. } => {
                 let fetched = connect(&settings.service, settings.me.address, PROBE_TIMEOUT).fetch();
@@ -282,7 +282,7 @@ impl Daemon {
                     switchover: switchover.as_deref(),
                     now_ms: now_ms(),
                 };
-                name::choose(known, round)
+                dns_failover::choose(known, round)
             }
         };
         if stored.as_ref() != Some(&choice) {
@@ -403,10 +403,10 @@ impl Daemon {
             match (front, target.map(|member| member.address).filter(due)) {
                 (NameRouting::Dns { server, ttl_s, key }, Some(target)) => {
                     if last.is_none_or(|(last_target, _)| last_target != target) {
-                        name::save_for_bind(target);
+                        dns_failover::save_for_bind(target);
                     }
                     // Retry once, because the peer's daemon may have made the same update concurrently.
-                    let update = || name::update_record(&service.name, target, server, (ttl_s, &key));
+                    let update = || dns_failover::update_record(&service.name, target, server, (ttl_s, &key));
                     let note =
                         Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
                     let dns_error = update().or_else(|_| update()).err().map(|error| note.with("error", error));

@@ -2,8 +2,8 @@
 
 mod blobs;
 pub mod daemon;
+mod dns_failover;
 mod generations;
-mod name;
 mod probe;
 mod repair;
 mod revision;

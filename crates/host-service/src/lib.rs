@@ -19,7 +19,7 @@ use instance::{probe_instance, read_spec, runtime_file};
 pub fn probe(name: &str, is_agent: bool) -> ProbeResult {
     let result = probe_server(name, is_agent);
     // Only `status` compares accounts; the agent would read them twice a second.
-    match (!is_agent).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
+    match (!is_agent).then(|| host_system::accounts::users().remove(&wire::service::account(name))).flatten() {
         Some(id) => result.with_reading(wire::service::ACCOUNT, id),
         None => result,
     }

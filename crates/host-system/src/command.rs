@@ -14,7 +14,7 @@ use secret::Secret;
 use wire::engines::BIN_DIR;
 use wire::upstream::Project;
 
-use crate::{Error, names};
+use crate::{Error, accounts};
 
 const NOBODY: u32 = 65_534;
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -59,11 +59,11 @@ pub fn run_argv_with_input_file(argv: &[String], input: Option<&Path>, limit: Du
 /// Like [`run_argv`], but drops privileges to the agent's account if the caller is root. Use it for programs that other
 /// users may be able to modify.
 pub fn run_argv_unprivileged(argv: &[String], limit: Duration) -> Result<Output, Error> {
-    let number = |file| names::id_of(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+    let number = |file| accounts::id_of(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
     run_argv_as(
         argv,
         None,
-        rustix::process::geteuid().is_root().then(|| (number(names::PASSWD_FILE), number(names::GROUP_FILE))),
+        rustix::process::geteuid().is_root().then(|| (number(accounts::PASSWD_FILE), number(accounts::GROUP_FILE))),
         limit,
     )
 }

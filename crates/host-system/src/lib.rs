@@ -1,6 +1,7 @@
 //! Linux primitives that all subjects on a host share: commands, systemd, the state directory, the engine image, the
 //! firewall, and generic resources and probes. Nothing here calls a subject.
 
+pub mod accounts;
 pub mod addresses;
 pub mod chroot;
 pub mod clock;
@@ -18,7 +19,6 @@ pub mod link;
 pub mod lock;
 pub mod maintenance;
 pub mod mounts;
-pub mod names;
 pub mod netlink;
 pub mod netns;
 pub mod network;

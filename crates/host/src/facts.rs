@@ -60,8 +60,8 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         unfinished: journal::unfinished(store),
         progress: progress::read_progress(store)?,
         maintenance: host_system::maintenance::current_list(),
-        users: host_system::names::users(),
-        groups: host_system::names::groups(),
+        users: host_system::accounts::users(),
+        groups: host_system::accounts::groups(),
         links: host_system::image::links::gather(),
     })
 }

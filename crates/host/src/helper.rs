@@ -27,7 +27,7 @@ use wire::{
     StepRequest, StepResult, code, frame,
 };
 
-use crate::{facts, faults, in_progress, maintenance, probes, resources, revert, rollback, validation, withdraw};
+use crate::{facts, faults, in_progress, maintenance, probes, resources, revert, rollback, uninstall, validation};
 
 /// How long running requests may take to finish after a disconnect, before the run lock is released.
 const DISCONNECT_GRACE_PERIOD: Duration = Duration::from_secs(3);
@@ -220,7 +220,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Withdraw { token, cluster, delete_data } => {
             lock::check_fencing_token(store, token)?;
-            let (removed, kept) = withdraw::uninstall(store, &cluster, delete_data)?;
+            let (removed, kept) = uninstall::uninstall(store, &cluster, delete_data)?;
             Reply::Withdrawn { removed, kept }
         }
         Request::Validate { steps } => {

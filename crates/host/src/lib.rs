@@ -14,7 +14,7 @@ mod queries;
 mod resources;
 mod revert;
 mod rollback;
+mod uninstall;
 mod units;
 mod validation;
 pub mod watchdog;
-mod withdraw;

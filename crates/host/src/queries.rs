@@ -61,7 +61,9 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::check_requirements(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
         FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::mount_point::obstacle(path)),
-        FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::check_unless_mounted(examination)),
+        FactQuery::Export(examination) => {
+            Fact::Export(host_storage::nfs::export_check::check_unless_mounted(examination))
+        }
         FactQuery::TrustedPage(url) => {
             Fact::Page(net::web::fetch_page_verified(url).map_err(|error| error.to_string()))
         }

@@ -22,7 +22,7 @@ use secret::Secret;
 use sha2::{Digest, Sha256};
 use wire::{Comparison, Difference, Resource};
 
-use crate::{units, withdraw};
+use crate::{uninstall, units};
 
 /// Compares a resource with its actual state on the host.
 pub fn observe(resource: &Resource, store: &Store) -> Difference {
@@ -132,7 +132,7 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
 /// Brings a resource to its desired state, and returns whether anything changed.
 pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, Error> {
     if let Resource::TakeBack { key } = resource {
-        return withdraw::revert_leftover(store, key);
+        return uninstall::revert_leftover(store, key);
     }
     if let Resource::Touch(trigger) = resource {
         return store.add_pending_effect(&trigger.unit, trigger.effect).map(|()| true);

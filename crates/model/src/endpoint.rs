@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::front::{Lvs, Tls};
+use crate::load_balancing::{Lvs, Tls};
 use crate::types::HostName;
 
 /// A stable address that clients use instead of a host name.

@@ -2,8 +2,8 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
 
-mod hostile;
+mod fuzz;
+mod messages;
 mod presets;
 mod refused;
 mod schema;
-mod texts;

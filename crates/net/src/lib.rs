@@ -2,7 +2,6 @@
 
 pub mod agent_tls;
 pub mod crypto;
-pub mod descriptors;
 pub mod dns;
 pub mod framed;
 pub mod hash;
@@ -10,6 +9,7 @@ pub mod http;
 pub mod kubernetes;
 pub mod mtls;
 pub mod oci;
+pub mod open_files;
 mod port_probe;
 pub mod probes;
 pub mod registry;

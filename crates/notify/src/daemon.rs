@@ -22,7 +22,7 @@ use crate::message::Translator;
 use crate::peers::{self, parallel_map};
 use crate::promql::Metrics;
 use crate::send::Sender;
-use crate::{Error, feedback};
+use crate::{Error, loop_prevention};
 
 /// The interval between two rounds.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -123,7 +123,7 @@ impl Notifier<'_> {
         let (index, count) = self.merge_peer_ledgers();
         let changing = unfinished_run_age().is_some_and(|age| age < MAX_RUN_AGE);
         let mut alarms = self.evaluator.alarms(&self.metrics, changing);
-        feedback::suppress(&mut alarms, cluster, &self.ledger);
+        loop_prevention::suppress(&mut alarms, cluster, &self.ledger);
         save(ESTABLISHED_ALERTS_FILE, &self.evaluator.established);
         if let Some(event) = self.due_event(&alarms, changing).filter(|_| index == 0) {
             self.ledger.add(event);

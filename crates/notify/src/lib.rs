@@ -7,8 +7,8 @@
 mod alarms;
 mod daemon;
 mod debounce;
-mod feedback;
 mod ledger;
+mod loop_prevention;
 mod message;
 mod peers;
 pub mod promql;

@@ -8,8 +8,8 @@ use model::{Cluster, HostName};
 use planner::health::{ComponentHealth, Health, HostHealth, State};
 use wire::Note;
 
+use crate::phrases;
 use crate::status::{is_running, maintenance_remarks, merge_similar, possibly_lost};
-use crate::words;
 
 /// The code of the remark that the observer's own host may be the one that is cut off.
 pub const ISOLATED: &str = "advice-maybe-isolated";
@@ -45,7 +45,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
         missing.copied().partition(|host| host.notes.iter().any(is_running));
     let names = |hosts: &[&HostHealth]| {
         let names: Vec<_> = hosts.iter().map(|host| host.host.to_string()).collect();
-        words::list(texts, &names, MAX_NAMES)
+        phrases::list(texts, &names, MAX_NAMES)
     };
     let advice_for = |hosts: &[&HostHealth], note: Note| {
         let note = note.with("hosts", names(hosts)).with("count", hosts.len()).with("lines", "quorate status");

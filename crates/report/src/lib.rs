@@ -12,6 +12,7 @@ pub mod end_of_life;
 mod line;
 pub mod monitoring;
 pub mod numbers;
+pub mod phrases;
 pub mod placement;
 pub mod plan;
 pub mod run;
@@ -27,7 +28,6 @@ pub mod tolerance;
 mod tree;
 pub mod versions;
 pub mod warnings;
-pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use messages::Texts;

@@ -4,7 +4,7 @@ use components::placement::{Effect, Placement, Workload};
 use messages::Texts;
 use wire::Note;
 
-use crate::words;
+use crate::phrases;
 
 const MAX_HOSTS: usize = 3;
 
@@ -18,7 +18,7 @@ pub fn consequence(workload: &Workload, texts: &Texts) -> String {
     });
     match workload.critical_hosts.as_slice() {
         [] => effect,
-        hosts => format!("{}: {effect}", words::list(texts, hosts, MAX_HOSTS)),
+        hosts => format!("{}: {effect}", phrases::list(texts, hosts, MAX_HOSTS)),
     }
 }
 

@@ -3,10 +3,10 @@
 
 use wire::Note;
 
+use crate::binary::Binary;
 use crate::channel::Exit;
 use crate::error::{Error, SudoReason};
 use crate::host_binaries::HostBinaries;
-use crate::program::Binary;
 use crate::target::{Sudo, Target};
 
 /// The prompt given to sudo. Nothing else prints it, so the password is sent only when sudo waits for it.

@@ -8,8 +8,8 @@ use std::sync::{Arc, OnceLock};
 
 use wire::{Architecture, Note, code};
 
+use crate::binary::Binary;
 use crate::build_id::BuildId;
-use crate::program::Binary;
 
 /// Where to look for host binaries, and the release that they must belong to.
 #[derive(Clone, Debug)]

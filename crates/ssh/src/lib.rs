@@ -9,6 +9,7 @@
 
 mod agent;
 mod auth;
+mod binary;
 mod bootstrap;
 mod build_id;
 mod channel;
@@ -22,13 +23,13 @@ mod keyfile;
 mod keys;
 mod known_hosts;
 mod pipe;
-mod program;
 mod session;
 mod target;
 mod trust;
 mod upload;
 mod verifier;
 
+pub use binary::Binary;
 pub use build_id::BuildId;
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;
@@ -37,7 +38,6 @@ pub use host_binaries::{HostBinaries, HostBinarySearch};
 pub use host_key::HostKey;
 pub use keys::{Identity, Keys, PassphraseProvider};
 pub use pipe::{HelperPipe, HelperReceiver, HelperSender, MAX_FRAME, Traffic};
-pub use program::Binary;
 pub use secret::Secret;
 pub use session::Session;
 pub use target::{Auth, Limits, Routing, Sudo, Target};

@@ -11,7 +11,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
-use crate::config::memory::{CachedRoute, RouteCache};
+use crate::config::route_cache::{CachedRoute, RouteCache};
 use crate::error::{Error, encoding_error_note, external_note};
 use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};

@@ -9,12 +9,12 @@ use bytes::{Bytes, BytesMut};
 use tokio::sync::Semaphore;
 use wire::Note;
 
+use crate::binary::Binary;
 use crate::bootstrap::{self, Ready, count_prompts, diagnose, find_line, tail};
 use crate::channel::{Exec, Exit, with_timeout};
 use crate::error::{Error, Phase, SudoReason};
 use crate::host_binaries::HostBinaries;
 use crate::pipe::HelperPipe;
-use crate::program::Binary;
 use crate::session::Session;
 use crate::target::{Sudo, Target};
 

@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
 
 mod diagram;
-mod growth;
 mod margin;
 mod open_psa;
 mod promises;
+mod scaling;
 mod survey;

@@ -44,7 +44,7 @@ impl Message {
 impl Named {
     /// A component, or a service as `service/NAME`.
     pub fn component(id: &str, texts: &Texts) -> Self {
-        let title = if id.contains('/') { texts.subject(id) } else { report::words::component(texts, id) };
+        let title = if id.contains('/') { texts.subject(id) } else { report::phrases::component(texts, id) };
         Self { id: id.to_owned(), title }
     }
 

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use messages::Texts;
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
 use ops::Failure;
-use report::words;
+use report::phrases;
 use survival::survey::{CapabilitySurvey, SinglePoint, SurveyOptions, survey};
 use survival::{Loss, LossSet};
 use tokio::sync::Semaphore;
@@ -93,10 +93,10 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
     texts.set_service_names(cluster);
     let survey = survey(cluster, &SurveyOptions { without, ..SurveyOptions::default() });
     let survey = survey.map_err(|error| Failure::failed(error.to_string()))?;
-    let loss_view = |loss: &Loss| LossView { title: words::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
+    let loss_view = |loss: &Loss| LossView { title: phrases::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
     let outlook = |result: &CapabilitySurvey| CapabilityOutlook {
         id: result.capability.id().to_owned(),
-        title: words::capability(texts, result.capability),
+        title: phrases::capability(texts, result.capability),
         works: result.works,
         tolerance: result.margin,
         tolerance_settled: result.margin_settled,
@@ -112,7 +112,7 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
             loss: loss_view(loss),
             capabilities: points.iter().map(|point| Named::capability(point.capability.id(), texts)).collect(),
             // After a loss, the remedy is to bring the lost hosts back.
-            remedies: if survey.without.is_empty() { words::remedies(texts, loss, &components) } else { vec![] },
+            remedies: if survey.without.is_empty() { phrases::remedies(texts, loss, &components) } else { vec![] },
         }
     };
     let single_part = |note: &wire::Note| SinglePointView {

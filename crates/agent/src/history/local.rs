@@ -40,7 +40,7 @@ pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
             // Check the virtual IP again: the probe interval is too long to time its moves.
             let address = report.readings.get(reading::ADDRESS).filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {
-                report.readings = host_system::probes::holds::probe_address(address).readings;
+                report.readings = host_system::probes::address::probe_address(address).readings;
             }
             snapshot.reports.push(report);
         }

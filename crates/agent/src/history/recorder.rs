@@ -69,7 +69,7 @@ impl<'a> Recorder<'a> {
         state.applied_revision =
             self.config.as_ref().map(|it| Revision { generation: it.generation, hosts: hosts_digest(&it.cluster) });
         let Some(Config { cluster, .. }) = &self.config else { return state.peers.clear() };
-        net::descriptors::raise_limit();
+        net::open_files::raise_limit();
         let others = cluster.hosts.iter().filter(|host| host.name.as_str() != self.host);
         let others: Vec<_> =
             others.map(|host| (host.name.to_string(), SocketAddr::new(host.address, AGENT_PORT))).collect();

@@ -13,14 +13,14 @@ use wire::Note;
 use wire::database::replication::{AWAITS_REPLACEMENT, AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER};
 
 use super::canary::{self, Canary};
-use super::coordination::{self, SettledSince};
-use super::events::{self, WriterEpoch};
-use super::lanes::{
+use super::etcd_leadership::{self, SettledSince};
+use super::executors::{
     ReportUpdate, StoreRequest, start_manual_start_executor, start_renewal_executor, start_report_executor,
     start_store_executor, start_task_executor,
 };
+use super::interventions::{self, InterventionRecorder};
 use super::lease::{self, HeldLease};
-use super::notices::{self, InterventionRecorder};
+use super::scheduled_events::{self, WriterEpoch};
 use super::status::{self, Observations};
 use super::store::Store;
 use super::verifier::Verifier;
@@ -125,9 +125,9 @@ impl Driver {
         }
         canary::start(site.clone(), Arc::clone(&canary), Arc::clone(board))?;
         let settled = SettledSince::default();
-        coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
+        etcd_leadership::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let writer_epoch = WriterEpoch::default();
-        events::start(Arc::clone(&writer_epoch), host_database::replication::stop_scheduler)?;
+        scheduled_events::start(Arc::clone(&writer_epoch), host_database::replication::stop_scheduler)?;
         let data = site.data_dir.clone();
         let verifier = Verifier::start(move || host_database::replication::verify(&data))?;
         socket::start(inbox.clone())?;
@@ -300,7 +300,7 @@ impl Driver {
         let spawned = worker::start("kill", move || {
             if host_system::processes::has_processes(&unit) {
                 tracing::warn!(why, "killing the database server");
-                notices::record_server_killed(why);
+                interventions::record_server_killed(why);
                 if let Err(error) = gate.disconnect_clients() {
                     tracing::warn!(%error, "cannot disconnect the clients before the server is killed");
                 }

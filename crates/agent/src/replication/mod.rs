@@ -8,14 +8,14 @@
 
 mod canary;
 mod client_port;
-mod coordination;
 mod driver;
-pub(crate) mod events;
+mod etcd_leadership;
+mod executors;
 pub(crate) mod failsafe;
-mod lanes;
+mod interventions;
 mod lease;
-mod notices;
 mod progress;
+pub(crate) mod scheduled_events;
 mod socket;
 mod status;
 mod store;

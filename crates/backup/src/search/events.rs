@@ -9,7 +9,7 @@ use std::io::{self, Read, Write};
 use flate2::read::ZlibDecoder;
 
 use super::tokens::Quoting;
-use crate::window::{
+use crate::replay_range::{
     ENCRYPTION_EVENT, FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, Gtid, GtidPosition, HEADER_BYTES, MAGIC, invalid_log,
 };
 

@@ -13,7 +13,7 @@ use wire::backup::{FoundStatement, ListedBackup, Period, RecoveryTarget, SearchF
 
 use self::events::{Query, Scanner, Transaction};
 use self::statement::{Object, Statement};
-use crate::window::{Gtid, GtidPosition, is_past_target, position_text};
+use crate::replay_range::{Gtid, GtidPosition, is_past_target, position_text};
 use crate::{Binlog, Ownership, select_binlogs};
 
 /// Keeps the result well within one message from a host.

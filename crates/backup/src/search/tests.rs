@@ -4,7 +4,7 @@ use flate2::write::ZlibEncoder;
 use proptest::prelude::*;
 
 use super::*;
-use crate::window::{FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, HEADER_BYTES, MAGIC};
+use crate::replay_range::{FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, HEADER_BYTES, MAGIC};
 use crate::{BinlogFilter, Position, ReplayRange, latest_backup, parse_until};
 
 const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };

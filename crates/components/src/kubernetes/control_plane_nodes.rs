@@ -15,7 +15,7 @@ use super::authorities::{self, replace};
 use super::nodes::{contains_host, pki_file, reachable_nodes, work_resource};
 use super::{configuration, encryption, failover, joining, kubelet_certificates, skew};
 use crate::backup::placement;
-use crate::component::authorities::ComponentCas;
+use crate::component::ca::ComponentCas;
 use crate::component::*;
 use crate::etcd::instance::Etcd;
 use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};

@@ -13,7 +13,7 @@ use wire::state::ClusterSecrets;
 
 use super::nodes::reachable_nodes;
 use crate::component::ClusterFacts;
-use crate::component::authorities::SuppliedSecrets;
+use crate::component::ca::SuppliedSecrets;
 
 /// A cluster secret that exists during a rotation. A second key does not imply a rotation, because a restore imports
 /// keys too.

@@ -9,7 +9,7 @@ use wire::singleton::{FENCE_CONFIG, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
-use super::site;
+use super::config;
 use crate::component::*;
 use crate::etcd::relocation::rename_in_keys;
 use crate::shared::ids::{self, FENCE as ID};
@@ -35,7 +35,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
 
 impl Component for Fence {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if site::has_singletons(cluster) { placement::brick_hosts(cluster) } else { vec![] }
+        if config::has_singletons(cluster) { placement::brick_hosts(cluster) } else { vec![] }
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -48,7 +48,7 @@ impl Component for Fence {
         let reload = vec![UnitTrigger { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft_query()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
-            plain_file(FENCE_CONFIG, site::configuration(at), vec![]),
+            plain_file(FENCE_CONFIG, config::configuration(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
             Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
         ];

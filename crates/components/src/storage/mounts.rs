@@ -12,7 +12,7 @@ use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
 use crate::shared::{capacity, placement, plain_file, render, running_unit, trigger};
-use crate::singleton::site;
+use crate::singleton::config;
 
 pub struct Mounts;
 declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -55,8 +55,8 @@ fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, trigger(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
     resources.extend(
-        site::has_singletons(at.cluster)
-            .then(|| plain_file(wire::singleton::MOUNT_FENCE_CONFIG, site::configuration(at), vec![])),
+        config::has_singletons(at.cluster)
+            .then(|| plain_file(wire::singleton::MOUNT_FENCE_CONFIG, config::configuration(at), vec![])),
     );
     resources
 }

@@ -3,11 +3,11 @@
 //! The checker has no I/O and no knowledge of the engines. It assumes only that an operation took effect between its
 //! start and its end, measured by one clock. Operations that overlap in time may take effect in either order.
 
+mod availability;
 mod overlap;
+mod percentiles;
 mod reads;
 mod register;
-mod service;
-mod spread;
 mod writes;
 
 use components::Capability;
@@ -15,10 +15,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::history::{FinalState, History, Value};
 
+pub use availability::{Availability, Gap, Lag, Tally, tally};
 pub use overlap::{MIN_FAILBACK_US, Overlap};
+pub use percentiles::{RoundStats, percentile};
 pub use reads::ReadAnomaly;
-pub use service::{Availability, Gap, Lag, Tally, tally};
-pub use spread::{RoundStats, percentile};
 pub use writes::{DuplicateValue, LostWrite, UnexpectedValue, UnknownWrites};
 
 /// The capability whose workload is a single register that stores only the latest value. [`register`] checks it.
@@ -87,8 +87,8 @@ pub fn check(history: &History, final_state: Option<&FinalState>) -> Findings {
     }
     reads::check(history, &write_index, &mut findings);
     register::check(history, &write_index, final_state.is_some(), &mut findings);
-    findings.services = service::measure_all(history);
-    findings.lags = service::lags(history);
+    findings.services = availability::measure_all(history);
+    findings.lags = availability::lags(history);
     findings
 }
 

@@ -3,12 +3,12 @@
 //!
 //! All times are microseconds of one monotonic clock, since the workload's start.
 
-mod lines;
+mod jsonl;
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-pub use lines::LoadError;
+pub use jsonl::LoadError;
 
 /// All operations of all clients of one workload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -10,7 +10,7 @@ use survival::diagram::{Analysis, Limits};
 use survival::{Granularity, capability_tree};
 
 use super::Records;
-use super::consensus::{OUTAGE_MERGE_MS, for_each_period};
+use super::merged_views::{OUTAGE_MERGE_MS, for_each_period};
 use super::spans::spans;
 use super::stalls::stalls;
 

@@ -2,10 +2,10 @@
 
 mod availability;
 mod causes;
-mod consensus;
 mod entry;
 mod follow;
 mod incidents;
+mod merged_views;
 mod planned;
 mod spans;
 mod stalls;

@@ -6,9 +6,9 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 
-use super::consensus::{OUTAGE_MERGE_MS, Views, for_each_period};
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
+use super::merged_views::{OUTAGE_MERGE_MS, Views, for_each_period};
 use super::planned::mark_maintenance;
 use super::spans::{Span, spans};
 use super::stalls::{Stall, stalls};

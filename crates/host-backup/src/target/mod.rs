@@ -1,7 +1,7 @@
 //! The backup target: a store of named objects that are written atomically.
 
-mod absent;
 mod directory;
+mod mount_check;
 mod s3;
 
 use std::fmt;
@@ -13,7 +13,7 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{BackupConfig, BackupTarget, Credentials};
 
-pub(crate) use absent::unavailable_reason;
+pub(crate) use mount_check::unavailable_reason;
 
 /// An object that is being written. Dropped before [`Object::finish`], it leaves nothing behind.
 pub(super) trait Object: Write {

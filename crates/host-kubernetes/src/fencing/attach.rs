@@ -13,7 +13,7 @@ use wire::kubernetes::{KUBELET, Node};
 use super::lock::{self, Lock};
 use super::{claims, gate, is_terminating, node_pods_path};
 use crate::api::has_terminated;
-use crate::{api, stale};
+use crate::{api, stale_mounts};
 
 /// Lets a mount call that had already passed the gate appear in the mount table.
 const MOUNT_SETTLE_TIME: Duration = Duration::from_secs(1);
@@ -137,7 +137,8 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
         return volume.map_or(Ok(()), |volume| gate::open(id, &volume.storage));
     }
     if is_open {
-        let kill = || stale::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
+        let kill =
+            || stale_mounts::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
         // Kill before closing, because only an open gate triggers a retry. The second kill catches restarted
         // containers.
         kill()?;

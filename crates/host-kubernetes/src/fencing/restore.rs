@@ -5,7 +5,7 @@ use wire::Note;
 
 use super::gate;
 use crate::ctr::POD_GRACE;
-use crate::{ctr, retry_until, stale};
+use crate::{ctr, retry_until, stale_mounts};
 
 /// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.
 pub(crate) fn stop_writers() -> Result<(), Error> {
@@ -15,7 +15,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
         return Ok(());
     }
     gates.iter().try_for_each(|id| gate::close(id))?;
-    let writers = || stale::containers_with(|mount| gates.iter().any(|id| gate::is_mount_of(id, mount)));
+    let writers = || stale_mounts::containers_with(|mount| gates.iter().any(|id| gate::is_mount_of(id, mount)));
     let stop = |signal: &str| -> Result<(), Error> {
         for id in writers()? {
             // The container may have exited meanwhile. The check below detects a real failure.

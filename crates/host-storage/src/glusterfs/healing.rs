@@ -20,7 +20,7 @@ use wire::{BEHIND, COPY, Note, reading};
 
 use super::pending_heals::{FACTS_FILE, HealingFacts, observe, recent_facts};
 use super::scrub::summary::Summary;
-use super::{admission, brick, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
+use super::{admission, binaries, brick, gfid_links, isolation, peers, refill, removals, scrub, withdrawal};
 use crate::read_config;
 
 /// The note code for a brick that serves, but whose process is repeatedly suspended.
@@ -59,7 +59,7 @@ fn watch_split_brain(facts: &Mutex<HealingFacts>) {
             let started = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
             let args = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
-            let argv = [&program::command_line(&GLFSHEAL_PATHS)[..], &args].concat();
+            let argv = [&binaries::command_line(&GLFSHEAL_PATHS)[..], &args].concat();
             let Ok(output) = command::run(argv[0], &argv[1..], SPLIT_CHECK_TIMEOUT) else { continue };
             let files = split_brain_files(&output.stdout);
             let names = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
@@ -97,13 +97,13 @@ pub fn watch() -> Result<(), Error> {
     std::thread::spawn(move || {
         let mut invocation = None;
         loop {
-            handles::repair_if_due(&repair_dir, &mut invocation);
+            gfid_links::repair_if_due(&repair_dir, &mut invocation);
             std::thread::sleep(REPAIR_INTERVAL);
         }
     });
     let mut generations = brick::generations(&data);
     while !binary_was_replaced() {
-        handles::record_if_full(&data);
+        gfid_links::record_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
         let observed = observe(&read_config(BRICK_DIR)?);
         {
@@ -154,7 +154,7 @@ pub fn probe() -> ProbeResult {
     } else if withdrawal::is_stalling() {
         warning(Note::new(STALLING))
     } else if split > 0 && facts.unhealed > 0 {
-        let glfsheal = program::command_line(&GLFSHEAL_PATHS).join(" ");
+        let glfsheal = binaries::command_line(&GLFSHEAL_PATHS).join(" ");
         let resolve_command =
             format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());

@@ -4,11 +4,12 @@
 //! other has missed.
 
 pub mod admission;
+pub mod binaries;
 pub mod brick;
 mod changelog;
 pub mod client;
+mod gfid_links;
 pub mod growth;
-mod handles;
 pub mod healing;
 mod isolation;
 mod ledger;
@@ -16,7 +17,6 @@ mod local_state;
 pub mod names;
 pub mod peers;
 mod pending_heals;
-pub mod program;
 pub mod refill;
 mod removals;
 pub mod scrub;

@@ -13,7 +13,7 @@ use retry::Retry;
 use rustix::fs::{XattrFlags, lsetxattr};
 use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, single_brick_volfile};
 
-use super::{connected, program};
+use super::{binaries, connected};
 
 /// Only a client with this PID may blame a brick, as glusterd's does in `replace-brick`.
 const REPLACE_BRICK_PID: &str = "--client-pid=-12";
@@ -45,7 +45,7 @@ impl TemporaryMount {
         DirBuilder::new().recursive(true).mode(0o700).create(point).map_err(|e| e.to_string())?;
         let (volfile, mount_point) = (format!("--volfile={BRICK_DIR}/{volfile}"), point.to_string_lossy());
         let common = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
-        let argv = [&program::command_line(&[CLIENT_PROGRAM])[..], &common, options, &[&mount_point]].concat();
+        let argv = [&binaries::command_line(&[CLIENT_PROGRAM])[..], &common, options, &[&mount_point]].concat();
         let client =
             ChildProcess::start(argv[0], &argv[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
         Ok(Self { point: point.to_owned(), client: Some(client) })

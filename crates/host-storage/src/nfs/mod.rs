@@ -3,7 +3,7 @@
 //! It calls the kernel directly instead of `mount.nfs`, so a server can be checked before anything is installed, and
 //! NFSv4 needs no package.
 
-pub mod examine;
+pub mod export_check;
 mod locks;
 pub mod mount;
 

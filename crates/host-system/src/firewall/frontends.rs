@@ -7,7 +7,7 @@ use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use wire::{FirewallRule, Traffic};
 
-use super::arrival;
+use super::ingress;
 use super::packet::{IP_IN_IP, Packet, VRRP};
 use super::pod_rules::{self, join_set};
 use super::rules::Table;
@@ -143,7 +143,7 @@ pub fn ufw_rules(openings: &[FirewallRule]) -> Vec<Vec<String>> {
 pub fn rules_by_zone(openings: &[FirewallRule], place: &RuleLocation) -> BTreeMap<Option<String>, Vec<String>> {
     let mut zones = BTreeMap::from([(place.zone.clone(), rich_rules(openings))]);
     for (zone, subnet) in &place.service_zones {
-        let arriving: Vec<_> = openings.iter().filter(|it| arrival::applies_to_subnet(it, *subnet)).cloned().collect();
+        let arriving: Vec<_> = openings.iter().filter(|it| ingress::applies_to_subnet(it, *subnet)).cloned().collect();
         let rules = zones.entry(zone.clone()).or_default();
         let new: Vec<_> = rich_rules(&arriving).into_iter().filter(|rule| !rules.contains(rule)).collect();
         rules.extend(new);

@@ -6,15 +6,15 @@
 //! separate table cannot allow anything. Rules are therefore added to the operator's chains, through the frontend that
 //! owns them.
 
-mod arrival;
 mod commands;
 mod docker;
+mod external_clients;
 mod frontends;
+mod ingress;
 mod iptables;
 mod manage;
 mod nft;
 mod nftables_file;
-mod outsiders;
 mod packet;
 mod pod_rules;
 mod policies;
@@ -61,7 +61,7 @@ pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult 
     let (tables, interfaces) = (active_tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
     let in_zone = |blocked| with_zone(blocked, &interfaces, openings);
-    let mut seen = arrival::evaluate_per_interface(&tables, &interfaces, openings)
+    let mut seen = ingress::evaluate_per_interface(&tables, &interfaces, openings)
         .map(in_zone)
         .map(to_blocked_traffic)
         .map_or_else(ProbeResult::passed, |refusal| {
@@ -69,7 +69,7 @@ pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult 
             ProbeResult::failed(note.with("lines", refusal.lines.join("\n")))
         });
     let cluster_addresses = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
-    for (port, blocked) in outsiders::cluster_only_ports(&tables, &cluster_addresses, openings) {
+    for (port, blocked) in external_clients::cluster_only_ports(&tables, &cluster_addresses, openings) {
         let blocked = in_zone(blocked);
         let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.place);
         seen = seen.with_reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
@@ -83,7 +83,7 @@ fn describe_blocked(blocked: &Blocked) -> String {
 
 fn find_blocked(openings: &[FirewallRule]) -> Option<Blocked> {
     let interfaces = crate::addresses::interfaces();
-    Some(with_zone(arrival::evaluate_per_interface(&active_tables(), &interfaces, openings)?, &interfaces, openings))
+    Some(with_zone(ingress::evaluate_per_interface(&active_tables(), &interfaces, openings)?, &interfaces, openings))
 }
 
 fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
@@ -93,7 +93,7 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 /// For firewalld, adds the zones of the interfaces on which the other hosts connect.
 fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[FirewallRule]) -> Blocked {
     if blocked.frontend == Frontend::Firewalld {
-        let zone = |arrival: arrival::Ingress<'_>| {
+        let zone = |arrival: ingress::Ingress<'_>| {
             let output = command::run_checked(
                 "firewall-cmd",
                 &[&format!("--get-zone-of-interface={}", arrival.interface)],
@@ -101,7 +101,7 @@ fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Firewal
             );
             (output.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
-        let mut zones = arrival::ingress_interfaces(interfaces, openings).into_iter().map(zone);
+        let mut zones = ingress::ingress_interfaces(interfaces, openings).into_iter().map(zone);
         blocked.place.zone = zones.next().and_then(|(zone, _)| zone);
         blocked.place.service_zones = zones.collect();
         blocked.place.lacks_policies = policies::are_unsupported(openings);

@@ -177,7 +177,7 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
     let lines = |source: &str| {
         let from = r#"{"match": {"op": "==", "left": {"payload": {"protocol": "ip", "field": "saddr"}}, "right": "#;
         let rules = rule("input", &format!(r#"{from}{source}}}}}, {{"accept": null}}"#));
-        let blocked = outsiders::cluster_only_ports(
+        let blocked = external_clients::cluster_only_ports(
             &nft::parse_tables(&DROP_RULESET.replace("RULES", &rules)),
             &hosts,
             &required_openings(),

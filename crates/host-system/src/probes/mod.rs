@@ -1,10 +1,10 @@
 //! Probes of the operating system.
 
+pub mod address;
 pub mod clock;
+pub mod command_output;
 pub mod expiry;
-pub mod holds;
 pub mod names;
-pub mod prints;
 pub mod unit;
 
-pub use holds::has_address;
+pub use address::has_address;

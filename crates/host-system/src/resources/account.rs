@@ -8,7 +8,7 @@ use wire::{Difference, UnitTrigger};
 
 use super::{change, unit};
 use crate::store::{OriginalState, Store};
-use crate::{Error, command, names};
+use crate::{Error, accounts, command};
 
 /// Two steps may need the same account. Concurrent `useradd` calls both succeed, and the second changes the IDs that
 /// the first step has already assigned to files. Also, while `useradd` runs, the account exists before its group.
@@ -43,7 +43,7 @@ fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
 
 pub fn observe_with_id(name: &str, id: AccountId) -> Difference {
     let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    match names::users().get(name) {
+    match accounts::users().get(name) {
         None => Difference::Missing,
         Some(current) if *current == id => Difference::None,
         Some(current) => Difference::Differs(vec![change("id", current, id)]),
@@ -69,7 +69,7 @@ pub fn apply_with_id(
     store.record_original(cluster, &format!("user:{name}"), || {
         Ok(if exists { OriginalState::Present } else { OriginalState::Nothing })
     })?;
-    match names::id_of(names::GROUP_FILE, name) {
+    match accounts::id_of(accounts::GROUP_FILE, name) {
         None => run("groupadd", &["--gid", &gid, name])?,
         Some(old_gid) if old_gid != id.gid => {
             change_file_groups(store, old_gid, id.gid)?;

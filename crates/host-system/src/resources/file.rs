@@ -12,15 +12,15 @@ use wire::service::SecretPiece;
 
 use super::{change, from_changes};
 use crate::store::{self, OriginalState, Store};
-use crate::{Error, names};
+use crate::{Error, accounts};
 
 /// Contents above this size are compared but not shown.
 const MAX_SHOWN_BYTES: usize = 256 << 10;
 
 /// `owner:group` of a path, by name where there is one.
 pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
-    let owner = names::name_of(names::PASSWD_FILE, metadata.uid());
-    let group = names::name_of(names::GROUP_FILE, metadata.gid());
+    let owner = accounts::name_of(accounts::PASSWD_FILE, metadata.uid());
+    let group = accounts::name_of(accounts::GROUP_FILE, metadata.gid());
     (owner.unwrap_or_else(|| metadata.uid().to_string()), group.unwrap_or_else(|| metadata.gid().to_string()))
 }
 
@@ -32,10 +32,10 @@ pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error>
 }
 
 fn ids(owner: &str, group: &str) -> Result<(Uid, Gid), Error> {
-    let id = |file: &str, name: &str| name.parse().ok().or_else(|| names::id_of(file, name));
-    let uid = id(names::PASSWD_FILE, owner)
+    let id = |file: &str, name: &str| name.parse().ok().or_else(|| accounts::id_of(file, name));
+    let uid = id(accounts::PASSWD_FILE, owner)
         .ok_or_else(|| Error::Damaged(format!("the account {owner} does not exist on this host")))?;
-    let gid = id(names::GROUP_FILE, group)
+    let gid = id(accounts::GROUP_FILE, group)
         .ok_or_else(|| Error::Damaged(format!("the group {group} does not exist on this host")))?;
     Ok((Uid::from_raw(uid), Gid::from_raw(gid)))
 }

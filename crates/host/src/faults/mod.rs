@@ -16,10 +16,10 @@
 //! | `reset` | a hard reset of the host |
 //! | `residue` | leftovers of any drill |
 
-mod cut;
 mod database;
 mod fill;
-mod group;
+mod galera;
+mod network;
 mod record;
 mod reset;
 mod residue;
@@ -83,7 +83,7 @@ pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
         Some(LockedRecord { record, .. }) => undo_recorded(record)?,
         // The record is lost, or the fault is already undone. Remove anything with its name regardless.
         None => {
-            cut::remove_tables(id)?;
+            network::remove_tables(id)?;
             fill::remove_fillers(id)?;
         }
     }
@@ -150,12 +150,12 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
             let (file, device) = fill::check(store, directory, &injection.id, exhausts_inodes)?;
             record.file = Some(file);
             record.units = units::services_using(device)?;
-            record.grouped = group::is_galera_member(&record.units);
+            record.grouped = galera::is_galera_member(&record.units);
         }
-        Fault::Cut(_) | Fault::Impair { .. } => cut::require_nft()?,
+        Fault::Cut(_) | Fault::Impair { .. } => network::require_nft()?,
         Fault::CutLink { address, cluster_address, .. } => {
-            cut::require_nft()?;
-            cut::dedicated_interface(*address, *cluster_address)?;
+            network::require_nft()?;
+            network::dedicated_interface(*address, *cluster_address)?;
         }
         Fault::Setting { variable, .. } => record.setting = Some(database::read(variable)?),
         Fault::Reset | Fault::ReadLock => {}
@@ -190,17 +190,17 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
         }
         Fault::Setting { variable, value } => database::set(variable, *value),
         Fault::Impair { impairment, peers, except_ssh_of } => match impairment.selector() {
-            Some(selector) => cut::impair(id, &selector, peers),
+            Some(selector) => network::impair(id, &selector, peers),
             None => {
                 let (fault, operator) = (id.clone(), *except_ssh_of);
-                cut::flap(id, operator)?;
-                repeat_until_undone(store, id, FLAP.1, move || drop(cut::flap(&fault, operator)));
+                network::flap(id, operator)?;
+                repeat_until_undone(store, id, FLAP.1, move || drop(network::flap(&fault, operator)));
                 Ok(())
             }
         },
-        Fault::Cut(cut) => cut::drop_packets(id, cut),
+        Fault::Cut(cut) => network::drop_packets(id, cut),
         Fault::CutLink { address, cluster_address, except_ssh_of } => {
-            cut::cut_link(id, &cut::dedicated_interface(*address, *cluster_address)?, *except_ssh_of)
+            network::cut_link(id, &network::dedicated_interface(*address, *cluster_address)?, *except_ssh_of)
         }
         Fault::Reset => {
             reset::reset_soon(id);
@@ -237,14 +237,14 @@ fn undo_recorded(record: &Record) -> Result<(), Error> {
         Fault::Kill { .. } | Fault::Stop { .. } => units::start_all(&record.units),
         Fault::Fill { .. } | Fault::ExhaustInodes { .. } => {
             units::start_all(&record.units)?;
-            if record.grouped { group::rejoin() } else { Ok(()) }
+            if record.grouped { galera::rejoin() } else { Ok(()) }
         }
         Fault::ReadLock => Ok(()),
         Fault::Setting { variable, value } => {
             record.setting.map_or(Ok(()), |original| database::restore(variable, *value, original))
         }
         Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. } | Fault::Reset => {
-            cut::remove_tables(&record.injection.id)
+            network::remove_tables(&record.injection.id)
         }
     }
 }

@@ -7,7 +7,7 @@ use std::{fs, thread};
 
 use rustix::system::{RebootCommand, reboot};
 
-use super::cut;
+use super::network;
 
 /// Lets the reply reach the CLI, so that it knows that the fault was injected.
 const REPLY_DELAY: Duration = Duration::from_millis(200);
@@ -26,7 +26,7 @@ pub fn reset_soon(id: &str) {
         }
         // In a container or without sysrq, the kernel ends all processes and closes their connections gracefully. Peers
         // must not see that. A host without nftables is reset regardless.
-        let _ = cut::isolate(&id);
+        let _ = network::isolate(&id);
         if let Err(error) = reboot(RebootCommand::Restart) {
             let _ = writeln!(std::io::stderr(), "quorate helper: cannot reset the host: {error}");
         }

@@ -7,7 +7,7 @@ use host_system::{Error, procfs};
 use wire::{Fault, Note};
 
 use super::record::{self, Record};
-use super::{cut, fill, timer};
+use super::{fill, network, timer};
 
 /// The leftovers of all drills on this host, including faults that are still active.
 ///
@@ -20,7 +20,7 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
         let fault = record.as_ref().map(Record::describe).unwrap_or_default();
         notes.push(Note::new("residue-record").with("id", id).with("fault", fault));
     }
-    notes.extend(cut::tables()?.into_iter().map(|table| Note::new("residue-table").with("table", table)));
+    notes.extend(network::tables()?.into_iter().map(|table| Note::new("residue-table").with("table", table)));
     notes.extend(timer::leftovers()?.into_iter().map(|unit| Note::new("residue-unit").with("unit", unit)));
     notes.extend(fill::find_fillers().into_iter().map(|path| Note::new("residue-file").with("path", path.display())));
     for unit in known_units(store, &records)? {

@@ -4,17 +4,17 @@
 //! enforces their deadline, so no probe can delay a report.
 
 mod director;
-mod expected;
+mod external_port;
 pub(crate) mod haproxy;
 mod import;
 mod pause;
-mod reached;
+mod reachability;
 
 use host_backup::probe;
 use host_database::mariadb::{connections, external_probe, schemas};
 use host_database::{galera, mariadb, maxscale, replication};
 use host_storage::glusterfs;
-use host_system::probes::{clock, expiry, holds, names, prints, unit};
+use host_system::probes::{address, clock, command_output, expiry, names, unit};
 use net::probes::{NETWORK, ProbeResult, ProbeScheduler, Prober};
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
@@ -50,9 +50,9 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         | ProbeKind::Agent { .. }
         | ProbeKind::SqlGreeting { .. } => (NETWORK.perform)(kind),
         ProbeKind::Expected { address, seen, notes, ours } => {
-            expected::probe_port(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
+            external_port::probe_port(*address, seen, *notes, || perform(ours).ok || external_port::is_gateway(ours))
         }
-        ProbeKind::Interface { address, named_in } => holds::probe_interface(*address, named_in),
+        ProbeKind::Interface { address, named_in } => address::probe_interface(*address, named_in),
         ProbeKind::Link { address } => host_system::link::probe(*address),
         ProbeKind::NetworkQuality => host_system::network_quality::probe(),
         ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => {
@@ -79,8 +79,8 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Names { addresses } => names::probe_hosts_file(addresses),
         ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::passed(),
         ProbeKind::NameListed { name } => ProbeResult::failed(Note::new("names-missing").with("names", name)),
-        ProbeKind::Holds { address } => holds::probe_address(*address),
-        ProbeKind::Has { address } if holds::has_address(*address) => ProbeResult::passed(),
+        ProbeKind::Holds { address } => address::probe_address(*address),
+        ProbeKind::Has { address } if address::has_address(*address) => ProbeResult::passed(),
         ProbeKind::Has { address } => ProbeResult::failed(Note::new("address-missing").with("address", address)),
         ProbeKind::Director { services } => director::probe_real_servers(services),
         ProbeKind::Expiry { certificate } => expiry::probe_certificate(certificate),
@@ -93,8 +93,8 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Kubernetes(check) => host_kubernetes::probe(check),
         ProbeKind::Platform(check) => host_platform::probe(check),
         ProbeKind::Clock { own, sources } => clock::probe_offset(*own, sources),
-        ProbeKind::Prints { run, text, input } => prints::probe_output(run, input.as_deref(), text),
-        ProbeKind::Reached { agent, choices, theirs } => reached::probe(*agent, choices, theirs),
+        ProbeKind::Prints { run, text, input } => command_output::probe_output(run, input.as_deref(), text),
+        ProbeKind::Reached { agent, choices, theirs } => reachability::probe(*agent, choices, theirs),
     }
 }
 

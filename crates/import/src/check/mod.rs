@@ -14,10 +14,10 @@ mod introducers;
 mod literals;
 mod logins;
 mod privileges;
-mod programs;
 mod schemas;
 mod settings;
 mod statement;
+mod stored_programs;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -47,11 +47,13 @@ pub fn plan(catalog: &Catalog, target: &TargetFacts, options: &Options) -> Plan 
     settings::compare(&mut context);
 
     let objects = || catalog.schemas.iter().flat_map(|schema| &schema.objects);
-    let definers: BTreeSet<_> = objects().filter_map(programs::definer).collect();
+    let definers: BTreeSet<_> = objects().filter_map(stored_programs::definer).collect();
     let (accounts, usable_definers) = accounts::convert(&mut context, catalog, options, &definers);
     let mut plan = Plan { accounts, ..Plan::default() };
     plan.check.accounts = plan.accounts.len();
-    if objects().any(|object| programs::definer(object).is_none_or(|definer| !usable_definers.contains(&definer))) {
+    if objects()
+        .any(|object| stored_programs::definer(object).is_none_or(|definer| !usable_definers.contains(&definer)))
+    {
         plan.accounts.push(accounts::substitute_definer(&catalog.schemas));
     }
 
@@ -89,7 +91,10 @@ fn convert_schema(
             unfollowable.push(id);
         }
     }
-    planned.objects =
-        schema.objects.iter().map(|object| programs::convert(context, &schema.name, object, usable_definers)).collect();
+    planned.objects = schema
+        .objects
+        .iter()
+        .map(|object| stored_programs::convert(context, &schema.name, object, usable_definers))
+        .collect();
     planned
 }

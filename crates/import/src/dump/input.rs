@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Read};
 use wire::Note;
 use xxhash_rust::xxh64::Xxh64;
 
-use super::container::read_error;
+use super::compression::read_error;
 
 /// Why a parser has no result.
 pub(super) enum ParseError {

@@ -6,7 +6,7 @@
 
 mod assignments;
 mod charset;
-mod container;
+mod compression;
 mod contents;
 mod cursor;
 mod findings;
@@ -27,7 +27,7 @@ mod tests;
 mod utf16;
 mod values;
 
-pub use container::decompress;
+pub use compression::decompress;
 pub use reader::{read, read_with_window};
 use wire::Note;
 use wire::database::import::{Catalog, Finding, TableId};

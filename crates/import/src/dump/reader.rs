@@ -18,7 +18,7 @@ use super::syntax::CharsetOrigin;
 use super::table::{Column, Role};
 use super::utf16::{self, Utf16Reader};
 use super::values::{self, Layout};
-use super::{DumpError, Selection, Summary, container, sequence, unsupported};
+use super::{DumpError, Selection, Summary, compression, sequence, unsupported};
 use crate::lexer;
 
 const WINDOW: usize = 1 << 20;
@@ -46,7 +46,7 @@ pub fn read_with_window(
     sink: &mut dyn FnMut(Batch),
     window: usize,
 ) -> Result<Summary, DumpError> {
-    let (head, mut text) = container::peek(text)?;
+    let (head, mut text) = compression::peek(text)?;
     let Some(encoding) = utf16::detect(&head) else {
         return read_input(Input::new(&mut text, window), Settings::default(), selection, sink);
     };

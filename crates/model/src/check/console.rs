@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::hosts::CheckedHost;
-use super::{Findings, front, owners};
+use super::{Findings, endpoint_proxy, owners};
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, Endpoint, EndpointKind, HostName, Owner, Role};
 use crate::yaml::At;
 use crate::{Console, codes, raw};
@@ -31,8 +31,10 @@ pub(super) fn check(
             found.add(codes::CONSOLE_PORT.at(span).arg("port", port).arg("endpoint", &endpoint.name));
         }
     }
-    let tls =
-        raw.tls.as_ref().and_then(|tls| front::tls_files(tls.certificate_file.as_ref(), tls.key_file.as_ref(), found));
+    let tls = raw
+        .tls
+        .as_ref()
+        .and_then(|tls| endpoint_proxy::tls_files(tls.certificate_file.as_ref(), tls.key_file.as_ref(), found));
     Console { port, endpoint: endpoint.map(|endpoint| endpoint.name.clone()), tls }
 }
 

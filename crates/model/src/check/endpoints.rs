@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use super::hosts::{self, CheckedHost};
 use super::networks::CheckedNetwork;
-use super::{Findings, fields, front, names, owners, routes, vips};
+use super::{Findings, endpoint_proxy, fields, names, owners, routes, vips};
 use crate::platform::bootstrap_ports;
 use crate::problem::Code;
 use crate::types::{
@@ -33,8 +33,8 @@ pub(super) fn check(
         require_one_kind(raw, found);
         let through = parse_balancer(raw, spec, found);
         let ports = ports(raw, spec, found);
-        let tls = raw.tls.value.as_ref().map(|at| front::tls(at, &ports, found));
-        let lvs = front::lvs(raw, through, hosts, found);
+        let tls = raw.tls.value.as_ref().map(|at| endpoint_proxy::tls(at, &ports, found));
+        let lvs = endpoint_proxy::lvs(raw, through, hosts, found);
         let mut published = spec.services.iter().flat_map(|service| &service.publish);
         let proxied =
             tls.is_some() || lvs.is_some() || published.any(|at| routes::endpoint_of(&at.value) == raw.name.value);
@@ -79,7 +79,7 @@ pub(super) fn check(
                 former: false,
             };
             if let Some(at) = &raw.tls.value {
-                front::require_gateways(&endpoint, hosts, at.span, found);
+                endpoint_proxy::require_gateways(&endpoint, hosts, at.span, found);
             }
             endpoints.push(endpoint);
         }
@@ -241,11 +241,11 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
     let missing = |span| codes::PORTS_MISSING.at(span).arg("endpoint", &raw.name.value);
     let Some(list) = &raw.ports else {
         match raw.name.value.as_str() {
-            PLATFORM if raw.tls.value.is_some() => return vec![HTTP_PORT, front::HTTPS_PORT],
+            PLATFORM if raw.tls.value.is_some() => return vec![HTTP_PORT, endpoint_proxy::HTTPS_PORT],
             PLATFORM => return vec![HTTP_PORT],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
             CONTROL if owners::has_kubernetes(spec) => return vec![crate::Kubernetes::PORT],
-            _ if owners::is_bootstrap_pair(raw, spec) => return vec![front::HTTPS_PORT],
+            _ if owners::is_bootstrap_pair(raw, spec) => return vec![endpoint_proxy::HTTPS_PORT],
             _ if owners::is_dce_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
             _ => found.add(missing(raw.name.span)),
         }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::fields::{check_format, is_alphanumeric_or, refuse_keys_without, report_unknown};
 use super::service_context::ServiceContext;
-use super::{Findings, backend_tls, fields, front, names};
+use super::{Findings, backend_tls, endpoint_proxy, fields, names};
 use crate::problem::Span;
 use crate::service::{Protocol, Route};
 use crate::types::{Endpoint, PLATFORM};
@@ -90,7 +90,7 @@ impl<'a> RouteTable<'a> {
             report_unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &declared, found);
         }
         let endpoint = self.context.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
-        front::require_gateways(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
+        endpoint_proxy::require_gateways(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
     }
 
     /// The endpoint ports on which a route is served.

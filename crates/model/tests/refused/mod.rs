@@ -1,20 +1,20 @@
 //! Invalid files: the problems that are reported, their positions, and that none reveals a secret.
 
 mod bootstrap;
-mod calculated;
 mod compose;
 mod databases;
 mod endpoints;
+mod failure_model;
 mod file;
 mod hosts;
 mod install;
 mod kubernetes;
-mod misread;
 mod node_sources;
+mod quorum;
 mod service_addresses;
 mod services;
-mod typed;
-mod votes;
+mod typos;
+mod warnings;
 
 use model::{CODES, mask_secrets, parse};
 
@@ -88,11 +88,11 @@ fn every_problem_code_has_a_test_case() {
         include_str!("install.rs"),
         include_str!("kubernetes.rs"),
         include_str!("node_sources.rs"),
-        include_str!("calculated.rs"),
+        include_str!("failure_model.rs"),
         include_str!("service_addresses.rs"),
         include_str!("services.rs"),
-        include_str!("typed.rs"),
-        include_str!("votes.rs"),
+        include_str!("typos.rs"),
+        include_str!("quorum.rs"),
     );
     for code in CODES {
         assert!(cases.contains(code.id), "no case for {}", code.id);

@@ -5,13 +5,13 @@ pub mod greeting;
 pub mod http;
 mod http2;
 pub mod nfs;
-mod rounds;
+mod scheduler;
 pub mod session;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub use rounds::{ProbeScheduler, Prober};
+pub use scheduler::{ProbeScheduler, Prober};
 use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 /// The timeout of one probe.

@@ -128,7 +128,7 @@ impl<'a> BackupClient<'a> {
 
 fn read_key(path: &Path) -> Result<Secret, Failure> {
     let keys = Secret::new(files::read_key(path)?);
-    backup::seal::recipient(&keys).map_err(|_| Failure::input(Note::new("backup-identity")))?;
+    backup::encryption::recipient(&keys).map_err(|_| Failure::input(Note::new("backup-identity")))?;
     Ok(keys)
 }
 

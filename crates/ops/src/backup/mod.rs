@@ -1,8 +1,8 @@
 //! Creates, lists, searches and restores backups of the database and of the shared storage.
 
 mod client;
-mod delegation;
 pub mod files;
+mod galera_restore;
 mod promotion;
 mod restore;
 mod search;

@@ -11,7 +11,7 @@ use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadScope, Lo
 
 use super::client::{BackupClient, not_configured, unexpected_reply};
 use super::selection::{self, LoadSelection};
-use super::{delegation, promotion};
+use super::{galera_restore, promotion};
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
 use crate::failure::Failure;
@@ -113,7 +113,7 @@ impl RestoreSource {
                 // The restoring member would also finish the swap, but it may not be the writer.
                 finish_interrupted_swap(client).await;
                 let link = client.host_for(HostPurpose::Writing).await?;
-                delegation::restore_on_member(client, link, request).await
+                galera_restore::restore_on_member(client, link, request).await
             }
             None => client.request(HostPurpose::Writing, request).await,
         };

@@ -1,9 +1,9 @@
 //! The platform that `apply` installs.
 
+mod backup_scope;
 pub mod inputs;
 mod local_chart;
 pub mod login;
-mod parts;
 mod preview;
 pub mod restore;
 pub mod sets;

@@ -4,7 +4,7 @@ use model::Cluster;
 use wire::Note;
 use wire::backup::{BackupSet, SetDatabase};
 
-use super::parts::UntouchedSchemas;
+use super::backup_scope::UntouchedSchemas;
 use crate::preview::{Level, Preview};
 
 pub(super) fn restore_preview(

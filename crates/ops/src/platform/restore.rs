@@ -16,7 +16,7 @@ use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, LoadScope, RecoveryTarget, SetDatabase, SetReason};
 use wire::kubernetes::Suspension;
 
-use super::parts::{self, UntouchedSchemas};
+use super::backup_scope::{self, UntouchedSchemas};
 use super::{login, preview, sets, suspension};
 use crate::backup::{BackupClient, RestoreSource, unexpected_reply};
 use crate::cluster_file::ClusterFile;
@@ -68,7 +68,8 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     // The snapshot contains the passwords from the time of the backup. Only a release of the set's version can replace
     // them.
     let passwords = runner::observe::health::stored_secrets(&mut client.fleet).await?.passwords;
-    let needs_release = set.credentials.is_none() || set.credentials != parts::credentials_digest(cluster, &passwords);
+    let needs_release =
+        set.credentials.is_none() || set.credentials != backup_scope::credentials_digest(cluster, &passwords);
     let file_version = version.to_string();
     if needs_release && file_version != set.version {
         return Err(Failure::input(Note::new("platform-restore-passwords").with("version", &set.version)));
@@ -85,7 +86,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let release = needs_release.then(|| Note::new("platform-restore-release"));
     let cautions = etcd.cautions(file).chain(release).chain(set_version.clone()).collect();
 
-    let database = set.database.clone().map(|saved| parts::still_owned(cluster, saved));
+    let database = set.database.clone().map(|saved| backup_scope::still_owned(cluster, saved));
     let restored = Restored { set, safety_set: None, replaced_volumes: None, url, file_version, database: None };
     let mut data = DataRestore { client, keys, database, untouched: UntouchedSchemas::default(), restored };
     boxed(|| data.restore(cautions)).await?;
@@ -258,7 +259,8 @@ impl DataRestore<'_> {
             promoted = source.check(&mut self.client, &load).await?;
         }
         if let Some(saved) = &self.database {
-            self.untouched = parts::untouched_schemas(cluster, saved, sets::live_schemas(&mut self.client).await?);
+            self.untouched =
+                backup_scope::untouched_schemas(cluster, saved, sets::live_schemas(&mut self.client).await?);
         }
         let mut preview =
             preview::restore_preview(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);

@@ -7,7 +7,7 @@ use runner::actions::backup::HostPurpose;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, BackupSet, ListedSnapshot, SchemaUsers, SetDatabase, SetReason};
 
-use super::parts::{self, BackupScope};
+use super::backup_scope::{self, BackupScope};
 use crate::backup::{BackupClient, files, unexpected_reply};
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
@@ -54,7 +54,7 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
     let installed = super::release_state(&file.cluster, &fleet).await?;
     super::require_idle(&installed)?;
     let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
-    let credentials = parts::credentials_digest(
+    let credentials = backup_scope::credentials_digest(
         &applied.cluster,
         &runner::observe::health::stored_secrets(&mut fleet).await?.passwords,
     );
@@ -106,7 +106,7 @@ async fn take_database(client: &mut BackupClient<'_>) -> Result<SetDatabase, Fai
     if backup.record.without_primary || backup.record.diverged {
         return Err(Note::new("platform-set-database-stale").with("host", host).into());
     }
-    Ok(parts::platform_part_of_backup(&client.file.cluster, backup.record.name, schemas))
+    Ok(backup_scope::platform_part_of_backup(&client.file.cluster, backup.record.name, schemas))
 }
 
 async fn take_files(client: &mut BackupClient<'_>) -> Result<String, Failure> {

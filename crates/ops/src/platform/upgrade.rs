@@ -3,7 +3,7 @@
 use model::Cluster;
 use wire::Note;
 
-use super::parts::BackupScope;
+use super::backup_scope::BackupScope;
 
 /// A checked change of the platform's version.
 pub(crate) struct Upgrade {

@@ -8,7 +8,7 @@ use clap::Subcommand;
 use host_etcd::integrity;
 use host_service::hooks;
 use host_service::singleton::{controller, fence, state};
-use host_storage::glusterfs::{admission, client, healing, names, program, refill, scrub};
+use host_storage::glusterfs::{admission, binaries, client, healing, names, refill, scrub};
 use host_storage::{mount_point, mount_watcher, nfs};
 use ipnet::IpNet;
 use ops::Failure;
@@ -117,7 +117,7 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
     match hook {
         StorageHook::BrickStarting { directory } => admission::check_start(directory).map_err(failed)?,
         StorageHook::Inside { program, arguments } => {
-            match program::exec_in_image(program, arguments).map_err(failed)? {}
+            match binaries::exec_in_image(program, arguments).map_err(failed)? {}
         }
         StorageHook::WatchBrick => healing::watch().map_err(failed)?,
         StorageHook::AcceptBrick => refill::accept().map_err(failed)?,
@@ -128,7 +128,7 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::MountStarted => client::await_mount(),
         StorageHook::MountReloading { client } => names::disconnect_replaced_bricks(*client).map_err(failed)?,
         StorageHook::MountStopped => mount_point::unmount(),
-        StorageHook::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
+        StorageHook::Examine { examination } => println!("{}", nfs::export_check::answer(examination).map_err(failed)?),
         StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,
         StorageHook::ExportTried => nfs::mount::await_first_attempt(),
         StorageHook::WatchMount => {

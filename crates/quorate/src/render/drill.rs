@@ -5,7 +5,7 @@ use drill::{NotTested, Outcome, Prediction, Report};
 use messages::Texts;
 use report::drill::summary::{self, predicted_outages};
 use report::drill::trial::{describe_observation, describe_prediction, predicted_and_observed};
-use report::{numbers, words};
+use report::{numbers, phrases};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table, with_symbol};
 
@@ -34,7 +34,7 @@ pub fn report(report: &Report, texts: &Texts) {
     capabilities.sort_unstable();
     capabilities.dedup();
     let mut rows = vec![vec![texts.plain("column-fault")]];
-    rows[0].extend(capabilities.iter().map(|c| words::capability(texts, *c)));
+    rows[0].extend(capabilities.iter().map(|c| phrases::capability(texts, *c)));
     rows[0].push(texts.plain("column-whole-after"));
     for trial in &report.trials {
         let mut row = vec![trial.prediction.trial.name.clone()];

@@ -6,7 +6,7 @@ use components::Capability;
 use messages::Texts;
 use model::Cluster;
 use report::tolerance::{self, margin};
-use report::{numbers, words};
+use report::{numbers, phrases};
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
@@ -56,7 +56,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
     let yes = |yes: bool| texts.plain(if yes { "page-yes" } else { "page-no" });
     for c in &survey.capabilities {
         rows.push(vec![
-            words::capability(texts, c.capability),
+            phrases::capability(texts, c.capability),
             margin(c, texts),
             yes(c.survives_any_one),
             yes(c.survives_any_two),
@@ -78,7 +78,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
 pub fn margin_changes(before: &Survey, after: &Survey, texts: &Texts) {
     for change in tolerance::compare(before, after, texts).into_iter().filter(|it| it.trend.is_ne()) {
         let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));
-        let capability = words::capability(texts, change.capability);
+        let capability = phrases::capability(texts, change.capability);
         let arguments = [("capability", capability), ("before", shown(change.before)), ("after", shown(change.after))];
         let (style, symbol) = if change.trend.is_lt() { (BAD, '▼') } else { (GOOD, '▲') };
         println!("{style}{symbol}{style:#} {}", texts.get("plan-margin", &arguments));
@@ -89,15 +89,15 @@ fn smallest_cut_sets(c: &CapabilitySurvey, texts: &Texts) {
     if !c.works {
         return;
     }
-    let name = words::capability(texts, c.capability);
+    let name = phrases::capability(texts, c.capability);
     let min_order = c.smallest.first().map(Vec::len);
     let sets: Vec<String> =
-        c.smallest.iter().filter(|s| Some(s.len()) == min_order).map(|s| words::losses(texts, s)).collect();
+        c.smallest.iter().filter(|s| Some(s.len()) == min_order).map(|s| phrases::losses(texts, s)).collect();
     let (id, arguments) = if sets.is_empty() {
         ("survive-no-set", [("capability", name), ("sets", String::new())])
     } else {
         let id = if min_order == Some(1) { "survive-ends" } else { "survive-ends-together" };
-        (id, [("capability", name), ("sets", words::list(texts, &sets, MAX_SHOWN_CUT_SETS))])
+        (id, [("capability", name), ("sets", phrases::list(texts, &sets, MAX_SHOWN_CUT_SETS))])
     };
     println!("{DIM}{}{DIM:#}", texts.get(id, &arguments));
 }
@@ -121,13 +121,13 @@ fn single_points(survey: &Survey, texts: &Texts) {
     }
     for (loss, points) in by_loss {
         let capabilities: Vec<Capability> = points.iter().map(|p| p.capability).collect();
-        let impact = texts.get("page-single-ends", &[("capabilities", words::capabilities(texts, capabilities))]);
-        println!("{BAD}✘{BAD:#} {BOLD}{}{BOLD:#}{}{impact}", words::loss(texts, loss), texts.plain("page-colon"));
+        let impact = texts.get("page-single-ends", &[("capabilities", phrases::capabilities(texts, capabilities))]);
+        println!("{BAD}✘{BAD:#} {BOLD}{}{BOLD:#}{}{impact}", phrases::loss(texts, loss), texts.plain("page-colon"));
         if !survey.without.is_empty() {
             continue;
         }
         let components = points.iter().flat_map(|point| point.components.clone()).collect();
-        for remedy in words::remedies(texts, loss, &components) {
+        for remedy in phrases::remedies(texts, loss, &components) {
             println!("    {DIM}→ {remedy}{DIM:#}");
         }
     }
@@ -141,9 +141,13 @@ fn partitions(survey: &Survey, texts: &Texts) {
     println!("\n{BOLD}{}{BOLD:#}", texts.plain("page-heading-cuts"));
     for cut in &survey.cuts {
         let pick = |wanted: fn(&survival::CapabilitySides) -> bool| {
-            let names: Vec<String> =
-                cut.capabilities.iter().filter(|c| wanted(c)).map(|c| words::capability(texts, c.capability)).collect();
-            if names.is_empty() { texts.plain("page-none") } else { words::list(texts, &names, names.len()) }
+            let names: Vec<String> = cut
+                .capabilities
+                .iter()
+                .filter(|c| wanted(c))
+                .map(|c| phrases::capability(texts, c.capability))
+                .collect();
+            if names.is_empty() { texts.plain("page-none") } else { phrases::list(texts, &names, names.len()) }
         };
         let arguments = [("cut", cut.name.clone()), ("near", pick(|c| c.near)), ("far", pick(|c| c.far))];
         println!("  {}", texts.get("survive-cut", &arguments));

@@ -3,14 +3,14 @@
 //! Tests inspect the hosts instead of trusting the binary's output.
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
-#[path = "../ended/mod.rs"]
-mod ended;
+#[path = "../bundle_fixtures/mod.rs"]
+mod bundle_fixtures;
+#[path = "../command_output/mod.rs"]
+mod command_output;
 #[path = "../format_1/mod.rs"]
 mod format_1;
 #[path = "../messages/mod.rs"]
 mod messages;
-#[path = "../wares/mod.rs"]
-mod wares;
 
 mod support;
 

@@ -8,9 +8,9 @@ use std::sync::{Arc, Mutex};
 
 use serde_json::Value;
 
+use crate::bundle_fixtures::{chart, image, noise};
 use crate::messages::{Expected, Says, msg};
 use crate::run::{CommandOutput, TestDir};
-use crate::wares::{chart, image, noise};
 
 const RECIPE: &str = "name: site 1
 archives: [{ from: image, as: hub.example.com/team/web:1 }]

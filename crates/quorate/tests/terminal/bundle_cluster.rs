@@ -4,9 +4,9 @@ use std::fs;
 
 use serde_json::{Value, json};
 
+use crate::bundle_fixtures::{image, noise};
 use crate::messages::{Expected, Says, msg};
 use crate::run::TestDir;
-use crate::wares::{image, noise};
 
 /// The fake Helm prints the chart's pod, and a second pod if the values contain `extraPod`.
 const SOURCES: &str = r#"set -e

@@ -11,8 +11,8 @@ use base64::Engine as _;
 use net::hash;
 use serde_json::{Value, json};
 
+use crate::bundle_fixtures::{chart, image};
 use crate::run::{CommandOutput, TestDir};
-use crate::wares::{chart, image};
 
 /// The status line with any additional headers, and the body.
 type Reply = (String, Vec<u8>);

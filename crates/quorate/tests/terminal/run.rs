@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-pub use crate::ended::CommandOutput;
+pub use crate::command_output::CommandOutput;
 
 pub const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
 

@@ -46,7 +46,7 @@ fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<Str
     let leaves: BTreeSet<(&str, &HostName)> = rules.iter().flat_map(|(_, rule)| rule.leaves()).collect();
     let mut found: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
     for (component, host) in leaves {
-        found.entry(host.clone()).or_default().push(super::words::component(texts, component));
+        found.entry(host.clone()).or_default().push(super::phrases::component(texts, component));
     }
     found
 }

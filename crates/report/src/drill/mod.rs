@@ -9,7 +9,7 @@ use drill::{Outcome, Report};
 use maud::{Markup, html};
 use messages::Texts;
 
-use super::{Tone, badge, columns, document, numbers, section, table, words};
+use super::{Tone, badge, columns, document, numbers, phrases, section, table};
 
 pub fn page(report: &Report, texts: &Texts) -> String {
     let title = texts.get("page-drill-title", &[("cluster", report.cluster.clone())]);
@@ -114,7 +114,7 @@ fn gaps(report: &Report, texts: &Texts) -> Markup {
         .iter()
         .map(|g| {
             html! {
-                th scope="row" { (words::capability(texts, g.capability)) }
+                th scope="row" { (phrases::capability(texts, g.capability)) }
                 td class="number" { (g.trials) }
                 td class="number" { (numbers::milliseconds(g.p50_ms)) }
                 td class="number" { (numbers::milliseconds(g.max_ms)) }

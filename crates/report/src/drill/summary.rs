@@ -7,7 +7,7 @@ use messages::Texts;
 use model::HostName;
 
 use super::trial::describe_difference;
-use crate::{Line, Tone, numbers, words};
+use crate::{Line, Tone, numbers, phrases};
 
 /// The capabilities that are not predicted to stay available.
 pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
@@ -18,14 +18,14 @@ pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
     for (expected, id) in [(Expected::Lost, "drill-loses"), (Expected::Open, "drill-open")] {
         let capabilities = with_expectation(&expected);
         if !capabilities.is_empty() {
-            sentences.push(texts.get(id, &[("capabilities", words::capabilities(texts, capabilities))]));
+            sentences.push(texts.get(id, &[("capabilities", phrases::capabilities(texts, capabilities))]));
         }
     }
     for predicted in &prediction.capabilities {
         let Expected::LostIfHeld(held) = &predicted.expected else { continue };
         for AffectedAddress { address, by } in held {
             let arguments = [
-                ("capability", words::capability(texts, predicted.capability)),
+                ("capability", phrases::capability(texts, predicted.capability)),
                 ("address", address.to_string()),
                 ("hosts", by.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")),
             ];
@@ -83,7 +83,7 @@ pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
     }
     for gaps in report.downtimes() {
         let arguments = [
-            ("capability", words::capability(texts, gaps.capability)),
+            ("capability", phrases::capability(texts, gaps.capability)),
             ("p50", numbers::milliseconds(gaps.p50_ms)),
             ("max", numbers::milliseconds(gaps.max_ms)),
             ("trials", gaps.trials.to_string()),

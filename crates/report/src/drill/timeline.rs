@@ -7,7 +7,7 @@ use messages::Texts;
 
 use super::prediction::{describe_observation, describe_prediction, predicted_and_observed};
 use crate::svg::{self, coord, ellipsize, path, text, width};
-use crate::{numbers, words};
+use crate::{numbers, phrases};
 
 // Dimensions in pixels.
 const LEFT_MARGIN: f64 = 190.0;
@@ -70,7 +70,7 @@ fn axis(timeline: &Timeline, total_height: f64, out: &mut String) {
 fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
     let (predicted, seen) = predicted_and_observed(trial, capability);
-    let name = ellipsize(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
+    let name = ellipsize(&phrases::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
     let description = match seen {
         Some(seen) => {
             format!("{} → {}", describe_prediction(predicted, texts), describe_observation(seen.observed, texts))
@@ -158,7 +158,7 @@ fn marks(timeline: &Timeline, total_height: f64, texts: &Texts, out: &mut String
 fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], texts: &Texts) -> String {
     let (predicted, seen) = predicted_and_observed(trial, capability);
     let arguments = [
-        ("capability", words::capability(texts, capability)),
+        ("capability", phrases::capability(texts, capability)),
         ("predicted", describe_prediction(predicted, texts)),
         ("observed", seen.map_or("–".to_owned(), |s| describe_observation(s.observed, texts))),
         ("gap", longest_gap(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),

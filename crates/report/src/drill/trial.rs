@@ -8,7 +8,7 @@ use wire::Note;
 
 pub use super::prediction::{describe_observation, describe_prediction, predicted_and_observed};
 use super::timeline;
-use crate::{Column, Tone, badge, columns, numbers, table, words};
+use crate::{Column, Tone, badge, columns, numbers, phrases, table};
 
 /// The maximum number of offending values that are listed.
 const MAX_VALUES: usize = 12;
@@ -25,7 +25,7 @@ pub fn results(report: &Report, texts: &Texts) -> Markup {
     capabilities.sort_unstable();
     capabilities.dedup();
     let mut headers = columns(&["page-trial", "page-outcome"], texts);
-    headers.extend(capabilities.iter().map(|c| Column { name: words::capability(texts, *c), numeric: false }));
+    headers.extend(capabilities.iter().map(|c| Column { name: phrases::capability(texts, *c), numeric: false }));
     headers.extend(columns(&["page-data", "page-holders", "page-whole#"], texts));
     let rows: Vec<Markup> =
         report.trials.iter().enumerate().map(|(index, t)| row(index, t, &capabilities, texts)).collect();
@@ -156,7 +156,7 @@ fn recovery_time(seen: &Observation, texts: &Texts) -> Markup {
 /// A trial with its timeline and everything that was not as predicted.
 pub fn trial(index: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     let prediction = &trial.prediction;
-    let losses = words::losses(texts, &prediction.trial.losses);
+    let losses = phrases::losses(texts, &prediction.trial.losses);
     html! {
         article id=(format!("trial-{}", index + 1)) {
             h3 {
@@ -190,7 +190,7 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     html! {
         @for (text, values) in data_anomalies(seen).into_iter().filter(|(_, values)| !values.is_empty()) {
             @let description = texts.get(text, &[("count", values.len().to_string())]);
-            p { (description) " (" (words::list(texts, values, MAX_VALUES)) ")" }
+            p { (description) " (" (phrases::list(texts, values, MAX_VALUES)) ")" }
         }
         @if seen.data.unknown_written + seen.data.unknown_not_written > 0 {
             p class="quiet" { (texts.get("page-data-unknown", &unknown)) }
@@ -200,7 +200,7 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
 
 /// Describes a deviation from the prediction.
 pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
-    let name = |c: &Capability| words::capability(texts, *c);
+    let name = |c: &Capability| phrases::capability(texts, *c);
     let counted = |id: &str, count: &usize| texts.get(id, &[("count", count.to_string())]);
     match difference {
         Difference::Capability { capability, predicted_to_serve, observed: how } => {
@@ -225,7 +225,7 @@ pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
             texts.get("page-differs-holders", &arguments)
         }
         Difference::Unread { what } => {
-            texts.get("page-differs-unread", &[("what", words::list(texts, what, MAX_VALUES))])
+            texts.get("page-differs-unread", &[("what", phrases::list(texts, what, MAX_VALUES))])
         }
         Difference::NotWhole { what } => {
             let describe = |(subject, note): &(String, Note)| match subject.as_str() {
@@ -233,10 +233,10 @@ pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
                 subject => format!("{subject}: {}", texts.note(note)),
             };
             let what: Vec<_> = what.iter().map(describe).collect();
-            texts.get("page-differs-not-whole", &[("what", words::list(texts, &what, MAX_VALUES))])
+            texts.get("page-differs-not-whole", &[("what", phrases::list(texts, &what, MAX_VALUES))])
         }
         Difference::Residue { what } => {
-            texts.get("page-differs-residue", &[("what", words::list(texts, what, MAX_VALUES))])
+            texts.get("page-differs-residue", &[("what", phrases::list(texts, what, MAX_VALUES))])
         }
     }
 }

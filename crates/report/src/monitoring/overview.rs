@@ -9,7 +9,7 @@ use super::layout::{Layout, height_of_bars, height_of_tiles};
 use super::panel::{Panel, mappings, thresholds};
 use super::query::{Queries, count};
 use super::tolerance::{DOWN, MAX_TOLERANCE, tolerances};
-use crate::{Tone, words};
+use crate::{Tone, phrases};
 
 pub(super) fn tolerance(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
     let mut tiles = Vec::new();
@@ -87,7 +87,7 @@ pub(super) fn hosts(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
 }
 
 pub(super) fn component_name(id: &str, texts: &Texts) -> String {
-    if id.contains('/') { texts.subject(id) } else { words::component(texts, id) }
+    if id.contains('/') { texts.subject(id) } else { phrases::component(texts, id) }
 }
 
 pub(super) fn virtual_ips(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {

@@ -1,6 +1,6 @@
 //! The HTML report of a cluster's failure tolerance, for decision makers and auditors.
 
-mod basis;
+mod assumptions;
 mod tables;
 mod verdict;
 
@@ -11,7 +11,7 @@ use model::Cluster;
 use survival::CapabilityTree;
 use survival::survey::Survey;
 
-use super::{architecture, document, section, tree, words};
+use super::{architecture, document, phrases, section, tree};
 
 /// Renders a survey. `trees` are drawn in order; a capability without one appears only in the tables.
 pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, CapabilityTree)], texts: &Texts) -> String {
@@ -20,7 +20,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
         p { (texts.plain("page-trees-intro")) }
         (tree::legend(texts))
         @for (capability, fault_tree) in trees {
-            h3 id=(format!("tree-of-{}", capability.id())) { (words::capability(texts, *capability)) }
+            h3 id=(format!("tree-of-{}", capability.id())) { (phrases::capability(texts, *capability)) }
             (tree::tree(*capability, fault_tree, texts))
         }
     };
@@ -46,7 +46,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
         sections.push(("trees", "page-heading-trees", tree_drawings));
     }
     sections.push(("importance", "page-heading-importance", tables::importance(survey, texts)));
-    sections.push(("basis", "page-heading-basis", basis::assumptions(cluster, texts)));
+    sections.push(("basis", "page-heading-basis", assumptions::assumptions(cluster, texts)));
     let content = html! {
         header {
             h1 { (title) }

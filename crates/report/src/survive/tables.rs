@@ -5,7 +5,7 @@ use messages::Texts;
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, LossImportance, Survey};
 
-use crate::{Column, Tone, badge, columns, numbers, table, words};
+use crate::{Column, Tone, badge, columns, numbers, phrases, table};
 
 /// The maximum number of cut sets that are listed for a capability.
 const MAX_SETS: usize = 40;
@@ -52,7 +52,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
     let order = |index: usize| texts.get("page-order", &[("order", (index + 1).to_string())]);
     html! {
         th scope="row" {
-            (words::capability(texts, c.capability))
+            (phrases::capability(texts, c.capability))
             @if !c.works { " " (badge(Tone::Bad, &texts.plain("page-lost"))) }
         }
         td class="number" { (margin(c.margin)) }
@@ -87,7 +87,7 @@ fn describe_cut_sets(c: &CapabilitySurvey, texts: &Texts) -> Vec<String> {
     let mut sets: Vec<&Vec<Loss>> = c.smallest.iter().collect();
     let others = |set: &Vec<Loss>| set.iter().filter(|l| !matches!(l, Loss::Host(_) | Loss::Outside(_))).count();
     sets.sort_by_key(|set| (set.len(), others(set)));
-    sets.into_iter().map(|set| words::losses(texts, set)).collect()
+    sets.into_iter().map(|set| phrases::losses(texts, set)).collect()
 }
 
 /// The smallest cut sets of every capability.
@@ -95,7 +95,7 @@ pub fn smallest_cut_sets(survey: &Survey, texts: &Texts) -> Markup {
     html! {
         p { (texts.plain("page-losses-intro")) }
         @for c in &survey.capabilities {
-            h3 id=(format!("losses-of-{}", c.capability.id())) { (words::capability(texts, c.capability)) }
+            h3 id=(format!("losses-of-{}", c.capability.id())) { (phrases::capability(texts, c.capability)) }
             @if c.smallest.is_empty() { p { (texts.plain("page-none-listed")) } }
             ul class="sets" {
                 @for set in describe_cut_sets(c, texts).iter().take(MAX_SETS) { li { (set) } }
@@ -112,7 +112,7 @@ pub fn partitions(survey: &Survey, texts: &Texts) -> Markup {
     let Some(first) = survey.cuts.first() else { return html! {} };
     let mut columns = columns(&["page-cut-off", "page-cut-hosts"], texts);
     columns.extend(
-        first.capabilities.iter().map(|c| Column { name: words::capability(texts, c.capability), numeric: false }),
+        first.capabilities.iter().map(|c| Column { name: phrases::capability(texts, c.capability), numeric: false }),
     );
     let rows: Vec<Markup> = survey
         .cuts
@@ -122,7 +122,7 @@ pub fn partitions(survey: &Survey, texts: &Texts) -> Markup {
             let near: Vec<String> = cut.near.iter().map(ToString::to_string).collect();
             html! {
                 th scope="row" { (cut.name) }
-                td class="name" { (words::list(texts, &near, 6)) }
+                td class="name" { (phrases::list(texts, &near, 6)) }
                 @for c in &cut.capabilities { td { (sides(c.near, c.far, texts)) } }
             }
         })
@@ -154,7 +154,7 @@ pub fn importance(survey: &Survey, texts: &Texts) -> Markup {
         p { (texts.plain("page-importance-intro")) }
         div class="importance" {
             @for c in survey.capabilities.iter().filter(|c| !c.importance.is_empty()) {
-                (table(&words::capability(texts, c.capability), &columns(&ids, texts),
+                (table(&phrases::capability(texts, c.capability), &columns(&ids, texts),
                     &c.importance.iter().map(|i| importance_row(i, texts)).collect::<Vec<_>>()))
             }
         }
@@ -164,7 +164,7 @@ pub fn importance(survey: &Survey, texts: &Texts) -> Markup {
 fn importance_row(importance: &LossImportance, texts: &Texts) -> Markup {
     let loss: &Loss = &importance.loss;
     html! {
-        th scope="row" { (words::loss(texts, loss)) }
+        th scope="row" { (phrases::loss(texts, loss)) }
         td class="number" { (numbers::significant(importance.fussell_vesely)) }
         td class="number" { (numbers::significant(importance.birnbaum)) }
         td class="number" { (numbers::significant(importance.raw)) }

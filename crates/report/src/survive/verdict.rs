@@ -8,7 +8,7 @@ use messages::Texts;
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
-use crate::{Tone, words};
+use crate::{Tone, phrases};
 
 /// The maximum number of single points of failure that are listed.
 const MAX_SINGLE_POINTS: usize = 60;
@@ -46,11 +46,11 @@ pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
         div class=(format!("verdict {}", tone.class())) {
             p { span aria-hidden="true" { (tone.symbol()) } " " (texts.plain(headline)) }
             @if !without.is_empty() {
-                p { strong { (texts.get("page-without", &[("hosts", words::list(texts, &without, 12))])) } }
+                p { strong { (texts.get("page-without", &[("hosts", phrases::list(texts, &without, 12))])) } }
             }
             ul {
                 @for (line, capabilities) in lines.into_iter().filter(|(_, capabilities)| !capabilities.is_empty()) {
-                    li { (texts.get(line, &[("capabilities", words::capabilities(texts, capabilities))])) }
+                    li { (texts.get(line, &[("capabilities", phrases::capabilities(texts, capabilities))])) }
                 }
                 @if !survey.single_points.is_empty() {
                     li { (texts.get("page-verdict-single", &[("count", by_loss(survey).len().to_string())])) }
@@ -82,15 +82,15 @@ pub fn single_points(survey: &Survey, texts: &Texts) -> Markup {
         ol {
             @for (loss, points) in points.iter().take(MAX_SINGLE_POINTS) {
                 li {
-                    strong { (words::loss(texts, loss)) } (texts.plain("page-colon"))
-                    @let affected = words::capabilities(texts, points.iter().map(|p| p.capability));
+                    strong { (phrases::loss(texts, loss)) } (texts.plain("page-colon"))
+                    @let affected = phrases::capabilities(texts, points.iter().map(|p| p.capability));
                     (texts.get("page-single-ends", &[("capabilities", affected)]))
                     @let components = components(points);
                     @if !components.is_empty() {
                         " " (texts.get("page-single-runs", &[("components", names(&components, texts))]))
                     }
                     @if survey.without.is_empty() {
-                        @for remedy in words::remedies(texts, loss, &components) { div class="remedy" { (remedy) } }
+                        @for remedy in phrases::remedies(texts, loss, &components) { div class="remedy" { (remedy) } }
                     }
                 }
             }
@@ -104,6 +104,6 @@ fn components(points: &[&SinglePoint]) -> BTreeSet<String> {
 }
 
 fn names(components: &BTreeSet<String>, texts: &Texts) -> String {
-    let names: Vec<_> = components.iter().map(|c| words::component(texts, c)).collect();
-    words::list(texts, &names, names.len())
+    let names: Vec<_> = components.iter().map(|c| phrases::component(texts, c)).collect();
+    phrases::list(texts, &names, names.len())
 }

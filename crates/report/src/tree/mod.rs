@@ -10,13 +10,13 @@ use maud::{Markup, PreEscaped, html};
 use messages::Texts;
 use survival::CapabilityTree;
 
-use super::{svg, words};
+use super::{phrases, svg};
 
 /// The tree of one capability.
 pub fn tree(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Markup {
     let shape = shape::shape(capability, tree, texts);
     let (size, content) = drawing::draw(&shape);
-    let name = words::capability(texts, capability);
+    let name = phrases::capability(texts, capability);
     let title = texts.get("page-tree-title", &[("capability", name)]);
     let numbers = [("gates", tree.tree.gates.len().to_string()), ("events", tree.tree.events.len().to_string())];
     html! {

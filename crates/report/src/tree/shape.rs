@@ -7,7 +7,7 @@ use messages::Texts;
 use survival::fault_tree::{EventId, FaultTree, GateId, GateKind, Input};
 use survival::{CapabilityTree, Loss};
 
-use crate::words;
+use crate::phrases;
 
 /// A larger drawing is unreadable.
 const MAX_NODES: usize = 80;
@@ -74,7 +74,7 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
             truncated: false,
         };
         let mut top = builder.node(tree.tree.top, 0);
-        let label = texts.get("page-tree-top", &[("capability", words::capability(texts, capability))]);
+        let label = texts.get("page-tree-top", &[("capability", phrases::capability(texts, capability))]);
         top = match top.symbol {
             Symbol::Gate { .. } => Node { label, ..top },
             // A single event is a cause of the top event, not the top event itself.
@@ -123,7 +123,7 @@ impl ShapeBuilder<'_> {
         match input {
             Input::Event(event) => {
                 let again = !self.seen.insert(event);
-                leaf(words::loss(self.texts, &self.source.losses[event.0]), Symbol::Event { again })
+                leaf(phrases::loss(self.texts, &self.source.losses[event.0]), Symbol::Event { again })
             }
             Input::Constant(happened) => {
                 let id = if happened { "page-tree-happened" } else { "page-tree-impossible" };
@@ -219,7 +219,7 @@ impl ShapeBuilder<'_> {
             definition.inputs.iter().map(|i| self.component_down(*i).map(|(_, host)| host)).collect();
         let only = |set: Option<BTreeSet<String>>| set.filter(|s| s.len() == 1).and_then(|s| s.into_iter().next());
         if let (GateKind::And, Some(components)) = (definition.kind, self.common_components(&definition.inputs)) {
-            let components = words::list(texts, &components, 4);
+            let components = phrases::list(texts, &components, 4);
             return texts.get("page-tree-nowhere", &[("components", components), ("total", total)]);
         }
         match (definition.kind, only(components), only(hosts)) {
@@ -279,7 +279,7 @@ impl ShapeBuilder<'_> {
             Input::Constant(_) => return None,
         };
         match &self.source.losses[event.0] {
-            Loss::Component { component, host } => Some((words::component(self.texts, component), host.to_string())),
+            Loss::Component { component, host } => Some((phrases::component(self.texts, component), host.to_string())),
             _ => None,
         }
     }

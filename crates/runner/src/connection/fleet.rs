@@ -50,7 +50,7 @@ pub async fn connect(
     limits: Limits,
     binaries: &HostBinaries,
 ) -> ConnectOutcome {
-    net::descriptors::raise_limit();
+    net::open_files::raise_limit();
     let connector = Arc::new(Connector::new(trust, timeouts::for_connections(limits, targets.len())));
     let mut tasks = JoinSet::new();
     // The binaries are hashed while the hosts are connected.

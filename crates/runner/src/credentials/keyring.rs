@@ -34,7 +34,7 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
 /// The private keys in a file, in any supported text encoding.
 fn parse_private_keys(bytes: &[u8]) -> Option<Secret> {
     let text = Secret::new(textfile::decode(bytes).ok()?);
-    backup::seal::recipient(&text).ok().map(|_| text)
+    backup::encryption::recipient(&text).ok().map(|_| text)
 }
 
 /// Adopts an existing local backup key when a cluster enables backups. The operator's copies of the key stay valid, and
@@ -44,7 +44,7 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
         return Ok(());
     }
     if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(parse_private_keys) {
-        let identity = backup::seal::first_identity(&identity).unwrap_or(identity);
+        let identity = backup::encryption::first_identity(&identity).unwrap_or(identity);
         let backup = BackupSecrets { identity, cluster: None, inherited: true, access_key: None, secret_key: None };
         secrets.backup = Some(backup);
     }
@@ -55,7 +55,7 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
 pub fn save_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
     let path = directory.join(BACKUP_KEY);
     let existing = read(&path)?;
-    let recipient = |key: &Secret| backup::seal::recipient(key).ok();
+    let recipient = |key: &Secret| backup::encryption::recipient(key).ok();
     // Compare the keys, not the bytes: the operator may have added comments to the file.
     if existing.as_deref().and_then(parse_private_keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
         return Ok(vec![]);
@@ -202,7 +202,7 @@ mod tests {
         let mut fresh = secrets();
         adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
         assert!(fresh.backup.is_none(), "there is no key to adopt");
-        let old = backup::seal::new_identity();
+        let old = backup::encryption::new_identity();
         // A key with the operator's comment, as Notepad saves it: UTF-16 with CRLF.
         let text = format!("# production\r\n{}\r\n", old.expose());
         let saved: Vec<u8> = [0xfeffu16].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();

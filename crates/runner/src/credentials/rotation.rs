@@ -101,7 +101,8 @@ pub fn rotate(
         Rotation::BackupKey => {
             let backup = secrets.backup.as_mut().ok_or_else(|| Note::new("backup-not-asked-for"))?;
             // New backups are encrypted to the first key. The older keys stay to decrypt existing backups.
-            let keys = format!("{}\n{}\n", backup::seal::new_identity().expose(), backup.identity.expose().trim_end());
+            let keys =
+                format!("{}\n{}\n", backup::encryption::new_identity().expose(), backup.identity.expose().trim_end());
             backup.identity = Secret::new(keys);
             Ok(None)
         }
@@ -300,8 +301,9 @@ mod tests {
         let mut recipients = vec![];
         for _ in 0..3 {
             let keys = secrets.backup.as_ref().unwrap().identity.clone();
-            recipients.insert(0, backup::seal::recipient(&keys).unwrap());
-            let each = keys.expose().lines().map(|key| backup::seal::recipient(&Secret::new(key.to_owned())).unwrap());
+            recipients.insert(0, backup::encryption::recipient(&keys).unwrap());
+            let each =
+                keys.expose().lines().map(|key| backup::encryption::recipient(&Secret::new(key.to_owned())).unwrap());
             assert_eq!(each.collect::<Vec<_>>(), recipients);
             rotate(&with_backups, &mut secrets, &Rotation::BackupKey, |_| None, now).unwrap();
         }

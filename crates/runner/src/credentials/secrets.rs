@@ -154,7 +154,7 @@ fn add_backup_secrets(cluster: &Cluster, secrets: &mut ClusterSecrets, provided:
         return;
     }
     let new = || BackupSecrets {
-        identity: backup::seal::new_identity(),
+        identity: backup::encryption::new_identity(),
         cluster: None,
         inherited: false,
         access_key: None,
@@ -170,8 +170,8 @@ fn add_backup_secrets(cluster: &Cluster, secrets: &mut ClusterSecrets, provided:
 fn backup_credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
     let backup = secrets.backup.as_ref()?;
     Some(Credentials {
-        recipient: backup::seal::recipient(&backup.identity).ok()?,
-        seal: backup::seal::derive_mac_key(&backup.identity).ok()?,
+        recipient: backup::encryption::recipient(&backup.identity).ok()?,
+        seal: backup::encryption::derive_mac_key(&backup.identity).ok()?,
         cluster: backup.cluster.clone(),
         inherited: backup.inherited,
         access_key: backup.access_key.clone(),

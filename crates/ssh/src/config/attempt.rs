@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 use wire::Note;
 
 use super::addresses;
-use super::memory::CachedRoute;
 use super::policy::{Failure, FailureHistory, decisive_error, is_unreachable};
 use super::route::Fallback;
+use super::route_cache::CachedRoute;
 use super::settings::Route;
 use crate::connect::Connector;
 use crate::error::Error;

@@ -12,15 +12,15 @@
 
 mod addresses;
 mod attempt;
-pub(crate) mod memory;
 mod policy;
 mod query;
 mod route;
+pub(crate) mod route_cache;
 mod settings;
 #[cfg(test)]
 mod tests;
 
-pub use memory::ROUTES_FILE;
 pub use query::Config;
 pub use route::{Fallback, KeyRequest, LocalMachine, MAX_JUMPS};
+pub use route_cache::ROUTES_FILE;
 pub use settings::Omitted;

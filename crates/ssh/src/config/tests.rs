@@ -11,8 +11,8 @@ use tempfile::TempDir;
 use wire::Note;
 
 use super::addresses::is_listed;
-use super::memory::{CachedRoute, RouteCache};
 use super::policy::{Failure, decisive_error};
+use super::route_cache::{CachedRoute, RouteCache};
 use super::settings::{Hop, Route, Settings, expand};
 use super::{Config, Fallback, KeyRequest, LocalMachine, Omitted};
 use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, TriedCredentials};

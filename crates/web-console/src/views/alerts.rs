@@ -12,8 +12,8 @@ use notify::rules::{HoldTimers, Rule, RuleSet};
 use survival::alerts::{Alert, Level};
 use tokio::sync::watch;
 
+use super::clock::{DualClockInstant, millis};
 use super::down_since;
-use super::moment::{DualClockInstant, millis};
 use super::observer::{Shared, State, TimedObservation};
 use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
 

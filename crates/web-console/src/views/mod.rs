@@ -3,11 +3,11 @@
 mod alerts;
 mod backups;
 mod certificates;
+mod clock;
 mod database;
 mod down_since;
 mod handlers;
 mod maintenance;
-mod moment;
 mod monitor;
 mod observer;
 mod run_aware_source;

@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 use wire::Note;
 
 use super::alerts::{self, Evaluation};
-use super::moment::millis;
+use super::clock::millis;
 use super::observer::{self, Shared, State, TimedObservation};
 use super::{backups, certificates, status, timeline};
 use crate::api::{

@@ -13,8 +13,8 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 use wire::Note;
 
+use super::clock::{DualClockInstant, local_ms, millis};
 use super::down_since::{DownSince, Tracker};
-use super::moment::{DualClockInstant, local_ms, millis};
 use super::{run_exclusively, status};
 use crate::api::{ClusterStatus, Stage};
 use crate::source::{Observation, ObserveError, Source};

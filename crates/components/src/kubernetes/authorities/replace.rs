@@ -9,7 +9,7 @@ use wire::kubernetes::{CA, CA_STEMS, CLIENT_CA, FORMER_CAS, TOKEN_SIGNING_KEYS, 
 use wire::state::ClusterSecrets;
 
 use super::{authority, new_ca, store_ca};
-use crate::component::authorities::RotationPhase;
+use crate::component::ca::RotationPhase;
 use crate::shared::placement;
 
 fn next_key_name(stem: &str) -> String {

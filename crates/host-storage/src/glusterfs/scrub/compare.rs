@@ -15,7 +15,7 @@ use wire::storage::{DATA, WatcherConfig, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, classify, unreadable};
 use crate::glusterfs::INTERNAL_PREFIX;
-use crate::glusterfs::handles;
+use crate::glusterfs::gfid_links;
 use crate::glusterfs::temporary_mount::TemporaryMount;
 
 #[derive(PartialEq)]
@@ -69,7 +69,7 @@ pub(super) fn has_pending(watch: &WatcherConfig, file: &Path) -> io::Result<bool
 
 /// The file's GFID hard link, if that is intact.
 pub(super) fn intact_gfid_link(data: &Path, file: &Path) -> Option<PathBuf> {
-    let handle = data.join(INTERNAL_PREFIX).join(handles::gfid_path(file)?);
+    let handle = data.join(INTERNAL_PREFIX).join(gfid_links::gfid_path(file)?);
     (fs::symlink_metadata(&handle).ok()?.ino() == fs::symlink_metadata(file).ok()?.ino()).then_some(handle)
 }
 

@@ -2,10 +2,10 @@
 
 mod definitions;
 mod encodings;
+mod handwritten;
 mod integrity;
 mod rows;
 mod scripts;
-mod typing;
 
 use wire::database::import::Batch;
 

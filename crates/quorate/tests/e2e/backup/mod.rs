@@ -46,7 +46,7 @@ fn backup_names(listed: &serde_json::Value) -> Vec<String> {
 /// Replaces the backup key, as if the cluster had been recreated without the old one.
 #[track_caller]
 fn each_backup_is_decrypted_with_its_own_key(demo: &Demo, key: &str, first: &str) {
-    let new_key = ::backup::seal::new_identity();
+    let new_key = ::backup::encryption::new_identity();
     demo.sh("node1", &format!("sed -i 's/{key}/{}/' /var/lib/quorate/state.json", new_key.expose()));
     demo.apply().expect(0);
     let keys = demo.state().join("quorate/solo");

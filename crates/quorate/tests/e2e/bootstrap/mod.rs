@@ -11,11 +11,11 @@ use net::hash;
 use serde_json::json;
 use wire::registry::{DIRECTORY, RUNTIME, STATUS};
 
+use crate::bundle_fixtures::{chart, image, noise};
 use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::messages::{Expected, Says, msg};
 use crate::support::cases::is_full_suite;
 use crate::support::{CommandOutput, Demo, HOSTS, eventually, options};
-use crate::wares::{chart, image, noise};
 
 pub const EXAMPLE: &str = include_str!("../../../../../examples/offline.yaml");
 pub const NAME: &str = "bootstrap.example.com";

@@ -9,10 +9,10 @@ use net::hash;
 use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
 
 use crate::bootstrap::{EXAMPLE, LIMIT, NAME, assert_output};
+use crate::bundle_fixtures::noise;
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
 use crate::support::{CommandOutput, Demo, eventually, options};
-use crate::wares::noise;
 
 const PAIR: [&str; 2] = ["node1", "node2"];
 
@@ -73,7 +73,7 @@ impl Demo {
     /// Uploads an image with a layer of `mib` MiB as `team/own:TAG`. Returns skopeo's exit code and output.
     fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
         let image_directory = self.directory().join(format!("own-{tag}"));
-        crate::wares::image(
+        crate::bundle_fixtures::image(
             &image_directory,
             &noise(hash::digest_bytes(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20),
         );
@@ -227,7 +227,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     }
     demo.fail_back_to_primary();
     demo.sh("node3", &format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/charts/web:2.0.0"));
-    crate::wares::chart(demo.directory(), "2.0.0");
+    crate::bundle_fixtures::chart(demo.directory(), "2.0.0");
     assert_output(
         demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]),
         0,

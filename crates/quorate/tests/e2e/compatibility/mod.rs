@@ -1,4 +1,4 @@
 //! Interfaces and data of released versions.
 
-pub mod earlier;
+pub mod json_and_metrics;
 pub mod released;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use lab::Options;
 
-use crate::compatibility::earlier::metric_names;
+use crate::compatibility::json_and_metrics::metric_names;
 use crate::format_1::{assert_json, assert_still_present};
 use crate::members::MAX_WRITE_GAP;
 use crate::support::cases::cases;

@@ -2,6 +2,6 @@
 
 mod arbitrator;
 mod failed_log;
-mod full_copy;
 mod matrix;
 mod outage;
+mod state_transfer;

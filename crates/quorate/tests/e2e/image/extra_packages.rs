@@ -86,8 +86,8 @@ fn the_bootstrap_endpoint_fails_over_by_dns() {
 /// The hosts can install packages, which the client needs, but lack nfs-ganesha.
 #[test]
 fn the_nfs_export_is_served_from_the_image() {
-    let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::once::FILE);
-    let demo = crate::storage::once::with_bricks("e2e-image-export", &file);
+    let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::singleton::FILE);
+    let demo = crate::storage::singleton::with_bricks("e2e-image-export", &file);
     demo.run(&["apply", "--yes", "--engines", image_for("export", &[&file]).to_str().unwrap()]).expect(0);
     demo.assert_plan_is_empty();
     demo.install("node3", &["libnfs-utils"]);

@@ -7,7 +7,7 @@ use wire::database::import::Phase;
 use super::LIMIT;
 use super::cluster::{Cluster, finish, kill, status_of};
 use super::contents::Sql;
-use super::link::Relay;
+use super::relay::Relay;
 use super::source::Source;
 use super::workload::Workload;
 use crate::support::sql_server::MYSQL_8_0;

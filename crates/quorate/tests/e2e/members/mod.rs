@@ -1,7 +1,7 @@
 //! Adding, removing and replacing hosts while clients write.
 
+mod interruptions;
 mod library;
-mod moves;
 pub mod readdress;
 
 use std::time::{Duration, Instant};

@@ -73,7 +73,7 @@ impl Dashboard {
         // The agents check that HAProxy runs, whereas `status` also requires it to have a writer.
         let comparable = |component: &&Value| status["state"] != "lost" || component["component"] != "balancer";
         for component in list("components").iter().filter(comparable) {
-            let name = report::words::component(texts, component["component"].as_str().unwrap());
+            let name = report::phrases::component(texts, component["component"].as_str().unwrap());
             pairs.extend(members.get(&name).map(|displayed| (displayed.clone(), component["healthy"].to_string())));
         }
         // Without quorum, addresses are released and taken again, so only a working cluster has stable holders.

@@ -1,7 +1,7 @@
 //! Health reports, alerts and notifications.
 
 mod dashboard;
-mod distant;
 mod health;
 pub mod notify;
+mod slow_hosts;
 pub mod status;

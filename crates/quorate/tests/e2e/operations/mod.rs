@@ -1,6 +1,6 @@
 //! Day-to-day commands: the history, diagnostics, restarts and pauses.
 
-mod answers;
+mod db_queries;
 mod diagnostics;
 mod history;
 mod pause;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::storage::once::{FILE, with_bricks};
+use crate::storage::singleton::{FILE, with_bricks};
 use crate::support::web::{Load, server};
 use crate::support::{Demo, HOSTS, eventually};
 

@@ -5,9 +5,9 @@ mod durability;
 mod failover;
 mod guarantee;
 mod manual_changes;
+mod primary_return;
 mod proxy;
 mod recovery;
-mod returning;
 mod takeover;
 
 use std::time::Duration;

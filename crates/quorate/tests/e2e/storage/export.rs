@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use crate::messages::{Says, msg};
-use crate::storage::once::{FILE, with_bricks};
+use crate::storage::singleton::{FILE, with_bricks};
 use crate::support::{Demo, eventually};
 
 const EXPORT: &str = "    export: { vip: 10.88.0.106 }\n";

@@ -3,8 +3,8 @@
 
 pub mod export;
 mod nfs;
-pub mod once;
 mod partition;
+pub mod singleton;
 
 use std::time::Duration;
 

@@ -26,7 +26,7 @@ use lab::{Architecture, Hosts, LabGuard, Options, Profile, Release};
 use mysql::prelude::Queryable;
 use tempfile::TempDir;
 
-pub use crate::ended::CommandOutput;
+pub use crate::command_output::CommandOutput;
 use crate::image::image;
 use crate::messages::{Says, msg};
 

@@ -4,11 +4,11 @@ mod bare;
 mod ca_rotation;
 mod charts;
 mod cloudpods;
-mod grown;
-mod pinned;
+mod coredns;
 mod rainbond;
 mod recovery;
-mod shared;
+mod scale_out;
+mod shared_etcd;
 mod volumes;
 
 use std::time::Duration;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use super::fields::{len_i64, refuse_keys_without, report_unknown};
 use super::hosts::CheckedHost;
 use super::{Findings, fields, paths};
-use crate::front::{Lvs, Scheduler, Tls};
+use crate::load_balancing::{Lvs, Scheduler, Tls};
 use crate::problem::Span;
 use crate::types::{BalancerKind, DATABASE, DATABASE_READ, Endpoint, EndpointKind, Owner, PLATFORM, Role};
 use crate::yaml::At;

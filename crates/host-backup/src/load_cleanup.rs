@@ -7,8 +7,8 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::Restored;
 
-use super::change::{Change, LoadRequest};
 use super::context::Context;
+use super::publication::{Change, LoadRequest};
 use super::staged::{LoadRecord, Phase, StagingSchemas, drop_orphans, list_loads};
 use super::{grants, live, progress, ship};
 

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use backup::seal::{EncryptionError, ObjectEncryptor};
+use backup::encryption::{EncryptionError, ObjectEncryptor};
 use host_system::Error;
 
 use super::context::Context;

@@ -6,7 +6,7 @@ use failover::galera::{self, Position, RecoveryAction, Report};
 use model::HostName;
 use wire::facts::GaleraPosition;
 
-use crate::moves::database::{Database, Mode, State};
+use crate::simulation::database::{Database, Mode, State};
 
 const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
 

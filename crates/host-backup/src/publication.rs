@@ -15,9 +15,9 @@ use wire::Note;
 use wire::backup::{Load, RecoveryTarget, Restored};
 use wire::sql::quoted_string;
 
-use super::code::{ObjectKind, SchemaObjects};
 use super::live::{self, LOCK_WAIT_S};
 use super::schema::{SchemaScope, charset_clause};
+use super::schema_objects::{ObjectKind, SchemaObjects};
 use super::script::OnRejection;
 use super::staged::{LoadRecord, Phase, StagingSchemas};
 

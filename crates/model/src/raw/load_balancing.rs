@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::front::Scheduler;
+use crate::load_balancing::Scheduler;
 use crate::yaml::At;
 
 /// TLS at the gateways.

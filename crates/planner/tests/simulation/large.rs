@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use planner::Plan;
 
-use crate::moves::site::Site;
-use crate::moves::{Kind, file, names, voters};
+use crate::simulation::site::Site;
+use crate::simulation::{Kind, file, names, voters};
 
 /// The prefix of the compute hosts' names.
 pub const COMPUTE: &str = "worker";
@@ -30,7 +30,7 @@ fn first_plan(hosts: usize) -> Plan {
     let (mut site, cluster) = (Site::default(), model::parse(&with_compute(hosts)).unwrap());
     site.world
         .machines
-        .extend(cluster.hosts.iter().map(|host| (host.name.clone(), crate::moves::etcd::Machine::default())));
+        .extend(cluster.hosts.iter().map(|host| (host.name.clone(), crate::simulation::etcd::Machine::default())));
     let (plan, refused) = site.plan(&cluster, &cluster);
     assert_eq!((plan.steps_per_host().len(), refused), (hosts, vec![]));
     plan
@@ -49,6 +49,6 @@ fn a_thousand_hosts_are_deployed() {
     site.converge(&with_compute(1000), &[]);
     assert_eq!(voters(&site), names(&CONTROL));
     let has_agent =
-        |machine: &&crate::moves::etcd::Machine| machine.resources.contains_key("unit:quorate-agent.service");
+        |machine: &&crate::simulation::etcd::Machine| machine.resources.contains_key("unit:quorate-agent.service");
     assert_eq!(site.world.machines.values().filter(has_agent).count(), 1000);
 }

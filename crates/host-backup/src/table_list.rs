@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use backup::{BackupName, seal};
+use backup::{BackupName, encryption};
 use host_database::mariadb::{SYSTEM_SCHEMAS, Session};
 use host_system::Error;
 use secret::Secret;
@@ -11,7 +11,7 @@ use wire::backup::{Load, LoadScope, RecoveryTarget};
 use wire::{Note, code};
 
 use super::context::Context;
-use super::{backup_keys, live, sealing};
+use super::{backup_keys, encrypted_objects, live};
 
 /// The suffix of the list's object name at the target.
 pub(super) const OBJECT_KIND: &str = "tables";
@@ -22,7 +22,7 @@ const SEARCH_LIMIT: usize = 60;
 pub(super) fn write(context: &Context, name: &BackupName) -> Result<(), Error> {
     let tables = read_live(&mut live::session()?)?;
     let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Damaged(e.to_string()))?;
-    sealing::write_encrypted(context, &name.object_name(OBJECT_KIND), &mut bytes.as_slice())
+    encrypted_objects::write_encrypted(context, &name.object_name(OBJECT_KIND), &mut bytes.as_slice())
 }
 
 fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error> {
@@ -38,7 +38,7 @@ fn read_table_list(context: &Context, name: &BackupName, keys: &Secret) -> Optio
     let object = name.object_name(OBJECT_KIND);
     let identity = backup_keys::find_object_key(context, &object, keys).ok()??;
     let mut bytes = Vec::new();
-    seal::decrypt(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
+    encryption::decrypt(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
     serde_json::from_slice(&bytes).ok()
 }
 

@@ -10,9 +10,9 @@ use planner::steps::{Comparisons, plan};
 use planner::vip_change::{overlap_cluster, overlap_steps, redirect_steps};
 use planner::{Plan, Step, check, desired};
 
-use crate::moves::database::{Database, State};
-use crate::moves::etcd::{Outcome, UNIT, World};
-use crate::moves::guard::Guard;
+use crate::simulation::database::{Database, State};
+use crate::simulation::etcd::{Outcome, UNIT, World};
+use crate::simulation::guard::Guard;
 
 const RECOVERY: &str = "unit:quorate-galera-recover.service";
 /// Enough ticks for every server that can join to do so.
@@ -133,7 +133,7 @@ impl Site {
     /// hold.
     fn count_dangling_names(&mut self) {
         let Some(overlap) = &self.overlap else { return };
-        let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
+        let has = |machine: &crate::simulation::etcd::Machine, keys: &[&str], address: &str| {
             machine.resources.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
         let never_off =
@@ -185,7 +185,7 @@ impl Site {
         let host = HostName::from(host);
         self.database.stop(&host, false);
         self.database.servers.remove(&host);
-        self.world.machines.insert(host, crate::moves::etcd::Machine::default());
+        self.world.machines.insert(host, crate::simulation::etcd::Machine::default());
     }
 
     /// Removes hosts. If that is interrupted, repeats the command after all hosts are back.

@@ -9,9 +9,9 @@ use planner::guard::{guard, hosts_to_probe};
 use planner::health::{ClusterReports, probes};
 use wire::{Probe, ProbeReport, Resource};
 
-use crate::moves::database::State;
-use crate::moves::etcd::UNIT;
-use crate::moves::site::Site;
+use crate::simulation::database::State;
+use crate::simulation::etcd::UNIT;
+use crate::simulation::site::Site;
 
 #[derive(Clone, Default)]
 pub struct Guard {

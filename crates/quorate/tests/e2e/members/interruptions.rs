@@ -3,7 +3,7 @@
 //! every interruption point.
 
 mod gateway;
-mod growth;
+mod replica_set;
 
 use std::time::Duration;
 

@@ -5,7 +5,7 @@ use model::HostName;
 use wire::database::replication::{MemberState, RecordSummary, Status};
 use wire::facts::ReplicaFacts;
 
-use crate::moves::database::{Database, Mode, State};
+use crate::simulation::database::{Database, Mode, State};
 
 impl Database {
     pub fn replica(&self, host: &HostName, coordinated: bool) -> ReplicaFacts {

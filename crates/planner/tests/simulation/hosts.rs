@@ -8,9 +8,9 @@ use wire::facts::EtcdMember;
 use wire::state::ClusterSecrets;
 use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
 
-use crate::moves::database::{Mode, State};
-use crate::moves::etcd::{Outcome, UNIT};
-use crate::moves::site::Site;
+use crate::simulation::database::{Mode, State};
+use crate::simulation::etcd::{Outcome, UNIT};
+use crate::simulation::site::Site;
 
 const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
 
@@ -87,7 +87,7 @@ impl Site {
 
     pub fn apply_resource(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Outcome {
         // Every tick visits all simulated servers, so compute hosts get none.
-        if !host.as_str().starts_with(crate::moves::large::COMPUTE) {
+        if !host.as_str().starts_with(crate::simulation::large::COMPUTE) {
             self.apply_to_database(host, resource)?;
         }
         match resource {
@@ -191,7 +191,7 @@ fn content(resource: &Resource) -> String {
     }
 }
 
-fn member(peer: &crate::moves::etcd::Peer) -> EtcdMember {
+fn member(peer: &crate::simulation::etcd::Peer) -> EtcdMember {
     EtcdMember {
         id: peer.id.to_string(),
         name: peer.name.clone(),
