@@ -82,7 +82,8 @@ pub fn run_archive_timer() -> ExitCode {
 pub fn run_snapshot_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        status::run_recorded(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
+        status::run_recorded(&context, || snapshots::take_if_due(&context))
+            .map(|()| "no further snapshot is due".to_owned())
     })
 }
 

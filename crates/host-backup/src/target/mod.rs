@@ -8,10 +8,12 @@ use std::fmt;
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
+use backup::snapshot::Snapshot;
 use backup::{BackupName, Binlog};
 use host_system::Error;
 use wire::Note;
 use wire::backup::{BackupConfig, BackupTarget, Credentials};
+use wire::etcd::snapshot::EtcdInstance;
 
 pub(crate) use mount_check::unavailable_reason;
 
@@ -103,14 +105,9 @@ impl Target {
 
     /// Aborts this host's old unfinished uploads.
     pub fn abort_stale_uploads(&self, host: &str, now_s: i64) {
-        let is_own = |name: &str| {
-            BackupName::from_object_name(name).is_some_and(|(backup, _)| backup.host == host)
-                || Binlog::from_object_name(name).is_some_and(|log| log.host == host)
-                || backup::files::parse_object_name(name).is_some_and(|(files, _)| files.host == host)
-        };
         let outcome = match self {
             Self::Directory(_) => Ok(()),
-            Self::S3(s) => s.abort_stale_uploads(&is_own, now_s),
+            Self::S3(s) => s.abort_stale_uploads(&|name| is_written_by(host, name), now_s),
         };
         // Only warn: stale uploads cost money but lose no data, and not every access key may list them.
         if let Err(error) = outcome {
@@ -162,6 +159,28 @@ impl fmt::Display for Target {
         match self {
             Self::Directory(d) => d.fmt(f),
             Self::S3(s) => s.fmt(f),
+        }
+    }
+}
+
+fn is_written_by(host: &str, object: &str) -> bool {
+    let is_snapshot = |instance| Snapshot::from_object_name(instance, object).is_some_and(|it| it.host == host);
+    BackupName::from_object_name(object).is_some_and(|(backup, _)| backup.host == host)
+        || Binlog::from_object_name(object).is_some_and(|log| log.host == host)
+        || backup::files::parse_object_name(object).is_some_and(|(files, _)| files.host == host)
+        || EtcdInstance::ALL.into_iter().any(is_snapshot)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_snapshot_upload_belongs_only_to_the_host_that_started_it() {
+        let snapshot = Snapshot { taken_s: 1_795_183_500, host: "node-1".to_owned(), cluster: "0a1b2c3d".to_owned() };
+        for instance in EtcdInstance::ALL {
+            assert!(is_written_by("node-1", &snapshot.object_name(instance)));
+            assert!(!is_written_by("node", &snapshot.object_name(instance)));
         }
     }
 }
