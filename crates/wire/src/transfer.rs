@@ -105,7 +105,7 @@ pub fn bytes_note(done: u64, total: Option<u64>) -> Note {
 /// A size in binary units.
 pub fn format_size(bytes: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let power = (0..units.len() - 1).rev().find(|p| bytes >= 1 << (10 * p)).unwrap_or(0);
+    let power = (0..units.len()).rev().find(|p| bytes >= 1 << (10 * p)).unwrap_or(0);
     let value = bytes as f64 / (1u64 << (10 * power)) as f64;
     if power == 0 { format!("{bytes} B") } else { format!("{value:.1} {}", units[power]) }
 }
@@ -113,6 +113,12 @@ pub fn format_size(bytes: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_size_uses_the_largest_unit_that_it_reaches() {
+        let sizes = [0, 1023, 1024, 3 << 30, 3 << 39].map(format_size);
+        assert_eq!(sizes, ["0 B", "1023 B", "1.0 KiB", "3.0 GiB", "1.5 TiB"]);
+    }
 
     #[test]
     fn the_estimated_total_is_hidden_once_it_is_exceeded() {
