@@ -39,7 +39,7 @@ pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<Strin
     })
 }
 
-/// The state of the new version on its spare port. With `maint`, a gateway does not even probe that port.
+/// The state of a new server version that runs on a spare port. With `maint`, a gateway does not probe that port.
 pub async fn next_version(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     agent_check_response(&board, &name, |report| match report.readings.get(SPARE_MARKER).map(String::as_str) {
         Some("ready") => "ready",

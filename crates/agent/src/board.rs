@@ -22,16 +22,14 @@ pub const DATABASE: &str = "database";
 /// The note code of a writer whose heartbeat is not acknowledged yet.
 pub const UNCONFIRMED_CODE: &str = "agent-unconfirmed";
 
-/// An older result fails the check, because the thread that should refresh it is hung.
+/// A result older than this fails the health check, because the thread that should refresh it is hung.
 const MAX_RESULT_AGE: Duration = Duration::from_secs(2);
 
-/// An older reachability report is no longer served.
 const MAX_REACH_REPORT_AGE: Duration = Duration::from_secs(3);
 
 /// How long a check may wait for the first verdict after a start. HAProxy gives up after two checks of a second each.
 const FIRST_VERDICT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The result of a background thread's probe round.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ProbeRound {
     pub ok: bool,
@@ -54,7 +52,7 @@ pub struct Verdict {
     pub note: Option<Note>,
     /// The age of the probe result, in milliseconds.
     pub age_ms: u64,
-    /// The check fails, and the previous response, if any, failed too.
+    /// The check is still failing: the previous response, if any, failed too.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub still: bool,
 }
@@ -224,7 +222,7 @@ impl Board {
         Some(following.lag)
     }
 
-    /// Publishes this host's grant to the writer.
+    /// Publishes this host's grant: its promise not to replace the writer for some time.
     pub fn set_grant(&self, grant: Option<Grant>) {
         *self.grant.write().unwrap_or_else(PoisonError::into_inner) = grant;
     }

@@ -7,8 +7,8 @@ use wire::Note;
 /// Whether this host is a candidate in an election.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Candidacy {
-    /// No peer has reported since the agent started. The holder keeps the address. Other hosts wait briefly, because a
-    /// firewall may be blocking the holder's advertisements.
+    /// No peer has reported since the agent started. A host that holds the virtual IP keeps it. Other hosts wait
+    /// briefly, because a firewall may be blocking the holder's VRRP advertisements.
     Unknown,
     /// The agent has received no report since its start, but another host serves the address. That host's
     /// advertisements do not arrive either, so keepalived would claim the address too. A replaced host that boots again
@@ -27,6 +27,7 @@ pub fn isolation_note(election: &str) -> Note {
 /// The state of an election, from which the board derives its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ElectionGroupState {
+    /// The name of the health check that a candidate must pass.
     pub verdict: String,
     pub address: Option<IpAddr>,
     pub candidacy: Candidacy,
@@ -37,6 +38,6 @@ pub struct ElectionGroupState {
     pub degradation: Option<wire::reach::Degradation>,
     /// This host is the established holder of the address.
     pub incumbent: bool,
-    /// The member that takes over because this writer's data may have diverged.
+    /// The Galera member that takes over as the writer, because this host's data may have diverged.
     pub successor: Option<String>,
 }

@@ -22,7 +22,7 @@ pub const VERDICT_INTERVALS: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(500), failing: Duration::from_millis(200) };
 pub const METRIC_INTERVALS: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(1500), failing: Duration::from_millis(1500) };
-/// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have only these.
+/// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have only such verdicts.
 const IDLE_INTERVALS: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_secs(1), failing: Duration::from_secs(1) };
 

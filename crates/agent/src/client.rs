@@ -8,7 +8,7 @@ use host_system::signed::{self, Challenge};
 use net::http::GetRequest;
 use serde::de::DeserializeOwned;
 
-/// Together with the probes' own timeout, this stays below keepalived's timeout of two seconds.
+/// This plus the timeout of the fallback probes must stay below keepalived's script timeout of two seconds.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// A verdict is a few hundred bytes.
 const MAX_BODY_BYTES: usize = 64 * 1024;

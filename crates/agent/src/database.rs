@@ -99,7 +99,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
         let mut activity = Activity::default();
         loop {
             let started = Instant::now();
-            // Taken before the probe, so the result is at least this recent.
+            // Read the clock before the probe, so the result is at least this recent.
             let now = clock::now();
             let reading = connection.with(read_member);
             if activity.tolerates_timeout(&reading, clock::now()) {
@@ -130,7 +130,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 let _ = check_catch_up.send(());
             }
             if let Some(epoch) = decision.request_grants {
-                // The member that Galera is about to remove grants nothing. Clients must still stay connected.
+                // A failed member that Galera is about to remove sends no grant, but clients must stay connected.
                 let may_be_changing_view = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
                 let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
                 grants.request_grants(epoch, &member.view, if may_be_changing_view { minority } else { 0 }, now);
@@ -352,7 +352,7 @@ impl HeartbeatObserver {
         self.last.replace(beat).is_some()
     }
 
-    /// In milliseconds. Counts from the agent's start if no row has been read.
+    /// Milliseconds since the last new heartbeat, or since the agent's start if no row has been read.
     fn age(&self, now: Duration) -> u64 {
         u64::try_from(now.saturating_sub(self.at).as_millis()).unwrap_or(u64::MAX)
     }
@@ -449,7 +449,7 @@ mod tests {
     }
 
     #[test]
-    fn the_canary_ages_without_new_heartbeats() {
+    fn the_heartbeat_age_grows_until_a_new_heartbeat_is_seen() {
         let mut canary = HeartbeatObserver { last: None, at: Duration::from_secs(10) };
         let row = |beat| ElectionRow { host: "a".into(), epoch: 1, beat };
         let mut age = |ms, row: Option<&ElectionRow>| {
@@ -464,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_row_proves_a_commit_without_its_acknowledgement() {
+    fn a_changed_election_row_counts_as_a_committed_heartbeat() {
         let mut canary = HeartbeatObserver { last: None, at: Duration::ZERO };
         let observe = |beat| canary.observe(Duration::ZERO, Some(&ElectionRow { host: "a".into(), epoch: 1, beat }));
         assert_eq!([7, 7, 8].map(observe), [false, false, true]);

@@ -1,5 +1,5 @@
 //! Requests lease extensions (grants) from the other Galera members while the writer's heartbeats are not acknowledged.
-//! Incoming requests are served from the board.
+//! Requests from other members are answered by the HTTP server.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -63,7 +63,7 @@ impl GrantClient {
         }
     }
 
-    /// Queries whether the writer is busy, unless it is this host.
+    /// Queries the writer for a grant to itself, which means that it is busy. Does nothing if this host is the writer.
     pub fn query_writer(&mut self, row: &ElectionRow, now: Duration) {
         if let Some(&agent) = self.agents.get(&row.host) {
             self.send(GrantRequest { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
@@ -110,7 +110,7 @@ fn start_requester() -> Result<(mpsc::Sender<GrantRequest>, mpsc::Receiver<Optio
     Ok((request_tx, result_rx))
 }
 
-/// A grant extends the writer's lease, so it must be signed.
+/// Fetches an agent's grant. It must be signed, because it extends the writer's lease.
 fn fetch(agent: SocketAddr) -> Option<GrantReply> {
     client::get_signed(agent, ROUTE)
 }
@@ -125,7 +125,7 @@ fn fetch_all(agents: &[SocketAddr], needed: usize) -> Vec<GrantReply> {
     replies
 }
 
-/// The shortest grant, if there are at least `needed` and all are for this writer and epoch. A writer without peers
+/// The shortest grant, if there are `needed` replies and all are for this writer and epoch. A writer without peers
 /// gets a full lease, because a member that joins now waits longer than that before it claims.
 fn shortest_grant(me: &str, epoch: u64, replies: &[GrantReply], needed: usize) -> Option<Duration> {
     let is_valid = replies.len() >= needed && replies.iter().all(|reply| reply.host == me && reply.epoch == epoch);

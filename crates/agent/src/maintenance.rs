@@ -1,7 +1,7 @@
-//! Synchronises the list of hosts in maintenance between the board and the disk.
+//! Synchronises the list of hosts in maintenance between the agent's in-memory board and the disk.
 //!
-//! The operator's changes are written to disk. Changes that this host has missed reach the board through the recorders'
-//! polls.
+//! The operator's changes are written to disk. Changes that this host has missed reach the board when agents poll each
+//! other for the history.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -181,7 +181,7 @@ fn write_galera_group(text: &mut String, reports: &[&ProbeReport]) {
     }
 }
 
-/// Labelled by address, because hosts disagree about an endpoint's address while that address is being changed.
+/// Exports the held virtual IPs by address, because hosts disagree about an endpoint's address while it is changed.
 fn write_virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
     let reports = reports.iter().filter(|r| r.name.starts_with("holds-"));
     let held: BTreeMap<_, _> =

@@ -1,5 +1,5 @@
-//! Observes the local Galera member, and executes the decisions of [`failover::galera::quarantine`]. It runs in the
-//! recovery daemon, because the agent's database account cannot change settings.
+//! Isolates the local Galera member while it stalls the cluster, as [`failover::galera::quarantine`] decides. This runs
+//! in the recovery daemon, because the agent's database account cannot change settings.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -23,13 +23,13 @@ use crate::{Error, client, clock, worker};
 pub const ROUTE: &str = "/galera";
 
 const INTERVAL: Duration = Duration::from_millis(250);
-/// A stalling server must still receive the statement that isolates it.
+/// Long enough for a stalling server to receive the statement that isolates it.
 const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client's lock on this member may block replication.
 const MAX_LOCK_WAIT: Duration = Duration::from_secs(5);
 /// A longer flush counts as several stalls, and the observations continue meanwhile.
 const MAX_FLUSH_WAIT: Duration = Duration::from_secs(1);
-/// Attempts per peer, because the requests cross the faulty link.
+/// Requests are retried, because they may cross a faulty link.
 const ATTEMPTS: usize = 2;
 
 pub fn start(host: String) -> Result<(), Error> {

@@ -37,13 +37,13 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 const REPORT_TTL: u64 = 15;
 /// The lease of the bootstrap lock, in seconds. It is longer than the bootstrapping member needs to start.
 const LOCK_TTL: u64 = 120;
-/// For a reply from the local server, or a connection to a peer.
+/// The timeout for a reply from the local server, or a connection to a peer.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the member is checked for writes that bypass replication.
 const BYPASS_CHECK_INTERVAL: Duration = Duration::from_millis(200);
-/// For a scan of all table definitions.
+/// The timeout for a scan of all table definitions.
 const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
-/// The pause after such a scan is this multiple of its duration.
+/// The pause after a scan of all table definitions is this multiple of its duration.
 const SCAN_PAUSE_FACTOR: u32 = 100;
 const REPORT_KEY_PREFIX: &str = "quorate/galera/member/";
 const LOCK_KEY: &str = "quorate/galera/lead";

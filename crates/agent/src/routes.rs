@@ -1,4 +1,4 @@
-//! The agent's HTTP routes. They reply from the board, and run no probes during a request.
+//! The agent's HTTP routes. They reply from cached results (the board), and run no probes during a request.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -39,7 +39,7 @@ fn get(address: SocketAddr, path: &str) -> String {
 }
 
 #[test]
-fn the_verdict_route_serves_cached_results() {
+fn the_verdict_route_serves_cached_health_check_results() {
     let board = Arc::new(Board::new("node1"));
     let (_runtime, address) = server(&board, 8);
     let starting = get(address, "/verdict/database");

@@ -21,7 +21,7 @@ pub fn find_split(session: &mut Session) -> Option<Split> {
     (rival >= view.len()).then_some(Split { own: view.len(), rival })
 }
 
-/// Runs in the recovery daemon.
+/// Reports a split brain, and resyncs this member if the detector decides so. Runs in the recovery daemon.
 pub fn check(detector: &mut SplitDetector, session: &mut Session) -> Result<(), Error> {
     let response = detector.observe(find_split(session), pause::current().is_some());
     safeguards::publish_split_brain(response >= SplitResponse::Report)?;

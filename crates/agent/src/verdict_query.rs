@@ -1,8 +1,8 @@
 //! The client that keepalived runs to query this host's agent. It runs every second, so it only opens a short
 //! connection.
 //!
-//! If no agent replies, it runs the verdict's probes itself. An agent that is restarting, or is down on all hosts, must
-//! not by itself cause the loss of the virtual IPs.
+//! If no agent replies, the client runs the verdict's probes itself. An agent that is restarting, or is down on all
+//! hosts, must not by itself cause the loss of the virtual IPs.
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, SocketAddr};

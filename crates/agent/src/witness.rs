@@ -1,4 +1,4 @@
-//! Polls the bootstrap pair on a witness host, so that [`host_registry::witness`] records its uploads.
+//! On a witness host, polls the bootstrap pair so that [`host_registry::witness`] records the pair's latest uploads.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The format of an object at the target: compressed, encrypted to the cluster's key, and authenticated with a MAC.
+//! The format of an object at the backup target: compressed, encrypted to the cluster's key, and authenticated (MAC).
 //!
 //! ```text
 //! age(zstd(data)) ‖ HMAC-SHA256(mac_key, name ‖ 0 ‖ age(zstd(data)))
@@ -297,7 +297,7 @@ mod tests {
         assert_eq!(decrypted(object, "base/format-1.age", &key).unwrap(), data);
     }
 
-    /// That version had its own implementation of the age format. The backup spans two encrypted chunks.
+    /// Version dba2f92f had its own implementation of the age format. The backup spans two encrypted chunks.
     #[test]
     fn a_backup_from_version_dba2f92f_is_decrypted() {
         let key = Secret::new(include_str!("../fixtures/dba2f92f.key").to_owned());

@@ -58,7 +58,7 @@ impl FileBackups {
         self.verified.iter().rfind(|backup| backup.cluster == cluster)
     }
 
-    /// `interval_s` is the interval of the database backups.
+    /// Whether this cluster needs a new file backup. `interval_s` is the interval of the database backups.
     pub fn is_due(&self, cluster: &str, interval_s: u64, now_s: i64) -> bool {
         let cluster_backups = self.complete.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
         crate::is_due(now_s, interval_s.max(MIN_INTERVAL_S), cluster_backups.map(|backup| backup.taken_s))

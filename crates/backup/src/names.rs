@@ -1,4 +1,4 @@
-//! Object names at the target. A binary log's name has everything that decisions need, so a listing is enough.
+//! Object names at the backup target. A binary log's name has its metadata, so a listing is enough to select logs.
 //!
 //! ```text
 //! base/20261120T023000Z-node2.age            the output of mariabackup

@@ -1,6 +1,6 @@
-//! Ownership of backups. Clusters with the same name may share a target: a lost one and its replacement, or two that
-//! run at the same time. A cluster must not delete another cluster's backups, report them as its own, or apply its logs
-//! to them.
+//! Ownership of backups. Clusters with the same name may share a backup target: a lost one and its replacement, or two
+//! that run at the same time. A cluster must not delete another cluster's backups, report them as its own, or apply its
+//! binary logs to them.
 
 use sha2::{Digest, Sha256};
 use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, RecoveryTarget};
@@ -65,7 +65,7 @@ impl Ownership<'_> {
 }
 
 /// Resolves `latest`: the last backup that ended before the recovery target, preferably this cluster's. Failed backups
-/// and safety backups are never selected.
+/// and safety backups, which are taken before a schema is replaced, are never selected.
 pub fn latest_backup<'b>(until: &RecoveryTarget, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
         let in_time = !matches!(until, RecoveryTarget::Time(at_s) if b.record.ended_s > *at_s);

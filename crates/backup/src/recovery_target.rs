@@ -1,4 +1,4 @@
-//! Parses and formats the recovery target.
+//! Parses and formats the target of a point-in-time recovery (`--until`).
 
 use time::format_description::well_known::Rfc3339;
 use time::macros::format_description;

@@ -89,7 +89,7 @@ pub struct ReplayRange {
     before_s: Option<i64>,
     /// The target's last transaction in each domain. An entry is removed when it is reached.
     pending_targets: Option<BTreeMap<u32, u64>>,
-    /// The whole GTID target. A domain keeps its limit while others have yet to reach theirs.
+    /// The target's last transaction in each domain. Unlike in `pending_targets`, entries are never removed.
     limits: BTreeMap<u32, u64>,
     /// Whether the logs had a transaction beyond a limit.
     has_passed_limit: bool,
@@ -158,7 +158,7 @@ impl ReplayRange {
         position_text(&self.reached)
     }
 
-    /// Whether the transaction that begins here is to be applied.
+    /// Whether this transaction is to be applied. Updates the progress.
     fn should_apply(&mut self, at_s: i64, gtid: Gtid) -> bool {
         self.ended |= self.before_s.is_some_and(|before_s| at_s >= before_s);
         if self.ended {
@@ -348,7 +348,7 @@ mod tests {
         events.concat()
     }
 
-    /// The forwarded transactions, the position reached, and the window.
+    /// Returns the forwarded transactions, the final GTID position and the replay range.
     fn run_filter(
         position: &str,
         is_same_host: bool,

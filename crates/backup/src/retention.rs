@@ -23,8 +23,8 @@ const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 
 /// One backup is kept for each of the latest `daily` days and `weekly` weeks (UTC, from Monday) that have any: the last
 /// verified one, or else the last. Regardless of `keep`, these are kept too: recent backups, the last one that is a day
-/// old, the latest, the latest verified, and held backups. Nothing is deleted that belongs, or may belong, to another
-/// cluster.
+/// old, the latest, the latest verified, and safety backups of replaced data until their hold expires. Nothing is
+/// deleted that belongs, or may belong, to another cluster.
 pub fn select_expired(
     keep: Retention,
     backups: &[ListedBackup],
@@ -61,7 +61,7 @@ pub fn select_expired(
     }
 }
 
-/// The backups that represent the latest state, a day or a week.
+/// The names of the backups to keep as the latest, for the recovery window, and for each day and week.
 fn representatives<'b>(keep: Retention, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
     let mut retained = Vec::from_iter(name(newest_first.first()));
     retained.extend(name(newest_first.iter().find(|b| b.verified.is_some())));

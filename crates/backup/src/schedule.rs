@@ -14,7 +14,7 @@ pub struct BackupCandidate {
     pub is_behind: bool,
 }
 
-/// The delay per rank. It is long enough for the previous host to record that it has started.
+/// The delay between successive hosts. It is long enough for the previous host to record that it has started.
 const STAGGER: Duration = Duration::from_secs(60);
 
 /// Selects one of the reachable hosts to take a backup now. `None` if none of them is serving.

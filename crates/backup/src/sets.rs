@@ -1,4 +1,4 @@
-//! Naming, selection and retention of a platform's backup sets.
+//! Naming, selection and retention of backup sets: the etcd, database and file backups that restore a platform.
 //!
 //! ```text
 //! platform/20261120T023000Z-5f0c91d27a3be846.json     lists the set's backups, which are retained while it exists
@@ -26,8 +26,8 @@ pub fn latest(sets: &[BackupSet]) -> Option<&BackupSet> {
     candidates.max_by_key(|set| (!set.of_another, set.complete, set.taken_s))
 }
 
-/// The sets to delete after one was taken for `reason`. A safety set evicts none, because any of them may be about to
-/// be restored.
+/// The sets to delete after one was taken for `reason`. A set taken before a restore evicts none, because any of them
+/// may be about to be restored.
 pub fn expired(sets: &[BackupSet], reason: SetReason) -> Vec<&BackupSet> {
     let own_sets = || sets.iter().filter(|set| !set.of_another && reason != SetReason::Restore);
     let newer_count = |set: &BackupSet| {

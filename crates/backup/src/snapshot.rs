@@ -63,7 +63,7 @@ impl Snapshot {
 }
 
 /// Whether this host takes a snapshot now. The first host takes one every hour, and the others only if it has not.
-/// `configured_s` is when snapshots were configured, and applies until there is one.
+/// Before the first snapshot, the schedule starts at `configured_s`, when snapshots were configured.
 pub fn is_due(rank: usize, latest_s: Option<i64>, configured_s: i64, now_s: i64) -> bool {
     let delay_s = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(STAGGER_S);
     now_s - latest_s.map_or(configured_s, |latest| latest.saturating_add(INTERVAL_S)) >= delay_s

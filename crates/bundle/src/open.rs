@@ -79,7 +79,7 @@ fn too_large() -> Note {
 }
 
 impl Bundle {
-    /// `trusted` is the required signer, if any.
+    /// Opens a bundle and verifies its signature. `trusted` is the required signer, if any.
     ///
     /// # Errors
     /// If the file is not a bundle, or is damaged or untrusted.
@@ -224,7 +224,7 @@ impl Bundle {
         Ok(bytes)
     }
 
-    /// The bundle's description for a generation, and its serialized catalogue.
+    /// The summary that identifies this bundle in a generation of the bootstrap pair, and the serialized catalogue.
     pub fn content(&self) -> (Content, Vec<u8>) {
         let bytes = serde_json::to_vec(&self.catalogue).unwrap_or_default();
         let (catalogue, catalogue_size) = (hash::digest_bytes(&bytes), bytes.len() as u64);
@@ -264,7 +264,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
     Ok((blobs, files))
 }
 
-/// One manifest, layer, chart, file and package, if the catalogue has them.
+/// The URL paths of a sample to probe: one manifest, layer, chart, file and package, if the catalogue has them.
 fn probe_paths(catalogue: &Catalogue) -> Vec<String> {
     let is_non_empty = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
     let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(

@@ -14,7 +14,7 @@ pub struct Agreement {
     pub resources: Vec<(&'static str, HostName, Resource)>,
     /// Shown by `plan` and `check --hosts`.
     pub warnings: Vec<Note>,
-    /// Why a host cannot take the value. Nothing is applied then.
+    /// Why a host cannot adopt the common value. If there is any refusal, nothing is applied.
     pub refusals: Vec<(HostName, Note)>,
 }
 

@@ -52,8 +52,8 @@ pub struct ComponentCas {
     pub rotation_refusal: fn(&str) -> Option<Note>,
     /// Starts a rotation of the key that encrypts the component's data at rest.
     pub add_encryption_key: fn(&mut ClusterSecrets),
-    /// Ends that rotation by dropping all keys except the named one.
+    /// Ends an encryption key rotation by dropping all keys except the named one.
     pub retire_encryption_keys: fn(&mut ClusterSecrets, &str) -> Result<(), Note>,
-    /// The advice for `status` if that rotation was started and is incomplete.
+    /// The advice for `status` if an encryption key rotation was started and is incomplete.
     pub incomplete_key_rotation: fn(&Cluster, &ClusterSecrets) -> Option<Note>,
 }

@@ -15,7 +15,7 @@ pub struct Descriptor {
     pub messages: Messages,
     /// Set if the engine's version must be checked.
     pub engine: Option<Engine>,
-    /// The packages that it needs, for the engine image and for lab hosts.
+    /// The component's Debian packages, for the engine image and for lab hosts.
     pub packages: &'static [Package],
     pub order: Order,
     pub rollout: Rollout,
@@ -26,8 +26,8 @@ pub struct Descriptor {
     pub rolling_files: &'static [&'static str],
     /// Clients connect through it, and lose their connections soon after it loads a new configuration.
     pub drops_connections: bool,
-    /// The unit that serves data on its host. It is never cleaned up: a cluster file that removes it from a host where it
-    /// has served is refused.
+    /// The systemd unit that serves the data. It is never cleaned up: a cluster file that removes the component from a
+    /// host on which this unit has served data is refused.
     pub data_unit: Option<&'static str>,
     /// Data directories that only this component uses. `destroy` lists them, and removes them with `--delete-data`.
     pub data_directories: &'static [&'static str],
@@ -35,9 +35,9 @@ pub struct Descriptor {
     pub refusals_are_per_host: bool,
     /// A replacement host may copy its data after the old host has left, if the group cannot have both as members.
     pub replacement_joins_later: bool,
-    /// The endpoints that it serves, each with its capability. Unless the cluster file routes an endpoint through
-    /// another component, its virtual IP is configured after this one, and only on a host that passes the health check
-    /// named [`Self::id`].
+    /// The component's endpoints, each with its capability. Unless the cluster file routes an endpoint through another
+    /// component, the endpoint's virtual IP is configured after this component, and only on a host that passes the
+    /// health check named [`Self::id`].
     pub endpoints: &'static [(&'static str, Capability)],
     /// The kernel's names for the processes that listen on its ports.
     pub processes: &'static [&'static str],
@@ -95,26 +95,26 @@ pub enum Rollout {
     OneByOne,
 }
 
-/// The position of a component's steps in a plan. In the fields' comments, "it" is this component, and "they" are the
-/// components whose identifiers are listed.
+/// The position of a component's steps in a plan. The lists contain component identifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Order {
-    /// It starts after their steps on the same host.
+    /// Components whose steps on the same host precede this component's start.
     pub after: &'static [&'static str],
-    /// It starts after their steps on every host.
+    /// Components whose steps on every host precede this component's start.
     pub after_everywhere: &'static [&'static str],
-    /// It starts after they are configured on the same host, although they start later.
+    /// Components that are configured on the same host before this component starts, but that start later.
     pub after_configuring: &'static [&'static str],
-    /// On hosts where it already runs, it is reconfigured only after their new version works on every host.
+    /// Components whose new version must work on every host before running instances of this one are reconfigured.
     pub after_replacing: &'static [&'static str],
     /// The reverse of [`Self::after`], so that existing components need not refer to a new one. A component with
     /// [endpoints](Descriptor::endpoints) always precedes the virtual IPs.
     pub before: &'static [&'static str],
     /// The reverse of [`Self::after_everywhere`].
     pub before_everywhere: &'static [&'static str],
-    /// It is configured before the other components of its host, and runs before the host gets a certificate.
+    /// This component is configured before the others on its host, and runs before the host gets a certificate.
     pub prepares_host: bool,
-    /// It configures a package source: after [`Self::after`] is configured, and before its host installs any package.
+    /// This component adds a package repository. That happens after the components in [`Self::after`] are configured,
+    /// and before any package is installed on the host.
     pub configures_package_source: bool,
     /// Its packages or binaries may come from the bundle, which `apply --from` pushes first in a cluster with Kubernetes.
     pub needs_bundle: bool,
@@ -135,7 +135,7 @@ impl Order {
     };
 }
 
-/// The engine behind a component. Versions are major and minor.
+/// The server software behind a component, such as etcd. Versions are `(major, minor)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Engine {
     /// The package that determines its version.
@@ -144,7 +144,7 @@ pub struct Engine {
     pub oldest: (u32, u32),
     pub tested: &'static [(u32, u32)],
     pub upgrade_path: UpgradePath,
-    /// Files in which it records the version that last opened its data. Empty if it refuses newer data itself.
+    /// Files in which the engine records the version that last opened its data. Empty if it refuses newer data itself.
     pub version_files: &'static [&'static str],
 }
 
@@ -152,7 +152,7 @@ pub struct Engine {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpgradePath {
     Any,
-    /// To the next minor version only. `as_of` lists the oldest patch release from which some minor versions may upgrade.
+    /// To the next minor version only. Some minor versions must first reach the release in `min_patch_versions`.
     OneMinor {
         as_of: &'static [(u32, u32, u32)],
     },

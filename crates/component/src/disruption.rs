@@ -18,13 +18,12 @@ pub trait Disruption: markers::Disruption {
         None
     }
 
-    /// The workloads and roles to move off these hosts before they stop, provided that the component works on at least
-    /// one host.
+    /// The workloads and roles to move off these hosts before they stop. Skipped if the component works on no host.
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         vec![]
     }
 
-    /// Its roles when the address of a virtual IP changes.
+    /// The component's roles when the address of a virtual IP changes.
     fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
         VipRoles::default()
     }
@@ -35,10 +34,10 @@ impl Disruption for markers::Defaults {}
 /// Determines the phases of an address change in which a component is reconfigured.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct VipRoles {
-    /// It decides which host holds which address.
+    /// The component decides which host holds which address.
     pub assigns: bool,
-    /// It is needed to serve at the new address, before DNS points there.
+    /// The component is needed to serve at the new address, before DNS points there.
     pub serves: bool,
-    /// It directs clients to the new address, or stops accepting them at the old one.
+    /// The component directs clients to the new address, or stops accepting them at the old one.
     pub redirects: bool,
 }

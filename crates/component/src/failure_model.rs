@@ -6,10 +6,11 @@ use wire::{Fault, Note};
 use super::markers;
 use super::rule::Rule;
 
-/// A capability is a function that users depend on: `database` means that a write is acknowledged. It works while the rules
-/// of all components hold. Its failure tolerance is the number of additional host failures that they allow in the worst case.
+/// A capability is a function that users depend on: `database` means that a write is acknowledged. It works while the
+/// rules of all components hold. Its failure tolerance is the number of additional host failures that the rules allow
+/// in the worst case.
 pub trait FailureModel: markers::FailureModel {
-    /// Its contributions to capabilities. The guard protects each rule separately.
+    /// The component's availability rules, by capability. The quorum guard protects each rule separately.
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         vec![]
     }
@@ -34,8 +35,9 @@ pub trait FailureModel: markers::FailureModel {
         vec![]
     }
 
-    /// The faults that drills inject into one of its [parts](super::Component::parts), usually [`unit_failures`]. The
-    /// part is considered down on that host while a fault lasts; a killed unit is down until systemd has restarted it.
+    /// The faults that drills inject into one of the component's [parts](super::Component::parts), usually
+    /// [`unit_failures`]. The part is considered down on that host while a fault lasts; a killed unit is down until
+    /// systemd has restarted it.
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
         vec![]
     }

@@ -45,7 +45,7 @@
 //! 8. **For a stateful group**, use [`Descriptor::stateful`], implement [`Membership::remove_member`], and declare the
 //!    [`Engine`] for upgrades. A replacement is a join and a removal (`planner::leave`). The leader's probe must report the
 //!    reading `leads` with the component's identifier: `node list` shows it, and a drain waits for it to move. Only the
-//!    database primary gets an explicit switchover. Add a model to the simulation in `planner/tests/moves`.
+//!    database primary gets an explicit switchover. Add a model to the simulation in `planner/tests/simulation`.
 //!
 //! An engine with its own CLI can use three generic types. [`wire::query::printed`] captures a command's output.
 //! [`wire::ProbeKind::Prints`] expects a string in it, and turns `name=value` lines into readings. [`Resource::Command`]
@@ -109,7 +109,7 @@ pub trait Component: Declaration + Sync {
         Deployable::Supported
     }
 
-    /// The facts that every run collects from a host. A host is refused if an answer reports an obstacle.
+    /// The facts that every run collects from a host. A `Fact::Obstacle` with a note refuses the host.
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         vec![]
     }
@@ -145,22 +145,22 @@ pub trait Component: Declaration + Sync {
         vec![]
     }
 
-    /// The ports that it listens on, for preflight and firewall rules.
+    /// The ports that the component listens on, for preflight and firewall rules.
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
         vec![]
     }
 
-    /// The traffic of a network that its hosts route, for preflight and firewall rules.
+    /// The traffic of a network that the component's hosts route, for preflight and firewall rules.
     fn routed_traffic(&self, cluster: &Cluster) -> Vec<FirewallRule> {
         vec![]
     }
 
-    /// Its database accounts. Each has a generated password, stored as a cluster secret of the same name.
+    /// The component's database accounts. Each has a generated password, stored as a cluster secret of the same name.
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
         vec![]
     }
 
-    /// The names of its other generated secrets. Each name contains a slash.
+    /// The names of the generated secrets besides [`Self::logins`]. Each name contains a slash.
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
         vec![]
     }
@@ -181,9 +181,10 @@ impl dyn Component + '_ {
 /// Who deploys a component on a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deployable {
-    /// This version of Quorate.
+    /// This version of Quorate deploys it.
     Supported,
-    /// A later version. The cluster file may select it and the rules include it, but `apply` refuses.
+    /// Only a later version can deploy it. The cluster file may select it and the rules include it, but `apply`
+    /// refuses.
     NotYetSupported,
     /// Another installer, on the same hosts. Quorate relies on it and never deploys it.
     External,

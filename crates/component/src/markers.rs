@@ -1,5 +1,5 @@
-//! Markers that only [`declare_component!`](crate::declare_component) implements. Each optional trait requires its marker, so an
-//! implementation that no accessor returns does not compile.
+//! Markers that only [`declare_component!`](crate::declare_component) implements. Each optional trait requires its
+//! marker, so implementing a trait without listing it in that macro is a compile error.
 
 /// The default implementation of each optional trait.
 pub(super) struct Defaults;

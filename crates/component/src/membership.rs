@@ -17,7 +17,7 @@ pub trait Membership: markers::Membership {
     /// How each member starts, or why it cannot.
     fn plan(&self, cluster_facts: ClusterFacts<'_>) -> MembershipPlan;
 
-    /// How long a member may take to become ready after the planned `start`. `None` selects the timeout of any unit.
+    /// How long a member may take to become ready after the planned `start`. `None` selects the default.
     fn start_timeout_s(&self, cluster_facts: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
         None
     }
@@ -37,7 +37,8 @@ pub trait Membership: markers::Membership {
         vec![]
     }
 
-    /// A probe that must fail before a member is considered lost, if a live one could corrupt its replacement's data.
+    /// A probe that must fail before a member is considered lost, if a member that still runs could corrupt its
+    /// replacement's data.
     fn liveness_probe(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
         None
     }
@@ -73,16 +74,17 @@ pub const COPY_TIMEOUT_S: u64 = 3600;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MembershipPlan {
     pub starts: BTreeMap<HostName, Start>,
-    /// The member that clients are connected to. It is disrupted last, which ends their connections.
+    /// The member that clients are connected to. It is disrupted last, because that ends their connections.
     pub disrupted_last: Option<HostName>,
-    /// The only members that can try a new version, each with the unit whose restart clients notice. They change first.
+    /// Members that are upgraded first, such as a singleton's active host, on which alone a new version can be tested.
+    /// Each comes with the unit whose restart clients notice.
     pub upgraded_first: Vec<(HostName, String)>,
     /// Members that the engine knows and the cluster file does not list.
     pub unknown_members: Vec<String>,
     /// Resources that a member applies once its unit runs.
     pub after_start: BTreeMap<HostName, Vec<Resource>>,
-    /// If its start causes an outage until the whole change is done: the components that must first run on every host.
-    /// All hosts are also configured first, which minimizes the steps that can fail during the outage.
+    /// If starting this component causes an outage until the whole change is done: the components that must first run
+    /// on every host. All hosts are also configured first, which minimizes the steps that can fail during the outage.
     pub start_prerequisites: Option<&'static [&'static str]>,
     /// Shown to the operator before the run begins.
     pub remarks: Vec<Note>,

@@ -32,7 +32,7 @@ pub trait Monitoring: markers::Monitoring {
         vec![]
     }
 
-    /// A check of the traffic between its hosts that only `status` runs, on all of them in parallel.
+    /// A check of the traffic between the component's hosts that only `status` runs, on all of them in parallel.
     fn survey(&self, cluster: &Cluster) -> Option<Survey> {
         None
     }
@@ -75,7 +75,7 @@ pub trait Monitoring: markers::Monitoring {
     }
 
     /// Groups in which one host is active, such as the holder of a virtual IP, with the addresses for probing each
-    /// candidate. An unreachable candidate yields to a reachable one.
+    /// candidate. A reachable candidate is preferred to an unreachable one.
     fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
         vec![]
     }
@@ -103,7 +103,7 @@ pub struct Metric {
     pub reading: &'static str,
 }
 
-/// A metric of the agent's own work for a component, such as an election.
+/// A gauge or counter that the agent computes itself for a component, such as the number of elections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gauge {
     pub name: &'static str,

@@ -7,13 +7,13 @@ use wire::engines::{DataInitCommand, Setup, TMPFILES_PREFIX};
 #[derive(Clone, Copy, Debug)]
 pub struct Package {
     pub name: &'static str,
-    /// The units that run its binaries: its own, or Quorate's.
+    /// The units that run the package's binaries: packaged ones, or Quorate's.
     pub units: &'static [&'static str],
     /// The binaries that probes and operators run on the host.
     pub programs: &'static [&'static str],
-    /// In sysusers.d(5) format.
+    /// The system accounts to create, in sysusers.d(5) format.
     pub accounts: &'static str,
-    /// In tmpfiles.d(5) format.
+    /// The directories to create, in tmpfiles.d(5) format.
     pub directories: &'static str,
     /// The required paths under the package's `/etc`.
     pub configuration: &'static [&'static str],
@@ -56,7 +56,7 @@ impl Package {
         is_from_image(self.name, owned)
     }
 
-    /// The setup in its serializable form.
+    /// The accounts, directories, configuration and data initialization, in serializable form.
     pub fn setup(&self) -> Setup {
         let to_strings = |items: &[&str]| items.iter().map(|&item| item.to_owned()).collect();
         Setup {

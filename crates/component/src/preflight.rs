@@ -25,12 +25,13 @@ pub trait Preflight: markers::Preflight {
         vec![]
     }
 
-    /// A known bug in this patch release of its engine. The planner adds the arguments `package` and `version`.
+    /// A known bug in this patch release of the component's engine. The planner adds the arguments `package` and
+    /// `version`.
     fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
         None
     }
 
-    /// The memory that the cluster file reserves for its buffer pool.
+    /// The memory that the cluster file reserves for the component's buffer pool.
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
         None
     }

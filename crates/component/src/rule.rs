@@ -19,8 +19,8 @@ pub enum Rule {
         k: usize,
         of: Vec<Rule>,
     },
-    /// A majority of the members. If the group `recounts`, it shrinks after each failure that has time to settle, and
-    /// then needs a majority of the remaining members. Otherwise its size is fixed.
+    /// A majority of the members. With `recounts` (dynamic quorum), the group shrinks after each failure that has time
+    /// to settle, and then needs a majority of the remaining members. Otherwise its size is fixed.
     Quorum {
         recounts: bool,
         of: Vec<Rule>,
@@ -41,7 +41,7 @@ pub enum Rule {
 pub enum Losses {
     /// Simultaneous failures.
     AtOnce,
-    /// Simultaneous failures that, in a succession, hit the least important members.
+    /// Simultaneous failures that hit the least important members of a [`Rule::Succession`].
     AtOnceAtBest,
     /// Sequential failures, with time to settle after each.
     Settled,
@@ -58,8 +58,9 @@ pub fn quorum(members: usize, recounts: bool, losses: Losses) -> usize {
     }
 }
 
-/// How many `members` of a succession must survive. The roles are not known in advance, so any two simultaneous
-/// failures may hit both the primary and its synchronous replica. [`Losses::AtOnceAtBest`] assumes that they do not.
+/// How many `members` of a [`Rule::Succession`] must survive. The roles are not known in advance, so any two
+/// simultaneous failures may hit both the primary and its synchronous replica. [`Losses::AtOnceAtBest`] assumes that
+/// they do not.
 pub fn min_replication_members(members: usize, alone: bool, losses: Losses) -> usize {
     match (losses, alone) {
         (Losses::Settled | Losses::AtOnceAtBest, true) => 1,
@@ -185,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_majority_of_three_needs_two() {
+    fn a_majority_quorum_of_three_members_needs_two() {
         let hosts: Vec<HostName> = ["a", "b", "c"].map(HostName::from).to_vec();
         let rule = Rule::majority(hosts.iter().map(|h| Rule::up("etcd", h)).collect());
         assert!(rule.holds(Losses::AtOnce, &|_, h| h.as_str() != "a"));

@@ -19,7 +19,7 @@ use crate::{
 
 pub(crate) const CATALOG: Catalog = Catalog(all);
 
-/// The CLI option `-j` selects by position, so append new components.
+/// A component's position here is its step number in `plan` and `apply -j`, so add new ones at the end.
 const BUILTIN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
@@ -74,7 +74,7 @@ pub fn all() -> &'static [&'static dyn Component] {
     ALL.get().map_or(BUILTIN, Vec::as_slice)
 }
 
-/// Appends a component of another crate. Call it before any query. Returns `false` if one was already added.
+/// Registers a component of another crate. Call it before [`all`]. Only the first call succeeds and returns `true`.
 pub fn add(component: &'static dyn Component) -> bool {
     ALL.set(BUILTIN.iter().copied().chain([component]).collect()).is_ok()
 }

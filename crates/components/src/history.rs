@@ -11,7 +11,7 @@ use crate::notify;
 pub struct Config {
     pub generation: u64,
     pub cluster: Cluster,
-    /// The previous revision, which serves clients until a change is complete.
+    /// The previous revision of the cluster file, which serves clients until a change is complete.
     pub previous: Option<Cluster>,
 }
 

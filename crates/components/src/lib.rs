@@ -4,13 +4,11 @@
 //! Each layer imports only those below it:
 //!
 //! 1. `overview`, `requirement`, [`installed`], [`logs`], [`authorities`] and [`validators`] query all components
-//!    together.
-//! 2. `builtin` lists the components.
-//! 3. `agent`, `watchdog` and `vip` aggregate other components.
-//! 4. The other subjects have one directory each. They share files that implement no component, such as `backup/placement.rs`.
-//!    The platforms have a crate of their own, [`platforms`], which imports no other subject.
-//! 5. [`component::shared`] has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query all others.
-//! 6. [`component`] is the interface.
+//! together. 2. `builtin` lists the components. 3. `agent`, `watchdog` and `vip` aggregate other components. 4. The
+//! other components have one directory each. They share files that implement no component, such as
+//! `backup/placement.rs`.    The platforms have a crate of their own, [`platforms`], which imports no other component.
+//! 5. [`component::shared`] has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query
+//! all others. 6. [`component`] is the interface.
 
 mod agent;
 pub mod authorities;

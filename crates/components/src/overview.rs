@@ -70,7 +70,7 @@ pub fn by_id(id: &str) -> Option<&'static dyn Component> {
     all().iter().copied().find(|c| c.id() == id)
 }
 
-/// The component's number for `-j`, starting at 1.
+/// The component's step number in `plan` and `apply -j`, starting at 1.
 pub fn component_number(id: &str) -> usize {
     all().iter().position(|c| c.id() == id).map_or(0, |p| p + 1)
 }
@@ -141,8 +141,8 @@ pub fn with_dependencies(cluster: &Cluster, capability: Capability) -> BTreeSet<
     found
 }
 
-/// Whether the capability `upper` needs the services of its dependency `lower`. Services default to `control`, and the
-/// platform's login needs only that endpoint and Kubernetes.
+/// Whether the capability `upper` needs the services of its dependency `lower`. A service's capability defaults to
+/// `control`, but the platform's login needs only that endpoint and Kubernetes.
 pub fn needs_services(upper: Capability, lower: Capability) -> bool {
     (upper, lower) != (Capability::Platform, Capability::Control)
 }

@@ -1,7 +1,7 @@
 //! The independent parts of a capability.
 //!
-//! The rule of a capability is a conjunction, so it says nothing about the other parts once one part is down. The guard
-//! therefore protects each [`Requirement`] separately, and reports show each [`Subject`] separately.
+//! The rule of a capability is a conjunction, so once one part is down, it no longer shows whether the others work. The
+//! quorum guard therefore protects each [`Requirement`] separately, and reports show each [`Subject`] separately.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +50,7 @@ pub struct Requirement {
 }
 
 impl Requirement {
-    /// Whether both describe the same thing in two cluster files that differ in their hosts.
+    /// Whether both are the same requirement in two cluster files that differ in their hosts.
     pub fn corresponds_to(&self, other: &Self) -> bool {
         (&self.subject, self.component, self.index) == (&other.subject, other.component, other.index)
     }

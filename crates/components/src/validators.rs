@@ -1,6 +1,6 @@
 //! The engines' own configuration checks, and the files that each of them reads.
 //!
-//! A host runs them against candidate files before those replace the working ones. etcd, GlusterFS, NFS-Ganesha, garbd,
+//! A host runs the checks on new files before it installs them. etcd, GlusterFS, NFS-Ganesha, garbd,
 //! the registry and the kubelet have no such check; their files are restored if the unit fails with them.
 
 use std::path::Path;
@@ -18,9 +18,9 @@ pub struct Validator {
     pub inputs: &'static [&'static str],
     /// The package that provides the program, if that can come from the engine image.
     pub package: Option<&'static str>,
-    /// The program and its arguments, which may include [`UNIT_NAME`].
+    /// The program and its arguments, which may include [`UNIT_PLACEHOLDER`].
     pub command: &'static [&'static str],
-    /// The program's path in the engine image, if it runs in the host's root.
+    /// The program's path in the engine image, if it runs in the host's root filesystem.
     pub linked_program: Option<&'static str>,
     /// A file of another component that the check needs. If it is missing, the check is skipped.
     pub requires: Option<&'static str>,
@@ -166,13 +166,13 @@ pub fn is_validated(resource: &Resource) -> bool {
         || resource.files().iter().any(|path| for_file(path).is_some())
 }
 
-/// The validator whose [`Validator::reloads`] is this unit.
+/// The validator whose [`Validator::reloading_unit`] is this unit.
 pub fn for_unit(unit: &str) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.reloads == Some(unit))
 }
 
 /// The control plane that a resource configures, if its release has `kubeadm config validate`. Older releases check the
-/// configuration when they render the manifests, which also happens before those replace the working ones.
+/// configuration when they render the manifests, which is also before installation.
 pub fn kubeadm_input(resource: &Resource) -> Option<&ControlPlaneNode> {
     let Resource::Kubernetes(NodeOperation::Master { master, .. } | NodeOperation::Join { master }) = resource else {
         return None;

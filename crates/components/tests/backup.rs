@@ -131,7 +131,7 @@ fn servers_with_a_binary_log_flush_and_purge_it() {
 }
 
 #[test]
-fn removing_all_settings_empties_their_file() {
+fn removing_all_database_settings_empties_the_settings_file() {
     const KEY: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
     let settings_file = |settings: &str, owned: &[&str]| {
         let text = model::preset(Preset::ThreeNode).replacen(

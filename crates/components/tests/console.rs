@@ -68,7 +68,7 @@ fn adding_the_console_to_any_example_changes_no_capability_or_vip() {
 }
 
 #[test]
-fn the_console_has_only_its_password_and_a_server_certificate() {
+fn the_consoles_only_credentials_are_its_password_and_a_server_certificate() {
     let (cluster, console) = (with_console("five-node", "{}").unwrap(), components::by_id("console").unwrap());
     assert_eq!(components::console::urls(&cluster), [100, 11, 12, 13].map(|n| format!("https://10.88.0.{n}:9350")));
     let host = &cluster.hosts[0];

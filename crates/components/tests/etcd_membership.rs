@@ -198,7 +198,7 @@ fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
 }
 
 #[test]
-fn a_member_recovers_alone_only_if_no_quorum_is_possible() {
+fn an_etcd_member_is_recovered_alone_only_if_no_quorum_is_possible() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let with_node1 = |hosts: [MemberState; 3]| starts_with_recovery(Preset::ThreeNode, &hosts, Some("node1"));
     let plain = "node1 plain, node2 plain, node3 plain";

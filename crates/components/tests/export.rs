@@ -86,7 +86,7 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
 }
 
 #[test]
-fn the_first_two_hosts_test_each_others_locks() {
+fn the_first_two_hosts_are_partners_in_the_nfs_lock_check() {
     let cluster = model::parse(FILE).unwrap();
     let partner = |host| {
         mounts().queries(&cluster, host).into_iter().find_map(|query| match query {

@@ -44,7 +44,7 @@ fn facts(state: &str) -> Option<Facts> {
 }
 
 #[test]
-fn all_mounts_stop_before_any_restarts() {
+fn volume_expansion_stops_all_mounts_before_restarting_any() {
     let (cluster, mounts) = (&model::parse(FILE).unwrap(), components::by_id("mount").unwrap());
     // The last host has no mount in the file. Each start is followed by the number of sets in the host's configuration.
     for (hosts, expected) in [

@@ -426,7 +426,7 @@ fn rainbond_is_given_the_single_nfs_server() {
 }
 
 #[test]
-fn rainbond_is_given_the_clusters_own_export() {
+fn rainbond_uses_the_nfs_export_of_the_cluster() {
     let own = ("external: { address: nas.example.com }", "glusterfs: {}\n    export: { vip: 10.88.0.106 }");
     let output =
         commands(&prepare("rainbond-5.17-external", &[own, ("roles: [control", "roles: [storage, control")]).unwrap());
@@ -437,7 +437,7 @@ fn rainbond_is_given_the_clusters_own_export() {
 }
 
 #[test]
-fn rainbond_is_given_the_account_of_its_registry() {
+fn rainbond_values_have_the_registry_credentials() {
     let account =
         ("capability: artifacts", "capability: artifacts, account: { user: robot$a, passwordFrom: { env: A } }");
     let handover = prepare("rainbond-5.17-external", &[account]).unwrap();
@@ -458,7 +458,7 @@ fn grctl_does_not_mount_over_the_shared_storage() {
 }
 
 #[test]
-fn virtual_machines_are_prepared_before_ocboot_runs() {
+fn the_virtual_machine_handover_step_precedes_the_ocboot_step() {
     let steps: Vec<_> = prepare("cloudpods-3", &[]).unwrap().steps.into_iter().map(|step| step.code).collect();
     assert!(steps.join(" ").contains("handover-cloudpods-virtual handover-cloudpods "), "CP-8: {steps:?}");
 }

@@ -226,7 +226,7 @@ fn a_static_coredns_entry_for_the_bootstrap_name_is_reported() {
 }
 
 #[test]
-fn the_suggested_region_update_changes_only_this_clusters_addresses() {
+fn the_suggested_region_sql_replaces_only_this_clusters_host_addresses() {
     let cluster: Cluster = model::parse(RAINBOND).unwrap();
     let rows = [
         ["it's? \\", "https://region.goodrain.me:8443", "ws://10.88.0.11:6060", "10.88.0.11"],

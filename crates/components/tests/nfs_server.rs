@@ -77,7 +77,7 @@ fn only_the_mount_on_the_server_host_is_ordered_after_the_nfs_unit() {
 }
 
 #[test]
-fn the_nfs_server_runs_from_the_engine_image_only_if_it_is_included() {
+fn nfs_ganesha_comes_from_the_engine_image_or_else_from_a_package() {
     let cluster = cluster(&[]);
     let at = HostFacts { cluster: &cluster, host: &cluster.hosts[1], facts: &Facts::default() };
     let with = Image { packages: [("nfs-ganesha-vfs".to_owned(), ImagePackage::default())].into(), ..Image::default() };

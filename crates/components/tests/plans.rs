@@ -118,7 +118,7 @@ fn capabilities_include_their_transitive_dependencies() {
 }
 
 #[test]
-fn every_rule_leaf_refers_to_a_component_on_its_host() {
+fn capability_rules_refer_only_to_hosts_that_run_the_component() {
     for text in [CLOUDPODS_4, CLOUDPODS_5, BALANCED, RANCHER, RAINBOND] {
         let cluster = parse(text);
         for (capability, rule) in components::capabilities(&cluster) {

@@ -392,7 +392,7 @@ fn brick_and_mount_files_match_the_snapshots() {
 }
 
 #[test]
-fn directors_open_the_connection_sync_port() {
+fn lvs_directors_open_the_connection_sync_port() {
     let cluster = model::parse(include_str!("../../../examples/rancher-1.6.yaml")).unwrap();
     let syncs = |host: &&Host| {
         components::firewall_rules(&cluster, host).iter().any(|it| it.what == wire::Traffic::Udp([8848].into()))

@@ -26,7 +26,7 @@ fn services() -> &'static dyn Component {
 }
 
 #[test]
-fn the_export_needs_one_of_its_hosts_the_bricks_and_etcd() {
+fn the_nfs_export_needs_one_of_its_hosts_the_bricks_and_etcd() {
     let rules = components::capabilities(&model::parse(FILE).unwrap());
     let (_, rule) = rules.iter().find(|(capability, _)| *capability == Capability::Export).unwrap();
     let survives = |lost: &[&str]| rule.holds(Losses::AtOnce, &|_, host| !lost.contains(&host.as_str()));

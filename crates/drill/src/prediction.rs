@@ -77,7 +77,7 @@ pub enum Holders {
 pub enum Reads {
     #[default]
     Current,
-    /// Some reads may return data from before the fault. They are still counted.
+    /// Stale reads are allowed: they are reported, but do not fail the trial.
     MayBeLate,
 }
 
@@ -142,8 +142,8 @@ impl Prediction {
         if prediction.trial.is_partial() { prediction.adjust_for_partial_fault(cluster, rules) } else { prediction }
     }
 
-    /// The rules count a partial loss as a complete one. But a degraded member may still serve, and an active one is not
-    /// replaced while it makes progress.
+    /// The rules count a partial loss as a complete one. But a degraded member may still serve, and keeps an active
+    /// role while it makes progress.
     fn adjust_for_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
         let lost = LossSet::new(cluster, &self.trial.losses);
         for CapabilityPrediction { capability, expected } in &mut self.capabilities {

@@ -22,7 +22,7 @@ pub struct Report {
     /// The operating system, kernel and engine versions of each host.
     pub versions: BTreeMap<String, Vec<String>>,
     pub trials: Vec<TrialReport>,
-    /// Never counted as passed.
+    /// Skipped trials and capabilities, which never count as passed.
     pub not_tested: Vec<NotTested>,
 }
 
@@ -125,8 +125,8 @@ impl Report {
         !self.trials.is_empty() && !cut_short && self.trials.iter().all(|t| t.outcome == Outcome::Passed)
     }
 
-    /// The downtime of each capability in the trials in which it was predicted to serve. A trial without a gap counts
-    /// as 0.
+    /// The downtime of each capability in the trials in which it was predicted to serve. A trial without an outage
+    /// counts as 0.
     pub fn downtimes(&self) -> Vec<Downtime> {
         let mut found: BTreeMap<Capability, Vec<f64>> = BTreeMap::new();
         for trial in &self.trials {

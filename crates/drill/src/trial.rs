@@ -23,7 +23,7 @@ pub enum InjectionMethod {
     Kill,
     /// Pauses the host. Test hosts only.
     Pause,
-    /// By the host's own helper.
+    /// Injected by the helper process on the host.
     Fault(Fault),
 }
 
@@ -35,7 +35,8 @@ pub struct Trial {
     pub name: String,
     #[serde(rename = "strikes")]
     pub faults: Vec<HostFault>,
-    /// The basic events that occur. There is none for a fault that the host's service manager repairs immediately.
+    /// The failed hosts and components, as basic events of the fault tree. There is none for a fault that the host's
+    /// service manager repairs immediately.
     pub losses: Vec<Loss>,
     #[serde(default)]
     pub partition: Option<Partition>,
@@ -75,7 +76,7 @@ impl Trial {
         }
     }
 
-    /// The loss of one component on one host, or `None` if it supports no faults.
+    /// The loss of one component on one host, or `None` if the component supports no faults.
     pub fn of_component(cluster: &Cluster, component: &str, host: &Host) -> Option<Self> {
         let failures = supported_faults(cluster, component, host);
         Some(Self::of_fault(component, host, failures.into_iter().next()?))
@@ -101,7 +102,7 @@ impl Trial {
         self
     }
 
-    /// Whether it degrades a member that keeps running, and so may keep an active role.
+    /// Whether the trial degrades a member that keeps running, and so may keep an active role.
     pub fn degrades_member(&self) -> bool {
         let degrades =
             |fault: &Fault| matches!(fault, Fault::Stall { .. } | Fault::ExhaustInodes { .. } | Fault::ReadLock);
@@ -356,7 +357,8 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
     fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(unsupported)
 }
 
-/// The trials of a drill: every single failure, whether it is tolerated or not, and from order 2 every pair of hosts.
+/// The trials of a drill: every single failure, whether it is tolerated or not, and every pair of hosts if `order` is
+/// at least 2.
 pub fn trials(cluster: &Cluster, order: usize, with_components: bool, allowed: AllowedMethods) -> Vec<Trial> {
     let hosts: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
     let mut trials: Vec<Trial> =

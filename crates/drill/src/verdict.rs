@@ -26,7 +26,7 @@ pub enum Observed {
 pub struct CapabilityObservation {
     pub capability: Capability,
     pub observed: Observed,
-    /// The longest gap, from the first failed operation to the next successful one. `None` if there was no gap.
+    /// The longest outage, from the first failed operation to the next successful one. `None` if there was none.
     pub gap_ms: Option<f64>,
     /// The upper bound of that outage: from the last successful operation to the next one.
     pub gap_at_most_ms: Option<f64>,
@@ -106,12 +106,14 @@ pub enum Difference {
     DoubledWrites {
         count: usize,
     },
+    /// Non-monotonic or stale reads.
     BackInTime {
         count: usize,
     },
     TwoWriters {
         count: usize,
     },
+    /// Two hosts held the same virtual IP for too long.
     TwoHolders {
         ms: u64,
         allowed_ms: u64,
@@ -120,6 +122,7 @@ pub enum Difference {
     Unread {
         what: Vec<String>,
     },
+    /// The cluster did not recover in time.
     NotWhole {
         what: Vec<(String, Note)>,
     },

@@ -167,7 +167,7 @@ fn interleaved_acknowledgements_from_two_hosts_are_a_split_brain() {
 }
 
 #[test]
-fn slow_acknowledgements_do_not_prove_two_writers() {
+fn slow_acknowledgements_are_not_reported_as_a_split_brain() {
     let history = history_of(vec![
         write(SESSION, 1, 0, 10, ok("a")),
         write(RECONNECTING_WRITER, 1, 5, 900_000, ok("b")),
@@ -190,7 +190,7 @@ fn gap_in_ms(gap: &Gap) -> (u64, u64, u64, u64, usize) {
 }
 
 #[test]
-fn a_gap_is_from_the_first_failure_to_the_next_success() {
+fn an_outage_lasts_from_the_first_failure_to_the_next_success() {
     assert!(gaps(&[(0, 1, true), (20, 21, true)]).is_empty());
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 41, false), (60, 62, true), (80, 81, true)]);
     // The usual latency is 1 ms, so the first failed probe should have been served by 21. The last was sent at 40.
@@ -206,7 +206,7 @@ fn a_gap_is_from_the_first_failure_to_the_next_success() {
 }
 
 #[test]
-fn a_gap_may_start_with_the_first_probe_or_last_until_the_history_ends() {
+fn an_outage_may_start_at_the_first_probe_or_last_until_the_history_ends() {
     let gap = gaps(&[(20, 21, false), (40, 41, true)]);
     assert_eq!((gap_in_ms(&gap[0]), gap[0].end), ((20, 21, 0, 41, 1), Some(41_000)));
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 100, false)]);
@@ -231,7 +231,7 @@ fn single_member_clients_do_not_affect_availability() {
 }
 
 #[test]
-fn a_failure_after_the_window_counts_only_if_nothing_succeeded() {
+fn a_failure_that_ends_after_the_window_counts_only_if_nothing_succeeded() {
     let counted = |operations| tally(&history_of(operations), Capability::Ingress, 0, 1000);
     assert_eq!(counted(vec![probe(0, 10, ok("")), probe(900, 1400, refusal())]), Tally { good: 1, failed: 0 });
     assert_eq!(counted(vec![probe(0, 10, ok("")), probe(400, 900, refusal())]), Tally { good: 1, failed: 1 });
@@ -239,7 +239,7 @@ fn a_failure_after_the_window_counts_only_if_nothing_succeeded() {
 }
 
 #[test]
-fn overlapping_timeouts_count_once_and_refusals_count_each() {
+fn overlapping_failures_count_once_and_sequential_ones_count_separately() {
     let failed = |operations: &[(u64, u64)]| {
         let history = history_of(operations.iter().map(|(sent, ended)| probe(*sent, *ended, refusal())).collect());
         tally(&history, Capability::Ingress, 0, 10_000).failed

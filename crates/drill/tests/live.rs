@@ -65,7 +65,7 @@ fn wait_until(what: &str, condition: impl Fn() -> bool) {
 }
 
 #[test]
-fn a_temporary_server_outage_is_measured_as_a_gap() {
+fn the_workload_measures_the_duration_of_a_server_outage() {
     let (stop, mute) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicBool::new(false)));
     let socket = listen("127.0.0.1:0");
     let address = socket.local_addr().unwrap();

@@ -33,7 +33,7 @@ fn platform_prediction(cluster: &model::Cluster, fault: &str) -> Option<Expected
 }
 
 #[test]
-fn logins_are_predicted_to_work_only_if_pod_placement_is_irrelevant() {
+fn platform_login_is_undetermined_if_it_depends_on_pod_placement() {
     let cluster = model::parse(RANCHER).unwrap();
     for (fault, expected) in [
         ("stop vip node1", Expected::Serves),
@@ -81,7 +81,7 @@ fn history(operations: &str) -> History {
 }
 
 #[test]
-fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
+fn platform_reads_reveal_lost_stale_and_phantom_values() {
     use AnomalyKind::{Lost, Phantom, Stale};
     for (case, operations, anomalies, unread) in [
         ("each is read back", "r0 w1 r1 w2 r2", &[][..], 0),

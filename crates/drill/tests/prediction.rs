@@ -144,7 +144,7 @@ fn killing_a_unit_that_restarts_loses_no_capability() {
 }
 
 #[test]
-fn every_component_of_a_single_host_is_needed() {
+fn every_trial_on_a_single_host_predicts_a_loss() {
     let single = example("single");
     for trial in trials(&single, 1, true, ALL) {
         let name = trial.name.clone();
@@ -153,7 +153,7 @@ fn every_component_of_a_single_host_is_needed() {
 }
 
 #[test]
-fn only_capabilities_with_a_client_are_predicted() {
+fn only_capabilities_with_a_drill_client_are_predicted() {
     for name in ["three-node", "cloudpods-3", "cloudpods-4", "rainbond-5.1-split", "rancher-1.6"] {
         let cluster = example(name);
         let first = cluster.hosts[0].name.clone();

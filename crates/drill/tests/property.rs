@@ -234,7 +234,7 @@ proptest! {
     }
 
     #[test]
-    fn gaps_are_within_their_bounds_and_do_not_overlap((history, _) in correct_histories()) {
+    fn outage_durations_are_within_their_bounds_and_outages_do_not_overlap((history, _) in correct_histories()) {
         for service in check(&history, None).services {
             let mut last = 0;
             for gap in &service.gaps {

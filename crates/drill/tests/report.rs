@@ -110,7 +110,7 @@ fn downtime_is_summarized_as_the_median_and_maximum_gap() {
 }
 
 #[test]
-fn gaps_exclude_predicted_losses_and_unused_capabilities() {
+fn downtime_excludes_predicted_losses_and_unused_capabilities() {
     let mut not_run = trial_with_gap(Some(7000.0));
     not_run.observation = None;
     let trials = vec![

@@ -25,7 +25,7 @@ fn capability_observation(capability: components::Capability, observed: Observed
 }
 
 #[test]
-fn a_conditional_loss_depends_on_the_address_holder() {
+fn a_conditional_loss_depends_on_the_vip_holder() {
     let (address, other) = ("10.88.0.100".parse().unwrap(), "10.88.0.101".parse().unwrap());
     let node = |name: &str| model::HostName::from(name);
     let held = components::AffectedAddress { address, by: vec![node("node2"), node("node3")] };
@@ -39,7 +39,7 @@ fn a_conditional_loss_depends_on_the_address_holder() {
 }
 
 #[test]
-fn an_undetermined_prediction_accepts_only_stable_states() {
+fn an_undetermined_prediction_matches_served_or_lost_but_not_unsteady() {
     let fits = |serves, observed| matches_prediction(serves, observed);
     assert!(fits(None, Observed::Served) && fits(None, Observed::Lost) && !fits(None, Observed::Unsteady));
     assert!(fits(Some(true), Observed::Served) && !fits(Some(true), Observed::Lost));

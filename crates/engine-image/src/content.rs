@@ -1,7 +1,7 @@
 //! A digest of the files in an image that does not depend on how they were packed.
 //!
-//! Hosts keep only the unpacked image, so their exported archive differs from the image file. They also add mount
-//! points, so directories and empty files are ignored.
+//! Hosts keep only the unpacked image, so an archive exported from a host differs from the image file. Hosts also add
+//! mount points, so directories and empty files are ignored.
 
 use std::collections::BTreeMap;
 use std::fs::File;

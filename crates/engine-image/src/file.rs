@@ -100,7 +100,7 @@ pub fn open(path: &Path) -> Result<ImageFile, Error> {
     let mut tail = Vec::new();
     file.read_to_end(&mut tail).map_err(unreadable())?;
     let signature_frame = tail.drain(..tail.len().saturating_sub(TRAILER_BYTES)).collect::<Vec<_>>();
-    // Images were not always signed.
+    // Images of earlier releases have no signature.
     if signature::is_signature_frame(&signature_frame) {
         let signer = signature::signer(&signature_frame, &hash.current_digest());
         image.signer = Some(signer.ok_or_else(|| refused("engines-file-damaged"))?);

@@ -1,5 +1,5 @@
-//! Reads and verifies engine images. An image is one file with all engines. `builder` builds it from Debian packages,
-//! and hosts unpack it instead of installing them.
+//! Reads and verifies engine images. An image is one file with all third-party servers (engines), such as etcd and
+//! MariaDB. The `builder` crate builds it from Debian packages, and hosts unpack it instead of installing them.
 //!
 //! The file is a zstd-compressed tar archive, preceded by a skippable frame with the image's description. Plain `tar`
 //! can therefore read it.

@@ -1,4 +1,4 @@
-//! The inputs (events) and outputs (actions) of the state machine.
+//! The inputs (events) and outputs (actions) of the database failover state machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -25,11 +25,12 @@ pub enum Task {
     StopIo,
     /// Restart the I/O thread while the applier runs. The relay log must not be discarded.
     StartIo,
-    /// Start or stop acknowledging, and reconnect so that the source notices. The relay log must not be discarded.
+    /// Start or stop sending semi-synchronous acknowledgements, and reconnect so that the source notices. The relay log
+    /// must not be discarded.
     SetSemiSyncReplica(bool),
     /// Set whether commits wait for an acknowledgement.
     SetSemiSyncPrimary(bool),
-    /// Release waiting commits if the log ends at or before this position, which the only replica that may acknowledge
+    /// Release waiting commits if the binary log ends at or before this position, which the only synchronous replica
     /// has received. A replica never acknowledges transactions that it received asynchronously.
     ReleaseWaitingCommits(Position),
     /// Close all client sessions, because their locks can block the applier.
@@ -48,11 +49,11 @@ pub enum Task {
     RestoreReadOnly(bool),
     /// Close all sessions, disable semi-synchronous commits, and start an empty binary log after this sequence number.
     RestartLog { after: u64 },
-    /// Decide whether a replica's suspicious log entries changed data. It is then either diverged or can follow.
+    /// Check whether a replica's unexpected binary log entries changed data. If so, the replica has diverged.
     AuditLog,
 }
 
-/// A compare-and-swap update of the record.
+/// A compare-and-swap update of the [`Record`] in etcd, which names the hosts that may become the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RecordUpdate {
     pub record: Record,
@@ -64,7 +65,7 @@ pub struct RecordUpdate {
     pub unchanged: BTreeMap<String, u64>,
 }
 
-/// An effect that the driver executes.
+/// An effect that the agent executes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// Open the client port and hold the virtual IP. The kernel closes the port at `until`.

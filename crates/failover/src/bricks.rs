@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 pub struct Incarnation {
     /// Increases when a disk or a host is replaced.
     pub generation: u64,
+    /// Increases when the brick's files are discarded and copied again from its peers (a refill).
     pub refills: u64,
 }
 
@@ -47,7 +48,7 @@ pub enum Exclusion {
     Discarded,
 }
 
-/// Stored inside the brick, so that every snapshot of the files includes it.
+/// A brick's rollback detection state. It is stored inside the brick, so that every snapshot of the files includes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ledger {
     /// Increases when one brick is declared authoritative. Bricks with a lower epoch are refilled.
@@ -60,6 +61,7 @@ pub struct Ledger {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Brick {
+    /// Its position in the volume.
     pub place: usize,
     pub arbiter: bool,
     pub serving: bool,
@@ -78,7 +80,8 @@ impl Brick {
         if link.peer == peer.ledger.incarnation { link.count } else { 0 }
     }
 
-    /// Whether `peer` has seen a later state of this brick. `self` must not have been read before `peer`.
+    /// Whether `peer` has seen a later state of this brick. The state in `self` must be at least as recent as that in
+    /// `peer`.
     fn is_behind(&self, peer: &Self) -> bool {
         if self.ledger.epoch != peer.ledger.epoch {
             return self.ledger.epoch < peer.ledger.epoch;
@@ -197,7 +200,8 @@ impl SetView {
             == self.size()
     }
 
-    /// Whether a rolled-back quorum is in service without `outsider`. Stopping it would discard its new writes.
+    /// Whether a rolled-back quorum is in service without `outsider`. Stopping that quorum would discard its new
+    /// writes.
     fn has_forked_from(&self, outsider: &Brick) -> bool {
         let forked = |b: &&Brick| b.serving && b.is_included() && b.served_without(outsider) && b.is_behind(outsider);
         self.all_bricks().filter(forked).count() >= self.quorum()
@@ -234,7 +238,8 @@ impl SetView {
         }
     }
 
-    /// The other data brick, if it has missed no acknowledged write although this brick blames it.
+    /// The other data brick, if it has missed no acknowledged write although this brick has pending heals for it
+    /// (blames it).
     ///
     /// GlusterFS acknowledges a write that failed on a connected data brick only after the arbiter has recorded that.
     /// `witness` is the arbiter's incarnation from before the blame, because a replaced arbiter has lost its records.

@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn an_etcd_follower_transfers_nothing() {
+    fn an_etcd_follower_does_not_transfer_leadership() {
         let others = [Some(member("1", 500, false)), Some(member("3", 500, false))];
         assert_eq!(successor(SETTLED, &member("2", 500, true), &others), None);
         assert_eq!(successor(SETTLED, &EtcdMemberStatus::default(), &[]), None);

@@ -36,7 +36,7 @@ pub enum Server {
 /// The state of a responsive server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ServerStatus {
-    /// The server's incarnation as a replica; see [`crate::Member`].
+    /// An ID that changes when the server restarts or discards its relay log; see [`crate::Member`].
     pub instance: String,
     /// Whether it accepts writes from clients (`read_only=0`).
     pub writable: bool,

@@ -43,6 +43,7 @@ pub struct Record {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DataDirectory {
     pub host: String,
+    /// The directory's ID.
     pub data: String,
 }
 
@@ -98,7 +99,8 @@ pub struct Report {
     /// The last position received from the primary of `lineage`. Unlike `received`, it is kept while the server is down.
     #[serde(default, skip_serializing_if = "Position::is_empty")]
     pub watermark: Position,
-    /// The terms of the lease that this host holds. If set, the report is a heartbeat, and the host accepts challenges.
+    /// The parameters of the lease that this host holds. If set, the report is a heartbeat, and the host accepts
+    /// challenges.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leads: Option<LeaseTerms>,
     /// When the heartbeat was sent, on the holder's clock. Only differences within an epoch are meaningful.
@@ -114,9 +116,9 @@ pub struct Report {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LeaseTerms {
     pub epoch: u64,
-    /// The wait after the last heartbeat.
+    /// How long after its last heartbeat the holder may be deposed.
     pub ttl: Duration,
-    /// The part of that wait that may precede the challenge.
+    /// How long a replica waits for the next heartbeat before it challenges the holder. Part of `ttl`.
     pub suspicion: Duration,
 }
 

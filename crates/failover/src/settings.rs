@@ -76,7 +76,7 @@ impl Timing {
         report: Duration::from_secs(5),
     };
 
-    /// The terms that the lease holder of this epoch publishes in its heartbeats.
+    /// The parameters that the lease holder of this epoch publishes in its heartbeats.
     pub fn terms(&self, epoch: u64) -> LeaseTerms {
         LeaseTerms { epoch, ttl: self.ttl, suspicion: 2 * self.renew }
     }

@@ -83,7 +83,7 @@ fn crashes_and_partitions_never_exclude_a_brick() {
 }
 
 #[test]
-fn a_brick_restored_from_a_disk_or_memory_snapshot_is_always_refilled() {
+fn a_brick_restored_from_a_disk_or_memory_snapshot_is_always_resynced() {
     for (place, serving) in [(0, false), (0, true), (2, false), (2, true)] {
         let mut set = Set::new(3, true);
         let snapshot = Brick { serving, ..set.bricks[place].clone() };

@@ -224,7 +224,7 @@ fn random_faults_cause_no_split_brain_and_the_service_recovers() {
 }
 
 #[test]
-fn fencing_by_one_brick_is_not_enough() {
+fn fencing_on_only_one_brick_fails_under_random_faults() {
     assert!((0..300).any(|seed| !World::new(3).survives_random_faults(seed)));
 }
 

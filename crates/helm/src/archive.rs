@@ -21,7 +21,7 @@ pub fn sha256(bytes: &[u8]) -> String {
     net::hash::digest_bytes(bytes).hex().to_owned()
 }
 
-/// Replaces the decoder's own text. The message catalogues translate this phrase and that of `no_chart`.
+/// Replaces the decoder's error. The message catalogues translate this fixed text and that of `no_chart_error`.
 fn damaged_archive_error(_: io::Error) -> io::Error {
     io::Error::other("damaged archive")
 }
@@ -66,7 +66,7 @@ impl ChartFiles {
         metadata.get(key).map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned))
     }
 
-    /// The same files always yield the same archive.
+    /// Builds a reproducible `.tgz` archive.
     pub fn pack(&self) -> io::Result<Vec<u8>> {
         let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
         for (path, bytes) in &self.0 {

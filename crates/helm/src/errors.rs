@@ -84,7 +84,7 @@ mod tests {
 
     use super::*;
 
-    /// `#` stands for the replacement.
+    /// The redacted excerpt, with `#` for each secret.
     fn quote(values: &Value, stderr: &str) -> String {
         let mut secrets = Secrets::default();
         secrets.add("values", values);

@@ -29,7 +29,8 @@ fn download(url: &str, open: UrlOpener<'_>) -> Result<Vec<u8>, Note> {
     }
 }
 
-/// Refuses a chart of another version, which would change the platform's version without the checks and the backup.
+/// Extracts a chart. Rejects an unexpected version, which would upgrade the platform without the pre-upgrade checks and
+/// backup.
 pub fn unpack(chart: &Chart, url: &str, archive: &[u8]) -> Result<ChartFiles, Note> {
     let files = ChartFiles::unpack(archive, chart.directory.as_deref()).map_err(|error| match error.kind() {
         io::ErrorKind::FileTooLarge => {
@@ -66,7 +67,7 @@ fn locate(url: &str, name: &str, version: &str, open: UrlOpener<'_>) -> Result<(
         .ok_or_else(|| Note::new("chart-not-listed").with("url", index_url).with("name", name).with("version", version))
 }
 
-/// `local` is the archive of a [`Source::Local`].
+/// Downloads and verifies a chart. `local` is the archive of a [`Source::Local`].
 pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: UrlOpener<'_>) -> Result<VerifiedChart, Note> {
     let (url, archive, published) = match &chart.source {
         Source::Local { sha256 } => {

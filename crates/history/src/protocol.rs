@@ -1,4 +1,5 @@
-//! Requests from recorders and consoles to an agent, over mutual TLS on its port. None of them changes the history.
+//! Requests to an agent from web consoles and from recorders (the agents that observe all hosts), over mutual TLS. None
+//! of them changes the history.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

@@ -15,7 +15,8 @@ fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
     (!names.is_empty()).then(|| note.with("schema", schema).with("names", names.join(", ")))
 }
 
-/// Drops the triggers that cannot be created any more. They would fail the restore after the swap.
+/// Drops the triggers that cannot be created any more. They would fail the restore after the restored tables have
+/// replaced the live ones.
 pub(super) fn drop_broken_triggers(server: &mut Session, scope: &SchemaScope<'_>) -> Result<Option<Note>, Error> {
     Ok(note_with_names(
         Note::new("restore-triggers-left-out"),

@@ -1,4 +1,4 @@
-//! The records of a platform's backup sets at the target.
+//! The records of backup sets at the backup target. A set lists the backups that restore a platform together.
 
 use backup::sets::{PREFIX, expired, object_name, parse_object_name};
 use host_system::Error;
@@ -9,7 +9,7 @@ use super::context::Context;
 /// Enough for the names of a few thousand schemas and accounts.
 const MAX_RECORD_BYTES: u64 = 1 << 20;
 
-/// Oldest first.
+/// All sets, oldest first.
 pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
     let mut sets = Vec::new();
     for object in context.target.list(PREFIX)? {

@@ -17,9 +17,9 @@ use super::{live, peer_logs, progress};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(2);
-/// For a replica that is applying: one large transaction shows no progress until it ends.
+/// The limit for a replica that is applying transactions: a large transaction shows no progress until it ends.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3600);
-/// For a replica that is neither receiving nor applying.
+/// The limit for a replica that is neither receiving nor applying transactions.
 const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 const FAILOVER_GRACE: Duration = Duration::from_secs(8);
 
@@ -30,7 +30,7 @@ type ReplicaStatus = BTreeMap<String, String>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Completeness {
     All,
-    /// There is no reachable primary: this is the last host, or it is partitioned from one that still runs.
+    /// There is no reachable primary: this is the last host, or it is partitioned from the primary.
     ReceivedOnly,
 }
 
@@ -45,7 +45,8 @@ pub(super) fn catch_up() -> Result<Completeness, Error> {
         if failed_log::has_failed(&mut session)? {
             return Err(Error::Noted(failed_log::note()));
         }
-        // The canary row would wait for Galera's queue too, but a read-only member writes none.
+        // Wait for Galera's apply queue. Writing the backup's canary row would do so too, but a read-only member skips
+        // that.
         session.execute("SET SESSION wsrep_sync_wait = 1")?;
         session.first::<u8>("SELECT 1")?;
         // The writer is backed up even if it has diverged: it has the rows that clients see, and may be the last copy.

@@ -48,7 +48,6 @@ pub(super) fn check(session: &mut Session) -> Result<CheckReport, Error> {
     Ok(CheckReport { schemas: schemas.into_iter().map(schema).collect(), tables: tables.len() as u64 })
 }
 
-/// The exact row count.
 fn count_rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
     Ok(session.first(&format!("SELECT COUNT(*) FROM {quoted}"))?.unwrap_or(0))
 }

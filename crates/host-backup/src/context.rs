@@ -37,12 +37,13 @@ impl Context {
         Ok(Self { config, credentials, target })
     }
 
-    /// Decides which backups are this cluster's. `proven` means that a key has identified its older backups.
+    /// Decides which backups are this cluster's. `proven` means that its key has already identified those of its
+    /// backups that have no cluster ID.
     pub fn ownership(&self, proven: bool) -> Ownership<'_> {
         Ownership { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
 
-    /// Empty if the credentials have no cluster identity.
+    /// Empty if the credentials have no cluster ID.
     pub fn cluster_id(&self) -> &str {
         self.credentials.cluster.as_deref().unwrap_or_default()
     }
@@ -98,7 +99,6 @@ impl Context {
         })
     }
 
-    /// Every binary log at the target.
     pub fn binlogs(&self) -> Result<Vec<Binlog>, Error> {
         Ok(self.target.list("binlog/")?.iter().filter_map(|o| Binlog::from_object_name(o)).collect())
     }
@@ -137,7 +137,7 @@ pub(super) fn lock_database() -> Result<OwnedFd, Error> {
     wait_for_lock("backup.lock")
 }
 
-/// The lock for the shared files, whose backup does not wait for the database's.
+/// Takes the lock for file backups and restores, which run independently of database backups.
 pub(super) fn try_lock_files() -> Result<OwnedFd, Error> {
     lock_file("files.lock", FlockOperation::NonBlockingLockExclusive)?
         .ok_or_else(|| Note::new("backup-busy").into_error())
@@ -148,7 +148,7 @@ pub(super) fn lock_archiving() -> Result<OwnedFd, Error> {
     wait_for_lock("ship.lock")
 }
 
-/// Waits for the lock on the status file: both timers fire in the same second.
+/// Waits for the lock on the status file: two timers can fire in the same second.
 pub(super) fn lock_status() -> Result<OwnedFd, Error> {
     wait_for_lock("backup-status.lock")
 }

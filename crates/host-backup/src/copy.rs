@@ -45,7 +45,7 @@ pub(super) fn copy(host: &str, scratch: &ScratchServer, schemas: &[(&str, String
     copied.map(|report| report.recomputed).map_err(to_restore_error)
 }
 
-/// Returns the tables that store rows.
+/// Creates the empty tables in the staging schemas, and returns those that store rows.
 fn create_tables(source: &mut Session, target: &Target, schemas: &[(&str, String)]) -> Result<Vec<TablePair>, Error> {
     let (mut live, mut pairs) = (target.bulk_writer()?, Vec::new());
     // Definitions are printed and parsed in the live server's time zone, which its other members use too.

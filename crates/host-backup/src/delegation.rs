@@ -1,9 +1,9 @@
 //! Delegates the swap of tables with triggers to the Galera writer if another member has loaded them. Only the writer
 //! can swap them safely: see [`host_database::swap::stale_triggers`].
 //!
-//! The loader records the change and offers it, while the CLI repeatedly requests the members to publish. The writer
-//! claims the change, applies it and returns it. If the writer is lost, the loader offers the change to the next one.
-//! Each of these steps is a compare-and-swap on the load's owner.
+//! The loading host records the change and offers it, while the CLI repeatedly calls [`publish`] on the members. The
+//! writer claims the change, applies it and hands it back. If the writer is lost, the loading host offers the change to
+//! the next writer. Each step is a compare-and-swap on the owner in the [`LoadRecord`].
 
 use std::time::{Duration, Instant};
 
@@ -17,7 +17,8 @@ use super::publication::{Change, Outcome};
 use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, StagingSchemas};
 use super::{live, progress};
 
-// These owners must not be host names, because that host would treat the load as its own abandoned one.
+// Special values of a load's owner. They must not be host names, because that host would treat the load as its own
+// abandoned one.
 const OFFERED: &str = "(offered)";
 /// Offered again, after the loss of a writer that had started the swap.
 const ORPHANED: &str = "(orphaned)";

@@ -1,4 +1,4 @@
-//! Writes encrypted objects to the target, and reports why one cannot be encrypted or decrypted.
+//! Writes encrypted objects to the target, and reports why an object cannot be encrypted or decrypted.
 
 use std::io::{self, Write};
 

@@ -44,7 +44,7 @@ impl<'a> Marker<'a> {
         if known == BackupHistory::NoneYet && self.exists() { BackupHistory::Recorded } else { known }
     }
 
-    /// The history after a successful listing of the target.
+    /// Returns the new state after a successful listing of the target, and writes the marker if backups are `present`.
     pub fn update_after_listing(&self, known: BackupHistory, present: bool) -> BackupHistory {
         let record =
             || self.connect().is_some_and(|(client, key)| client.put(&key, b"taken", Instant::now() + TIMEOUT).is_ok());

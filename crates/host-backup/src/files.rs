@@ -88,7 +88,8 @@ fn unreadable_error(why: &Note) -> Error {
     Error::Noted(Note::new("files-unreadable").with_note("why", why))
 }
 
-/// A backup of stale files would count as the newest, and retention would delete good ones for it.
+/// Returns the mount unless it is stale. A stale backup would count as the newest, so retention would delete valid
+/// ones.
 fn up_to_date_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
     let mount = readable_mount()?;
     ensure_current(&mount).map_err(|why| unreadable_error(&why))?;
@@ -102,7 +103,7 @@ pub(super) fn take(
     ensure_current: StalenessCheck,
 ) -> Result<ListedFiles, Error> {
     let (mount, target) = (up_to_date_mount(ensure_current)?, &context.target);
-    // This host takes one backup at a time, so its other unfinished ones were interrupted.
+    // This host takes one backup at a time, so any unfinished backup of its own was interrupted.
     let present = list_stored(context)?;
     for interrupted in
         present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == context.cluster_id())
@@ -235,7 +236,8 @@ fn read_back(
     });
     let bytes = pipe_into_tar(context, backup, identity, tar)?;
     let (entries, sizes) = counted.join().unwrap_or_default();
-    // The root directory and the list are not user files. A sparse file is listed with its apparent size.
+    // The root directory and the list of missed paths are not user files. A sparse file is listed with its apparent
+    // size.
     Ok(ArchiveSummary {
         entries: entries.saturating_sub(2),
         bytes,
@@ -243,8 +245,8 @@ fn read_back(
     })
 }
 
-/// Returns the new directory, and the number of paths that are missing from the backup. `paths` are relative to the
-/// storage root; empty means all.
+/// Restores a backup into a new directory. Returns that directory, and the number of paths that are missing from the
+/// backup. `paths` are relative to the storage root; empty means all.
 pub(super) fn restore(
     context: &Context,
     name: &str,

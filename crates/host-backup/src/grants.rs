@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 
-/// The statements that copy the schema-level grants of `schema` to `new_name`. Empty if that already has grants.
+/// The statements that copy the schema-level grants of `schema` to `new_name`. Empty if `new_name` has grants.
 pub(super) fn copy_statements(session: &mut Session, schema: &str, new_name: &str) -> Result<Vec<String>, Error> {
     if schema == new_name || !schema_privileges(session, new_name)?.is_empty() {
         return Ok(vec![]);
@@ -30,7 +30,6 @@ pub(super) fn schema_privileges(session: &mut Session, schema: &str) -> Result<B
     Ok(accounts)
 }
 
-/// Escapes a schema name for use as a pattern.
 fn escape_pattern(schema: &str) -> String {
     schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%")
 }

@@ -1,7 +1,7 @@
 //! Takes, archives, verifies and restores the backups of this host's database. The host's timers run this code, and so
 //! does the helper on an operator's request.
 //!
-//! The `backup` crate makes the decisions, and this one does the I/O. Backups are streamed without temporary files. A
+//! The `backup` crate makes the decisions, and this crate does the I/O. Backups are streamed without temporary files. A
 //! failure leaves no partial backup: a backup counts only once its record exists, which is written last.
 
 mod accounts;
@@ -64,7 +64,7 @@ pub fn handle_request(
     is_abandoned: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
 ) -> Result<BackupReply, Error> {
-    // These need no backup configuration, which only the hosts that reach the backups have.
+    // The first three requests must work without a backup configuration, which only the backup hosts have.
     match request {
         BackupRequest::Progress => Ok(progress::read()),
         BackupRequest::Settle => Ok(BackupReply::Settled { notes: load_cleanup::resolve_interrupted_swaps()? }),
@@ -121,7 +121,8 @@ fn handle_with_context(
             let _lock = context::try_lock_database()?;
             let wanted = load.as_ref().map(|l| (l, will_promote));
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
-            // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
+            // Only a restore into the live database records its outcome: any other restore is useless once the CLI has
+            // disconnected.
             BackupReply::Restored(match &load {
                 Some(load) => restore_status::run_recorded(&load::display_name(load), is_abandoned, work)?,
                 None => work()?,

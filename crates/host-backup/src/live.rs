@@ -14,10 +14,9 @@ use wire::database::replication::{self, SYNC_HANDOVER_TIMEOUT};
 
 use super::progress;
 
-/// The default timeout of a statement.
 const STATEMENT_TIMEOUT: Duration = Duration::from_secs(60);
 const LONG_STATEMENT_TIMEOUT: Duration = Duration::from_secs(3600);
-/// The lock wait timeout of a load's statements, except for the swap.
+/// The lock wait timeout while restored data is loaded into this server. The final table swap has its own.
 pub(super) const LOCK_WAIT_S: u32 = 60;
 /// A host may have to become a synchronous replica before it can be promoted.
 const PROMOTION_TIMEOUT: Duration = Duration::from_secs(100);
@@ -27,12 +26,12 @@ pub(super) fn session() -> Result<Session, Error> {
     Ok(Session::open(STATEMENT_TIMEOUT)?)
 }
 
-/// For a check that must not wait for a hung server.
+/// A session for a check that must not wait for a hung server.
 pub(super) fn brief_session() -> Result<Session, Error> {
     Ok(Session::open(Duration::from_secs(10))?)
 }
 
-/// For statements that scan whole tables.
+/// A session for statements that scan whole tables.
 pub(super) fn long_session() -> Result<Session, Error> {
     Ok(Session::open(LONG_STATEMENT_TIMEOUT)?)
 }
@@ -70,7 +69,7 @@ fn has_sync_replica(status: &replication::Status) -> bool {
     status.record.as_ref().is_some_and(|record| record.primary == status.host && !record.sync.is_empty())
 }
 
-/// Whether the local server has the data, and whether clients write to it. Both are false if it is unresponsive.
+/// Whether the local server is serving, is the writer, and is behind. All are false if it is unresponsive.
 pub(super) fn server_state(host: &str) -> BackupCandidate {
     read_server_state(host).unwrap_or_default()
 }

@@ -24,7 +24,7 @@ use super::{adjust, copy, delegation, grants, live, load_cleanup, progress, tabl
 /// Rejects an impossible load before anything is restored. `will_promote` means that this host becomes the primary once
 /// the data is ready to load.
 ///
-/// If an earlier run of the same request was interrupted after the swap, this completes it and returns its result.
+/// If an earlier run of the same request was interrupted after the swap, completes that run and returns its result.
 pub(super) fn check_or_resume(
     context: &Context,
     request: &LoadRequest,

@@ -1,5 +1,5 @@
-//! Cleans up after loads into the live database: the one that has just ended, and those that were interrupted by the
-//! loss of their host or server. The next load first completes those or rolls them back.
+//! Cleans up after a load, which copies restored tables into the live database. If a load was interrupted by the loss
+//! of its host or server, the next load first completes it or rolls it back.
 
 use host_database::galera::writer;
 use host_database::mariadb::Session;
@@ -37,7 +37,7 @@ pub(super) fn resolve_interrupted_loads(context: &Context, request: &LoadRequest
         let is_retry = is_unreported_run_of(&mut session, &record, request);
         let change = match record.read_change::<Change>(&mut session) {
             Ok(change) => Some(change),
-            // It was still copying, and had not recorded a change to live data.
+            // The load was still copying, and had not recorded a change to live data.
             Err(_) if !record.is_swapped && record.phase == Phase::Loading => None,
             Err(error) => return Err(error),
         };
@@ -111,7 +111,8 @@ pub(super) fn finish(context: &Context, staged: &StagingSchemas, change: &Change
     Ok(restored)
 }
 
-/// Ensures that the replaced data is recoverable: the safety backup exists, and the logs since then are archived.
+/// Ensures that the replaced data is recoverable: the backup from just before the load exists, and the logs since then
+/// are archived.
 fn ensure_recoverable(context: &Context, change: &Change) -> Result<(), Error> {
     if change.outgoing.is_empty() {
         return Ok(());

@@ -1,4 +1,4 @@
-//! The result of preparing the restored server for a load, whether of whole schemas or of single tables.
+//! The result of preparing the restored server for loading schemas or tables into the live database.
 
 use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote};
@@ -24,9 +24,9 @@ pub(super) struct PreparedLoad {
     pub warnings: Vec<Note>,
 }
 
-/// Removes and returns the column defaults that use a sequence, which are set last: they refer to the sequence by its
-/// schema, a table with one can be created only if the sequence exists, and no other table may be used while rows are
-/// loaded. `old` and `new` are the schema's names.
+/// Removes and returns the column defaults that use a sequence, with the sequence's schema renamed from `old` to `new`.
+/// They are set last, because they name the schema, need the sequence to exist, and would access it while rows are
+/// loaded, when no other table may be used.
 pub(super) fn take_sequence_defaults(
     server: &mut Session,
     from: &str,

@@ -27,7 +27,7 @@ pub fn database_backups(
     fail_if_diverged(result, crate::is_diverged())
 }
 
-/// However recent the last backup is, a diverged replica cannot take the next one.
+/// However recent the last backup is, a diverged replica cannot take another.
 fn fail_if_diverged(result: ProbeResult, diverged: bool) -> ProbeResult {
     if diverged {
         ProbeResult { ok: false, note: Some(Note::new("backup-replica-diverged")), ..result }

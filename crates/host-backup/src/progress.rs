@@ -13,7 +13,7 @@ static BYTES: AtomicU64 = AtomicU64::new(0);
 /// The estimated total bytes of the stage; zero if unknown.
 static TOTAL: AtomicU64 = AtomicU64::new(0);
 
-/// Starts a stage. `name` is its code.
+/// Starts a stage of unknown size.
 pub(super) fn start_stage(name: &'static str) {
     start_stage_with_total(name, 0);
 }
@@ -25,7 +25,8 @@ pub(super) fn start_stage_with_total(name: &'static str, total: u64) {
     TOTAL.store(total, Ordering::Relaxed);
 }
 
-/// Starts the upload stage. The meter also reports it in `status`, because no CLI waits for a scheduled backup.
+/// Starts the upload stage. The meter also reports progress to `quorate status`, because no CLI waits for a scheduled
+/// backup.
 pub(super) fn start_upload(kind: Kind, estimate: Option<u64>) -> Meter {
     start_stage_with_total("copy", estimate.unwrap_or(0));
     Meter::start(kind, estimate)

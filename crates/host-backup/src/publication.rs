@@ -1,4 +1,4 @@
-//! Publishes the tables that a restore has staged, with [`host_database::swap`].
+//! Swaps the tables that a restore has staged into the live schemas, with [`host_database::swap`].
 //!
 //! Triggers, views, routines, events and the foreign keys of other tables cannot move with a table, so they are recreated
 //! after the swap. The whole change is recorded in the database first, so any host can complete it or roll it back.
@@ -24,16 +24,15 @@ use super::staged::{LoadRecord, Phase, StagingSchemas};
 /// How long one swap attempt waits for clients that use the tables. New queries queue behind it.
 const SWAP_LOCK_WAIT_S: u32 = 5;
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
-/// How long the swap is retried.
 const SWAP_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// A table's live name, and its name in a staging schema.
+/// A table's live name, and its name in a staging schema (`aside`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct TableMove {
     pub schema: String,
     pub table: String,
     pub aside: String,
-    /// The index of its staging schema.
+    /// The index of the table's staging schema.
     #[serde(default)]
     pub place: usize,
 }
@@ -49,11 +48,12 @@ impl TableMove {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SchemaChange {
     pub schema: String,
-    /// The load creates the schema. `charset` is set on a new schema, and changed on a replaced one.
+    /// Whether the restore creates the schema.
     #[serde(rename = "made")]
     pub is_new: bool,
+    /// The character set and collation to set, if the schema is new or they change.
     pub charset: Option<(String, String)>,
-    /// Its comment, if the whole schema is loaded.
+    /// The schema's comment, if the whole schema is loaded.
     #[serde(default)]
     pub comment: Option<String>,
     /// If set, only these tables and their triggers change.
@@ -145,7 +145,7 @@ pub(super) enum Outcome {
     Completed,
     /// Only the staging schemas are left.
     RolledBack(Note),
-    /// A later run must complete it or roll it back.
+    /// A later run must complete the change or roll it back.
     Interrupted(Note),
 }
 
@@ -165,7 +165,8 @@ impl Change {
         staged.write_change(session, false, self)
     }
 
-    /// If this fails, [`Self::recover`] completes the change or rolls it back.
+    /// Swaps the tables and recreates their objects. After a failure, [`Self::recover`] completes the change or rolls
+    /// it back.
     pub fn apply(&self, session: &mut Session, staged: &StagingSchemas) -> Result<(), Error> {
         for index in 0..self.schema_changes.len().max(1) {
             session.execute(&format!("CREATE DATABASE {}", quote(&staged.replaced_schema(index))))?;
@@ -276,7 +277,7 @@ impl Change {
                 let rollback = self.begin_rollback(session, staged)?;
                 self.roll_back(session, load_record, &rollback)?;
             }
-            // The rollback is complete. Repeating it could recreate triggers on tables that have no guards any more.
+            // The rollback is complete. Repeating it could recreate triggers on tables that accept writes again.
             (false, Some(_)) if load_record.phase == Phase::Loading && self.is_disruptive() => {}
             (_, Some(rollback)) => self.roll_back(session, load_record, rollback)?,
             (false, None) => {
@@ -336,7 +337,7 @@ impl Change {
                 rollback.release(session)?;
             }
             for destination in &self.schema_changes {
-                // An old object that was already broken must not keep the tables guarded. The safety backup has it.
+                // An old object that was already broken must not keep writes blocked. The pre-restore backup has it.
                 let current = destination.read_objects(session)?;
                 current.reconcile_in(
                     session,

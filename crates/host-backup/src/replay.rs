@@ -116,7 +116,7 @@ struct RelayLog {
 }
 
 impl RelayLog {
-    /// The path at which the server expects that source's first relay log.
+    /// The path at which the server expects the dummy source's first relay log.
     fn file(scratch: &ScratchServer, log: &Binlog) -> PathBuf {
         scratch.data().join(format!("{}-log{}.000001", RELAY_LOG_PREFIX, log.sequence))
     }

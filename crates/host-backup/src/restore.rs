@@ -17,16 +17,15 @@ use super::{
     accounts, backup_keys, check, encrypted_objects, live, load, load_cleanup, now_s, replay, safety, ship, table_list,
 };
 
-/// A test restore applies at most this many logs of 128 MiB. It only checks that they fit the backup, and a late test
-/// may find many.
+/// A test restore applies at most this many logs of 128 MiB. It only checks that they continue from the backup, and
+/// many may have accumulated by then.
 const MAX_TEST_RESTORE_LOGS: usize = 16;
 
-/// The parameters of one restore.
 struct RestoreJob<'a> {
     backup: &'a str,
     until: &'a RecoveryTarget,
     keys: &'a Secret,
-    /// The data to load, and whether this host becomes the primary for that.
+    /// The data to load, and whether this host is promoted to primary first.
     load: Option<(&'a Load, bool)>,
     is_test: bool,
 }
@@ -177,7 +176,6 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     Ok(with_duration(restored))
 }
 
-/// Explains why the recovery target cannot be reached.
 fn gap_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarget) -> Error {
     let note = Note::new(match gap {
         UnreachableTarget::BeforeBackup => "backup-before",
@@ -189,7 +187,8 @@ fn gap_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarg
     Error::Noted(mark_future_target(note, until, now_s()))
 }
 
-/// A future target is probably a local time. Suggesting the end of the logs instead would replay the accident too.
+/// A future target is probably a local time. Suggesting the end of the logs instead would also replay the mistake that
+/// the operator wants to undo.
 fn mark_future_target(note: Note, until: &RecoveryTarget, now_s: i64) -> Note {
     match until {
         RecoveryTarget::Time(at_s) if *at_s > now_s => {

@@ -14,6 +14,7 @@ const FILE: &str = "restore.json";
 
 #[derive(Serialize, Deserialize)]
 struct RestoreRecord {
+    /// The names of the restored schemas or tables.
     what: String,
     /// The process that runs the restore.
     pid: u32,

@@ -41,11 +41,12 @@ struct ObjectGroup {
 pub(super) struct SchemaObjects(Vec<(ObjectKind, ObjectGroup)>);
 
 impl SchemaObjects {
-    /// Each round is created in all schemas before the next begins. Writes need only the first.
+    /// The kinds of one round are created in all schemas before the next round. Writes need only the first round.
     pub const CREATION_ROUNDS: [&[ObjectKind]; 2] =
         [&[ObjectKind::Triggers, ObjectKind::Routines], &[ObjectKind::Views, ObjectKind::Events]];
 
-    /// Also returns the names of the views that refer to missing objects, and so cannot be recreated.
+    /// Reads the objects. Also returns the names of the views that refer to missing objects, and so cannot be
+    /// recreated.
     pub fn read(session: &mut Session, scope: &SchemaScope<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
         let mut broken_views = Vec::new();
@@ -92,7 +93,7 @@ impl SchemaObjects {
         self.0.iter().find(|(k, _)| *k == kind).map(|(_, part)| part.clone()).unwrap_or_default()
     }
 
-    /// A table with triggers cannot be moved to another schema.
+    /// Drops the triggers, because a table with triggers cannot be moved to another schema.
     pub fn drop_triggers(&self, session: &mut Session, schema: &str) -> Result<(), Error> {
         self.group(ObjectKind::Triggers).names.iter().try_for_each(|trigger| drop_object(session, schema, trigger))
     }
@@ -147,7 +148,7 @@ impl SchemaObjects {
         Ok(())
     }
 
-    /// Creates the objects of `wanted` that a schema with `self` lacks.
+    /// Creates the objects that are in `wanted` but not in `self`.
     pub fn create_missing_in(&self, session: &mut Session, schema: &str, wanted: &Self) -> Result<(), Error> {
         let is_incomplete = |kind: &ObjectKind| !wanted.group(*kind).names.is_subset(&self.group(*kind).names);
         let scripts: Vec<String> =
@@ -162,7 +163,7 @@ impl SchemaObjects {
     }
 }
 
-/// Packages exist only in a session with `sql_mode = 'ORACLE'`.
+/// Drops an object. Packages are visible only in a session with `sql_mode = 'ORACLE'`.
 fn drop_object(session: &mut Session, schema: &str, object: &(String, String)) -> Result<(), Error> {
     if !object.0.starts_with("PACKAGE") {
         session.execute(&drop_statement(schema, object))?;
@@ -176,7 +177,7 @@ fn drop_statement(schema: &str, (kind, name): &(String, String)) -> String {
     format!("DROP {kind} IF EXISTS {}.{}", quote(schema), quote(name))
 }
 
-/// In the order of creation: triggers as they fire, and a package before its body.
+/// The objects' types and names, in creation order: triggers in firing order, and a package before its body.
 fn names(session: &mut Session, kind: ObjectKind, scope: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
     let schema = literal(scope.schema);
     let query = match kind {

@@ -1,4 +1,4 @@
-//! Restores a backup into a scratch server.
+//! The temporary MariaDB server into which a backup is restored.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -14,7 +14,6 @@ use wire::{Note, code};
 
 /// The instance's name. Its directory is in the state directory, and is as large as the data.
 const NAME: &str = "scratch";
-/// The prefix of the relay log files.
 pub(super) const RELAY_LOG_PREFIX: &str = "relay";
 /// Nothing more is written below this much free space: the live server may use the same disk.
 const RESERVED_BYTES: u64 = 256 << 20;
@@ -69,7 +68,7 @@ impl ScratchServer {
             format!("--innodb-buffer-pool-size={}M", buffer_pool_mib()),
             "--key-buffer-size=8M".to_owned(),
             "--max-allowed-packet=1G".to_owned(),
-            // It applies other servers' logs, so it needs an ID that none of them has.
+            // This server applies other servers' logs, so it needs an ID that none of them has.
             "--server-id=4294967295".to_owned(),
             format!("--relay-log={RELAY_LOG_PREFIX}"),
         ];
@@ -83,7 +82,6 @@ impl ScratchServer {
     }
 }
 
-/// Fails if less than `needed` bytes are free.
 fn require_space(needed: u64) -> Result<(), Error> {
     let parent = Path::new(wire::STATE_DIR);
     let space = rustix::fs::statvfs(parent).map_err(|e| Error::file("cannot inspect", parent)(e.into()))?;

@@ -91,12 +91,12 @@ impl Program {
     }
 }
 
-/// `mariadb-dump` is not used for these: it breaks definitions that contain comments.
+/// Dumps triggers, routines or events without `mariadb-dump`, which breaks definitions that contain comments.
 pub(super) fn dump_programs(session: &mut Session, schema: &str, names: &[(String, String)]) -> Result<String, Error> {
     names.iter().map(|name| Ok(Program::read(session, schema, name)?.script(name))).collect()
 }
 
-/// `mariadb-dump` creates placeholders first, so views can depend on each other in any order.
+/// Dumps views. `mariadb-dump` creates placeholders first, so they can depend on each other in any order.
 pub(super) fn dump_views(scope: &SchemaScope<'_>, names: &[(String, String)]) -> Result<String, Error> {
     let socket = format!("--socket={}", scope.socket);
     let mut arguments = vec![
@@ -158,8 +158,8 @@ fn strip_trigger_schema(statement: &[u8], sql_mode: &str) -> String {
     stripped.unwrap_or_else(|| bytes_to_script(statement))
 }
 
-/// Removes the view's own schema from table and column names, except in string literals. The server omits it itself,
-/// unless the view's definer no longer exists. With it, the view could not be created in another schema.
+/// Removes the view's own schema from table and column names, except in string literals. Otherwise the view could not
+/// be created in another schema. The server includes the schema only if the view's definer no longer exists.
 fn strip_view_schema(script: &str, schema: &str) -> String {
     let schema_prefix = format!("{}.`", script_identifier(schema));
     let mut output = String::with_capacity(script.len());

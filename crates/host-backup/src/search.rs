@@ -13,7 +13,7 @@ use super::context::Context;
 use super::progress::{self, ProgressWriter};
 use super::{backup_keys, encrypted_objects, ship};
 
-/// `is_abandoned` reports whether the operator has disconnected.
+/// Stops early once `is_abandoned` reports that the CLI has disconnected.
 pub(super) fn search(
     context: &Context,
     filter: &SearchFilter,

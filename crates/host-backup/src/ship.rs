@@ -14,7 +14,7 @@ use wire::Note;
 use super::context::{self, Context};
 use super::{encrypted_objects, live, peer_logs};
 
-/// For a server that was just restarted.
+/// How long to wait for a restarted server to catch up.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Closes the current log and archives all closed logs that the target lacks. If they do not continue from the latest

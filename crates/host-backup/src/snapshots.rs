@@ -64,7 +64,7 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
         *latest_time_mut(status, instance) = Some(latest_s.unwrap_or(expected_since_s));
     })?;
     host_etcd::snapshot::remove_orphans();
-    // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
+    // Kubernetes may be deployed later than the backups. If it is never deployed, its snapshots are reported as late.
     let deployed = instance == EtcdInstance::Cluster || (access.certificate.exists() && is_bootstrapped());
     // Control plane nodes go first, because only they have the CAs that belong to the snapshot.
     let control_plane = config.masters.iter().filter(|_| has_kubernetes);

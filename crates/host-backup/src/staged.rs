@@ -1,6 +1,6 @@
-//! The staging schemas of a load. One hides the loaded tables from clients until they are complete, and one receives
-//! the replaced tables. Each additional loaded schema has another pair. They are replicated with the live database, so
-//! another host can recover the load if the loading host is lost.
+//! The staging schemas of a load, which copies restored tables into the live database. One hides the loaded tables from
+//! clients until they are complete, and one receives the replaced tables. Each additional loaded schema has another
+//! pair. They are replicated with the live database, so another host can recover the load if the loading host is lost.
 //!
 //! A marker table identifies them. The statement that swaps the tables also moves the marker from the first schema to
 //! the second, so its location shows whether the swap has happened. The data in a schema without a marker is kept,
@@ -26,11 +26,11 @@ const MARKER_TABLE: &str = "quorate_restore";
 const IS_STAGING_NAME: &str =
     "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_name, 17) = 'quorate_replaced_')";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
-/// The loader counts as lost after this long without a heartbeat.
+/// The loading host counts as lost after this long without a heartbeat.
 pub(super) const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(16);
 /// The same limit for a probe, which cannot wait and so compares the clocks of two hosts.
 const HEARTBEAT_MAX_AGE_S: i64 = 60;
-/// The characters per row of the recorded change: a statement may have a megabyte.
+/// The characters per row of the recorded change: a statement is limited to a megabyte.
 const CHUNK_CHARS: usize = 100_000;
 
 /// The progress of a load.
@@ -153,7 +153,7 @@ impl StagingSchemas {
         Ok(list_loads(session)?.into_iter().find(|record| record.staged == *self))
     }
 
-    /// Drops all its staging schemas with their content.
+    /// Drops all of this load's staging schemas with their content.
     pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
         session.execute("SET SESSION foreign_key_checks = 0")?;
         let schemas: Vec<String> =
@@ -214,11 +214,9 @@ impl Drop for HeartbeatGuard {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LoadRecord {
     pub staged: StagingSchemas,
-    /// The display name of the load.
     pub display_name: String,
     pub host: String,
     pub phase: Phase,
-    /// Whether the tables have been swapped.
     pub is_swapped: bool,
     pub heartbeat_s: i64,
     /// Seconds since the last heartbeat, by this host's clock.
@@ -226,8 +224,8 @@ pub(super) struct LoadRecord {
 }
 
 impl LoadRecord {
-    /// Whether its owner has stopped. This is always true if the owner is `this_host`, because a host runs one load at
-    /// a time and the caller is running one.
+    /// Whether the owning host has stopped working on the load. Always true if that is `this_host`, because a host runs
+    /// one load at a time, which is now the caller's.
     pub fn is_abandoned(&self, session: &mut Session, this_host: &str) -> Result<bool, Error> {
         if self.host == this_host {
             return Ok(true);
@@ -382,7 +380,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_interrupted_loads_are_reported_and_only_a_partial_swap_has_a_note() {
+    fn the_probe_reports_interrupted_loads_and_warns_only_of_a_partial_swap() {
         let record = |phase, silent_s| LoadRecord {
             staged: StagingSchemas { id: "7".into() },
             display_name: "shop".into(),

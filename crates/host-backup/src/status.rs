@@ -39,7 +39,8 @@ pub(super) fn run_recorded<T>(context: &Context, work: impl FnOnce() -> Result<T
     outcome
 }
 
-/// Like [`run_recorded`], for a scheduled backup. Its failure is unattended, so the next log archiving must not clear it.
+/// Like [`run_recorded`], for a scheduled backup. No operator sees it fail, so the next log archiving must not clear
+/// the failure.
 pub(super) fn run_recorded_backup<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
     let _ = update(context, |status| {
@@ -68,7 +69,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     let mut latest = None;
     match context.backups() {
         Ok(mut backups) => {
-            // A backup without an identity that predates this host's configuration is another cluster's.
+            // A backup without a cluster ID that predates this host's configuration is another cluster's.
             let is_own = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
             backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && is_own(&b.record));
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();

@@ -13,7 +13,6 @@ use wire::{Note, code};
 use super::context::Context;
 use super::{backup_keys, encrypted_objects, live};
 
-/// The suffix of the list's object name at the target.
 pub(super) const OBJECT_KIND: &str = "tables";
 /// The maximum number of backups to search, newest first.
 const SEARCH_LIMIT: usize = 60;
@@ -57,8 +56,8 @@ fn first_missing(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<Str
     }
 }
 
-/// Fails early if the backup lacks a requested table or schema that another backup has. Applies only without log
-/// replay.
+/// Fails early if the backup lacks a requested table or schema that another backup has. Skipped if binary logs are
+/// replayed.
 pub(super) fn require_requested_tables(
     context: &Context,
     name: &BackupName,
@@ -76,7 +75,7 @@ pub(super) fn require_requested_tables(
         .map_or(Ok(()), |found| Err(in_other_backup_error(&missing, name, &found)))
 }
 
-/// For a table or schema that is missing at the recovery target, adds a backup that has it to the error, if any.
+/// If `error` reports a table or schema as missing at the recovery target, names a backup that has it.
 pub(super) fn explain_missing(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
     let missing = match &error {
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_TABLE => note.args.get("table").cloned(),

@@ -1,4 +1,4 @@
-//! Prepares single tables of a restored backup for a load.
+//! Prepares single tables of a restored backup for loading into the live database.
 //!
 //! A table that is loaded next to the live one has its rows, indexes and defaults, for inspection and for copying rows
 //! back. Its foreign keys and triggers are omitted: the live table uses their schema-wide names, and a second trigger
@@ -20,7 +20,7 @@ use super::schema_objects::SchemaObjects;
 use super::scratch::ScratchServer;
 use super::{adjust, live};
 
-/// The schema in which the restored server collects the tables. A backup taken during a load may already have it.
+/// The schema of the restored server into which the tables are moved. It may exist in a backup taken during a load.
 const COLLECTION_SCHEMA: &str = "quorate_gathered";
 
 fn display_name(schema: &str, table: &str) -> String {
@@ -35,7 +35,7 @@ fn table_type(session: &mut Session, schema: &str, table: &str) -> Result<Option
     ))?)
 }
 
-/// Whether objects of this type hold rows. A sequence holds one.
+/// Whether objects of this type hold rows. A sequence has one row.
 fn is_table(kind: &str) -> bool {
     ["BASE TABLE", "SYSTEM VERSIONED", "SEQUENCE"].contains(&kind)
 }

@@ -48,7 +48,8 @@ pub(super) fn take_unverified(
 ) -> Result<(BackupName, BackupRecord), Error> {
     let name = BackupName { started_s: now_s(), host: context.config.host.clone() };
     progress::start_stage("copy");
-    // Written first: it checks that the target is available, and stops other hosts from starting a backup too.
+    // Writing the `begun` marker first checks that the target is available, and stops other hosts from starting a
+    // backup too.
     context.target.put(&name.object_name("begun"), context.marker_content())?;
     let written = write_backup(context, &name, completeness, held_until_s);
     if written.is_err() {
@@ -93,7 +94,7 @@ fn is_damage(error: &Error, object: &str) -> bool {
         wire::code::BACKUP_TABLE_DAMAGED,
         wire::code::BACKUP_NOT_STARTED,
     ];
-    // A damaged binary log is another object.
+    // An error about another object, such as a binary log, does not count.
     let is_about_backup = |note: &wire::Note| note.args.get("object").is_none_or(|o| o == object);
     matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && is_about_backup(note))
 }
@@ -133,7 +134,7 @@ fn write_backup(
         (Ok(_), ended) => ended?,
         (Err(error), _) => return Err(context.target.wrap_error(&error)),
     }
-    // MariaDB 11.1 and later use the first name.
+    // MariaDB 11.1 renamed `xtrabackup_info`.
     let read = |name| fs::read_to_string(Path::new(METADATA_DIR).join(name)).ok();
     let metadata = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
     let _ = fs::remove_dir_all(METADATA_DIR);
@@ -172,7 +173,7 @@ fn parse_gtid(description: &str) -> String {
         .unwrap_or_default()
 }
 
-/// Removes one of this cluster's backups. The marker identifies the remains of an interrupted removal.
+/// Removes one of this cluster's backups. The `begun` marker identifies the remains of an interrupted removal.
 pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> {
     context.target.put(&name.object_name("begun"), context.marker_content())?;
     // The record is removed first: without it, the rest no longer counts as a backup.
@@ -188,7 +189,7 @@ pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Erro
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
     let mut expired =
         backup::select_expired(context.config.keep, &backups, &binlogs, context.ownership(proven), now_s());
-    // A set is restored without binary logs, so it keeps none.
+    // Keep the backups that belong to a backup set, but not their binary logs: a set is restored without them.
     let in_sets = backup_sets::referenced_backups(context, |set| Some(set.database?.backup))?;
     expired.backups.retain(|name| !in_sets.contains(name));
     for name in expired.backups.iter().filter_map(|n| BackupName::parse(n)) {

@@ -9,7 +9,7 @@ use host_system::command::ChildProcess;
 use net::sanitize_line;
 use wire::Note;
 
-/// Numeric owners, and none of the storage's internal attributes.
+/// Owners are numeric, and the storage's internal extended attributes are omitted.
 const COMMON_OPTIONS: [&str; 6] = [
     "--file=-",
     "--numeric-owner",
@@ -23,7 +23,7 @@ const MOVED_MESSAGES: [&str; 4] =
     ["File removed before we read it", "No such file or directory", "Stale file handle", "padding with zeros"];
 const HARMLESS_MESSAGES: [&str; 4] =
     ["file changed as we read it", "socket ignored", "Operation not supported", "Exiting with failure status"];
-/// This many messages indicate a different problem.
+/// Concurrent file changes cannot explain this many messages, so the backup fails.
 const MAX_MESSAGES: usize = 100_000;
 
 pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<ChildProcess, Error> {

@@ -17,7 +17,7 @@ use super::{files, live, now_s, ship, snapshots, status, take};
 
 /// A backup that is still unverified after this long is verified by any host that has the key.
 const VERIFY_AFTER_S: i64 = 30 * 60;
-/// Time for the previous host to start, and for the mount to appear after a boot.
+/// How long to wait for each preferred host to start the file backup, and for the mount to appear after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
 const NOT_DUE: &str =
     "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
@@ -87,7 +87,7 @@ pub fn run_snapshot_timer() -> ExitCode {
     })
 }
 
-/// Takes a scheduled backup of the shared files, unless an earlier host has started one.
+/// Takes a scheduled backup of the shared files, unless a preferred host has started one.
 pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
@@ -113,7 +113,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
     })
 }
 
-/// The private key, if this host stores the cluster's secrets anyway.
+/// The private key, if this host stores the cluster's secrets.
 fn identity() -> Result<Option<Secret>, Error> {
     Ok(Store::new(STATE_DIR).state()?.and_then(|s| s.secrets.backup).map(|b| b.identity))
 }

@@ -15,7 +15,8 @@ use super::{files, now_s};
 /// The staging directory in the storage root. Backups exclude names that start with `.quorate.`.
 const STAGING_DIR: &str = ".quorate.staged-volumes";
 
-/// Returns the staging directory, and the number of paths that are missing from the backup.
+/// Restores the volumes into the staging directory. Returns that directory, and the number of paths that are missing
+/// from the backup.
 pub(super) fn stage(context: &Context, backup: &str, keys: &Secret) -> Result<(PathBuf, u64), Error> {
     let staged = files::readable_mount()?.join(STAGING_DIR);
     match fs::remove_dir_all(&staged) {
@@ -35,7 +36,7 @@ pub(super) fn stage(context: &Context, backup: &str, keys: &Secret) -> Result<(P
     }
 }
 
-/// Returns the directory with the previous volumes.
+/// Moves the staged volumes into place, and returns the directory with the previous volumes.
 pub(super) fn replace() -> Result<Option<PathBuf>, Error> {
     replace_in(&files::readable_mount()?, now_s())
 }

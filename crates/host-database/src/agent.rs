@@ -45,7 +45,6 @@ pub(crate) fn is_behind_maxscale() -> bool {
     json_file::read(components::AGENT_CONFIGURATION).is_some_and(|config: Config| config.behind_maxscale)
 }
 
-/// Sends a request to the agent, and waits for the reply.
 pub fn send_request(request: &AgentRequest) -> Result<AgentReply, AgentUnavailable> {
     let exchange = || -> std::io::Result<AgentReply> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;

@@ -16,7 +16,7 @@ use crate::mariadb::{Session, SessionError};
 const MAX_LAG_S: u64 = 60;
 /// The magic number of a binary log. The first event follows it, and begins with its timestamp.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
-/// The offset of the field in the first event that is set only after a server's start.
+/// The offset of the first event's creation time, which is set only in the first log after a server start.
 const CREATED_OFFSET: usize = 75;
 /// The type code of a Rotate event, and the offset of the next log's name in it.
 const ROTATE_EVENT: u8 = 4;
@@ -93,7 +93,7 @@ fn read_header(path: &Path) -> Result<LogHeader, Error> {
 }
 
 /// The time until which `log` has every write. A server that cannot open the next log in a rotation keeps committing
-/// without one, until it is restarted. The log then ends before the next one begins, which is a gap in the archive.
+/// without a log, until it is restarted. The log then ends before the next one begins, which is a gap in the archive.
 fn complete_until(log: &Path, next: &Path, next_head: &LogHeader) -> io::Result<i64> {
     let failed_s = if next_head.follows_start { rotated_at(log, next)? } else { None };
     Ok(failed_s.map_or(next_head.started_s, |at_s| at_s.min(next_head.started_s - 1)))

@@ -31,7 +31,7 @@ pub struct Client {
     preference: EndpointPreference,
 }
 
-/// The index of the endpoint to try first. Clients that share it need not each discover that an endpoint is down.
+/// The order in which endpoints are tried. Clients that share it need not each discover that an endpoint is down.
 #[derive(Clone, Debug, Default)]
 pub struct EndpointPreference {
     last: Arc<AtomicUsize>,
@@ -74,7 +74,7 @@ impl Client {
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
     }
 
-    /// The answering member's own view, which needs no quorum.
+    /// The status of the answering member. The request needs no quorum.
     pub fn status(&self, deadline: Instant) -> Result<Status, EtcdError> {
         self.request("/v3/maintenance/status", &json!({}), RetryPolicy::Safe, deadline)
     }
@@ -349,7 +349,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_avoided_endpoint_comes_last_even_if_it_answered() {
+    fn an_avoided_endpoint_is_tried_last_even_if_it_answered_most_recently() {
         let (endpoints, preference) =
             ([1, 2, 3].map(|n| SocketAddr::from(([127, 0, 0, n], 2379))), EndpointPreference::default());
         preference.last.store(1, Ordering::Relaxed);

@@ -34,7 +34,7 @@ const INTERVAL: Duration = Duration::from_secs(60);
 const MAX_INTERVAL: Duration = Duration::from_secs(600);
 /// The pause after a comparison is this multiple of its duration, so a large database is hashed less often.
 const PAUSE_FACTOR: u32 = 100;
-/// From this size on, a hash can take a significant part of the shortest lease.
+/// From this database size on, hashing can take a significant part of the shortest lease's TTL.
 const LARGE_BYTES: u64 = 64 << 20;
 const LARGE_INTERVAL: Duration = Duration::from_secs(3600);
 /// Messages with which etcd exits when its data is inconsistent, rolled back or unreadable.
@@ -47,7 +47,7 @@ const FATAL_MESSAGES: [&str; 6] = [
     "freepages: failed to get all reachable pages",
 ];
 
-/// Each member's own view, by client endpoint.
+/// Each member's status, by client endpoint.
 type Statuses = BTreeMap<SocketAddr, Status>;
 
 /// A HashKV result.
@@ -64,7 +64,7 @@ enum Verdict {
     Outvoted { revision: u64 },
 }
 
-/// Runs before each start of the member.
+/// Before each start, enables etcd's initial corruption check if the peers are intact and the database is small.
 pub fn pre_start(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
     let _ = fs::remove_file(&member.initial_check);
@@ -87,7 +87,7 @@ pub fn pre_start(unit: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Runs after each exit of the member.
+/// After each exit of the member, quarantines it if its log shows damaged data and its peers were intact.
 pub fn post_stop(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
     let has_intact_peers = member.initial_check.exists();
@@ -130,7 +130,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
     }
 }
 
-/// The CORRUPT alarm ends a long pause, because the cluster is down until the damaged member is identified.
+/// Sleeps, but returns early on a CORRUPT alarm, because the cluster is down until the damaged member is identified.
 fn wait(member: &LocalEtcdMember, mut pause: Duration) -> Result<(), Error> {
     while pause > INTERVAL {
         sleep_or_upgrade(INTERVAL)?;
@@ -142,8 +142,8 @@ fn wait(member: &LocalEtcdMember, mut pause: Duration) -> Result<(), Error> {
     sleep_or_upgrade(pause)
 }
 
-/// Executes a newly installed Quorate binary in place of this one. The monitor's unit restarts only with etcd, which an
-/// upgrade of Quorate leaves running.
+/// Sleeps, but executes a newly installed Quorate binary in place of this process. The monitor's unit restarts only
+/// with etcd, which an upgrade of Quorate leaves running.
 fn sleep_or_upgrade(pause: Duration) -> Result<(), Error> {
     let started = Instant::now();
     while !binary_was_replaced() {
@@ -166,7 +166,7 @@ fn load(unit: &str) -> Result<LocalEtcdMember, Error> {
         .ok_or_else(|| Error::Damaged(format!("cannot read the configuration of {unit}; run `quorate apply`")))
 }
 
-/// Warnings about slow requests quote keys, which must not be mistaken for etcd's own messages.
+/// Finds one of [`FATAL_MESSAGES`] in the log. Skips warnings about slow requests, which quote arbitrary keys.
 fn fatal_message(log: &str) -> Option<&'static str> {
     let lines = || log.lines().filter(|line| !line.contains("key:"));
     FATAL_MESSAGES.into_iter().find(|message| lines().any(|line| line.contains(message)))
@@ -227,12 +227,12 @@ fn majority(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<&KvH
     hashes.values().find(|hash| hashes.values().filter(|other| other == hash).count() > voters / 2)
 }
 
-/// etcd's initial check fails if any one peer differs, so a majority alone is not enough.
+/// Whether the peers are a majority and all agree. etcd's initial check fails if any one peer differs.
 fn peers_agree(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> bool {
     majority(hashes, voters).is_some_and(|agreed| hashes.values().all(|hash| hash == agreed))
 }
 
-/// Omits the endpoints that do not respond.
+/// Queries the endpoints in parallel, and omits those that do not respond.
 fn statuses(access: &EtcdAccess, endpoints: &[SocketAddr]) -> Statuses {
     let status = |endpoint: SocketAddr| {
         let client = Client::new(&EtcdAccess { endpoints: vec![endpoint], ..access.clone() }).ok()?;
@@ -255,7 +255,7 @@ fn hashes(access: &EtcdAccess, members: &Statuses, voters: usize, limit: Duratio
     if hashes.is_empty() && started.elapsed() < limit { hash_kv(access, &urls, None, limit) } else { hashes }
 }
 
-/// Uses etcdctl, because the JSON gateways of etcd 3.4 and 3.5 have one path for both Hash and HashKV.
+/// Runs HashKV with etcdctl, because the JSON gateways of etcd 3.4 and 3.5 have one path for both Hash and HashKV.
 fn hash_kv(
     access: &EtcdAccess,
     urls: &[String],
@@ -349,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn one_damaged_peer_disables_the_initial_check() {
+    fn one_damaged_peer_disables_the_initial_corruption_check() {
         let agree = |peers: &[u64]| {
             let endpoints = (1..).map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
             peers_agree(&endpoints.zip(peers.iter().map(|&hash| KvHash { scope: (1, 0, 9), hash })).collect(), 5)

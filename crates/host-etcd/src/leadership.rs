@@ -31,7 +31,7 @@ pub(super) fn watch(access: &EtcdAccess) -> ! {
     }
 }
 
-/// Each earlier failure selects the next candidate.
+/// Transfers leadership if this host leads and its network is impaired. Each earlier failure skips one candidate.
 fn resign_if_impaired(access: &EtcdAccess, failures: usize) -> Result<(), EtcdError> {
     let local = network_quality::local_report();
     if local.as_ref().is_some_and(|report| report.own_impairment().is_none()) {
@@ -56,7 +56,7 @@ fn resign_if_impaired(access: &EtcdAccess, failures: usize) -> Result<(), EtcdEr
     Ok(())
 }
 
-/// The peers' report on a member whose own agent is stopped.
+/// The peers' network report on a member whose own agent is stopped.
 fn report_of_peers(id: &str, members: &[EtcdMember]) -> Option<NetworkReport> {
     let own = members.iter().find(|member| member.id == id)?;
     let peers = members.iter().filter(|member| member.id != id).flat_map(endpoints).map(|endpoint| endpoint.ip());

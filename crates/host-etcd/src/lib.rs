@@ -32,12 +32,12 @@ fn settings() -> String {
     std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default()
 }
 
-/// Access to this host's own member, for root.
+/// The endpoint and certificates of the local member of Quorate's etcd. Only root can use them.
 pub fn local_access() -> EtcdAccess {
     components::etcd_access(&[components::etcd_own_address(&settings())])
 }
 
-/// Access to the local member of the Kubernetes etcd, on a control plane node.
+/// The endpoint and certificates of the local member of the Kubernetes etcd, on a control plane node.
 pub fn kubernetes_access() -> EtcdAccess {
     components::kube_etcd_access(&[([127, 0, 0, 1], components::reserved::KUBE_ETCD_PORTS[0]).into()])
 }

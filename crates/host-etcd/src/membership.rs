@@ -24,7 +24,7 @@ const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The time for a new member to catch up. etcd stores up to 4 GiB.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(900);
 
-/// Applies a change to the member `name`, using the endpoints in `endpoints`.
+/// Applies a change to the member `name` of Quorate's etcd.
 pub fn change(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
     change_in(&components::etcd_access(endpoints), (components::ETCD_UNITS[0], super::data_dir()), name, change)?;
     // Once its data is set aside, the member no longer needs to be restricted to local clients.
@@ -33,7 +33,8 @@ pub fn change(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Resu
     if allows_remote_clients { remove_if_present(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
 }
 
-/// A new member notifies systemd only after it has caught up, which may exceed the usual start timeout.
+/// Extends or resets the unit's start timeout. A new member notifies systemd only after it has caught up, which may
+/// exceed the usual start timeout.
 fn extend_start_timeout(unit: &str, is_extended: bool) -> Result<(), Error> {
     let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
     unit::mark_reload_pending()?;
@@ -104,7 +105,7 @@ fn join(
     is_this_member: impl Fn(&&EtcdMember) -> bool + Copy,
 ) -> Result<Vec<EtcdMember>, EtcdError> {
     let members = client.members(request_deadline())?;
-    // A member that has started before had data on which its vote relied, so its identity cannot be reused.
+    // A member that has started before may have voted with data that it has now lost, so its ID cannot be reused.
     let former = members.iter().filter(is_this_member).filter(|m| !m.client_urls.is_empty());
     former.clone().try_for_each(|m| client.remove(&m.id, request_deadline()))?;
     if members.iter().filter(is_this_member).count() == former.count() {

@@ -16,9 +16,9 @@ use super::{Change, Client, Compare, EtcdAccess, EtcdError, Txn};
 const KEY: &str = "quorate/probe";
 /// No key has this modification revision, because etcd's first write has revision 2.
 const IMPOSSIBLE_REVISION: u64 = 1;
-/// For the member list, which a member does not return while it waits for its peers.
+/// A member does not return the member list while it waits for its peers.
 const MEMBER_LIST_TIMEOUT: Duration = Duration::from_millis(800);
-/// The note argument for the unit whose journal the operator should read.
+/// The name of the message argument for the systemd unit whose journal the operator should read.
 const UNIT_ARG: &str = "unit";
 
 /// The client of the last successful probe, so that a daemon does not need a TLS handshake for every probe.
@@ -103,7 +103,7 @@ fn probe_member(address: SocketAddr, access: &EtcdAccess, expected: &[String]) -
         .with_reading("raftIndex", &status.raft_index)
 }
 
-/// A membership mismatch only adds a note, because this member still serves. An empty `expected` skips the comparison.
+/// Compares the members with `expected`, unless that is empty. A mismatch only warns, because this member still serves.
 fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     let votes = |name: &&String| members.iter().any(|m| m.name == **name && !m.learner);
     let missing: Vec<_> = expected.iter().filter(|name| !votes(name)).cloned().collect();

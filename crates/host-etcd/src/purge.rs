@@ -14,6 +14,7 @@ const MAINTENANCE_TIMEOUT: Duration = Duration::from_secs(300);
 const LARGE_BYTES: u64 = 32 << 20;
 
 /// Compacts the history, then defragments one member at a time. Compaction alone leaves the values in free pages.
+/// `shared`: Kubernetes uses Quorate's etcd.
 pub fn purge_history(shared: bool) -> Result<(), Error> {
     let access = if shared { super::local_access() } else { super::kubernetes_access() };
     let failed = |member: &str, error: EtcdError| {

@@ -26,7 +26,7 @@ pub(crate) fn start(routes: BTreeMap<SocketAddr, SocketAddr>) -> io::Result<Sock
     Ok(address)
 }
 
-/// Reads the request, after which the client waits for the response.
+/// Reads the CONNECT request's destination. Buffering is safe: the client sends no more until it gets the response.
 fn destination(client: &TcpStream) -> io::Result<Option<SocketAddr>> {
     client.set_read_timeout(Some(TIMEOUT))?;
     let lines = BufReader::new(client.take(MAX_HEADER_BYTES)).lines();

@@ -14,7 +14,8 @@ use super::{Change, Client, Compare, Entry, EtcdAccess, EtcdError, Txn, TxnOutco
 /// The time for a member to replay its log and find a quorum.
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Starts the member behind a proxy, and waits until it is part of a quorum under its name.
+/// Starts the member behind a proxy that maps its peers' old addresses to new ones, and waits until it is part of a
+/// quorum under its name.
 pub(crate) fn start_redirected(
     access: &EtcdAccess,
     (unit, name, flag): (&str, &str, &Path),
@@ -35,14 +36,14 @@ pub(crate) fn start_redirected(
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)
         });
         if published.is_err() && !flag.exists() {
-            // A start that timed out has consumed the flag, and systemd tries again.
+            // A start that timed out has consumed the one-time environment file, and systemd tries again.
             let _ = file::write_flag(flag, &environment);
         }
         published
     })
 }
 
-/// Succeeds when the answering member lists none of the former peer addresses.
+/// Replaces the former peer addresses in the member list.
 pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), EtcdError> {
     for member in client.members(request_deadline())? {
         let is_member_address =
@@ -54,7 +55,7 @@ pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) 
     Ok(())
 }
 
-/// See [`wire::EtcdChange::RenameHost`].
+/// Renames the host in keys and JSON fields, in one transaction. See [`wire::EtcdChange::RenameHost`].
 pub(crate) fn rename_host(
     client: &Client,
     (former, name): (&str, &str),
@@ -83,7 +84,7 @@ pub(crate) fn rename_host(
     Err(EtcdError::Indeterminate("the host's keys changed during the update".to_owned()))
 }
 
-/// `None` unless the JSON document has the former name at this pointer.
+/// The JSON document with the new name at `pointer`. `None` unless the former name is there.
 fn with_name(document: &[u8], pointer: &str, (former, name): (&str, &str)) -> Option<Vec<u8>> {
     let mut document: Value = serde_json::from_slice(document).ok()?;
     *document.pointer_mut(pointer).filter(|field| field.as_str() == Some(former))? = name.into();
@@ -95,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_field_with_the_former_name_changes() {
+    fn a_host_rename_changes_only_a_json_field_with_the_former_name() {
         let record = br#"{"epoch":7,"primary":{"data":"node1","host":"node1"}}"#;
         let renamed = with_name(record, "/primary/host", ("node1", "db1")).unwrap();
         assert_eq!(renamed, br#"{"epoch":7,"primary":{"data":"node1","host":"db1"}}"#);

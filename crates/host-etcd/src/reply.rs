@@ -20,7 +20,7 @@ pub(super) struct Header {
     pub raft_term: String,
 }
 
-/// A member's own view.
+/// A member's status, as it reports it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
@@ -64,7 +64,7 @@ impl Status {
     }
 }
 
-/// One consistent read.
+/// The result of a range read, at one revision.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
     /// The cluster ID, which is assigned at bootstrap or restore.

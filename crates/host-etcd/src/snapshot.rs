@@ -26,7 +26,7 @@ const CHUNK_BYTES: u64 = 4 << 20;
 const ORPHAN_AGE: Duration = Duration::from_secs(24 * 3600);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 const REVISIONS_PER_MS: u128 = 100;
-/// The lower bound applies on a host whose clock is behind.
+/// The smallest revision increase in a restore. It applies on a host whose clock is behind.
 const MIN_REVISION_BUMP: u128 = 1_000_000;
 
 /// A snapshot streamed from a member. If it is read to the end without an error, it is complete.
@@ -156,7 +156,7 @@ pub fn remove_staged() -> Result<SnapshotReply, Error> {
     Ok(SnapshotReply::Dropped)
 }
 
-/// The file is readable only by its owner, because etcd may hold the secrets of whole platforms.
+/// Opens the file for writing, with mode 0600, because a snapshot may hold secrets.
 fn open(path: &Path, truncate: bool) -> Result<fs::File, Error> {
     OpenOptions::new()
         .create(true)
@@ -216,8 +216,9 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
     run_checked("chown", &["--recursive", "etcd:etcd", &to], DEFAULT_TIMEOUT).map(drop)
 }
 
-/// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
-/// list again instead of keeping objects that the snapshot lacks. Older tools do not have these flags.
+/// The value for `--bump-revision`, if the tool supports it. Kubernetes controllers resume their watches at the last
+/// revision that they saw. A higher, compacted revision makes them list again instead of keeping objects that the
+/// snapshot lacks.
 fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
     if data != Path::new(components::reserved::KUBE_ETCD_DATA) {
         return None;
@@ -231,7 +232,8 @@ fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
     })
 }
 
-/// The target revision grows faster than etcd can write, so it also exceeds the revisions after an earlier restore.
+/// The bump to a revision that is derived from the time. That revision grows faster than etcd can write, so it also
+/// exceeds the revisions after an earlier restore.
 fn bump_towards_clock(revision: u64, since_epoch: Duration) -> u128 {
     (since_epoch.as_millis() * REVISIONS_PER_MS).saturating_sub(revision.into()).max(MIN_REVISION_BUMP)
 }

@@ -29,7 +29,7 @@ pub enum Change {
     },
 }
 
-/// All of the changes if all of the comparisons hold, none otherwise.
+/// Applies all changes if all comparisons hold, and none otherwise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Txn {
     pub compares: Vec<Compare>,

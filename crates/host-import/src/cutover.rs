@@ -1,5 +1,5 @@
-//! The cutover. It verifies the tables while the source still accepts writes, so that the write pause covers only later
-//! changes.
+//! The cutover from the source to the cluster. It verifies the tables while the source still accepts writes, so that
+//! the write pause covers only later changes.
 
 mod manual;
 
@@ -21,7 +21,7 @@ use crate::{publish, source};
 const CAUGHT_UP_THRESHOLD: Duration = Duration::from_millis(500);
 /// Catching up fails after this many consecutive rounds that are no shorter than the shortest so far.
 const MAX_ROUNDS_WITHOUT_GAIN: u32 = 10;
-/// The time in the pause for comparisons that the announced downtime does not include.
+/// How much longer than the estimated downtime the write pause may last, for additional table comparisons.
 const EXTRA_COMPARE_BUDGET: Duration = Duration::from_secs(1);
 const MAX_REFRESHES: u32 = 2;
 
@@ -65,7 +65,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// The stale tables that the announced downtime does not account for.
+    /// The out-of-date tables that are not deferred to the write pause, and so not part of the estimated downtime.
     pub fn unexpectedly_stale(&self) -> Vec<TableId> {
         self.stale.iter().filter(|id| !self.is_deferred(id)).cloned().collect()
     }
@@ -114,14 +114,14 @@ impl Run<'_> {
         self.enter(Phase::Publishing)
     }
 
-    /// The source has replicated from these servers, and the cutover does not stop their writes.
+    /// Warns about the source's former upstream servers, whose writes the cutover does not stop.
     fn warn_about_writable_peers(&mut self, peers: &[String]) {
         let (notes, note) = (&mut self.job.status.outcome.notes, Note::new("import-job-writable-peer"));
         notes.retain(|earlier| earlier.code != note.code);
         notes.extend((!peers.is_empty()).then(|| note.with("peers", peers.join(", "))));
     }
 
-    /// The followed tables that are compared once more: all on request, and otherwise the changed ones that fit the budget.
+    /// The tables to compare again: all with `verify_all`, and otherwise the changed ones that fit the time budget.
     fn tables_to_verify_in_pause(&self) -> BTreeSet<TableId> {
         if self.job.order == Some(WorkerCommand::Cutover { verify_all: true }) {
             return self.tables.clone();

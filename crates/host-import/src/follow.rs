@@ -24,7 +24,7 @@ use crate::{row_event, source};
 /// Several of the source's transactions share one on the target, up to these limits.
 const BATCH_BYTES: usize = 1 << 20;
 const BATCH_TIME: Duration = Duration::from_millis(200);
-/// The log is purged or damaged, or has no such position.
+/// The error code for a binlog that is purged or damaged, or has no such position.
 const LOG_UNAVAILABLE: u16 = 1236;
 /// MariaDB's annotation, checkpoint, GTID, GTID list and encryption events, and MySQL's second heartbeat and tagged GTID.
 const IGNORED_EVENT_TYPES: [u8; 7] = [160, 161, 162, 163, 164, 41, 42];
@@ -34,7 +34,7 @@ pub(crate) struct Follower {
     /// The end of the last event that was read.
     cursor: Cursor,
     has_format: bool,
-    /// The tables of the current transaction by ID, each with its redirected table map event.
+    /// The tables of the current transaction by ID, each with its table map event, rewritten for staging.
     maps: BTreeMap<u64, (TableId, Vec<u8>)>,
 }
 
@@ -72,7 +72,7 @@ impl Follower {
         // MariaDB would otherwise rewrite its own events, and MySQL 8.4 reads the checksum setting under this name.
         let settings = "SET @mariadb_slave_capability = 4, @source_binlog_checksum = 'ALL'";
         session.execute(settings).map_err(source::error)?;
-        // The source disconnects a replica with the same ID, so the ID is far from those that people choose.
+        // The source disconnects a replica with the same ID, so the ID is random and in a rarely used range.
         let id = u32::try_from(RandomState::new().hash_one(0) >> 35).unwrap_or(0) | 0xE000_0000;
         let Position { file, offset } = &cursor.position;
         let request = BinlogRequest::new(id).with_filename(file.as_bytes()).with_pos(*offset);
@@ -267,7 +267,8 @@ impl Run<'_> {
             .is_some_and(|table| lexer::tokens(&table.create).any(|token| token.is("STORED") || token.is("PERSISTENT")))
     }
 
-    /// Foreign keys cascade without log events, and are checked against other tables, so connected tables become stale too.
+    /// Marks these tables stale, and also those linked by foreign keys, which cascade without log events and are
+    /// checked against other tables.
     pub fn mark_stale(&mut self, tables: impl IntoIterator<Item = TableId>) -> Result<(), Error> {
         let new: Vec<_> = tables.into_iter().filter(|table| !self.stale.contains(table)).collect();
         if new.is_empty() {

@@ -73,8 +73,8 @@ fn freeze_error(cause: SessionError) -> Error {
     }
 }
 
-/// Refuses a source that receives writes from other servers, because those ignore `read_only`, or that lacks writes which
-/// it has received. Returns the servers of its stopped channels.
+/// Rejects a source that replicates from other servers (replication ignores `read_only`) or has unapplied relay log
+/// events. Returns the upstream servers of its stopped replication channels.
 pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, Error> {
     let channels = Channel::read_all(session).map_err(freeze_error)?;
     if channels.iter().any(Channel::is_running) {
@@ -91,7 +91,7 @@ pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, E
     Ok(channels.iter().map(Channel::peer).collect())
 }
 
-/// Returns once no further commit is possible. It can be repeated.
+/// Makes the source read-only, and returns once no commit is possible. Idempotent.
 pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
     let settings = Settings::read(session)?;
     session.execute(&format!("SET SESSION lock_wait_timeout = {}", FREEZE_TIMEOUT.as_secs())).map_err(freeze_error)?;
@@ -132,7 +132,7 @@ fn lists_prepared(report: &str) -> bool {
     report.lines().any(|line| line.starts_with("---TRANSACTION ") && line.contains("(PREPARED)"))
 }
 
-/// Needed because a session keeps the access mode that it started with.
+/// Kills the other clients' sessions, because a session keeps the access mode that it started with.
 fn kill_client_sessions(session: &mut Session) -> Result<(), SessionError> {
     // Fails without the PROCESS privilege, without which the process list would show only this account's sessions.
     session.execute("SHOW ENGINE INNODB STATUS")?;

@@ -19,7 +19,7 @@ pub(crate) struct Job {
     pub is_called_off: bool,
     /// Set before writes on the source are stopped.
     pub freeze: Option<Freeze>,
-    /// Set by `WorkerCommand::Verify` for the next manual cutover: all tables were compared, and these must be compared again.
+    /// The tables that the next manual cutover must compare again. Set once `WorkerCommand::Verify` has compared all.
     pub verified: Option<BTreeSet<TableId>>,
 }
 
@@ -29,7 +29,7 @@ pub(crate) struct Freeze {
     /// The statements that restore the source's settings.
     pub resume: Vec<String>,
     pub since_unix_ms: u64,
-    /// Followed tables that must be compared in the pause, also by a worker that takes over.
+    /// The tables to compare during the write pause. Stored for a worker that takes over.
     pub to_compare: BTreeSet<TableId>,
 }
 
@@ -71,7 +71,7 @@ impl Job {
         if matches!(self.status.phase, Phase::Verifying | Phase::CuttingOver | Phase::Publishing) {
             (self.status.phase, self.order, self.is_called_off) = (Phase::Following, None, true);
         } else if self.freeze.is_none() {
-            // This failure replaces the cutover's reason, and must disappear when the worker recovers.
+            // This later error replaces the cutover's error, and must be cleared when the worker recovers.
             self.is_called_off = false;
         }
     }

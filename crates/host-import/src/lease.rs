@@ -1,4 +1,4 @@
-//! Lets one process at a time change the staged data. Its heartbeat also carries the progress.
+//! The lease that lets one process at a time change the staged data. Its heartbeat also stores the progress.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -20,7 +20,7 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const VALIDITY: Duration = Duration::from_secs(15);
 /// Another process takes over after this time without a heartbeat.
 const EXPIRY: Duration = Duration::from_secs(30);
-/// The time for cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
+/// The time for cancelled work to end. A thread that waits for an unresponsive source never sees the cancellation.
 const CANCEL_GRACE: Duration = Duration::from_secs(10);
 
 /// Measures the age of another process's heartbeat on this host's own clock.
@@ -28,7 +28,7 @@ const CANCEL_GRACE: Duration = Duration::from_secs(10);
 pub(crate) struct LeaseObserver(Option<(u64, Instant)>);
 
 impl LeaseObserver {
-    /// `is_only_writer`: no other host can change the database, as under replication.
+    /// Whether the lease is free, expired or orphaned. `is_only_writer`: no other host can write, unlike in Galera.
     pub fn may_take(&mut self, lease: &Row<Option<Holder>>, host: &str, is_only_writer: bool, now: Instant) -> bool {
         let Some(holder) = &lease.value else { return true };
         let since = self.0.filter(|(version, _)| *version == lease.version).map_or(now, |(_, since)| since);
@@ -45,7 +45,7 @@ pub(crate) struct Lease {
 }
 
 impl Lease {
-    /// The lease that `Begin` has reserved for a dump.
+    /// Takes the lease that `ImportRequest::Begin` has reserved for loading a dump.
     pub fn for_load(target: &Target, id: &str) -> Result<Self, Error> {
         let mut session = target.writer()?;
         let job = record::require(record::read(&mut session, JOB)?, id)?;
@@ -57,7 +57,7 @@ impl Lease {
         lease.ok_or_else(|| Error::Noted(Note::new("import-job-aborted")))
     }
 
-    /// `None` if the lease was written after `version`.
+    /// Takes the lease, and starts its heartbeat. `None` if the lease was written after `version`.
     pub fn take(target: &Target, id: &str, version: u64, is_loader: bool) -> Result<Option<Self>, Error> {
         let (mut session, holder) = (target.writer()?, Holder::new(target, is_loader));
         let token = record::with_job(&mut session, |session, job| {
@@ -100,7 +100,7 @@ struct Heartbeat {
 }
 
 impl Heartbeat {
-    /// Continues after a cancellation, because the work may still be finishing a statement.
+    /// Renews the lease until stopped, even after a cancellation, because a statement may still be running.
     fn run(mut self, session: Session, stopped: &Receiver<()>) {
         let (mut session, mut renewed) = (Some(session), Instant::now());
         let mut cancelled = None;
@@ -126,7 +126,7 @@ impl Heartbeat {
         }
     }
 
-    /// Also cancels the work if a command or another holder has raised the token.
+    /// Writes a heartbeat. Cancels the work if a command or another holder has raised the fencing token.
     fn renew(&mut self, persistent: &mut Option<Session>) -> Result<(), Error> {
         let mut session = persistent.take().map_or_else(|| self.target.writer(), Ok)?;
         if record::read::<IgnoredAny>(&mut session, JOB)?.is_none_or(|job| job.token != self.token) {

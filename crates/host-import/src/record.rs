@@ -46,7 +46,7 @@ pub(crate) struct Row<T> {
     pub token: u64,
     /// Incremented by every write.
     pub version: u64,
-    /// Compares the clocks of two hosts, so it is only for display.
+    /// The time since the last write. Only for display, because it depends on the clocks of two hosts.
     pub age_seconds: u64,
 }
 
@@ -73,7 +73,7 @@ fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) ->
     Ok(Some(Row { value, token, version, age_seconds }))
 }
 
-/// Fails if the token is outdated.
+/// Updates a row. Fails if the fencing token is outdated.
 pub(crate) fn write(session: &mut Session, token: u64, name: &str, value: &impl Serialize) -> Result<(), Error> {
     let changed = session.execute(&format!(
         "UPDATE {TABLE} SET value = {}, version = version + 1, written = UNIX_TIMESTAMP() \
@@ -155,7 +155,8 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
     (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
     status.is_cutover_cancelled = is_called_off && freeze.is_none();
     status.position = read_required::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
-    // While reading the source fails, stale tables stay outdated like deferred ones. `--source-lost` must list them.
+    // While the source cannot be read, stale tables stay outdated. Report them as deferred, so that `--source-lost`
+    // lists them.
     if status.error.is_some() && status.phase == Phase::Following {
         let mut outdated: BTreeSet<TableId> = read_required(session, STALE)?;
         outdated.extend(status.deferred);

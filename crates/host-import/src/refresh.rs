@@ -27,7 +27,7 @@ pub(crate) fn require_no_errors(plan: &Plan) -> Result<(), Error> {
 }
 
 impl Run<'_> {
-    /// Synchronizes the stale tables with a new snapshot, and with `verify` all others too.
+    /// Synchronizes the stale (out-of-date) tables with a new snapshot, and with `verify` all others too.
     pub fn refresh(&mut self, verify: bool) -> Result<(), Error> {
         let follows = self.plan.check.follows && !self.job.options.once;
         // The snapshot should not stay open while a backlog is applied.

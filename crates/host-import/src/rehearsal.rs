@@ -1,4 +1,5 @@
-//! Creates the planned definitions on a scratch server, so that the check reports all that the cluster would reject.
+//! Creates the planned definitions on a scratch server, so that the pre-import check reports every definition that the
+//! cluster would reject.
 
 use std::fs::File;
 use std::path::Path;
@@ -36,7 +37,7 @@ const LOCK: &str = "/run/quorate-rehearsal.lock";
 const ROW_TOO_LARGE: u16 = 1118;
 const GENERATED_EXPRESSION: u16 = 1901;
 
-/// An unusable scratch server is only a warning, because staging tests the definitions again.
+/// Tests the definitions on a new scratch server. An unusable server is only a warning, because staging tests again.
 pub(crate) fn rehearse_locally(target: &Target, plan: &Plan) -> Vec<Finding> {
     if plan.check.tables + plan.check.objects == 0 {
         return Vec::new();
@@ -100,7 +101,7 @@ fn is_named_zone(zone: &str) -> bool {
     zone != "SYSTEM" && !zone.starts_with(['+', '-'])
 }
 
-/// Leaves the definitions on `scratch`, which must be a server that is discarded afterwards.
+/// Creates the definitions on `scratch`, and reports the rejected ones. Nothing is dropped, so discard the server.
 pub fn rehearse(scratch: &Target, plan: &Plan) -> Result<Vec<Finding>, Error> {
     let mut plan = plan.clone();
     for schema in &mut plan.schemas {

@@ -12,7 +12,7 @@ use crate::record::Holder;
 use crate::target::Target;
 use crate::{catalog, load, record, rehearsal, source, unit};
 
-/// `is_abandoned` reports whether the CLI has disconnected.
+/// Handles a request on the local server. `is_abandoned` reports whether the CLI has disconnected.
 pub fn handle_request(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
     let target = Target::local()?;
     let ImportRequest::Check { origin, options } = &request else {
@@ -26,7 +26,7 @@ pub fn handle_request(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -
     Ok(ImportReply::Checked(Box::new(check)))
 }
 
-/// Like [`handle_request`], for any target server. The check omits the rehearsal, which needs a database host.
+/// Like [`handle_request`], for any target server. Skips the scratch server test, which needs a database host.
 pub fn handle_request_for(
     target: &Target,
     request: ImportRequest,

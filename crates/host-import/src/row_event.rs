@@ -35,7 +35,7 @@ pub(crate) fn format_statement(description: &Event) -> io::Result<String> {
     Ok(statement(&bytes(description)?))
 }
 
-/// The table map event, with another schema.
+/// The table map event, with its schema name replaced.
 pub(crate) fn redirect(map: &Event, schema: &str) -> io::Result<Vec<u8>> {
     let data = map.data();
     let rest =

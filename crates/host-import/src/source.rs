@@ -26,7 +26,7 @@ const SHORT_IO_TIMEOUT: Duration = Duration::from_secs(20);
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, \
      sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, wait_timeout = 604800, \
      net_write_timeout = 3600";
-/// Not every version has these.
+/// Settings that not every server version supports.
 const OPTIONAL_SETTINGS: [&str; 5] = [
     "SET SESSION max_execution_time = 0",
     "SET SESSION max_statement_time = 0",

@@ -1,4 +1,4 @@
-//! Decides which staged tables a binlog statement makes stale. Statements are never run on the target.
+//! Decides which staged tables a binlog statement makes stale (out of date). Statements are never run on the target.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ pub(crate) enum Effect {
 
 const HARMLESS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
 const DDL_KEYWORDS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
-/// A longer statement is not treated as a heartbeat.
+/// A longer statement is not treated as a managed server's heartbeat.
 const MAX_TOKENS: usize = 500;
 /// The words that may precede a parenthesis in a heartbeat. Any other one could be a stored function.
 const BUILT_IN: [&str; 10] =
@@ -53,7 +53,8 @@ pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Eff
     }
 }
 
-/// Managed servers log their heartbeats as statements on tables in `mysql`, where no trigger can exist.
+/// Whether a statement changes only a table in `mysql`, where no trigger can exist. Managed servers log their
+/// heartbeats this way.
 fn changes_only_system_table<'s>(
     verb: &Token<'_>,
     code: impl Iterator<Item = Token<'s>>,

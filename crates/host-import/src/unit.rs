@@ -11,14 +11,14 @@ use serde::{Deserialize, Serialize};
 use wire::STATE_DIR;
 use wire::database::external::ExternalServer;
 
-/// In the state directory, whose files only root can read.
+/// The assignment's file in the state directory, whose files only root can read.
 const ASSIGNMENT: &str = "import.json";
 const WANTS: &str = "/etc/systemd/system/multi-user.target.wants";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Assignment {
     pub id: String,
-    /// With the password; `None` for a dump.
+    /// The source server, including its password. `None` for a dump.
     pub source: Option<ExternalServer>,
 }
 

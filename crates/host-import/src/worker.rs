@@ -40,7 +40,7 @@ pub fn run() -> Result<(), Error> {
     unit::remove()
 }
 
-/// Returns when the import has ended.
+/// Runs the import whenever this host can take its lease. Returns when the import has ended.
 pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
     let (mut observer, mut last_error) = (LeaseObserver::default(), None);
     loop {
@@ -104,7 +104,7 @@ pub(crate) struct Run<'w> {
     pub unverified: BTreeSet<TableId>,
     /// Tables that differed from the source although their binlog events were applied.
     pub suspect: BTreeSet<TableId>,
-    /// Tables for which the target has rejected an event. A second rejection defers them.
+    /// Tables for which the target has rejected an event. A second rejection defers them to the cutover.
     pub rejected: BTreeSet<TableId>,
     pub compare_time: BTreeMap<TableId, Duration>,
     pub refreshed_at: Instant,
@@ -163,7 +163,7 @@ impl<'w> Run<'w> {
                 sleep(POLL_INTERVAL);
                 Ok(())
             }
-            // This worker has the lease, so the loader is gone.
+            // This worker has the lease, so the process that was loading the dump is gone.
             Phase::Copying if self.job.status.is_dump => {
                 self.job.status.outcome.notes.push(Note::new("import-job-load-interrupted"));
                 self.enter(Phase::Aborting)

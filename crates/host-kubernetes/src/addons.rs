@@ -37,8 +37,8 @@ fn run(program: &str, args: &[&str]) -> Result<(), Error> {
     retry_until(TIMEOUT / 4, || command::run_checked(program, &args, TIMEOUT).map(drop).map_err(|error| error.note()))
 }
 
-/// kubeadm fails on a CoreDNS version that it does not know, such as one that the operator upgraded or that a newer
-/// snapshot restored. That CoreDNS works, and the failure would block every later run.
+/// Whether kubeadm failed on a CoreDNS version that it does not know, such as one that the operator upgraded or that a
+/// newer snapshot restored. That CoreDNS works, and the failure would block every later run.
 fn is_newer_coredns(failure: &Note) -> bool {
     let text = failure.to_string();
     text.contains("start version '") || text.contains("cannot migrate up to '")
@@ -119,7 +119,8 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     retry_until(TIMEOUT, || api.write_config_map(ADDONS_RECORD, &record))
 }
 
-/// kube-proxy reads the endpoint from its ConfigMap only at startup. `before` is the previous add-on record.
+/// Restarts kube-proxy if the API endpoint has changed, because it reads the endpoint only at startup. `before` is the
+/// previous add-on record.
 fn restart_proxies(api: &Api, before: Option<&str>, addons: &Addons) -> Result<(), Note> {
     let endpoint = |addons: &Addons| {
         addons.kubeadm.lines().find(|line| line.starts_with("controlPlaneEndpoint:")).map(str::to_owned)

@@ -15,7 +15,6 @@ use wire::kubernetes::{KUBELET_IDENTITY, PKI};
 
 use super::credentials;
 
-/// Timeout of one API request in a step.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn ca_certificate() -> Vec<u8> {
@@ -36,7 +35,7 @@ pub(super) fn admin(address: SocketAddr, timeout: Duration) -> Result<Api, Note>
     Api::new(address, &ca_certificate(), credentials::admin_identity().expose().as_bytes(), timeout)
 }
 
-/// An administrator's client for any API server that is ready.
+/// An administrator's client that reaches a ready API server through the local load balancer.
 pub fn admin_client() -> Result<Api, Note> {
     admin(BALANCER, REQUEST_TIMEOUT)
 }
@@ -55,7 +54,7 @@ pub(super) fn node_path(name: &str) -> String {
     format!("/api/v1/nodes/{name}")
 }
 
-/// `None`: the node is registered, and its kubelet has not reported yet.
+/// `None` if the node is registered but its kubelet has not reported yet.
 pub(super) fn kubelet_version(node: &Value) -> Option<&str> {
     node["status"]["nodeInfo"]["kubeletVersion"].as_str().filter(|version| !version.is_empty())
 }
@@ -64,7 +63,7 @@ pub(super) fn readiness(object: &Value) -> Option<&Value> {
     items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
 }
 
-/// A node under pressure stays ready, but evicts pods and rejects new ones.
+/// A warning about disk, memory or PID pressure. Such a node stays ready, but evicts pods and rejects new ones.
 pub(super) fn pressure(node: &Value) -> Option<Note> {
     let is_set =
         |name: &&str| items(&node["status"]["conditions"]).any(|it| it["type"] == *name && it["status"] == "True");

@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn connections_are_reset_for_a_limited_time_after_each_loss() {
+    fn connections_are_reset_for_a_limited_time_after_each_api_server_outage() {
         let (server, start) = (SocketAddr::from(([192, 0, 2, 1], 6443)), Instant::now());
         let mut connections = ApiConnections::default();
         for (seconds, is_unreachable, expected) in [

@@ -26,7 +26,7 @@ pub(crate) fn read(name: &str) -> Option<String> {
     pki_file(name, |name| fs::read_to_string(format!("{PKI}/{name}")).ok())
 }
 
-/// The trusted certificates of a CA. The first is the current one.
+/// The trusted certificates of the CA in `<stem>.crt`. The first is the current one.
 pub(super) fn trusted(stem: &str) -> String {
     read(&format!("{stem}.crt")).unwrap_or_default()
 }
@@ -65,7 +65,7 @@ pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
     Ok(KEYS.into_iter().any(has_retired_ca))
 }
 
-/// Must run after all API servers have restarted, or one of them would publish the retired CAs again.
+/// Removes retired CAs from the ConfigMap. All API servers must have restarted, or one would add them again.
 pub(super) fn unpublish_retired(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), trusted(stem).into())).collect();
     retry_until(API_TIMEOUT, || {

@@ -45,6 +45,7 @@ const KUBELET_RESYNC_TIME: Duration = Duration::from_secs(6);
 /// The control plane configuration that was last written on this node.
 #[derive(Serialize, Deserialize)]
 pub(super) struct ControlPlaneRecord {
+    /// This node's control plane settings.
     pub master: ControlPlaneNode,
     /// The manifests by pod name, as kubeadm rendered them.
     manifests: BTreeMap<String, String>,
@@ -61,7 +62,7 @@ pub(super) struct ControlPlaneRecord {
     keys: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     write_key: Option<String>,
-    /// Unlike `running`, this stays set during a restart.
+    /// This configuration has run successfully. Unlike `running`, it stays set during a restart.
     #[serde(default)]
     has_run: bool,
     /// The previous working configuration. It is stored in the record, so that a rollback survives an interruption.
@@ -208,7 +209,7 @@ impl ControlPlaneRecord {
     }
 }
 
-/// Serializes changes to this node's control plane between steps and the node daemon.
+/// Serializes changes to this node's control plane between `apply` steps and the node daemon.
 pub(super) fn lock_control_plane() -> Result<File, Error> {
     let path = state_file("");
     create_directory(&path)?;
@@ -308,8 +309,9 @@ pub(super) fn join(control_plane: &ControlPlaneNode) -> Result<(), Error> {
     })
 }
 
-/// On cgroup v1, a restarted containerd may find no process in a pod's cgroup and drop the pod. The API server stays
-/// ready until the kubelet notices, so an immediate check would let the run continue with the next node.
+/// Waits for the pods after a containerd restart. On cgroup v1, a restarted containerd may find no process in a pod's
+/// cgroup and drop the pod. The API server stays ready until the kubelet notices, so an immediate check would let
+/// `apply` continue with the next node.
 pub(super) fn await_after_runtime_change() -> Result<(), Error> {
     let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else {
         return Ok(());

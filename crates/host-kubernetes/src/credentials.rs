@@ -1,4 +1,4 @@
-//! A control plane node's certificates and kubeconfigs, at kubeadm's paths. The node issues them without an operator.
+//! A control plane node's certificates and kubeconfigs, at kubeadm's paths. The node issues them itself.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -21,11 +21,11 @@ use super::node::uncordon_after_maintenance;
 use super::{NFT_TABLE, ROUTE_PROTOCOL, api, credentials, settings, stale_mounts, volumes};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
-/// A month later than `apply` would renew.
+/// The remaining validity at which the daemon renews certificates: a month later than `apply` would.
 const RENEW_BEFORE: time::Duration = time::Duration::days(90);
 /// With less validity left, a renewal does not wait for other nodes.
 const URGENT_RENEW_BEFORE: time::Duration = time::Duration::days(1);
-/// Control plane nodes restart one at a time.
+/// Makes control plane nodes restart one at a time.
 const RENEWAL_LEASE: Lease = Lease { name: "quorate-renewal", duration_ms: 600_000 };
 
 /// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
@@ -64,7 +64,7 @@ fn repeat(work: impl FnMut(&Node) -> Result<(), Error>, keep_running: impl Fn() 
     repeat_every(ROUND_INTERVAL, work, keep_running);
 }
 
-/// A repeated error is logged once.
+/// Runs `work` periodically. A repeated error is logged once.
 fn repeat_every(interval: Duration, mut work: impl FnMut(&Node) -> Result<(), Error>, keep_running: impl Fn() -> bool) {
     let mut logged = None;
     while keep_running() {
@@ -101,7 +101,7 @@ fn run_with_input(argv: [&str; 3], input: String) -> Result<(), Error> {
 
 /// Restores the routes, which disappear with their interface, and the NAT rule, which a firewall reload removes.
 fn maintain_network(node: &Node) -> Result<(), Error> {
-    // Without a release, Kubernetes is being uninstalled.
+    // If no Kubernetes release is active, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
     if !command::run("nft", &["list", "table", "ip", NFT_TABLE], command::DEFAULT_TIMEOUT)?.success {
         let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
@@ -126,7 +126,7 @@ fn acquire_renewal_lease(node: &Node) -> Result<(), Note> {
 fn maintain_certificates(node: &Node) -> Result<(), Error> {
     let validity =
         |record: &ControlPlaneRecord| credentials::remaining_validity(&record.master, OffsetDateTime::now_utc());
-    // Leave new CAs to an active run: it restarts the etcd members, then the control planes, under the quorum guard.
+    // Leave new CAs to a running `apply`: it restarts the etcd members, then the control planes, and keeps quorum.
     let no_run_is_active =
         || host_system::lock::read_status(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
     let due = |record: &ControlPlaneRecord| {

@@ -28,7 +28,7 @@ pub(super) fn check_dns(api: &Api) -> Result<(), Note> {
     if *wanted == 0 || (is_observed && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
 }
 
-/// Fails if no API server responds. Has a note if CoreDNS is missing, or has replicas but none is ready.
+/// Fails if no API server responds. Warns if CoreDNS is missing, or has replicas but none is ready.
 pub(super) fn probe() -> ProbeResult {
     let coredns = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| api.get(COREDNS_PATH));
     coredns.map_or_else(ProbeResult::failed, |deployment| dns_result(deployment.as_ref()))

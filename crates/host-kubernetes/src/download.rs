@@ -14,7 +14,7 @@ use wire::kubernetes::Proxy;
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(900);
-/// Several attempts, because the bootstrap pair may be failing over.
+/// Several attempts, because the bootstrap pair, which may serve the download, can be failing over.
 const ATTEMPTS: usize = 5;
 
 pub(super) fn proxy() -> Option<Proxy> {

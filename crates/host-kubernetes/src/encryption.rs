@@ -85,7 +85,7 @@ fn configuration(keyring: &Keyring, write_key: Option<&str>) -> Option<Value> {
 pub(super) fn configure(write_key: Option<&str>) -> Result<BTreeSet<String>, Error> {
     let keys = keyring();
     let text = Secret::new(configuration(&keys, write_key).ok_or_else(missing_key)?.to_string());
-    // An earlier release would restart the API server without the keys.
+    // An earlier Quorate release would restart the API server without the keys.
     lock::exclude_earlier_releases(&Store::new(wire::STATE_DIR))?;
     write_if_changed(Path::new(ENCRYPTION_CONFIG), text.expose().as_bytes(), 0o600)?;
     Ok(keys.names())

@@ -1,4 +1,5 @@
-//! The Secret with which a platform accesses Kubernetes' etcd. A control plane node issues it, so no plan has the key.
+//! The Secret with the client certificate that a platform on Kubernetes uses for Kubernetes' etcd. A control plane node
+//! issues it, so the private key is never in a plan.
 
 use std::time::Duration;
 

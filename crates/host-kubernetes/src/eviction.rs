@@ -9,9 +9,9 @@ use wire::Note;
 use crate::api::{check_node_ready, items, namespaced_name, readiness};
 
 const LEADER_LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
-/// Counted from when a node becomes not ready. A higher `failoverSeconds` does not affect this interval.
+/// How long a not-ready node may lack its taint. A higher `failoverSeconds` does not affect this interval.
 const TAINT_TIMEOUT: Duration = Duration::seconds(80);
-/// At Kubernetes' default eviction rate.
+/// The time that Kubernetes takes per node at its default eviction rate.
 const EXTRA_TIME_PER_NODE: Duration = Duration::seconds(10);
 /// Kubernetes' default `unhealthy-zone-threshold`.
 const UNHEALTHY_ZONE_PERCENT: usize = 55;
@@ -52,8 +52,8 @@ fn last_transition(node: &Value) -> Option<OffsetDateTime> {
     timestamp(&readiness(node)?["lastTransitionTime"])
 }
 
-/// Counts only the time in which the current leader could have acted. A new leader removes and reapplies all these
-/// taints, and eviction may have been suspended until the last node recovered.
+/// Finds overdue taints. Counts only the time in which the leading controller manager could have acted. A new leader
+/// removes and reapplies all these taints, and eviction may have been suspended until the last node recovered.
 fn overdue(nodes: &[Value], lease: &Value) -> Option<Untainted> {
     let (acquired, renewed) = (timestamp(&lease["spec"]["acquireTime"])?, timestamp(&lease["spec"]["renewTime"])?);
     let start = nodes.iter().filter(|node| !is_lost(node)).filter_map(last_transition).fold(acquired, Ord::max);
@@ -75,7 +75,8 @@ fn zone(node: &Value) -> [Option<&str>; 2] {
     })
 }
 
-/// Mirrors Kubernetes' node lifecycle controller, which evicts normally from an entirely lost zone unless all are lost.
+/// Whether Kubernetes suspends or slows eviction from this node. Like its node lifecycle controller, this exempts an
+/// entirely lost zone unless all zones are lost.
 fn is_withheld(node: &Value, nodes: &[Value]) -> bool {
     let counted =
         || nodes.iter().filter(|it| it["metadata"]["labels"]["node.kubernetes.io/exclude-disruption"].is_null());
@@ -111,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn overdue_taints_are_classified_as_stalled_or_withheld() {
+    fn overdue_taints_are_classified_as_stalled_or_throttled_eviction() {
         for (case, states, lost_s, leader_s, stalled, withheld) in [
             ("healthy", "RRR", 0, 9000, "", ""),
             ("tainted", "RRT", 900, 9000, "", ""),

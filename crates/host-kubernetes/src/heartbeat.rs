@@ -12,18 +12,18 @@ use wire::kubernetes::{KUBELET, Node};
 
 use super::{api, read, write};
 
-/// Contains the deadline, by the monotonic clock.
+/// Stores the monotonic time until which the lease is renewed.
 const MARKER: &str = "/run/quorate-kubelet-stopped.json";
 /// After an interrupted run, the node must eventually count as failed.
 const MAX_STOP_DURATION: Duration = Duration::from_secs(1800);
 
-/// Stops the kubelet, and makes the daemon renew its lease. This step or a later one must start it again.
+/// Stops the kubelet, and makes the daemon renew its lease. The caller or a later `apply` step must start it again.
 pub(super) fn stop_kubelet() -> Result<(), Error> {
     systemctl("stop", KUBELET)?;
     write(Path::new(MARKER), &(host_system::clock::now() + MAX_STOP_DURATION))
 }
 
-/// One round of the node daemon.
+/// Renews the lease if Quorate has stopped the kubelet. The node daemon calls this periodically.
 pub(super) fn renew(node: &Node) -> Result<(), Error> {
     let Some(deadline) = read::<Duration>(MARKER) else { return Ok(()) };
     if host_system::clock::now() > deadline || host_system::systemd::unit(KUBELET).active == "active" {
@@ -34,7 +34,7 @@ pub(super) fn renew(node: &Node) -> Result<(), Error> {
     api::node_client(None).and_then(|api| api.merge_patch(&path, &patch)).map_err(Error::Noted)
 }
 
-/// The API requires exactly six decimal places.
+/// Formats a Kubernetes `MicroTime`, which has exactly six decimal places.
 fn micro_time(utc: OffsetDateTime) -> String {
     let (hour, minute, second, micro) = utc.to_hms_micro();
     format!("{}T{hour:02}:{minute:02}:{second:02}.{micro:06}Z", utc.date())

@@ -10,14 +10,15 @@ use host_system::{Error, systemd};
 
 const NETWORK_MANAGER: &str = "NetworkManager.service";
 
-/// One round of the node daemon. `loaded` is the modification time of the file that NetworkManager last loaded.
+/// Keeps IP forwarding on, and reloads NetworkManager when its configuration file changes. `loaded` is the modification
+/// time of the file that NetworkManager last loaded.
 pub(super) fn maintain(loaded: &mut Option<SystemTime>) -> Result<(), Error> {
     // `sysctl -p` reads only /etc/sysctl.conf, in which some distributions disable forwarding.
     if fs::read_to_string("/proc/sys/net/ipv4/ip_forward").is_ok_and(|value| value.trim() == "0") {
         tracing::warn!("IP forwarding was disabled; enabling it again. Check /etc/sysctl.conf");
         set_kernel("net.ipv4.ip_forward", "1")?;
     }
-    // Reloaded here, because a plan can reload only the units that Quorate owns.
+    // Reloaded here, because `apply` can reload only the units that Quorate owns.
     let modified = fs::metadata(NETWORK_MANAGER_CONFIG).and_then(|file| file.modified()).ok();
     if modified != *loaded && systemd::unit(NETWORK_MANAGER).active == "active" {
         systemctl("reload", NETWORK_MANAGER)?;

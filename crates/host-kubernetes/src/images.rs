@@ -38,8 +38,9 @@ pub fn pull_all(images: &[String]) -> Result<(), Error> {
     Ok(())
 }
 
-/// From version 2 on, `ctr` by default pulls through the daemon and fetches the manifests of all platforms, which a
-/// bundle does not contain. Version 1 does neither, and rejects these flags.
+/// The flags for `ctr images pull`. From version 2 on, `ctr` by default pulls through the daemon and fetches the
+/// manifests of all platforms, which an air-gap bundle does not contain. Version 1 does neither, and rejects these
+/// flags.
 fn pull_flags(version: &str) -> &'static [&'static str] {
     let major = version.split_whitespace().nth(2).and_then(|word| word.trim_start_matches('v').split('.').next());
     if major == Some("1") { &[] } else { &["--local", "--skip-metadata"] }
@@ -58,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_containerd_2_gets_the_flags_for_partial_indexes() {
+    fn only_containerd_2_pulls_with_local_and_skip_metadata() {
         for (printed, flags) in [
             ("ctr github.com/containerd/containerd 1.6.20~ds1\n", 0),
             ("ctr containerd.io v1.7.28\n", 0),

@@ -104,7 +104,7 @@ pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
     result.map_err(Error::Noted)
 }
 
-/// Run periodically by the node daemon.
+/// Deletes the bindings of revoked kubeconfigs again. The node daemon calls this periodically.
 pub(super) fn enforce_revocations() -> Result<(), Error> {
     let is_recent = |file: &fs::DirEntry| {
         let revoked = file.metadata().and_then(|metadata| metadata.modified());

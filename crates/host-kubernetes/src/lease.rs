@@ -6,7 +6,7 @@ use wire::Note;
 
 pub struct Lease {
     pub name: &'static str,
-    /// After this time another node may take it over.
+    /// After this time without a renewal, another node may take the lease.
     pub duration_ms: i64,
 }
 

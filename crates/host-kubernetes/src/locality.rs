@@ -9,7 +9,7 @@ use wire::Note;
 
 use super::dns::{COREDNS_PATH, DNS_SERVICE_PATH};
 
-/// kube-proxy still uses the other nodes' pods if its own node has no ready one.
+/// Sets `PreferSameNode` on a Service. kube-proxy still uses other nodes' pods if its own node has no ready one.
 fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
     let Some(present) = api.get(service)? else { return Ok(()) };
     if present["spec"]["selector"].is_null() || !present["spec"]["trafficDistribution"].is_null() {

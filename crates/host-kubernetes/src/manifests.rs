@@ -70,7 +70,7 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
     }
 }
 
-/// A failed batch does not block later ones, on which it may depend.
+/// Applies the batches with retries. A failed batch does not block later ones, on which it may depend.
 fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
     let (mut pending, mut retry) = (Vec::from_iter(batches), None);
     loop {
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn errors_are_classified_and_never_quote_a_secret() {
+    fn kubectl_errors_are_permanent_or_transient_and_never_quote_a_secret() {
         let batch = |confidential| ManifestBatch { source: "a.yaml".to_owned(), confidential, text: String::new() };
         let missing = "Error from server (NotFound): namespaces \"a\" not found";
         let invalid =

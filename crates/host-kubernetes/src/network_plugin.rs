@@ -14,7 +14,7 @@ use super::settings;
 /// Container states that are part of a normal start.
 const NORMAL_REASONS: [&str; 3] = ["ContainerCreating", "PodInitializing", "Completed"];
 
-/// Fails only if such a pod is found on this node. Other probes report an unreachable API.
+/// Fails only if a failing pod blocks this node's network plugin. Other probes report an unreachable API.
 pub(super) fn probe() -> ProbeResult {
     let find = || {
         let (node_name, api) = (settings().ok()?.name, api::node_client(Some(PROBE_TIMEOUT)).ok()?);

@@ -24,7 +24,7 @@ use super::{
     write_if_changed,
 };
 
-/// The kubelet renews its certificate much earlier, unless it was stopped or the renewal failed.
+/// A kubelet certificate with less validity left is reissued. The kubelet normally renews it much earlier itself.
 const RENEW_BEFORE: time::Duration = time::Duration::days(14);
 const START_TIMEOUT: Duration = Duration::from_secs(180);
 /// A virtual IP appears seconds after its first API server. An external load balancer can take a minute.
@@ -100,7 +100,7 @@ pub(super) fn is_enrolled() -> bool {
     })
 }
 
-/// `certificates`: the client certificate and the serving certificate.
+/// Installs the kubelet's client and serving certificates. With `rolling`, waits until the kubelet is healthy.
 pub(super) fn enrol(
     certificates: Option<(&IssuedCertificate, &IssuedCertificate)>,
     rolling: bool,
@@ -181,8 +181,8 @@ pub(super) fn switch_kubelet_version(version: &str, drain: bool) -> Result<(), E
     Ok(())
 }
 
-/// A kubelet of another version may consider the containers changed, and kill them seconds after it starts. So the API
-/// server is stopped gracefully first, and the step waits until the new kubelet has restarted it.
+/// Restarts the kubelet. One of another version may consider the containers changed, and kill them seconds after it
+/// starts. So the API server is stopped gracefully first, and the step waits until the new kubelet has restarted it.
 fn restart_on_control_plane(node: &Node, record: &ControlPlaneRecord) -> Result<(), Error> {
     let _lock = control_plane::lock_control_plane()?;
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).check_ready();
@@ -193,7 +193,7 @@ fn restart_on_control_plane(node: &Node, record: &ControlPlaneRecord) -> Result<
     retry_until(START_TIMEOUT, || ready(&record.master.address))
 }
 
-/// The node daemon uncordons the node when the host leaves maintenance.
+/// Drains this node, or only cordons it if it is not ready. The node daemon uncordons it after the maintenance.
 pub fn drain_for_maintenance() -> Result<(), Error> {
     // A node that has never run has no pods.
     if release::current().is_none() {

@@ -70,7 +70,7 @@ fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
 }
 
 impl Controller {
-    /// The current desired number of pods: it may have been scaled down or deleted. `None` for an unknown kind.
+    /// The desired number of pods now: the controller may have been scaled down or deleted. `None` for an unknown kind.
     pub fn desired_replicas(&self, api: &Api) -> Result<Option<usize>, Note> {
         let count = match self.kind.as_str() {
             "DaemonSet" => "/status/desiredNumberScheduled",

@@ -16,7 +16,7 @@ use super::api;
 const PAGE_SIZE: usize = 500;
 const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_LIMIT_S);
 const BUDGETS: &str = "/apis/policy/v1/poddisruptionbudgets";
-/// Before Kubernetes 1.21.
+/// The disruption budgets' path before Kubernetes 1.21.
 const BETA_BUDGETS: &str = "/apis/policy/v1beta1/poddisruptionbudgets";
 
 type Get<'a> = &'a dyn Fn(&str) -> Result<Value, Note>;
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn all_pages_are_read_without_env_values_and_a_forbidden_list_is_a_gap() {
+    fn inventory_reads_all_pages_omits_env_values_and_reports_forbidden_lists() {
         let inventory = collected(Duration::from_secs(600), &restricted).unwrap();
         assert_eq!(inventory.workloads.len(), PODS);
         assert_eq!(inventory.gaps.iter().map(|gap| gap.code.as_str()).collect::<Vec<_>>(), ["placement-no-volumes"]);

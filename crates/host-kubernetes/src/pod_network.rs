@@ -21,14 +21,15 @@ const PEERS: usize = 6;
 const TIMEOUT: Duration = Duration::from_millis(600);
 /// Timeout for rechecking a peer that has just responded.
 const RECHECK_TIMEOUT: Duration = Duration::from_millis(60);
-/// The Service sends each query to a random server, which may be on a failed node.
+/// Several queries, because the DNS Service sends each to a random pod, which may be on a failed node.
 const DNS_QUERIES: usize = 8;
 const DNS_NAME: &str = "kubernetes.default.svc.cluster.local";
 
 /// Pod addresses by node.
 type Pods = BTreeMap<String, IpAddr>;
 
-/// The alert uses the note, because it cannot compare nodes. `status` compares the readings of all nodes.
+/// Probes peer pods and DNS. An alert sees one node only, so it uses the result's note. `status` compares the lists of
+/// reached peers from all nodes.
 pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeResult, Note> {
     let (node, api) = (settings().map_err(|error| error.note())?.name, api::node_client(Some(PROBE_TIMEOUT))?);
     let endpoints = |service: &str| {
@@ -67,13 +68,13 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
     Ok(result)
 }
 
-/// `addresses` omits pods that are starting, terminating, or on a node that is not ready.
+/// The pods in an Endpoints object, except those that are starting, terminating, or on a node that is not ready.
 fn ready_pods(endpoints: &Value) -> Pods {
     let addresses = items(&endpoints["subsets"]).flat_map(|subset| items(&subset["addresses"]));
     addresses.filter_map(|it| Some((it["nodeName"].as_str()?.to_owned(), it["ip"].as_str()?.parse().ok()?))).collect()
 }
 
-/// The next [`PEERS`] nodes in a ring, so that every node is probed by the same number of nodes.
+/// The next [`PEER_COUNT`] nodes in a ring, so that every node is probed by the same number of nodes.
 fn peers<'p>(pods: &'p Pods, node: &str) -> Vec<(&'p str, IpAddr)> {
     let all = pods.iter().map(|(name, address)| (name.as_str(), *address));
     all.clone().filter(|(name, _)| *name > node).chain(all.filter(|(name, _)| *name < node)).take(PEERS).collect()

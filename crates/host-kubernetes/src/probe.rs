@@ -20,7 +20,7 @@ use super::{api, network_plugin, settings};
 const ELECTION_GRACE_PERIOD: Duration = Duration::from_secs(3);
 const READINESS_TIMEOUT: Duration = Duration::from_millis(700);
 
-/// The agent's connection, and the time of its last successful readiness check.
+/// The cached API client, and the time of its last successful readiness check.
 static LAST_READY: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
 
 pub fn probe(check: &Check) -> ProbeResult {
@@ -107,7 +107,7 @@ fn probe_node_ready() -> Result<ProbeResult, Note> {
     }
 }
 
-/// A lost API server stays among the Service's endpoints for some seconds, so several attempts are made.
+/// Connects to the API's Service, with retries: a lost API server stays among its endpoints for some seconds.
 fn check_service(address: SocketAddr) -> Result<(), Note> {
     let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT / 4));
     if attempts.any(|attempt| attempt.is_ok()) {
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_failed_etcd_checks_count_as_an_election() {
+    fn readyz_suggests_an_etcd_election_only_if_all_failed_checks_are_etcd() {
         let election_page = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
         assert!(only_etcd_checks_fail(election_page));
         assert!(

@@ -78,7 +78,7 @@ fn objects(image: &str) -> Vec<(String, Value)> {
     all.into_iter().map(complete).collect()
 }
 
-/// The pods are not awaited: they may need a network plugin that is not installed yet.
+/// Applies the objects without waiting for the pods, which may need a network plugin that is not installed yet.
 pub(super) fn install(image: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     objects(image).iter().try_for_each(|(path, object)| retry_until(API_TIMEOUT, || api.apply(path, object)))

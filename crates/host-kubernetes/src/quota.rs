@@ -14,7 +14,7 @@ const CACHE_TTL: Duration = Duration::from_secs(20);
 
 static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
 
-/// Passes if the member is unresponsive, which another probe reports.
+/// Warns if the database nears its quota. Passes if the member is unresponsive, which another probe reports.
 pub(super) fn probe(address: SocketAddr) -> ProbeResult {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
     if last.as_ref().is_none_or(|(fetched_at, _)| fetched_at.elapsed() >= CACHE_TTL) {

@@ -1,4 +1,4 @@
-//! Resets the node state that depends on its previous address.
+//! Resets the state that depends on a node's previous address.
 
 use std::path::Path;
 

@@ -15,7 +15,7 @@ fn run_best_effort(program: &str, args: &[&str]) -> String {
     command::run(program, args, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
 }
 
-/// The kubelet must be stopped.
+/// Call this only after stopping the kubelet.
 pub fn reset() -> Result<(), Error> {
     // The node daemon would treat the deleted certificates as expired, and recreate the control plane.
     if host_system::systemd::unit(NODE_DAEMON_UNIT).exists {
@@ -23,7 +23,7 @@ pub fn reset() -> Result<(), Error> {
     }
     stop_pods()?;
     crate::suspension::remove()?;
-    // Only containerd 2 keeps these records. The first line is a heading.
+    // Only containerd 2 keeps sandbox records. The first line is a heading.
     for id in ctr::best_effort(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next())
     {
         ctr::best_effort(&["sandboxes", "remove", "--force", id]);

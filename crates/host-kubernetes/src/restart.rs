@@ -1,5 +1,6 @@
 //! Recreates the pods that loaded a CA or token before its rotation: a few per controller at a time, respecting
-//! disruption budgets. The list is stored in Kubernetes, so any control plane node can resume an interrupted restart.
+//! disruption budgets. The list of pods is stored in Kubernetes, so any control plane node can resume an interrupted
+//! restart.
 
 use std::fs::File;
 use std::time::{Duration, Instant};
@@ -17,7 +18,7 @@ use super::outdated_pods::{OutdatedPods, pods, runs_to_completion};
 use super::tokens::TokenRollout;
 use super::{api, etcd_secret, retry_until, state_file};
 
-/// How long to wait until the next pod can be evicted.
+/// The longest wait for the next eviction to become possible.
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long one step evicts pods. Leaves time for the last pod before the step's timeout; the next `apply` continues.
 const MAX_STEP_DURATION: Duration = Duration::from_secs(600);

@@ -19,7 +19,7 @@ pub(super) fn taint(roles: Roles) -> Option<Value> {
     (!roles.worker).then(|| json!({ "key": CONTROL_PLANE, "effect": "NoSchedule" }))
 }
 
-/// `None` if the node's taint does not match its labels.
+/// The roles in the node's labels; `None` if its taint does not match them.
 pub(super) fn roles(node: &Value) -> Option<Roles> {
     let [master, worker] = [CONTROL_PLANE, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
     (taints(node).any(|taint| taint["key"] == CONTROL_PLANE) != worker).then_some(Roles { master, worker })

@@ -16,7 +16,8 @@ const MAX_RESTARTS_WITH_ROLLBACK: u32 = 2;
 /// Without a rollback configuration, waiting longer costs nothing, and etcd may still be starting.
 const MAX_RESTARTS_WITHOUT_ROLLBACK: u32 = 4;
 
-/// `can_roll_back`: the configuration is new, so all three components must be healthy, not only the API server.
+/// Waits until the API server is ready. With `can_roll_back` (a new configuration), the controller manager and the
+/// scheduler must be healthy too.
 pub(super) fn await_pods(revision: &str, address: SocketAddr, can_roll_back: bool) -> Result<(), Error> {
     let mut found: Vec<(StaticPod, u32)> = Vec::new();
     let crash = retry_until(START_TIMEOUT, || {

@@ -13,12 +13,12 @@ use wire::Note;
 use super::api;
 
 const PODS: &str = "/api/v1/namespaces/kube-system/pods";
-/// Its value is the pod's creation time in seconds.
+/// The label with the probe pod's creation time, in Unix seconds.
 const LABEL: &str = "quorate.dev/probe";
 /// The lifetime of a pod whose probe was killed. The next probe then deletes it.
 const LIFETIME_S: i64 = 60;
 
-/// Fails if no API server is ready. Has a note if scheduling fails.
+/// Fails if no API server is ready. Passes with a warning if scheduling fails.
 pub(super) fn probe(image: &str) -> ProbeResult {
     let api = match api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| api.check_ready().map(|()| api)) {
         Ok(api) => api,

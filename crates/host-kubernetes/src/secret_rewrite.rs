@@ -13,7 +13,8 @@ use super::{api, retry_until};
 const PAGE_SIZE: usize = 40;
 const WRITERS: usize = 4;
 
-/// Removes old revisions from etcd's database files. The argument says whether the etcd is shared.
+/// Removes old revisions from etcd's database files. The argument is true if Kubernetes uses the cluster's etcd instead
+/// of its own.
 pub type PurgeHistory = fn(bool) -> Result<(), Error>;
 
 fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
@@ -23,7 +24,7 @@ fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
     })
 }
 
-/// The API server stores an unchanged object again only if it was not encrypted with the write key.
+/// Sends an empty patch. The API server then rewrites the Secret only if it is not encrypted with the current key.
 fn rewrite(api: &Api, path: &str) -> Result<(), Error> {
     let patch = || api.request("PATCH", path, Some(("merge-patch+json", &json!({}))), &[404]).map(drop);
     retry_until(API_TIMEOUT, patch)

@@ -29,7 +29,7 @@ pub(super) fn install(issued: &IssuedCertificate) -> Result<(), Error> {
     write_if_changed(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
     replace_symlink(current, &file)?;
     // A kubelet configured by an earlier release reads these files. It must present the new certificate before the API
-    // servers start to verify it, but its own configuration is updated after theirs.
+    // servers start to verify it, but the kubelet is reconfigured after them.
     let self_signed = ["kubelet.crt", "kubelet.key"].map(|name| current.with_file_name(name));
     self_signed.iter().filter(|path| path.exists()).try_for_each(|path| replace_symlink(path, current))
 }

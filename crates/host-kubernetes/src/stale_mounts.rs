@@ -10,7 +10,8 @@ use wire::kubernetes::VOLUMES;
 
 use super::ctr::tasks;
 
-/// `last_device` is the device of the last handled mount. An old mount keeps its device number while it is in use.
+/// Kills the containers whose mount has another device number than the host's. `last_device` is the host's device at
+/// the previous check. A stale mount's number is not reused while it is in use.
 pub(super) fn restart_containers(last_device: &mut Option<String>) -> Result<(), Error> {
     let host_mount = mounts::all().into_iter().rfind(is_own_mount);
     let present = host_mount.map(|mount| mount.device).filter(|device| Some(device) != last_device.as_ref());

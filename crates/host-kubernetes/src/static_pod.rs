@@ -64,7 +64,8 @@ impl StaticPod {
     }
 }
 
-/// Checks the operator's mounts. The kubelet would stop the previous pod before it notices a missing path.
+/// Checks that the host paths of user-defined mounts exist. The kubelet would stop the previous pod before it notices a
+/// missing path.
 pub(super) fn check_mounts(paths: &[String]) -> Result<(), Note> {
     let missing = paths.iter().find(|path| !Path::new(path).exists());
     missing.map_or(Ok(()), |path| Err(Note::new("kubernetes-mount-missing").with("path", path)))
@@ -88,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_error_is_found_between_usage_text_and_stack_traces() {
+    fn error_line_skips_usage_text_and_stack_traces_in_a_pod_log() {
         let failed = r#"E0102 04:38:43.483604 1 run.go:72] "command failed" err="no such controller""#;
         for (lines, expected) in [
             (&["Error: unknown flag: --bogus", "Usage:", "  -v, --v Level"][..], "Error: unknown flag: --bogus"),

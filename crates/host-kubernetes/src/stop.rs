@@ -12,7 +12,7 @@ use super::{control_plane, ctr, release, retry_until};
 /// Before Kubernetes 1.27, the API server would wait a minute for open watches.
 const API_SERVER_GRACE: Duration = Duration::from_secs(12);
 
-/// The kubelet must be stopped. The API server gets time to report itself not ready, so that clients disconnect first.
+/// Gives the API server time to report itself not ready, so that clients disconnect. The kubelet must be stopped.
 pub(super) fn stop_api_server() -> Result<(), Error> {
     let filter =
         r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.kubernetes.container.name"==kube-apiserver"#;
@@ -38,8 +38,8 @@ pub(super) fn halt() -> Result<(), Error> {
     let _lock = control_plane::lock_control_plane()?;
     control_plane::ControlPlaneRecord::load().map(control_plane::ControlPlaneRecord::mark_stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
-    // Remove the manifests; the next run rewrites them. An API server that started without the snapshot's encryption
-    // key would never become ready, and a kubelet that has not reached the API cannot replace a pod.
+    // Remove the manifests; the next run rewrites them. An API server that started without a restored snapshot's
+    // encryption key would never become ready, and a kubelet that has not reached the API cannot replace a pod.
     PODS.into_iter().try_for_each(|pod| host_system::store::remove_if_present(&control_plane::manifest(pod)))?;
     crate::fencing::restore::stop_writers()?;
     let filter = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;

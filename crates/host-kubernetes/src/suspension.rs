@@ -1,4 +1,5 @@
-//! Stops all pods on a node while the platform's data is restored, or a newer platform version would migrate that data.
+//! Stops all pods on a node while the platform's data is restored, or while a newer platform version must not migrate
+//! it.
 
 use std::fs;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! Propagates a rotated CA and signing key to pods. Kubernetes updates their files, except for tokens in Secrets, but a
-//! pod reads its credentials only once.
+//! Propagates a rotated CA and signing key to pods. Kubernetes updates the mounted credentials, except for tokens in
+//! Secrets. Pods read them only once, so they need a restart.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -31,6 +31,7 @@ const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(300);
 /// The progress of the propagation. It is stored in Kubernetes, so a snapshot restore reverts it with the tokens.
 #[derive(Serialize, Deserialize)]
 pub(super) struct TokenRollout {
+    /// The [`fingerprint`] of the CA and signing keys that were propagated.
     stamp: String,
     pub outdated: Option<OutdatedPods>,
 }
@@ -69,7 +70,7 @@ fn is_signed_by(token: &str, keys: &str) -> bool {
     key.is_ok_and(|key| key_id().as_deref() == Some(hash::digest_bytes(&key).hex()))
 }
 
-/// Returns the token Secrets once they and all namespaces have the current CA and tokens.
+/// Has outdated tokens reissued. Returns the token Secrets once they and each namespace's CA ConfigMap are current.
 fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
     let (ca, keys) = (trusted(CA), read(TOKEN_SIGNING_KEYS[1]).unwrap_or_default());
     let (secrets, mut outdated) = (api.list(SECRETS)?, Vec::new());

@@ -155,7 +155,7 @@ mod tests {
         builder.into_inner().unwrap().finish().unwrap()
     }
 
-    /// Downloads `published` with the checksum of `summed`, and returns the installed file names.
+    /// Installs from a mirror that has the archive `published` and the checksum of `summed`. Returns the file names.
     fn downloaded(published: &[u8], summed: &[u8]) -> Result<Vec<String>, String> {
         let (mirror, target) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let from = mirror.path().display().to_string();

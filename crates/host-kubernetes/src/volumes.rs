@@ -81,13 +81,13 @@ fn unfenced_claim(volume: &Value) -> Option<String> {
     (is_unfenced && volume["status"]["phase"] == "Bound").then(|| claim.join("/"))
 }
 
-/// The claims of the `ReadWriteOnce` volumes that an earlier release created without a gate.
+/// The claims of the `ReadWriteOnce` volumes that an earlier release created without a fencing symlink.
 pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
     let claims = api.list_reduced(ALL_VOLUMES, |volume| json!(unfenced_claim(&volume)))?;
     Ok(claims.iter().filter_map(Value::as_str).map(str::to_owned).collect())
 }
 
-/// The class becomes the default unless there already is one.
+/// Creates the storage class, as the default unless a default exists.
 pub(super) fn create_class(name: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     retry_until(TIMEOUT, || {
@@ -125,7 +125,7 @@ fn uid(claim: &Value) -> &str {
     claim["metadata"]["uid"].as_str().unwrap_or_default()
 }
 
-/// Includes the UID, so that a later claim of the same name gets a new directory.
+/// The name of a claim's directory. It includes the UID, so that a later claim of the same name gets a new directory.
 fn directory(claim: &Value) -> String {
     let [namespace, name] = namespaced_name(claim);
     format!("{namespace}_{name:.120}_{}", uid(claim))
@@ -258,7 +258,7 @@ fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
     Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
 }
 
-/// Fails if no API server responds. Has a note if the class is missing or claims stay unbound.
+/// Fails if no API server responds. Passes with a warning if the class is missing or claims stay unbound.
 pub(super) fn probe(class: &str) -> ProbeResult {
     let seen = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| find_problem(&api, class));
     seen.map_or_else(ProbeResult::failed, |note| ProbeResult { note, ..ProbeResult::passed() })
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn only_bound_exclusive_volumes_without_a_gate_are_unfenced() {
+    fn only_bound_rwo_volumes_without_a_fencing_symlink_are_unfenced() {
         for (mode, is_legacy, phase, expected) in [
             ("ReadWriteOnce", true, "Bound", true),
             ("ReadWriteOnce", true, "Released", false),
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn volume_directory_supports_maximum_names_and_rejects_symlinks() {
+    fn volume_directory_supports_the_longest_claim_name_and_rejects_symlinks() {
         let storage = tempfile::tempdir().unwrap();
         let (path, link) = (storage.path().join(directory(&claim(&json!({})))), storage.path().join("link"));
         create_directory(&path, 0o777).and_then(|()| create_directory(&path, 0o777)).unwrap();

@@ -19,7 +19,7 @@ use crate::kubernetes::Client;
 const CHART: &str = "chart";
 const VALUES: &str = "values.json";
 const PLUGINS: &str = "plugins";
-/// The stateful hooks that the post-renderer has removed from Helm's output.
+/// The file with the stateful hooks that the post-renderer has removed from Helm's output.
 const DIVERTED: &str = "diverted.json";
 /// Extra time for rendering, and for Helm to record its own timeout.
 const TIMEOUT_MARGIN: Duration = Duration::from_secs(120);
@@ -65,7 +65,8 @@ impl<'a> Helm<'a> {
             .with("said", self.client.secrets.redacted_excerpt(&output.stderr)))
     }
 
-    /// Renders the chart without changing anything. Helm does not see the cluster's CRDs, so the chart's always appear.
+    /// Renders the chart without changing anything. Helm does not see the cluster's CRDs, so the output always includes
+    /// the chart's CRDs.
     pub fn render(&self, release: &Release) -> Result<Vec<Object>, Note> {
         let server = self.client.api.get("/version")?.unwrap_or_default();
         let flags = ["--include-crds", "--kube-version", server["gitVersion"].as_str().unwrap_or_default()];

@@ -18,7 +18,7 @@ use crate::kubernetes::secret_file;
 
 pub(crate) struct Revision {
     pub number: u64,
-    /// With `info`, `chart` and the user's values in `config`.
+    /// Helm's release object: `info`, `chart`, and the user's values in `config`.
     pub release: Value,
     secret: Value,
 }

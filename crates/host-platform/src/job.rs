@@ -24,7 +24,7 @@ use crate::workloads;
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
-/// Even with a 10 s request timeout added, the job stops before its lock expires.
+/// The job exits after failing to renew its lock for this long. Even with a 10 s request timeout, the lock outlasts it.
 const RENEWAL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long API requests are retried.
 const API_TIMEOUT: Duration = Duration::from_secs(60);
@@ -38,7 +38,7 @@ fn refusal(why: Note) -> Note {
     Note::new("release-refused").with_note("why", &why)
 }
 
-/// Returns whether it changed anything.
+/// Runs the job under the release lock. Returns whether it changed anything.
 pub(crate) fn run(job: &Job) -> Result<bool, Note> {
     let (definition, mut client) =
         (crate::definition(&job.release.platform).map_err(refusal)?, Client::new().map_err(refusal)?);
@@ -87,7 +87,7 @@ struct Run<'a> {
     job: &'a Job,
     client: &'a Client,
     state: State,
-    /// With the inherited values.
+    /// The job's release, including the values inherited from a manual installation.
     release: Release,
 }
 
@@ -119,10 +119,10 @@ impl<'a> Run<'a> {
     fn fetch_chart(&self) -> Result<ChartFiles, Note> {
         publish_stage(&Note::new("platform-stage-chart"));
         let (chart, local) = (&self.release.chart, self.job.chart.as_ref().and_then(|text| STANDARD.decode(text).ok()));
-        // Retry, because the bootstrap pair's address may be failing over.
+        // Retry, because the bootstrap pair, which may serve the chart, may be failing over.
         let verified = Retry::new(5 * RETRY_INTERVAL, RETRY_INTERVAL)
             .until_ok(|| helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download))?;
-        // A published checksum can be replaced with its archive, so the first installation of a version pins its files.
+        // An archive and its published checksum can both be replaced, so a version's first installation pins its files.
         let is_pinned = chart.sha256.is_some() || matches!(chart.source, Source::Local { .. });
         let same_source =
             |record: &&Record| record.release.version == self.release.version && record.release.chart == *chart;

@@ -15,7 +15,7 @@ pub(crate) const UNIT: &str = "quorate-release.service";
 const DIRECTORY: &str = "/run/quorate-release";
 pub(crate) const JOB: &str = "job.json";
 pub(crate) const STAGE: &str = "stage.json";
-/// Whether anything was changed, or the failure.
+/// The file with the job's result: whether anything was changed, or the error.
 pub(crate) const OUTCOME: &str = "outcome.json";
 
 pub(crate) fn path(name: &str) -> PathBuf {
@@ -40,7 +40,6 @@ pub(crate) fn load_job() -> Result<Job, Note> {
     read(JOB)
 }
 
-/// Publishes the job's current stage.
 pub(crate) fn publish_stage(stage: &Note) {
     if read::<Note>(STAGE).ok().as_ref() != Some(stage) {
         tracing::info!("{stage}");

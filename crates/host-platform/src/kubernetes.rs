@@ -44,7 +44,7 @@ impl Client {
         if output.success { Ok(output.stdout.clone()) } else { Err(failed()) }
     }
 
-    /// Runs kubectl on the objects. Those without a namespace belong to `namespace`.
+    /// Runs kubectl on the objects. Objects without a namespace belong to `namespace`.
     fn for_objects(&self, namespace: &str, arguments: &[&str], objects: &[Value]) -> Result<(), Note> {
         let namespace_of = |object: &Value| object["metadata"]["namespace"].as_str().unwrap_or(namespace).to_owned();
         for group in objects.chunk_by(|a, b| namespace_of(a) == namespace_of(b)) {

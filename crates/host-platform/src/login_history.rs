@@ -9,11 +9,12 @@ use wire::platform::login;
 const INTERVAL_MS: u64 = 30_000;
 const UNSTEADY_INTERVAL_MS: u64 = 2000;
 const FAILED_INTERVAL_MS: u64 = 10_000;
-/// Maximum age of a result that a command accepts. It also limits the logins that polling causes.
+/// Maximum age of a result that a CLI command accepts. It also limits the logins that polling causes.
 const FRESH_MS: u64 = 5000;
-/// Covers [`INTERVAL_MS`] plus an attempt in which all requests are slow.
+/// A result expires at this age: [`INTERVAL_MS`] plus an attempt in which all requests are slow.
 const STALE_MS: u64 = 75_000;
-/// Until Kubernetes detects a lost node, its pods receive requests. Only failures beyond both limits are an outage.
+/// Failures are an outage only beyond this time and [`TOLERATED_ATTEMPTS`], because the pods of a lost node receive
+/// requests until Kubernetes detects the loss.
 const TOLERATED_MS: u64 = 20_000;
 const TOLERATED_ATTEMPTS: u32 = 3;
 
@@ -106,7 +107,7 @@ impl LoginHistory {
     pub fn is_due(&self, now_ms: u64, is_requested: bool) -> bool {
         let interval_ms = match &self.state {
             State::Failing(failures) if self.tolerates(failures) => UNSTEADY_INTERVAL_MS,
-            // Without a release, an attempt only reads the record, which is cheap.
+            // Without a release, an attempt only reads a Secret, which is cheap.
             State::NotInstalled if is_requested => 0,
             _ if is_requested => FRESH_MS,
             State::Works | State::LacksReplica { .. } => INTERVAL_MS,

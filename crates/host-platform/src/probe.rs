@@ -67,7 +67,7 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     }
     let definition = crate::definition(platform)?;
     let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
-    // Do not send the password before a release exists: another server may listen at the URL.
+    // Do not send the password before a release exists: an unrelated server may listen at the URL.
     let record = || Client::new().and_then(|client| Record::load(&client.api, platform)).map(|it| it.is_some());
     let is_installed = if previous.as_ref().is_some_and(LoginHistory::works) { Ok(true) } else { record() };
     let session = (is_installed != Ok(false)).then(|| log_in(definition, &http, url, password_file));

@@ -1,4 +1,5 @@
-//! Quorate's record of its last release. It is stored in Kubernetes, so an etcd restore keeps the two consistent.
+//! Quorate's record of its last release. It is stored in Kubernetes, so it still matches the release after an etcd
+//! restore.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -18,9 +19,11 @@ const FILE: &str = "record.json";
 pub(crate) struct Record {
     /// Its values include `inherited`.
     pub release: Release,
+    /// `release` without passwords and values files.
     pub public: Release,
     /// The values of a manually installed release. They stay in effect unless the cluster file overrides them.
     pub inherited: Value,
+    /// The account that the login probe uses.
     pub monitor: Account,
     /// The digest of the chart's files.
     pub chart: String,

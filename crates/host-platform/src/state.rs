@@ -24,7 +24,7 @@ const ABANDONED_AFTER: time::Duration = time::Duration::minutes(10);
 pub(crate) struct State {
     pub record: Option<Record>,
     pub revision: Option<Revision>,
-    /// See [`Installed::version`].
+    /// The installed platform version; see [`Installed::version`].
     pub version: Option<String>,
 }
 
@@ -167,7 +167,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn adoption_compares_effective_values() {
+    fn data_values_are_compared_with_chart_defaults_applied() {
         let stored = json!({
             "chart": { "values": { "db": { "builtIn": true, "port": 3306, "class": "" } } },
             "config": { "db": { "host": "a" } },

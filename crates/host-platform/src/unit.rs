@@ -46,7 +46,7 @@ pub fn apply(update: &Update) -> Result<bool, Note> {
 /// The unit's main function.
 pub fn run() -> Result<(), Note> {
     let outcome = crate::job::run(&load_job()?);
-    // The helper may be gone, so the secrets are removed here.
+    // The helper may have exited, so the job's files, which contain passwords, are removed here.
     clear();
     write(OUTCOME, &outcome)?;
     outcome.map(drop)

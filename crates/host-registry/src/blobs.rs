@@ -196,7 +196,8 @@ impl BlobStore {
         removed.or_else(|error| if path.exists() { Err(error) } else { Ok(()) })
     }
 
-    /// The blobs of the two retained generations and of the uploads. `None` if a list is damaged.
+    /// The blobs of the two retained generations and of the uploads. `None` if the upload list or the current
+    /// generation is damaged.
     pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
         let mut blobs = self.upload_blobs()?;
         let Some(current) = self.current() else { return (!self.has_active_generation()).then_some(blobs) };

@@ -38,17 +38,18 @@ const FAILOVER_DELAY: Duration = Duration::from_millis(1500);
 const UNRESPONSIVE_AFTER: Duration = Duration::from_millis(700);
 /// Short, so that a lost packet fails only one attempt.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(200);
-/// How long a successful fetch from the peer is cached while its status is unchanged. The peer also probes itself.
+/// How long a successful fetch from the peer is cached while its status is unchanged. The peer's own probes cover that
+/// time.
 const PEER_CACHE_TTL: Duration = Duration::from_secs(3);
 /// How long a host waits after boot for another host to report the newest generation.
 const BOOT_GRACE_PERIOD: Duration = Duration::from_secs(30);
-/// How long a host with damaged blobs stays active while it fetches them from the peer.
+/// How long a host with damaged blobs stays active while it fetches intact copies from the peer.
 const REPAIR_GRACE_PERIOD: Duration = Duration::from_secs(15);
 /// The minimum interval between scans for changed or missing blobs.
 const SCAN_INTERVAL: Duration = Duration::from_secs(2);
 /// The interval of full scrubs.
 const SCRUB_INTERVAL_S: i64 = 86_400;
-/// The longest time for which a push postpones a scrub.
+/// The longest time for which a bundle push postpones a scrub.
 const MAX_SCRUB_DELAY_S: i64 = 600;
 /// Files in the blob store: the start time of the last full scrub, and the selected active host.
 const LAST_SCRUB_FILE: &str = "scrubbed";
@@ -110,7 +111,7 @@ pub fn run_daemon(serve_uploads: fn() -> std::io::Result<()>) -> Result<(), Erro
     Ok(())
 }
 
-/// The peer's status, and whether it serves.
+/// The peer's status, and whether it serves content.
 fn query_peer(
     settings: &Settings,
     address: IpAddr,
@@ -226,12 +227,12 @@ impl Daemon {
     fn compare_generations(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
         let own = self.store.current();
         let newer = |other: &Generation| own.as_ref().is_none_or(|own| other.rank() > own.rank());
-        // The second host of a push has the generation staged, and must keep serving between the two activations.
+        // The second host of a push has the generation staged, and must keep serving until it has activated it too.
         let followed =
             |other: &Generation| self.store.is_staged(other) && repair::activate_if_newer(&self.store, other).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|other| newer(other) && !followed(other));
         let reported = peer.map(|seen| seen.generation_number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
-        // Also use the value in memory, because a full disk may have prevented recording it.
+        // Also use the number in memory, because a full disk may have prevented saving it.
         let (known, reported) = (newest_generation(), reported.max(self.state().status.newest));
         if reported > known {
             let _ = publish(self.store.root.join(NEWEST), &reported);
@@ -374,7 +375,7 @@ impl Daemon {
         }
     }
 
-    /// Separate from the main loop, in which a request to a lost host takes a second.
+    /// Probes the peer's TCP port. Separate from the main loop, in which a request to a lost host takes a second.
     fn probe_peer(&self) {
         while let Ok(Settings { service, peer, front, .. }) = settings() {
             let started = Instant::now();

@@ -41,7 +41,7 @@ pub(super) fn choose(known: ActiveSelection, round: Round<'_>) -> ActiveSelectio
     }
 }
 
-/// The new selection is newer than `known`, even with clock skew.
+/// Selects `host`. A changed selection gets a later timestamp than `known`, even with clock skew.
 pub(super) fn move_to(known: ActiveSelection, host: &str, now_ms: i64) -> ActiveSelection {
     if known.host == host {
         known

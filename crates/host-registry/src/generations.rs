@@ -1,5 +1,5 @@
-//! The generations of a bootstrap host. Each is a directory of links to blobs. It is staged alongside the served one,
-//! and activated by atomically replacing the `current` symlink.
+//! The generations (pushed versions of the content) of a bootstrap host. Each is a directory of links to blobs. It is
+//! staged alongside the served one, and activated by atomically replacing the `current` symlink.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -136,7 +136,7 @@ impl BlobStore {
         staged
     }
 
-    /// Activates a staged generation, if it `follows` the current one.
+    /// Activates a staged generation. Fails if `follows` returns false for the current one.
     pub(super) fn activate(&self, generation: &Generation, follows: impl Fn(&Generation) -> bool) -> Result<(), Error> {
         let lock = self.lock()?;
         if let Some(current) = self.current().filter(|current| current != generation && !follows(current)) {

@@ -1,4 +1,4 @@
-//! Drives a host of the bootstrap pair: its blobs and generations, the daemon that syncs it with its peer, and probes.
+//! Manages a host of the bootstrap pair: its blobs and generations, the daemon that syncs it with its peer, and probes.
 
 mod blobs;
 pub mod daemon;
@@ -30,11 +30,11 @@ use wire::{Note, STATE_DIR};
 pub use blobs::BlobStore;
 pub use probe::probe;
 
-/// In [`STATE_DIR`] of any host, and in the blob store: the newest known generation.
+/// The file with the newest known generation number, in [`STATE_DIR`] of any host and in the blob store.
 const NEWEST: &str = "bootstrap-generation";
-/// In [`RUNTIME`]: the host to which the operator has requested a switchover.
+/// The file in [`RUNTIME`] that names the host to which the operator has requested a switchover.
 const SWITCHOVER: &str = "order";
-/// In [`RUNTIME`]: the reason why this host does not serve until the next boot.
+/// The file in [`RUNTIME`] with the reason why this host does not serve until the next boot.
 const WITHHELD: &str = "withheld";
 /// A switchover request expires, in case the operator's command was interrupted.
 const SWITCHOVER_TTL: Duration = Duration::from_secs(20);
@@ -62,7 +62,7 @@ fn newest_generation() -> u64 {
     recorded.fold(witness::recorded().generation, u64::max)
 }
 
-/// Records the reason for the daemon, which then stops serving. Returns it.
+/// Writes `why` to a file that makes the daemon stop serving, and returns it.
 fn take_out_of_service(why: Note) -> Note {
     let _ = publish(runtime_path(WITHHELD), &why);
     why

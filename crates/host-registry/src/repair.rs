@@ -48,8 +48,8 @@ pub(super) fn fetch(store: &BlobStore, settings: &Settings, blobs: &BTreeMap<Dig
     outcome
 }
 
-/// Merges the peer's upload list. Uploads whose blobs cannot be fetched then count as damaged. `on_copy` is called
-/// first if blobs must be copied, which can be slow.
+/// Merges the peer's upload list. Uploads whose blobs cannot be fetched count as damaged. `on_copy` is called first if
+/// blobs must be copied, which can be slow.
 pub(super) fn merge_peer_uploads(store: &BlobStore, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
     let list = connect(&settings.service, peer.address, CHUNK_TIMEOUT).upload_list().map_err(Error::Noted)?;

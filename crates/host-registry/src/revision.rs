@@ -16,7 +16,7 @@ pub(super) fn replicated(own: Revision, peer: Option<&DaemonStatus>, recorded: R
     peer.map_or(recorded, |peer| recorded.max(peer.replicated).max(own.min(peer.revision)))
 }
 
-/// Why a host at revision `own` must not serve.
+/// The reason not to serve, if `own` is below the revision that both hosts have reached.
 pub(super) fn staleness(own: Revision, peer: Option<&DaemonStatus>, replicated: Revision) -> Option<Note> {
     let can_copy = peer.is_some_and(|peer| peer.revision >= replicated);
     (own < replicated).then(|| Note::new(if can_copy { UPLOADS_BEHIND } else { UPLOADS_MISSING }))

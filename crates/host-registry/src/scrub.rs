@@ -11,7 +11,7 @@ use wire::Note;
 
 use super::blobs::BlobStore;
 
-/// Hashes all blobs, or those changed since `since_s`. `throttle` receives the duration of each chunk.
+/// Hashes all blobs, or those changed since `since_s`. `throttle` receives the time spent on each chunk.
 ///
 /// # Errors
 /// When a damaged blob cannot be removed. A disk with errors is often remounted read-only.

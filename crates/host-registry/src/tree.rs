@@ -42,7 +42,7 @@ pub(super) fn create(
         .try_for_each(|(name, image)| link_by_digest(&repositories.join(name), image))
 }
 
-/// Updates the names in `changes` to their state in `uploads`. The bundle's names are not touched.
+/// Updates the links of the tags and digests in `changes` to match `uploads`. The bundle's images are not touched.
 pub(super) fn link_uploads(
     directory: &Path,
     bundle: &Catalogue,

@@ -1,6 +1,7 @@
 //! Witnesses: other cluster hosts that record the pair's latest revision, for a bootstrap host whose peer is offline.
 //!
-//! A witness polls the pair over TLS, so it accepts no writes and no upload waits for it. Its agent signs the report.
+//! A witness polls the pair over TLS, so it needs no write endpoint and does not delay uploads. Its agent signs the
+//! report.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};

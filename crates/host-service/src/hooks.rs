@@ -39,15 +39,15 @@ pub fn starting(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
     let spec = read_spec(&spec_file(name)).ok_or_else(|| missing_error(name))?;
     write_flag(&runtime_file(name, "out"), "")?;
-    // Remove leftover containers. The new unit stopped the previous version, but may not use Docker. Docker may also
-    // keep a container across its own restart.
+    // Remove leftover containers. The previous version was stopped by the new unit file, which may not use Docker.
+    // Docker may also keep a container across its own restart.
     for container in
         read_spec(&runtime_file(name, "json")).and_then(|previous| previous.docker).iter().chain(&spec.docker)
     {
         let _ = command::run("docker", &["rm", "--force", container], command::DEFAULT_TIMEOUT);
     }
     write_flag(&runtime_file(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
-    // Wait for the greeting: a load balancer accepts connections before it has a backend.
+    // Wait for the database's handshake packet: a load balancer accepts connections before it has a backend.
     let responds = |database: &String| resolve(database).into_iter().any(|address| probe_greeting(address).ok);
     Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(responds));
     Ok(())

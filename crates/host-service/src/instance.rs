@@ -69,7 +69,7 @@ pub(crate) fn check_ready(check: &Check, published: &[SocketAddr]) -> Result<(),
     published.iter().try_for_each(|address| run_check(&Check::Tcp(*address), None))
 }
 
-/// The unit of this unit's temporary instance, if the service has a spare port.
+/// The unit that runs a temporary instance of this unit's service, if the service has a spare port.
 pub fn temporary_unit(unit: &str) -> Option<String> {
     read_spec(&spec_file(&spare_name(name_from_unit(unit)?)))?.unit
 }
@@ -84,7 +84,7 @@ pub(crate) fn is_healthy(name: &str) -> bool {
     spec(name).is_some_and(|spec| run_check(&spec.check, spec.unit.as_deref()).is_ok())
 }
 
-/// Only an immediate refusal on all published ports counts: the ports of a busy server time out instead.
+/// Whether all published ports refuse connections immediately. The ports of a busy server time out instead.
 pub fn refuses_connections(name: &str) -> bool {
     let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
     let started = Instant::now();

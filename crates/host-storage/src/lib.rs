@@ -1,7 +1,7 @@
-//! Drives the shared storage on a host, for every backend: its mount, and whether it is writable.
+//! Manages the shared storage on a host, for every backend: its mount, and whether it is writable.
 //!
-//! Any access to a mount with unresponsive servers blocks, and only root can read a brick. Each therefore has a
-//! watcher, which writes its observations to a file for the probes.
+//! Any access to a mount with unresponsive servers blocks, and only root can read a brick. The mount and the brick
+//! therefore each have a watcher, which writes its observations to a file for the probes.
 
 pub mod ganesha;
 pub mod glusterfs;

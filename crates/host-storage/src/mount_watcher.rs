@@ -41,7 +41,7 @@ fn io_failure(code: &str, error: &io::Error) -> MountStatus {
     failed(Note::new(code).with("error", net::sanitize_line(&error.to_string())))
 }
 
-/// `due`: whether it is time for a write.
+/// Probes a GlusterFS mount. Writes the probe file only if `due`.
 fn probe_volume(watch: &WatcherConfig, due: bool) -> MountStatus {
     let names = names::restore_entries();
     let Some(mount) = mount_point() else { return failed(Note::new("mount-missing")) };
@@ -69,7 +69,7 @@ fn probe_export(watch: &WatcherConfig, due: bool) -> MountStatus {
     match due.then(|| write_probe_file(&mount, &watch.host).map(|file| file.try_lock())) {
         Some(Err(error)) => io_failure("export-fails", &error),
         Some(Ok(Err(TryLockError::Error(error)))) => io_failure("export-no-locks", &error),
-        // `WouldBlock` is this host's own lock, from before a crash.
+        // `WouldBlock` passes too: it is caused by this host's own lock from before a crash.
         _ => {
             // Some servers do not report their size.
             let disk = disk::usage_of_mount(&mount).filter(|disk| disk.size > 0);

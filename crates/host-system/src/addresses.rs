@@ -36,7 +36,7 @@ pub fn list() -> io::Result<Vec<Assignment>> {
 }
 
 /// The sort key that selects among interfaces with the same address, for both plans and the watchdog. Ports of a bridge
-/// or bond come last, because packets arrive on the master interface.
+/// or bond come last, because packets arrive on the bridge or bond itself.
 pub(crate) fn preference(interface: &str) -> (bool, String) {
     (Path::new("/sys/class/net").join(interface).join("master").exists(), interface.to_owned())
 }
@@ -46,7 +46,8 @@ pub fn interface_of(address: IpAddr) -> Option<String> {
 }
 
 impl Assignment {
-    /// LVS real servers and kube-proxy keep virtual IPs on loopback and dummy interfaces without holding them.
+    /// Whether the interface is a loopback or dummy. LVS real servers and kube-proxy put virtual IPs there without
+    /// holding them.
     pub fn is_local_only(&self) -> bool {
         let flags = fs::read_to_string(format!("/sys/class/net/{}/flags", self.interface)).unwrap_or_default();
         i32::from_str_radix(flags.trim().trim_start_matches("0x"), 16)

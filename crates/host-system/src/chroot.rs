@@ -12,7 +12,7 @@ use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::{Error, command, image};
 
-/// The new root is assembled over this directory. Every host has this mount, and no mount point needs to share it.
+/// The new root is assembled over this directory. It is a mount on every host, and need not propagate mounts.
 const ROOT: &str = "/dev/shm";
 const HOST_DIRECTORIES: [&str; 7] = ["/dev", "/etc", "/proc", "/run", "/sys", "/tmp", "/var"];
 
@@ -51,7 +51,8 @@ pub fn exec(image: &Path, host_mount: HostMount<'_>, program: &str, arguments: &
     command::exec(program, arguments)
 }
 
-/// The new root is not a directory of the image, because removing that directory would detach the mounts inside it.
+/// Changes the root to a tmpfs with the image's `/usr`. The root is not a directory of the image, because removing that
+/// directory would detach the mounts inside it.
 pub(crate) fn enter(image: &Path, host_mount: HostMount<'_>) -> io::Result<()> {
     let none = None::<&str>;
     let set_propagation = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);

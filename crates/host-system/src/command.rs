@@ -122,7 +122,7 @@ fn run_with_input(
         // Ubuntu's needrestart restarts every service whose library was upgraded, on all hosts at once and bypassing
         // the quorum guard.
         .env("NEEDRESTART_SUSPEND", "1")
-        // All our units are native, so `systemctl enable` need not search for init scripts.
+        // All of Quorate's units are native, so `systemctl enable` need not search for init scripts.
         .env("SYSTEMCTL_SKIP_SYSV", "1")
         // Otherwise systemctl would notify systemd as if it were the agent, and systemd would log the rejection.
         .env_remove("NOTIFY_SOCKET")
@@ -132,8 +132,8 @@ fn run_with_input(
         .spawn()
         .map_err(|e| failed("could not be started".to_owned(), e.to_string()))?;
     if let (Some(input), Some(mut pipe)) = (input.cloned(), child.stdin.take()) {
-        // Written on a separate thread, so that a program that does not read cannot block this one. Unread input is not
-        // an error.
+        // Written on a separate thread, so that a program that does not read cannot block the caller. Unread input is
+        // not an error.
         std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
     }
     let (eof_guard, closed) = mpsc::channel();
@@ -308,7 +308,7 @@ fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
             lines.pop_front();
         }
     };
-    // A line can be as large as a table, so only its beginning is kept.
+    // A line can contain a whole database table, so only its beginning is kept.
     let (mut line, mut buffer) = (Vec::new(), vec![0; 16 << 10]);
     while let Ok(read @ 1..) = pipe.read(&mut buffer) {
         for byte in &buffer[..read] {

@@ -98,7 +98,8 @@ fn mount_point_of(path: &Path) -> PathBuf {
     points.filter(|m| path.starts_with(m)).max_by_key(|m| m.components().count()).unwrap_or_else(|| "/".into())
 }
 
-/// False for a filesystem without a single block device, such as Btrfs, ZFS or NFS.
+/// Whether the directory is on a spinning disk. False for a filesystem that is not on exactly one block device, such as
+/// Btrfs, ZFS or NFS.
 fn is_rotational(directory: &Path) -> bool {
     let Ok(device) = fs::metadata(directory).map(|metadata| metadata.dev()) else { return false };
     let device = format!("/sys/dev/block/{}:{}", rustix::fs::major(device), rustix::fs::minor(device));

@@ -14,8 +14,10 @@ pub enum Error {
     Sql(String),
     #[error("crash recovery failed: {0}")]
     RecoveryFailed(String),
+    /// Any other failure, as plain text.
     #[error("{0}")]
     Damaged(String),
+    /// A failure with a message code, which the CLI can translate.
     #[error("{0}")]
     Noted(Note),
 }

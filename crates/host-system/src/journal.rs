@@ -1,4 +1,5 @@
-//! The host's journal. It records each step's intent before its first change, and its result after the last.
+//! Quorate's step journal on a host. It records each step's intent before its first change, and its result after the
+//! last.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -94,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_result_closes_the_intent_of_its_own_run() {
+    fn a_step_stays_unfinished_until_its_own_run_records_a_result() {
         let dir = std::env::temp_dir().join(format!("quorate-journal-{}", std::process::id()));
         let _ = fs::remove_dir_all(&dir);
         let store = Store::new(&dir);

@@ -14,7 +14,8 @@ pub fn check_requirements(oldest: (u32, u32), modules: &[String]) -> Option<Note
     unmet_requirement(release.trim(), oldest, &absent, lists)
 }
 
-/// `lists` returns the built-in and loadable modules. A container has no such lists, so modules are not checked there.
+/// Checks the version, then the modules. `lists` returns the built-in and loadable modules. A container has no such
+/// lists, so modules are not checked there.
 fn unmet_requirement(
     release: &str,
     oldest: (u32, u32),

@@ -1,5 +1,5 @@
-//! Linux primitives that all subjects on a host share: commands, systemd, the state directory, the engine image, the
-//! firewall, and generic resources and probes. Nothing here calls a subject.
+//! Linux primitives that the other `host-*` crates share: commands, systemd, the state directory, the engine image, the
+//! firewall, and generic resources and probes. This crate calls none of them.
 
 pub mod accounts;
 pub mod addresses;

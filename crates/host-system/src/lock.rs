@@ -1,4 +1,4 @@
-//! This host's part of the run lock: at most one grant at a time, and increasing fencing tokens.
+//! This host's part of the run lock: it grants the lock to at most one run at a time, with increasing fencing tokens.
 
 mod file;
 
@@ -51,8 +51,8 @@ impl BootTime {
 }
 
 impl LockState {
-    /// The grant that excludes other runs. A grant superseded by a later run can neither act nor be renewed. If it
-    /// counted, the grants that two killed helpers left on two hosts would block a majority that no run holds.
+    /// The unexpired grant, unless a later token has superseded it. A superseded run can neither act nor renew. If its
+    /// grant counted, two killed runs with one host each would keep a new run from getting a majority.
     fn active_grant(&self, now: &BootTime) -> Option<&Grant> {
         self.grant.as_ref().filter(|grant| grant.token == self.token && grant.remaining_ms(now) > 0)
     }
@@ -78,7 +78,7 @@ impl Grant {
     }
 }
 
-/// The highest token seen and the current holder, for the facts.
+/// The highest token seen, and the current holder.
 pub fn read_status(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     let state = file::load(store)?;
     let now = BootTime::now();
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_run_is_refused_until_the_first_expires() {
+    fn a_second_run_is_refused_until_the_first_runs_lock_expires() {
         let mut state = LockState::default();
         assert_eq!(apply_request(&mut state, &acquire(1, "one"), &at(0), 0), LockGrant::Granted);
         assert!(
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_superseded_grant_blocks_no_run() {
+    fn a_lock_with_a_superseded_fencing_token_does_not_block_a_new_run() {
         let mut state = LockState::default();
         apply_request(&mut state, &acquire(1, "killed"), &at(0), 0);
         assert!(matches!(apply_request(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn only_one_concurrent_request_is_granted() {
+    fn only_one_concurrent_lock_request_is_granted() {
         let runs = ["a", "b", "c", "d"];
         for _ in 0..20 {
             let (directory, start) = (tempfile::tempdir().unwrap(), std::sync::Barrier::new(runs.len()));
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn renewals_neither_block_nor_undo_the_removal_of_the_store() {
+    fn lock_renewals_neither_block_nor_undo_removing_the_state_directory() {
         let directory = tempfile::tempdir().unwrap();
         let store = Store::new(directory.path().join("state"));
         for round in 0..40 {

@@ -83,7 +83,6 @@ pub(super) fn add_address(address: &Address, seconds: u32) -> io::Result<()> {
     send_and_confirm(SockProtocol::NetlinkRoute, &add_address_message(address, seconds), 1)
 }
 
-/// Removes an address from an interface.
 pub(crate) fn remove_address(address: &Address) -> io::Result<()> {
     let mut message = Message::new(DELETE_ADDRESS, REQUEST | ACK, 1, &address.header());
     message.attribute(LOCAL, &address.bytes);
@@ -246,7 +245,7 @@ struct Message(Vec<u8>);
 impl Message {
     fn new(kind: u16, flags: u16, sequence: u32, header: &[u8]) -> Self {
         let (kind, flags) = (kind.to_ne_bytes(), flags.to_ne_bytes());
-        // `finish` fills in the length, and the kernel the sender.
+        // `finish` fills in the length, and the kernel fills in the sender.
         Self([&[0; 4][..], &kind, &flags, &sequence.to_ne_bytes(), &[0; 4], header].concat())
     }
 
@@ -282,7 +281,7 @@ mod tests {
 
     /// The bytes that `nft` sends, except that each change requests an ACK and an element's timeout follows its key.
     #[test]
-    fn changes_of_a_set_are_one_transaction() {
+    fn nftables_set_changes_are_encoded_as_one_transaction() {
         let life = Some(Duration::from_millis(3500));
         let key = || 3306_u16.to_be_bytes().to_vec();
         let changes = [
@@ -306,7 +305,7 @@ mod tests {
         );
     }
 
-    /// As `ip address replace` sends it.
+    /// The expected bytes are those that `ip address replace` sends.
     #[test]
     fn an_address_request_carries_its_lifetime() {
         let ipv4 = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };

@@ -13,16 +13,18 @@ use wire::AGENT_PORT;
 use wire::network::{BRICK, NetworkReport, ROUTE};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
-/// A request that loses a packet rarely completes within [`REQUEST_TIMEOUT`], and writes stall until one does.
+/// Several parallel requests, because one that loses a packet rarely completes within [`REQUEST_TIMEOUT`], and storage
+/// writes stall until a report arrives.
 const REQUESTS_PER_PEER: usize = 3;
 const MAX_BODY_BYTES: usize = 64 * 1024;
-/// Counted from the first retransmission, so the kernel sends the segment about three times.
+/// `TCP_USER_TIMEOUT` of the MTU probe. It counts from the first retransmission, so the kernel sends the segment about
+/// three times.
 const UNACKNOWLEDGED_MS: u32 = 200;
 const RESPONSE_LIMIT: Duration = Duration::from_secs(1);
 /// Covers jumbo frames, and fits into the agent's request buffer.
 const MAX_SEGMENT: u32 = 12_000;
 
-/// `None` if the agent does not respond, or is of a release that does not measure.
+/// `None` if the agent does not respond, or is too old to measure the network.
 pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
     let response = GetRequest {
         address: agent,
@@ -56,7 +58,7 @@ pub fn from_peers(host: &str, peers: &[IpAddr]) -> Option<NetworkReport> {
     report_on_behalf_of(host, reports)
 }
 
-/// Turns a peer's report into the one that the agent of `host` would give. A peer of another group does not measure it.
+/// Turns a peer's report into the one that the agent of `host` would give. Skips peers that do not measure that host.
 fn report_on_behalf_of(host: &str, reports: impl IntoIterator<Item = NetworkReport>) -> Option<NetworkReport> {
     let peer = reports.into_iter().find(|peer| peer.paths.contains_key(host))?;
     let serves = peer.fit.contains(BRICK) && peer.own_impairment().is_none();

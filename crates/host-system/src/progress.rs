@@ -15,6 +15,7 @@ const RUN_RECORD_FILE: &str = "begun.json";
 /// A run's pending steps, and when this host recorded them. The time is needed because a run may repeat steps later.
 #[derive(Serialize, Deserialize)]
 struct RunRecord {
+    /// The run and its planned steps on this host.
     begun: StartedRun,
     since_ms: i64,
 }

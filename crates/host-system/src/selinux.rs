@@ -26,8 +26,7 @@ pub fn mode() -> &'static str {
     }
 }
 
-/// The path of the configured policy's file of local path equivalences, if the policy is installed. The file itself may
-/// be missing.
+/// The path of `file_contexts.subs` (local path equivalences), if the policy is installed. The file may be missing.
 pub(crate) fn equivalence_file() -> Option<PathBuf> {
     let config = fs::read_to_string("/etc/selinux/config").ok()?;
     let directory = Path::new("/etc/selinux").join(policy_name(&config)).join("contexts/files");
@@ -44,8 +43,7 @@ pub(crate) fn label(path: &Path) -> Option<String> {
     Some(String::from_utf8_lossy(value.get(..length)?).trim_end_matches('\0').to_owned())
 }
 
-/// Gives a tree the labels that the policy defines. While SELinux is disabled this is left to the relabel that enabling it
-/// requires.
+/// Runs `restorecon` on a tree. Skipped while SELinux is disabled, because enabling it relabels all files.
 pub fn relabel(path: &Path) -> Result<(), Error> {
     if !is_enabled() || !path.exists() {
         return Ok(());
@@ -61,8 +59,8 @@ pub(crate) fn image_settings() -> Vec<String> {
     version.flatten().map(|output| image_settings_for(&output.stdout)).unwrap_or_default()
 }
 
-/// The unit already mounts the journal's directory. systemd 257 would also mount each socket in it, which Red Hat's
-/// policy denies.
+/// Disables `BindLogSockets` from systemd 257 on: Red Hat's policy denies mounting each journal socket, and the unit
+/// already mounts their directory.
 fn image_settings_for(version: &str) -> Vec<String> {
     let number = version.split(|c: char| !c.is_ascii_digit()).find_map(|digits| digits.parse::<u32>().ok());
     number.filter(|number| *number >= 257).map(|_| "BindLogSockets=no".to_owned()).into_iter().collect()

@@ -15,7 +15,7 @@ use crate::mounts::{self, Mount};
 use crate::probes::unit;
 use crate::{clock, disk};
 
-/// The interval between a watcher's probe rounds.
+/// The interval between the mount watcher's probe rounds.
 pub const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a probe round may take, in addition to [`PROBE_INTERVAL`], before the mount counts as hung.
 pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -28,7 +28,9 @@ pub struct MountStatus {
     pub at: Duration,
     /// Why the mount is not writable.
     pub failure: Option<Note>,
+    /// The hosts whose GlusterFS bricks are unreachable.
     pub unreached: Vec<String>,
+    /// The hosts whose bricks have reconnected, but have lost a file lock that this host holds.
     #[serde(default)]
     pub lost_locks: Vec<String>,
     /// Why the brick names in `/etc/hosts` could not be restored. Reconnecting to a brick needs them.
@@ -38,8 +40,8 @@ pub struct MountStatus {
     pub disk: Option<Disk>,
 }
 
-/// An NFS mount attempt, recorded before the mount call. Other programs, such as a kubelet, mount the same export
-/// elsewhere, and the cluster file may name another export by the time this one is unmounted.
+/// An NFS mount attempt, recorded before the mount call. The record identifies Quorate's mount: other programs, such as
+/// a kubelet, mount the same export elsewhere, and the export in the cluster file may change before the unmount.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MountAttempt {
     pub source: String,
@@ -50,7 +52,8 @@ pub struct MountAttempt {
 }
 
 impl MountAttempt {
-    /// Does not compare the source: the kernel shows the name under which the export was first mounted, by any program.
+    /// Compares the mount point and type, not the source: the kernel shows the name under which any program first
+    /// mounted the export.
     pub fn is_own_mount(&self, mount: &Mount) -> bool {
         self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.fs_type.as_str())
     }
@@ -92,7 +95,7 @@ pub fn probe() -> ProbeResult {
     assess_status(read(Path::new(STATUS_FILE)), clock::now(), last_attempt().map(|attempt| attempt.source))
 }
 
-/// `export` is the source of an NFS mount.
+/// Converts the published status to a probe result. `export` is the source of an NFS mount.
 fn assess_status(status: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(status) = status else { return ProbeResult::failed(Note::new("mount-missing")) };
     let age = now.saturating_sub(status.at);
@@ -130,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hung_or_filling_export_is_reported() {
+    fn a_hung_or_nearly_full_nfs_export_is_reported() {
         let assess = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
             let seen = MountStatus { at: Duration::from_secs(100), disk, ..MountStatus::default() };

@@ -78,8 +78,9 @@ impl Challenge {
         let (leaf, intermediates) = chain.split_first()?;
         let parsed = ParsedCertificate::try_from(leaf).ok()?;
         let (_, fields) = x509_parser::parse_x509_certificate(leaf).ok()?;
-        // The chain is checked as of the leaf's last valid second. A wrong clock or a missed renewal must not keep a
-        // volume without TLS from starting. The nonce proves freshness, and a CA rotation revokes keys.
+        // The chain is checked as of the leaf's last valid second. A wrong clock or a missed renewal must not prevent
+        // the start of a storage volume that does not use TLS. The nonce proves freshness, and a CA rotation revokes
+        // keys.
         let expiry = u64::try_from(fields.validity().not_after.timestamp()).ok()?;
         let time = UnixTime::since_unix_epoch(Duration::from_secs(expiry.saturating_sub(1)));
         let algorithms = net::crypto::provider().signature_verification_algorithms.all;
@@ -138,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_certificate_cannot_sign() {
+    fn a_report_signed_with_a_server_only_certificate_is_rejected() {
         let ((_directory, trust), now) = (issue(OffsetDateTime::now_utc()), OffsetDateTime::now_utc());
         let root = pki::new_root("demo", now).unwrap();
         let intermediate = pki::new_intermediate("demo", &root, now).unwrap();

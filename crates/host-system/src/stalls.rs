@@ -30,7 +30,7 @@ pub struct StallDetector {
 }
 
 impl StallDetector {
-    /// For how long the unit has counted as stalling, if it does.
+    /// Records a result of [`suspension`]. Returns how long the unit has been stalling, or `None` if it is not.
     pub fn update(&mut self, suspension: Option<u64>, now: Duration) -> Option<Duration> {
         if std::mem::replace(&mut self.previous, suspension) != suspension && suspension.is_some() {
             self.stalls.push_front(now);

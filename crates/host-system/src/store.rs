@@ -17,10 +17,10 @@ use wire::{ClusterState, UnitEffect};
 
 use crate::Error;
 
-/// Contains `GENERATION.json` for each earlier revision of the cluster file.
+/// The directory with one `GENERATION.json` for each earlier revision of the cluster file.
 const REVISIONS: &str = "revisions";
 const MAX_REVISIONS: usize = 20;
-/// For all earlier revisions together, which are sent in one reply.
+/// The total size of the earlier revisions, which are sent in one reply.
 const MAX_REVISION_BYTES: u64 = 16 << 20;
 
 /// The resources that Quorate created or changed on this host, in order.
@@ -100,15 +100,16 @@ impl Store {
         &self.root
     }
 
-    /// Locks the store against other threads and processes, because each run has its own helper. If the directory does
-    /// not exist, there is no other helper: their binaries are stored in it.
+    /// Locks the store against other threads and processes, because each run has its own helper. A missing directory
+    /// needs no lock: it contains the helper binaries, so no other helper can be running.
     pub fn lock(&self) -> StoreGuard<'_> {
         let _threads = self.mutex.lock().unwrap_or_else(PoisonError::into_inner);
         let _processes = fs::File::open(&self.root).and_then(|root| root.lock().map(|()| root)).ok();
         StoreGuard { _processes, _threads }
     }
 
-    /// Removes the directory and its contents, between two renewals of the run lock. A mount point is only emptied.
+    /// Removes the directory under the store's lock, so that no renewal of the run lock interferes. A mount point is
+    /// only emptied.
     pub fn remove(&self) -> Result<(), Error> {
         let _guard = self.lock();
         let is_empty = || fs::read_dir(&self.root).is_ok_and(|mut entries| entries.next().is_none());
@@ -381,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unwritable_archive_does_not_fail_a_commit() {
+    fn state_is_stored_even_if_the_revision_archive_is_unwritable() {
         let (dir, store) = store();
         store.set_state(&state(1)).unwrap();
         fs::write(dir.join(REVISIONS), "").unwrap();

@@ -9,7 +9,7 @@ use wire::UnitFacts;
 
 use crate::{Error, command};
 
-/// systemd's own limit for generators, which a reload runs.
+/// Equals systemd's timeout for the generators that a reload runs.
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
 
 pub fn reload() -> Result<(), Error> {
@@ -30,15 +30,15 @@ pub fn starting_for(name: &str) -> Duration {
     Duration::from_secs(now.tv_sec.try_into().unwrap_or(0)).saturating_sub(since)
 }
 
-/// Whether a unit has a stop job. It keeps running, unaware of the job, until the units ordered after it have stopped.
+/// Whether a unit has a stop job. The unit keeps running until the units ordered after it have stopped.
 pub fn has_stop_job(name: &str) -> bool {
     let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::DEFAULT_TIMEOUT);
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
 }
 
-/// For a daemon with `WatchdogSec=`. systemd 239 ignores `WatchdogSignal=SIGKILL` and sends SIGABRT, so the restart
-/// would wait for a core dump, which also contains keys. The limit is 1 because the kernel ignores 0 if dumps are piped
-/// to a program.
+/// Disables core dumps of a daemon with `WatchdogSec=`. systemd 239 ignores `WatchdogSignal=SIGKILL` and sends SIGABRT,
+/// so the restart would wait for a core dump, which also contains keys. The limit is 1 because the kernel ignores 0 if
+/// dumps are piped to a program.
 pub fn disable_core_dumps() {
     let limit = Rlimit { current: Some(1), ..getrlimit(Resource::Core) };
     // This fails only if the hard limit is 0, with which no dump is stored either.
@@ -106,7 +106,7 @@ pub fn facts_from_properties(name: &str, properties: &BTreeMap<String, String>) 
     }
 }
 
-/// Whether a unit starts at boot, because another one wants or requires it. The links are read directly, because
+/// Whether a unit starts at boot, because another unit wants or requires it. The links are read directly, because
 /// systemd keeps reporting the state as of its last reload.
 fn is_enabled(name: &str) -> bool {
     let linked = |directory: &fs::DirEntry| {

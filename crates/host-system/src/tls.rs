@@ -22,7 +22,7 @@ pub struct TlsFiles {
 }
 
 impl TlsFiles {
-    /// The server side, for the sending agent. The files are read on every call, because certificates are renewed.
+    /// The server side of a database copy. The files are read on every call, because certificates are renewed.
     pub fn server_connection(&self) -> Result<ServerConnection, Error> {
         let provider = net::crypto::provider();
         let verifier = WebPkiClientVerifier::builder_with_provider(
@@ -39,7 +39,7 @@ impl TlsFiles {
         ServerConnection::new(Arc::new(config)).map_err(certificate_error)
     }
 
-    /// The client side, for the agent that receives from this address.
+    /// The client side of a database copy from the agent at `from`.
     pub fn client_connection(&self, from: IpAddr) -> Result<ClientConnection, Error> {
         let (chain, key) = self.certificate_and_key()?;
         let config = ClientConfig::builder_with_provider(net::crypto::provider())

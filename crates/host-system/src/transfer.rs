@@ -20,7 +20,7 @@ fn path(kind: Kind) -> PathBuf {
     Path::new(directory).join(format!("transfer-{}", kind.id()))
 }
 
-/// Counts the bytes of one transfer, which is reported until this is dropped.
+/// Counts the bytes of one transfer. The transfer is reported until the meter is dropped.
 pub struct Meter {
     file: Option<File>,
     done: u64,
@@ -91,7 +91,7 @@ impl<T: Write> Write for Metered<'_, T> {
     }
 }
 
-/// Adds the progress of this host's transfer to a probe's result, if one is running.
+/// Adds the progress of this host's running transfer, if any, to a probe result.
 pub fn add_progress(result: ProbeResult, kind: Kind) -> ProbeResult {
     let Some((done, total)) = read(&path(kind)) else { return result };
     let result = result.with_reading(&kind.done_reading(), done);

@@ -11,8 +11,7 @@ use crate::resources::unit;
 const ETCD_UNIT: &str = components::ETCD_UNITS[1];
 const CONTAINERD_UNIT: &str = "containerd.service";
 
-/// The running version, or else the one that the unit would start or was last started with. `None` if a distribution
-/// package is used.
+/// The running version, or else the unit's configured or last started version. `None` for a distribution package.
 pub fn in_use(project: Project) -> Option<String> {
     let (unit, selected) = match project {
         Project::Etcd => (ETCD_UNIT, configured_etcd()),
@@ -25,7 +24,7 @@ pub fn in_use(project: Project) -> Option<String> {
     main_program(unit).map_or(selected, |program| project.version_of(program.parent()?))
 }
 
-/// Whether a unit runs this version, or would at its next start. The two differ during a change and after an interrupted one.
+/// Whether a unit runs this version, or would at its next start. The two differ until a version change completes.
 pub fn is_needed(project: Project, version: &str) -> bool {
     let references_version = |file: &str| {
         let text = fs::read_to_string(Path::new(unit::DIRECTORY).join(file));

@@ -21,7 +21,7 @@ pub struct Vip {
 }
 
 impl Vip {
-    /// This virtual IP on the interface that now has the host's own address. Installers move that address to a bridge.
+    /// This virtual IP on the interface that now has the host's own address. Installers may move it to a bridge.
     #[must_use]
     pub fn on_current_interface(&self, own: Option<IpAddr>) -> Self {
         Self { interface: own.and_then(addresses::interface_of).unwrap_or_else(|| self.interface.clone()), ..*self }
@@ -29,7 +29,7 @@ impl Vip {
 
     /// Holds the address until `until`, rounded up to a second. Calling it again before then extends the lifetime.
     pub fn hold(&self, until: Duration) -> Result<(), Error> {
-        // A permanent assignment gets a lifetime here. Its expiry must not remove the secondary addresses.
+        // A permanent assignment gets a lifetime here. When it expires, the secondary addresses must remain.
         self.assignments().iter().flatten().for_each(Assignment::protect_secondaries);
         let lifetime = lifetime_seconds(until.saturating_sub(clock::now()));
         netlink::add_address(&self.netlink_address()?, lifetime).map_err(|e| self.to_error(&e))

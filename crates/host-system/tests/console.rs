@@ -29,7 +29,7 @@ fn handshake(client: ClientConfig, server: ServerConfig) -> Result<(), rustls::E
 }
 
 #[test]
-fn console_mtls_accepts_only_own_consoles_and_agent_mtls_rejects_them() {
+fn only_the_console_tls_server_accepts_the_clusters_console_certificates() {
     let (now, subjects, directory) = (OffsetDateTime::now_utc(), ["a".to_owned()], tempfile::tempdir().unwrap());
     let [root, other_root] = [(); 2].map(|()| pki::new_root("demo", now).unwrap());
     let [own, foreign] = [&root, &other_root].map(|root| pki::new_intermediate("demo", root, now).unwrap());

@@ -1,6 +1,7 @@
 //! Runs the probes that the agent delegates to the node daemon, so that alerts use the same checks as `status`.
 //!
-//! The agent runs probes as an unprivileged user. On Kubernetes nodes, this loop runs `ProbeKind::Delegated` ones as root.
+//! The agent runs probes as an unprivileged user. On Kubernetes nodes, this module runs the `ProbeKind::Delegated`
+//! probes as root.
 
 use std::fs;
 use std::path::Path;
@@ -14,16 +15,16 @@ use wire::{Probe, ProbeKind};
 
 use crate::probes::{self, delegated_login};
 
-/// Each round opens a connection from every node to an API server.
+/// The interval between probe rounds. Each round opens a connection from every node to an API server.
 const INTERVAL: Duration = Duration::from_secs(30);
-/// Poll interval for login probes that a CLI command has requested.
+/// How often to check whether a CLI command has requested a platform login probe.
 const LOGIN_POLL: Duration = Duration::from_millis(200);
 /// Interval at which the login probe's configuration is reloaded.
 const LOGIN_RELOAD: Duration = Duration::from_secs(2);
 const REPAIR_INTERVAL: Duration = Duration::from_secs(60);
 
 fn configured_probes() -> Vec<Probe> {
-    // A node that has not joined yet has no add-ons.
+    // A node that has not joined yet has no Kubernetes add-ons to probe.
     let text = fs::read(components::AGENT_CONFIGURATION).ok().filter(|_| Path::new(KUBELET_CONFIG).exists());
     text.and_then(|text| serde_json::from_slice::<Config>(&text).ok()).map(|config| config.others).unwrap_or_default()
 }

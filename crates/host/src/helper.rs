@@ -2,7 +2,7 @@
 //!
 //! Each request runs on its own thread; the CLI orders the steps that must not overlap. When the connection closes, the
 //! helper lets running steps end and journals them, releases the run lock that this connection acquired, and exits. So
-//! a CLI that exits blocks no other run, and an unresponsive one loses the lock when it expires.
+//! a CLI that exits blocks no other run, and an unresponsive CLI loses the lock when it expires.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Read, Write};
@@ -87,8 +87,9 @@ struct Connection {
     disconnected: AtomicBool,
 }
 
-/// Safe even if the CLI is alive and an action is still running: the CLI cannot change this host without its
-/// connection, and the next lock holder has a higher token, which aborts the step before its next action.
+/// Releases the run lock after a disconnect. This is safe even if the CLI is alive and an action is still running: the
+/// CLI cannot change this host without its connection, and the next lock holder has a higher token, which aborts the
+/// step before its next action.
 fn release_lock(store: &Store, token: u64) {
     if token > 0
         && let Err(error) = lock::request(store, &LockRequest::Release { token })
@@ -313,7 +314,7 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
 
 /// Forwards a query or command about the replicated database to the agent.
 fn forward_to_agent(request: &AgentRequest) -> Reply {
-    // A load in progress would lose the server that it writes to.
+    // A running load of restored tables would lose the server that it writes to.
     if matches!(request, AgentRequest::Switchover { .. })
         && let Some(what) = host_backup::load_under_way()
     {
@@ -460,7 +461,7 @@ fn apply_each(
     Ok(())
 }
 
-/// Failures that waiting does not fix: a server that exits at startup, or one whose data cannot be copied again.
+/// Failures that waiting does not fix: a server that exits at startup, or a replica whose data cannot be copied again.
 const PERMANENT_FAILURES: [&str; 4] = [
     code::DATABASE_NOT_STARTED,
     code::REPLICATION_START_FAILS,
@@ -480,7 +481,7 @@ fn await_all(
     let mut failing_since: Option<Instant> = None;
     loop {
         let mut reports = probes::run_all(&pending);
-        // A read-only member has rejoined its quorum. Its alarm outlasts restarts, and the run's final check reports it.
+        // A read-only etcd member has rejoined its quorum. Its alarm outlasts restarts; the final check reports it.
         for report in &mut reports {
             report.ok |= report.readings.contains_key(wire::READ_ONLY);
         }
@@ -508,7 +509,7 @@ fn await_all(
     }
 }
 
-/// Tells a test that the helper has paused and can be killed. The file does not survive a power loss.
+/// This file tells a test that the helper has paused and can be killed. It does not survive a power loss.
 const PAUSE_MARKER: &str = "/run/quorate-held";
 
 fn pause_for_test(step: &StepRequest, point: Breakpoint) {

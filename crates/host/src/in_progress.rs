@@ -1,5 +1,5 @@
-//! Tracks service updates that a helper is still applying after its run has ended. The next run's steps wait for them,
-//! because their restart would otherwise be counted for files that were written after it began.
+//! Tracks service updates that a helper is still applying after its run has ended. The next run's steps wait for them.
+//! Otherwise an update's restart would clear the pending restart of files that the next run wrote meanwhile.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_update_of_another_run_blocks_a_run() {
+    fn a_run_waits_only_for_service_updates_of_other_runs() {
         let directory = tempfile::tempdir().unwrap();
         let replacing = begin(directory.path(), 7).unwrap();
         assert!(has_other_run(directory.path(), 8) && !has_other_run(directory.path(), 7));

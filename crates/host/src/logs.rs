@@ -90,7 +90,7 @@ fn parse(line: &[u8], units: &[String]) -> Option<(String, LogEntry)> {
     Some((field("__CURSOR")?, entry))
 }
 
-/// A field is a string, an array of bytes if it is not printable, or an array of those if it occurs several times.
+/// Decodes a journal field: a string, an array of bytes if it is not printable, or an array of those if it is repeated.
 fn text(field: &Value) -> Option<String> {
     match field {
         Value::String(text) => Some(text.clone()),
@@ -103,7 +103,7 @@ fn text(field: &Value) -> Option<String> {
     }
 }
 
-/// Ignores the sequence number, which changes when journald moves an entry from memory to disk.
+/// Compares two cursors without the sequence number, which changes when journald moves an entry from memory to disk.
 fn is_same_entry(one: &str, other: &str) -> bool {
     one.split_once(";b=").map_or(one, |(_, rest)| rest) == other.split_once(";b=").map_or(other, |(_, rest)| rest)
 }
@@ -145,7 +145,7 @@ impl<'r> PageBuilder<'r> {
         true
     }
 
-    /// The page so far, unless the next one would start at the same position.
+    /// The page so far, unless the next page would start at the same position.
     fn into_partial_page(self) -> Option<LogPage> {
         self.page.next.is_some().then_some(LogPage { more: true, ..self.page })
     }
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cursor_replaces_the_start_time() {
+    fn a_journal_cursor_takes_precedence_over_the_start_time() {
         let last = |request: LogRequest| arguments(&request).pop().unwrap();
         assert_eq!(last(request(NewestFirst, None, 1)), "--until=@1");
         assert_eq!(last(LogRequest { since_ms: Some(7999), ..request(OldestFirst, None, 1) }), "--since=@7");

@@ -8,9 +8,8 @@ use host_system::store::{Store, replace};
 use wire::facts::EtcdMember;
 use wire::maintenance::{FILE, Maintenance};
 
-/// For the transfer of etcd leadership.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
-/// For a candidate's reply to a status request.
+/// How long a candidate for leader may take to answer a status request.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Stores the list. If it includes this host, transfers etcd leadership away; the agent hands over the other roles.
@@ -46,7 +45,7 @@ fn candidates(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Ite
     members.into_iter().filter(|member| !list.has(&member.name) && !member.learner)
 }
 
-/// etcd accepts no writes while it tries to transfer leadership to an unreachable member.
+/// Checked before a transfer, because etcd accepts no writes while it transfers leadership to an unreachable member.
 fn is_reachable(access: &EtcdAccess, member: &EtcdMember) -> bool {
     let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
     let client = Client::new(&EtcdAccess { endpoints, ..access.clone() });

@@ -1,8 +1,9 @@
 //! Keeps HAProxy on one writer while failover is paused, because stopped agents fail its health checks.
 //!
-//! The writer's check is disabled. The other servers are drained: they get no connections, but are still checked. If one
-//! of them passes, this host has missed the end of the pause, and ends it here. The pin is runtime state, because a reload
-//! would close all sessions. The watchdog restores it after a restart of HAProxy.
+//! The writer's check is disabled. The other servers are drained: they get no connections, but are still checked. If
+//! one of them passes, this host has missed the end of the pause, and ends it here. This pinning is HAProxy runtime
+//! state, because a reload would close all sessions. A marker file records the pause, so that the watchdog can pin the
+//! writer again after HAProxy restarts.
 
 use std::fs::File;
 use std::io::ErrorKind;
@@ -19,8 +20,8 @@ use crate::probes::haproxy::{self, Server, UNCHECKED};
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER_SOCKET: &str = "/run/haproxy-master.sock";
 const BACKEND: &str = "database";
-/// `db pause` writes the markers before the replication record. Without that record, a marker is obsolete at the first
-/// age if its writer is still the primary, and otherwise at the second.
+/// How long a marker stays valid without a pause in etcd's replication record, which `db pause` writes after the
+/// markers. The first limit applies if the marker's writer is still the primary, and the second otherwise.
 const MAX_AGE_SAME_WRITER: Duration = Duration::from_secs(60);
 const MAX_AGE_OTHER_WRITER: Duration = Duration::from_secs(10);
 
@@ -109,7 +110,7 @@ fn lock() -> Result<Option<File>, Error> {
     }
 }
 
-/// Empty unless the cluster's load balancer runs on this host.
+/// The output of `show stat`. Empty unless the cluster's load balancer runs on this host.
 fn statistics() -> Result<String, Error> {
     match haproxy::connect(Path::new(components::BALANCER_SOCKET)) {
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::ConnectionRefused) => Ok(String::new()),
@@ -146,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pause_marker_is_obsolete_only_if_old_and_unrecorded() {
+    fn an_old_pause_marker_is_obsolete_unless_etcd_records_the_pause() {
         for (is_recorded, has_same_writer, seconds, expected) in [
             (true, true, 900, false),
             (false, true, 30, false),

@@ -170,7 +170,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         match resource {
             Resource::ExternalSchema { .. } => {}
             Resource::Piloted { unit, address } => managed_unit::adopt(store, cluster, unit, address.as_deref())?,
-            // Record that it was already in the desired state, so that uninstalling leaves it.
+            // Record that the resource was already in the desired state, so that uninstalling leaves it.
             _ => store.record_original(cluster, &resource.key(), || Ok(OriginalState::Present))?,
         }
         return Ok(false);

@@ -1,4 +1,4 @@
-//! Restores the files that a unit last worked with when it fails to reload or restart with new ones.
+//! Restores a unit's last working files if it fails to reload or restart with new files.
 //!
 //! One step writes the files and a later one reloads the unit, possibly in another run. In between, the previous files
 //! are kept under `/run`, readable by root only. They are obsolete once the unit has started again.
@@ -79,9 +79,9 @@ struct Checkpoint {
     invocation: PathBuf,
     /// By resource key.
     files: BTreeMap<String, Vec<SavedFile>>,
-    /// The unit needs a reload or restart even with these files.
+    /// The unit needs a reload or restart even after these files are restored.
     outdated: bool,
-    /// The engine's version or mode changes too, and may convert data that the previous one cannot read.
+    /// The engine's version or mode changes too, and may convert data that the previous version cannot read.
     irreversible: bool,
 }
 
@@ -108,7 +108,7 @@ impl Checkpoint {
         store.record_fingerprints(self.files.keys().map(|key| (key.clone(), String::new())).collect())
     }
 
-    /// For a unit that has not loaded the new files.
+    /// Restores the files of a unit that has not loaded the new files, and clears the restart that they made pending.
     fn restore_unused(&self, store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
         self.restore(store, cluster, name)?;
         if self.outdated { Ok(()) } else { store.clear_pending_effect(name) }
@@ -223,9 +223,10 @@ impl<'a> Transaction<'a> {
         Ok(transaction)
     }
 
-    /// Called while the step waits. For most unit types a restart succeeds before the engine has read its files.
+    /// Fails if a unit keeps restarting while the step waits. For most unit types a restart succeeds before the engine
+    /// has read its files.
     pub fn detect_crash_loop(&mut self) -> Result<(), Error> {
-        // Recovery restarts database servers on purpose.
+        // Skip the database server, which its recovery restarts on purpose.
         for activation in self.units.iter_mut().filter(|activation| activation.name != host_database::mariadb::UNIT) {
             activation.invocations.extend(systemd::invocation(activation.name));
             if activation.invocations.len() >= CRASH_LOOP_STARTS {
@@ -279,7 +280,7 @@ impl<'a> Transaction<'a> {
         };
         store.add_pending_effect(name, effect)?;
         if !running {
-            // An automatic restart in progress has read the new files.
+            // Stop the unit first, because an automatic restart in progress has read the new files.
             units::apply(store, cluster, (name, None), *enabled, false)?;
         }
         units::apply(store, cluster, (name, None), *enabled, true)

@@ -1,7 +1,7 @@
 //! Updates a unit, and keeps or restores its previous version if the new one fails.
 //!
-//! A zero-downtime update uses a temporary instance, not blue-green slots. It serves on the spare port while the main
-//! instance restarts. This costs a second start, but leaves one unit on one port and no slot state.
+//! A zero-downtime update uses a temporary instance, not blue-green slots. That instance serves on the service's spare
+//! port while the main instance restarts. This costs a second start, but leaves one unit on one port and no slot state.
 
 use std::path::PathBuf;
 
@@ -85,7 +85,8 @@ pub fn replace(
     result.and(stopped)
 }
 
-/// Whether this is a running temporary instance whose main instance is down, so that it is the host's only one.
+/// Whether this is a running temporary instance whose main instance is down, so that no other instance serves on this
+/// host.
 fn is_only_instance(name: &str) -> bool {
     let runs = |name: &str| unit::is_running_state(&systemd::unit(name).active);
     wire::service::main_unit_of_spare(name).is_some_and(|server| runs(name) && !runs(&server))
@@ -128,8 +129,8 @@ impl<'a> PreviousState<'a> {
         Ok(Self { files, running, outdated, invocations })
     }
 
-    /// Restores the files after the temporary instance has failed while the old one still runs. Returns the error to
-    /// report.
+    /// Restores the files after the temporary instance has failed while the main instance still runs. Returns the error
+    /// to report.
     fn restore_after_temporary_failure(&self, store: &Store, error: Error) -> Error {
         let why = note_with_log(&error);
         let mut current = self.running.iter().filter(|name| !self.outdated.contains(name));

@@ -13,7 +13,7 @@ use wire::PROGRAM;
 
 use crate::{faults, units};
 
-/// Reverts all of the cluster's resources. Returns the keys of the removed ones and of the kept ones.
+/// Reverts all of the cluster's resources. Returns the keys of the removed and of the kept resources.
 ///
 /// Resumable: an entry is removed from the manifest only after it was reverted.
 pub fn uninstall(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<String>, Vec<String>), Error> {
@@ -70,7 +70,7 @@ pub fn uninstall(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec
     Ok((removed, kept))
 }
 
-/// Whether the resource may have moved to another host. Then it is neither removed nor kept.
+/// Whether the resource is a virtual IP, which may have moved to another host. It is then not reported as kept.
 fn can_move(key: &str) -> bool {
     key.starts_with("address:")
 }
@@ -87,7 +87,7 @@ pub fn revert_leftover(store: &Store, key: &str) -> Result<bool, Error> {
     if key.strip_prefix("file:").is_some_and(|path| path.starts_with(unit::DIRECTORY)) {
         unit::mark_reload_pending()?;
     }
-    // Without a local server, the worker would never learn that its import has ended.
+    // Without a local database server, an import worker would never learn that its import has ended.
     if key.strip_prefix("unit:") == Some(mariadb::UNIT) {
         host_import::uninstall_worker()?;
     }
@@ -121,7 +121,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if name == wire::kubernetes::KUBELET {
                 host_kubernetes::reset()?;
             }
-            // Stopping the fence's unit leaves its rules in place.
+            // Stopping the fencing service leaves its firewall rules in place.
             if name == wire::singleton::FENCE_UNIT {
                 host_service::singleton::fence::lift()?;
             }
@@ -177,7 +177,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
         }
         (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
         ("openings", _) => host_system::firewall::revert(store),
-        // Without the agent, the client port would stay closed.
+        // Without the agent, this nftables table would keep the database's client port closed.
         ("gate", OriginalState::Nothing) => Ok(command::run(
             "nft",
             &["delete", "table", "inet", wire::database::replication::NFTABLES_TABLE],

@@ -11,10 +11,10 @@ use host_system::{Error, command, processes, validate};
 use retry::Retry;
 use wire::{UnitEffect, code};
 
-/// For a proxy to start new workers after a reload, on a busy host.
+/// How long a proxy may take to start new workers after a reload, on a busy host.
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Pass `properties` if they were just read from systemd.
+/// Brings a unit to its desired state. Pass `properties` if they were just read from systemd.
 pub fn apply(
     store: &Store,
     cluster: &str,
@@ -71,7 +71,7 @@ fn reload_or_restart(name: &str, effect: UnitEffect) -> Result<(), Error> {
 
 /// Whether a failed start can be ignored: the unit is a waiting brick, or Galera recovery has restarted it since.
 fn starts_by_itself(unit: &str) -> bool {
-    // A brick that waits for its peers or for a refill needs the units that are started after it.
+    // A GlusterFS brick that waits for its peers or for a resync needs the units that are started after it.
     let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_start_pending();
     is_waiting_brick || (galera::is_held(unit) && galera::wait_for_restart())
 }

@@ -31,7 +31,7 @@ impl Validation {
         let mut warnings = Vec::new();
         for path in resource.files() {
             let Some(validator) = validators::for_file(&path) else { continue };
-            // Without a current file, tolerated problems cannot be distinguished from new ones, and nothing is replaced.
+            // `NoNewErrors` compares with the errors of the current file, so it cannot check a new file.
             let comparable = path.exists() || !matches!(validator.acceptance, Acceptance::NoNewErrors(_));
             if comparable && self.commands_run.insert(validator.command_for(&path)) {
                 warnings.extend(run(validator, &path, &self.files)?);

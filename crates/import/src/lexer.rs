@@ -6,9 +6,9 @@ pub use wire::sql::quote;
 pub enum Kind {
     /// A keyword, an unquoted identifier or a number.
     Word,
-    /// In backticks.
+    /// A name in backticks.
     Identifier,
-    /// In single or double quotes.
+    /// A string in single or double quotes.
     Text,
     /// `/*!50100` or `/*M!100100`. The contents of such a comment are tokens.
     VersionStart,
@@ -28,7 +28,7 @@ pub struct Token<'s> {
 }
 
 impl Token<'_> {
-    /// Whether it is this keyword or symbol, in any case.
+    /// Whether the token is this keyword or symbol, ignoring case.
     pub fn is(&self, word: &str) -> bool {
         matches!(self.kind, Kind::Word | Kind::Symbol) && self.text.eq_ignore_ascii_case(word)
     }
@@ -135,7 +135,7 @@ fn is_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$' | 0x80..)
 }
 
-/// An unterminated token takes the rest of the input.
+/// The length of a quoted token. An unterminated token takes the rest of the input.
 fn quoted_length(bytes: &[u8], has_escapes: bool) -> usize {
     let mut index = 1;
     while index < bytes.len() {

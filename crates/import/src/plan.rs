@@ -6,7 +6,7 @@ use secret::Secret;
 use serde::{Deserialize, Serialize};
 use wire::database::import::{Check, Object, TableId};
 
-/// Every statement is valid on the target, and uses the final schema names.
+/// The result of the import check. Every statement is valid on the target, and uses the final schema names.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Plan {
@@ -33,7 +33,7 @@ pub struct PlannedSchema {
 #[serde(rename_all = "camelCase", default)]
 pub struct PlannedTable {
     pub name: String,
-    /// Without the `AUTO_INCREMENT` option, so that it changes only with the structure.
+    /// `CREATE TABLE` without the `AUTO_INCREMENT` option, so that it changes only with the structure.
     pub create: String,
     /// The time zone of the TIMESTAMP literals in `create`; `None` for that of the target.
     pub time_zone: Option<String>,

@@ -7,7 +7,7 @@ use procfs::{Current, Meminfo};
 
 use crate::{Error, Result};
 
-/// An idle host with an agent needs about half of this. Engines need more, but run on few hosts.
+/// An idle host with an agent needs about half of this memory. Engines need more, but run on few hosts.
 const MIB_PER_HOST: u64 = 32;
 
 struct Limit {
@@ -21,13 +21,14 @@ const LIMITS: [Limit; 7] = [
     // Every systemd and journald has inotify instances.
     Limit { key: "fs/inotify/max_user_instances", minimum: 8192, per_host: 16 },
     Limit { key: "fs/inotify/max_user_watches", minimum: 524_288, per_host: 256 },
-    // For the few hosts with a database.
+    // Asynchronous I/O, for the few hosts with a database.
     Limit { key: "fs/aio-max-nr", minimum: 1_048_576, per_host: 0 },
     // All network namespaces share one neighbour table.
     Limit { key: "net/ipv4/neigh/default/gc_thresh1", minimum: 4096, per_host: 0 },
     Limit { key: "net/ipv4/neigh/default/gc_thresh2", minimum: 8192, per_host: 32 },
     Limit { key: "net/ipv4/neigh/default/gc_thresh3", minimum: 16_384, per_host: 64 },
-    // The bridge queues a copy of each ARP request for every host, and the operator resolves all hosts at once.
+    // The bridge queues a copy of each ARP request for every host, and the operator's machine resolves all hosts at
+    // once.
     Limit { key: "net/core/netdev_max_backlog", minimum: 65_536, per_host: 16 },
 ];
 
@@ -81,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_is_raised_and_never_lowered() {
+    fn a_kernel_limit_is_raised_and_never_lowered() {
         let root = tempfile::tempdir().unwrap();
         let limit = Limit { key: "limit", minimum: 1000, per_host: 16 };
         for (before, hosts, after) in [("128\n", 3, "1000"), ("128\n", 200, "3200"), ("9000\n", 200, "9000\n")] {

@@ -78,7 +78,7 @@ impl Cgroup {
         Ok(dir)
     }
 
-    /// Creates the child cgroup for undo supervisors, which end with the lab.
+    /// Creates the child cgroup for the processes that undo faults, so that they end with the lab.
     pub fn create_supervisor_group(&self) -> Result<PathBuf> {
         let dir = self.unified.join("supervisors");
         fs::create_dir_all(&dir).doing("cannot create the cgroup", &dir)?;
@@ -98,8 +98,8 @@ impl Cgroup {
         events.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(' ').map(|v| v == "1"))
     }
 
-    /// Sends SIGKILL to all its processes, including frozen ones, and waits until they have exited. Succeeds if there
-    /// are none.
+    /// Sends SIGKILL to all processes in the cgroup, including frozen ones, and waits until they have exited. Succeeds
+    /// if there are none.
     pub fn kill(&self) -> Result<()> {
         if !self.unified.exists() {
             return Ok(());
@@ -116,7 +116,7 @@ impl Cgroup {
         self.wait(EXIT_TIMEOUT, |c| c.is_frozen() == stop)
     }
 
-    /// Removes it recursively. Its processes must have exited.
+    /// Removes the cgroup recursively. Its processes must have exited.
     pub fn remove(&self) -> Result<()> {
         for dir in &self.dirs {
             remove_tree(dir)?;
@@ -191,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hierarchies_of_both_layouts_are_found() {
+    fn cgroup_mounts_are_found_in_hybrid_and_unified_layouts() {
         let hybrid = "\
 30 25 0:26 / /sys/fs/cgroup rw - tmpfs tmpfs rw,mode=755
 31 30 0:27 / /sys/fs/cgroup/freezer rw,relatime - cgroup cgroup rw,freezer

@@ -138,8 +138,8 @@ pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str
     let leader = cgroup.init_pid().ok_or_else(|| wrong_state("dead", "start it first"))?;
     let mut command = new_command("sh");
     command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
-    // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its
-    // processes for a moment, and would then wait for that child forever. So `timeout` is the parent, without a limit.
+    // nsenter must not be the command's parent: it would stop with its child and never continue. A host that shuts down
+    // briefly stops all its processes, and would then wait forever. So `timeout` is the parent, without a limit.
     command.args(["nsenter", "--target", &leader.to_string(), "--all", "--no-fork", "--"]);
     command.args(["timeout", "--foreground", "0"]);
     command.args(["env", "-i", "--chdir=/", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]);

@@ -14,8 +14,8 @@ use crate::command::run;
 use crate::error::IoContext;
 use crate::{Error, Result, subnets};
 
-/// Contains the subnets of the examples and the automatically chosen ones. Any other subnet may belong to a real
-/// cluster whose file was tested in a lab, and must be reachable afterwards.
+/// Only subnets in this range are blocked: those of the examples, and those chosen automatically. Any other subnet may
+/// belong to a real cluster whose file was tested in a lab, and must be reachable afterwards.
 const LAB_RANGE: Ipv4Net = Ipv4Net::new_assert(Ipv4Addr::new(10, 88, 0, 0), 15);
 /// An unassigned routing protocol number, which marks the lab's rules.
 const PROTOCOL: &str = "113";
@@ -42,13 +42,13 @@ pub(crate) fn confine(subnet: Ipv4Net) -> Result<()> {
     Ok(())
 }
 
-/// This machine is the hosts' default gateway, and may forward packets for other software.
+/// Disables IP forwarding on the bridge: this machine is the hosts' gateway, and may forward for other software.
 pub(crate) fn disable_forwarding(bridge: &str) -> Result<()> {
     let path = PathBuf::from(format!("/proc/sys/net/ipv4/conf/{bridge}/forwarding"));
     fs::write(&path, "0").doing("cannot write", &path)
 }
 
-/// The subnets of removed labs.
+/// The subnets of removed labs that the routing rules still block.
 pub fn blocked_subnets() -> Result<Vec<Ipv4Net>> {
     let (listed, used) = (ip_rule("show pref 32765")?, subnets::used_subnets());
     let lab_rules = listed.lines().filter(|line| line.trim_end().ends_with(&format!("proto {PROTOCOL}")));

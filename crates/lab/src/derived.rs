@@ -1,4 +1,4 @@
-//! Cache entries that a script derives from a Debian root filesystem: profiles, ARM roots and kernels.
+//! Cache entries that a script derives from a Debian root filesystem: host profiles, ARM root filesystems and kernels.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use crate::error::IoContext;
 use crate::site::{create_dir, lock_dir};
 use crate::{Architecture, Release, Result, Site, root};
 
-/// How an entry is built.
+/// How a cache entry is built.
 pub(crate) struct Recipe {
     /// A description for the log and for errors.
     pub(crate) operation: &'static str,

@@ -38,8 +38,8 @@ fn remove_dir_if_exists(dir: &Path) -> Result<()> {
     }
 }
 
-/// Removes all labs of this site, their saved disks, and any lab resources on this machine that have no lab directory.
-/// Returns the names of the removed labs. Continues after an error and returns the first.
+/// Removes all labs in the state directory, their saved disks, and any lab resources on this machine that have no lab
+/// directory. Returns the names of the removed labs. Continues after an error and returns the first.
 pub fn down_all(site: &Site) -> Result<Vec<String>> {
     let mut removed = Vec::new();
     let mut first_error = None;
@@ -64,8 +64,8 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
     first_error.map_or(Ok(removed), Err)
 }
 
-/// The bridge names of the labs that have resources on this machine but no directory. A lab of another site is
-/// recognized by the directory in its bridge's alias.
+/// The bridge names of the labs that have resources on this machine but no directory. A lab in another state directory
+/// is recognized by the path in its bridge's alias.
 fn leftovers() -> BTreeSet<String> {
     let from_interfaces =
         network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());

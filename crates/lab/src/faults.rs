@@ -1,7 +1,8 @@
 //! Network faults, and the nftables ruleset that implements them.
 //!
 //! The ruleset is rendered from the whole state and replaced in one transaction, so cutting, healing and restarting
-//! hosts in any order cannot leave a rule behind. Interfaces are matched by name: a cut outlives the host's restart.
+//! hosts in any order cannot leave a rule behind. Interfaces are matched by name, so a network fault (a [`Cut`])
+//! outlives the host's restart.
 
 use std::collections::BTreeSet;
 
@@ -100,7 +101,7 @@ fn impairment_chains(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String
     cuts.iter().enumerate().filter_map(chains).collect()
 }
 
-/// Two expiring set elements with a constant key are the timers, so no process has to switch the rules.
+/// The rules of a flapping link. Two expiring set elements are the timers, so no process has to switch the rules.
 fn flapping_rules(name: &str) -> String {
     let (down, cycle) = (FLAP.0.as_secs(), (FLAP.0 + FLAP.1).as_secs());
     format!(
@@ -203,7 +204,7 @@ table bridge LAB {
     }
 
     #[test]
-    fn a_host_cut_affects_all_networks_and_a_link_cut_only_one() {
+    fn host_isolation_affects_all_networks_and_a_link_fault_only_one() {
         let mut hosts = hosts();
         hosts[0].links.insert(1, [10, 88, 1, 11].into());
         let link = |host: &str| Cut::Link { host: host.to_owned(), network: 1, unplugged: false };
@@ -218,7 +219,7 @@ table bridge LAB {
     }
 
     #[test]
-    fn a_paused_host_is_isolated_and_resuming_it_keeps_other_cuts() {
+    fn a_paused_host_is_isolated_and_resuming_it_keeps_other_faults() {
         let mut hosts = hosts();
         hosts[1].power = Power::Paused;
         let cuts = [Cut::Host("node1".into())];

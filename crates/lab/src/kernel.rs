@@ -1,7 +1,7 @@
 //! Caches Debian's kernel for emulated hosts, and the overlay layer that it needs on top of the root filesystem.
 //!
-//! Containers need neither, so they are not part of the root's recipe, and are fetched only for labs with an emulated
-//! host.
+//! Containers need neither, so they are not built into the root filesystem, and are fetched only for labs with an
+//! emulated host.
 
 use std::path::{Path, PathBuf};
 
@@ -17,8 +17,8 @@ pub struct Kernel {
     pub layer: PathBuf,
 }
 
-/// The kernel for this binary's recipe, fetched now if it is not in the cache. `root` is a root filesystem of this
-/// machine's architecture, and must be a bare one if the kernel's architecture differs.
+/// Returns the cached kernel, and fetches it if necessary. `root` is a root filesystem of this machine's architecture.
+/// If the kernel's architecture differs, `root` must be the `bare` variant of [`root::ensure`].
 pub fn ensure(site: &Site, root: &Path, release: Release, architecture: Architecture) -> Result<Kernel> {
     let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK_SCRIPT)));
     let doing = "fetching the kernel of emulated hosts";

@@ -2,8 +2,8 @@
 //!
 //! A lab is a bridge with N systemd-nspawn containers on it: real systemd, sshd, Debian packages, VRRP, multicast. Some
 //! hosts may be virtual machines instead, which are slow but lose unflushed data when killed. A host is isolated before
-//! it is killed or frozen, so that, as in a real failure, the kernel does not close its connections. The operator's
-//! machine is the bridge's own address.
+//! it is killed or frozen, so that, as in a real failure, the kernel does not close its connections. This machine acts
+//! as the operator's machine, and has the bridge's own address.
 //!
 //! A lab consists of one directory, one cgroup, one bridge and one nftables table, whose names all derive from the
 //! lab's name. Any process can therefore remove it after a crash, without a record of what was created and without
@@ -14,7 +14,7 @@
 //! | [`options`] | a lab's specification |
 //! | [`site`] | the state and cache directories |
 //! | [`root`] | the Debian tree that all hosts share: recipe, cache |
-//! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
+//! | `system`, `derived_cache` | the root filesystems of profiles and of ARM hosts, derived from that tree |
 //! | [`names`] | resource names, derived from the lab's name |
 //! | [`network`] | bridges and interfaces |
 //! | `subnets` | free subnets |

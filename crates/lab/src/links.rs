@@ -96,7 +96,7 @@ pub(crate) fn allocate(
     Ok(networks)
 }
 
-/// The networks of a saved lab, whose addresses are on the hosts' disks.
+/// The networks of a saved lab. They must be reused, because the hosts' disks contain their addresses.
 pub(crate) fn saved_network_specs(state: &State) -> Vec<NetworkSpec> {
     let spec = |(network, number): (&Network, usize)| {
         let host = |host: &HostState| Some(HostSpec { name: host.name.clone(), address: *host.links.get(&number)? });

@@ -1,7 +1,7 @@
-//! The names of a lab's resources on the machine, derived from its state directory and its name.
+//! The names of a lab's bridges, interfaces and cgroups, derived from its state directory and its name.
 //!
-//! Because the names are derived, the leftovers of a crash can be found without a record. Interface names have at most
-//! 15 characters, so they contain a short hash instead of the lab's name.
+//! Because the names are derived, the leftovers of a crash can be found without a state file. Interface names have at
+//! most 15 characters, so they contain a short hash instead of the lab's name.
 
 use std::path::{Path, PathBuf};
 
@@ -46,12 +46,12 @@ impl Names {
         format!("{PREFIX}{}-{index:03}", self.tag)
     }
 
-    /// The machine's end of the host's veth pair, as systemd-nspawn names it.
+    /// This machine's end of a container's veth pair on the first network, as systemd-nspawn names it.
     pub fn link(&self, index: usize) -> String {
         format!("vb-{}", self.machine(index))
     }
 
-    /// The hardware address of an emulated host's network card.
+    /// The MAC address of a virtual machine's network interface.
     pub fn mac(&self, index: usize, network: usize) -> String {
         let (a, b) = self.tag.split_at(2);
         format!("02:52:{a}:{b}:{network:02x}:{index:02x}")
@@ -62,7 +62,7 @@ impl Names {
         if network == 0 { self.bridge() } else { format!("{}n{network}", self.bridge()) }
     }
 
-    /// The machine's end of the host's veth pair or TAP device on the network with this number.
+    /// This machine's end of the host's veth pair or TAP device on the network with this number.
     pub fn host_interface(&self, index: usize, network: usize) -> String {
         if network == 0 { self.link(index) } else { format!("v{network}-{}", self.machine(index)) }
     }
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn names_depend_on_the_site_and_the_lab() {
+    fn names_depend_on_the_state_directory_and_the_lab_name() {
         assert_ne!(Names::new(Path::new("/a"), "default"), Names::new(Path::new("/b"), "default"));
         assert_ne!(Names::new(Path::new("/a"), "one"), Names::new(Path::new("/a"), "two"));
     }

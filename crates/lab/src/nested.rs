@@ -9,8 +9,8 @@ use crate::error::IoContext;
 use crate::options::Filesystem;
 use crate::{Result, names};
 
-/// The host's first process. It remounts the cgroup controllers read-write before systemd inspects them, which happens
-/// only once. The kubelet requires machine-wide sysctl values, so plain files are mounted over those.
+/// The host's first process. It remounts the cgroup controllers read-write, because systemd inspects them only at
+/// startup. It also mounts plain files over the machine-wide sysctls that the kubelet requires.
 const INIT_SCRIPT: &str = r#"
 set -eu
 for controller in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$controller" 2>/dev/null || true; done
@@ -25,8 +25,9 @@ done
 exec /lib/systemd/systemd
 "#;
 
-/// containerd unpacks images to overlays, which cannot be stacked on the host's root overlay. The kubelet evicts all
-/// pods when its filesystem is 90 % full, so it must not see this machine's disk.
+/// The directories that need their own filesystem. containerd unpacks images to overlays, which cannot be stacked on
+/// the host's root overlay. The kubelet evicts all pods when its filesystem is 90 % full, so it must not see this
+/// machine's disk.
 pub fn filesystems() -> [Filesystem; 2] {
     ["/var/lib/containerd", "/var/lib/kubelet"].map(|path| Filesystem { path: path.into(), mib: 4096 })
 }
@@ -54,8 +55,7 @@ fn lab_cgroups_below(own: &str, bridge: &str) -> Vec<PathBuf> {
     own.lines().filter_map(lab_cgroup).collect()
 }
 
-/// Creates a `cpuset` cgroup and its parents. Each copies its parent's CPUs and memory nodes, because a new one has
-/// none.
+/// Creates a `cpuset` cgroup and its parents. A new cgroup has no CPUs or memory nodes, so it copies its parent's.
 pub fn create_cpuset(cgroup: &Path) -> Result<()> {
     let Some(parent) = cgroup.parent() else { return Ok(()) };
     if fs::read_to_string(cgroup.join("cpuset.mems")).is_ok_and(|mems| !mems.trim().is_empty()) {

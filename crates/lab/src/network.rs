@@ -10,7 +10,7 @@ use crate::command::run;
 use crate::names::Names;
 use crate::{Result, containment};
 
-/// Creates the bridge with the operator's address, and records the lab's directory in its alias.
+/// Creates the bridge with this machine's address (`operator`), and stores the lab's directory in the bridge's alias.
 pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: Ipv4Addr, owner: &Path) -> Result<()> {
     let bridge = names.bridge_of(network);
     let [_, _, third, fourth] = operator.octets();

@@ -43,7 +43,7 @@ pub struct Filesystem {
     pub mib: u64,
 }
 
-/// From the minimum that an engine needs to the maximum that a test machine should store per host.
+/// The allowed sizes: enough for a database or etcd, but not too large for a test machine.
 const FILESYSTEM_MIB: std::ops::RangeInclusive<u64> = 32..=16 * 1024;
 
 impl FromStr for Filesystem {
@@ -98,7 +98,7 @@ pub struct Options {
     /// The distribution that the hosts imitate.
     pub profile: Profile,
     pub release: Release,
-    /// Hosts with systemd and sshd, and neither engines nor a package manager.
+    /// Hosts with systemd and sshd, but without the engines (MariaDB, etcd and so on) or a package manager.
     pub bare: bool,
     /// Makes fsync in containers a no-op, so that no host waits for other hosts' writes to the shared disk. A killed
     /// container still loses nothing, but a crash of the machine corrupts the lab. Not for measurements.
@@ -106,7 +106,7 @@ pub struct Options {
     /// A directory that is layered over the root filesystem of every container. It is not copied, so it must not change
     /// while the lab or its saved disks exist.
     pub layer: Option<PathBuf>,
-    /// Hosts that can run containers, as Kubernetes does.
+    /// Whether the hosts can run containers, as Kubernetes requires.
     pub nested: bool,
     /// The timeout for each host to answer on SSH.
     pub boot_timeout: Duration,
@@ -192,7 +192,7 @@ pub fn numbered_hosts(count: usize, subnet: Ipv4Net) -> Result<Vec<HostSpec>> {
 
 /// Checks the number of hosts, and that their names and addresses are valid and unique.
 pub fn check_hosts(subnet: Ipv4Net, hosts: &[HostSpec]) -> Result<()> {
-    // The number in a machine's name has three digits.
+    // The index in a host's systemd-nspawn or QEMU name has three digits.
     if hosts.is_empty() || hosts.len() > 250 {
         return Err(Error::HostCount { wanted: hosts.len(), room: 250, subnet });
     }
@@ -212,7 +212,7 @@ pub fn check_hosts(subnet: Ipv4Net, hosts: &[HostSpec]) -> Result<()> {
     Ok(())
 }
 
-/// The operator's address: the first free one of the subnet.
+/// This machine's address on the lab's bridge: the first free one of the subnet.
 pub fn operator_address(subnet: Ipv4Net, hosts: &[HostSpec], reserved: &[Ipv4Addr]) -> Result<Ipv4Addr> {
     let taken = |a: &Ipv4Addr| hosts.iter().any(|h| h.address == *a) || reserved.contains(a);
     let room = subnet.hosts().count().saturating_sub(1);
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn the_operator_takes_the_first_free_address() {
+    fn the_operator_address_is_the_first_free_one_in_the_subnet() {
         let subnet = "10.1.2.0/24".parse().unwrap();
         let hosts = [host("a", "10.1.2.1"), host("b", "10.1.2.2")];
         let vip = "10.1.2.3".parse().unwrap();

@@ -12,18 +12,19 @@ pub enum Profile {
     /// Debian, unchanged.
     #[default]
     Debian,
-    /// Bare hosts with the paths, accounts and services of Rocky Linux 9, including firewalld and NetworkManager.
+    /// Bare hosts (see [`crate::Options::bare`]) with the paths, accounts and services of Rocky Linux 9, including
+    /// firewalld and NetworkManager.
     Rocky,
     /// Hosts with the services of Ubuntu 24.04: systemd-resolved, systemd-networkd and an active ufw.
     Ubuntu,
-    /// The emulated hosts are bare and enforce Debian's SELinux policy. Containers are unchanged.
+    /// Virtual machines are bare and enforce Debian's SELinux policy. Containers are unchanged.
     Selinux,
 }
 
 impl Profile {
     const ALL: [Self; 4] = [Self::Debian, Self::Rocky, Self::Ubuntu, Self::Selinux];
 
-    /// Its name on the command line.
+    /// The name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Debian => "debian",
@@ -33,7 +34,7 @@ impl Profile {
         }
     }
 
-    /// The script that derives its root filesystem from Debian's.
+    /// The script that derives the profile's root filesystem from Debian's.
     pub(crate) fn script(self) -> Option<String> {
         let own = match self {
             Self::Debian => return None,

@@ -39,7 +39,7 @@ impl Lab {
         self.move_to(next)
     }
 
-    /// Moves all hosts and the operator's address to another subnet, by default a free one. Each keeps its host number.
+    /// Moves all hosts and the bridge to another subnet, by default a free one. Each address keeps its host bits.
     pub fn move_subnet(&mut self, subnet: Option<Ipv4Net>) -> Result<()> {
         let _site_lock = self.site.lock()?;
         let _lock = self.lock_and_reload()?;
@@ -81,7 +81,7 @@ impl Lab {
             let address = format!("{}/{}", host.address, next.subnet.prefix_len());
             if old.health == Health::Dead {
                 let path = Disk::of(&self.dir, host.index).upper.join("etc/lab-network");
-                // The disk of a saved lab has the file in a lower layer.
+                // If the lab started from a snapshot, the directory exists only in a lower overlay layer.
                 fs::create_dir_all(path.with_file_name("")).doing("cannot create", &path)?;
                 fs::write(&path, format!("ADDRESS={address}\nGATEWAY={gateway}\n")).doing("cannot write", &path)?;
                 continue;

@@ -35,8 +35,8 @@ enum Stage {
     Dead,
 }
 
-/// Waits until each host's sshd sends its banner. For a container that is cut off, a listening sshd is enough. A
-/// virtual machine gets more time. It can only be observed over the network, so it is skipped if it is cut off.
+/// Waits until each host's sshd sends its banner. If a network fault (`cuts`) makes a host unreachable, a container's
+/// sshd only has to listen, and a virtual machine is skipped. Virtual machines get a longer timeout.
 pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState], deadline: Duration) -> Result<()> {
     let start = Instant::now();
     // The hosts boot at the same time, and share the processors.
@@ -78,8 +78,8 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
     Ok(())
 }
 
-/// Connects only once a container's socket table shows that sshd listens. A packet to an address that is not yet
-/// configured would only be retried after a full second.
+/// Determines a host's boot stage. Connects to a container only once its socket table shows that sshd listens, because
+/// a packet to an unconfigured address would only be retried after a full second.
 fn boot_stage(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
     if !cgroup.is_populated() {
         return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slow_banner_is_awaited_on_one_connection() {
+    fn the_ssh_probe_waits_for_a_slow_banner_without_reconnecting() {
         use std::io::Write;
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();

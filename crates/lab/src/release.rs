@@ -7,7 +7,7 @@ use crate::{Error, Result};
 /// A Debian release.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Release {
-    /// Debian 11, for bare hosts with an old systemd: its own engines are too old.
+    /// Debian 11, only for testing an old systemd. Its engines (MariaDB, etcd and so on) are too old.
     Bullseye,
     /// Debian 12.
     #[default]
@@ -25,7 +25,7 @@ impl Release {
         if text == Self::Bullseye.suite() { Ok(Self::Bullseye) } else { text.parse() }
     }
 
-    /// Its name in package sources.
+    /// The codename in package sources.
     pub fn suite(self) -> &'static str {
         match self {
             Self::Bullseye => "bullseye",

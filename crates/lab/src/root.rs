@@ -1,6 +1,6 @@
 //! Builds and caches the Debian root filesystem that all hosts share.
 //!
-//! The recipe is [`packages`] and `customize.sh`; changing either yields a new root. A root is built in a work
+//! A root's recipe is [`packages`] and `customize.sh`; changing either yields a new root. A root is built in a work
 //! directory and renamed into place under a lock, so concurrent labs build it once and a crash never leaves a partial
 //! root.
 
@@ -21,10 +21,10 @@ const CUSTOMIZE_SCRIPT: &str = include_str!("customize.sh");
 /// The packages of every host.
 const SYSTEM_PACKAGES: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
     iputils-ping procps ca-certificates less";
-/// The tools that tests use on hosts with engines.
+/// The tools that tests use on hosts that are not bare.
 const TOOLS: &str = "openssl rsync zstd python3 bind9 bind9-dnsutils skopeo";
 const REMOVE_APT_SCRIPT: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
-/// Increment it when a change to the build affects the result but not the recipe.
+/// Part of the recipe hash. Increment it to force a rebuild after a change to the build code.
 const BUILD_VERSION: &str = "1";
 /// The number of most recently used roots to keep, so that switching the branch, release or profile needs no rebuild.
 const MAX_CACHED_ROOTS: usize = 8;
@@ -43,8 +43,8 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
     hash.finalize().iter().take(6).map(|b| format!("{b:02x}")).collect()
 }
 
-/// The packages of hosts that are not bare. They have no package source, so this includes every package that
-/// components usually need.
+/// The packages of hosts that are not bare (minimal). Hosts have no package repository, so this includes every package
+/// that components usually need.
 pub fn packages() -> Vec<&'static str> {
     let mut names: Vec<_> = components::installed::packages_for(&[]).iter().map(|package| package.name).collect();
     names.extend(SYSTEM_PACKAGES.split_whitespace().chain(TOOLS.split_whitespace()));

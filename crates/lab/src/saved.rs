@@ -44,14 +44,14 @@ impl Lab {
     }
 }
 
-/// Prepares the disks of a new lab that starts from a snapshot.
+/// Prepares the disks of a new lab that starts from the snapshot in `saved`.
 pub(crate) fn prepare_from_saved(lab_dir: &Path, state: &State, saved: &Path) -> Result<()> {
     copy_credentials(saved, lab_dir)?;
     state.hosts.iter().try_for_each(|host| Disk::of(lab_dir, host.index).create())
 }
 
-/// Makes large files sparse. Two thirds of the data are zeros preallocated by engines, which each lab that starts from
-/// the snapshot would have to copy.
+/// Makes large files sparse. Two thirds of the data are zeros preallocated by database engines, which each lab that
+/// starts from the snapshot would have to copy.
 fn make_sparse(saved: &Path) -> Result<()> {
     let path = saved.to_string_lossy();
     let args = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];

@@ -1,4 +1,4 @@
-//! The directories of labs and of their shared root filesystems on this machine.
+//! A site: the directories on this machine that hold labs and their shared root filesystems.
 
 use std::fs::{self, File};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -8,7 +8,7 @@ use crate::Result;
 use crate::error::IoContext;
 
 pub(crate) const STATE_FILE: &str = "lab.json";
-/// Not a valid lab name, so it cannot collide with a lab's directory.
+/// The directory of snapshots. It is not a valid lab name, so it cannot collide with a lab's directory.
 const SAVED_DIR: &str = ".saved";
 const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
 
@@ -33,8 +33,8 @@ impl Site {
         }
     }
 
-    /// Held while a lab's name, subnet and bridge are chosen, so that concurrent labs do not choose the same. It
-    /// includes a machine-wide lock, because labs of different sites also share subnets and bridge names.
+    /// Takes the locks that keep concurrent labs from choosing the same name, subnet or bridge. They include a
+    /// machine-wide lock, because labs of different sites also share subnets and bridge names.
     pub(crate) fn lock(&self) -> Result<[File; 2]> {
         create_dir(&self.state, 0o755)?;
         let machine = Path::new(MACHINE_LOCK);
@@ -47,7 +47,7 @@ impl Site {
         self.state.join(name)
     }
 
-    /// The directory of saved labs. It is removed when all labs are taken down.
+    /// The directory of lab snapshots. It is removed when all labs are taken down.
     pub fn saved(&self) -> PathBuf {
         self.state.join(SAVED_DIR)
     }

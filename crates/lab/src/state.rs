@@ -34,7 +34,7 @@ pub enum HostKind {
     Vm,
 }
 
-/// The resources of an emulated host.
+/// The CPUs and memory of a virtual machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VmSize {
     pub processors: u32,
@@ -47,11 +47,11 @@ impl Default for VmSize {
     }
 }
 
-/// The settings that all emulated hosts of a lab share.
+/// The settings that all virtual machines of a lab share.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Emulation {
     pub architecture: Architecture,
-    /// Whether their kernels enable SELinux.
+    /// Whether the guest kernels enable SELinux.
     pub selinux: bool,
 }
 
@@ -60,7 +60,7 @@ pub struct Emulation {
 pub struct HostState {
     pub name: String,
     pub address: Ipv4Addr,
-    /// Its addresses on the additional networks, by network number.
+    /// The host's addresses on the additional networks, by network number.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub links: BTreeMap<usize, Ipv4Addr>,
     /// Counted from 1, in the order in which the hosts were given.
@@ -92,7 +92,8 @@ pub enum Cut {
     /// One link of a host, or of the [`OPERATOR`](crate::OPERATOR), drops all packets. `network` is the network's
     /// number. An `unplugged` container also loses the carrier until it is restarted.
     Link { host: String, network: usize, unplugged: bool },
-    /// The host's network is degraded. Only flapping also affects the operator's machine.
+    /// The host's network is degraded. Of the impairments, only flapping also affects traffic with the operator's
+    /// machine.
     Impaired { host: String, impairment: Impairment },
 }
 
@@ -119,7 +120,7 @@ pub struct State {
     /// The additional networks, numbered from 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<Network>,
-    /// The shared root under the hosts' disks.
+    /// The shared root filesystem, which is the lowest layer of the hosts' disks.
     pub root: PathBuf,
     #[serde(default)]
     pub emulation: Emulation,
@@ -127,6 +128,7 @@ pub struct State {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layer: Option<PathBuf>,
     pub hosts: Vec<HostState>,
+    /// The active network faults.
     #[serde(default)]
     pub cuts: Vec<Cut>,
     /// Directories of each host with a filesystem of limited size.
@@ -150,7 +152,7 @@ impl State {
         if dir.exists() { Self::read(&dir, name) } else { Err(no_such_lab(site, name)) }
     }
 
-    /// The state in the directory of a lab, or of a saved one.
+    /// The state in the directory of a lab, or of a lab snapshot.
     pub fn read(dir: &Path, name: &str) -> Result<Self> {
         let path = dir.join(STATE_FILE);
         let bad = |path, why: String| Error::BadState { name: name.to_owned(), path, why };
@@ -189,7 +191,7 @@ impl State {
     }
 }
 
-/// The lock that every change to a lab requires.
+/// Takes the lock that every change to a lab requires.
 pub(crate) fn lock_lab(site: &Site, name: &str) -> Result<File> {
     let dir = site.lab_dir(name);
     // Locking fails if the lab is removed during the wait.
@@ -218,12 +220,12 @@ pub(crate) fn roots_in_use(site: &Site) -> Vec<PathBuf> {
     labs.map(|s| s.root).collect()
 }
 
-/// A lab's private SSH key, for root and ops on every host.
+/// A lab's private SSH key, for the users `root` and `ops` on every host.
 pub fn key_file(lab_dir: &Path) -> PathBuf {
     lab_dir.join("id_ed25519")
 }
 
-/// The password of the user ops, for SSH and for sudo.
+/// The password of the user `ops`, for SSH and for sudo.
 pub fn password_file(lab_dir: &Path) -> PathBuf {
     lab_dir.join("ops-password")
 }

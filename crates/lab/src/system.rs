@@ -1,4 +1,4 @@
-//! Selects the root filesystems of a lab's containers and emulated hosts.
+//! Selects the root filesystems of a lab's containers and virtual machines.
 
 use std::path::{Path, PathBuf};
 
@@ -22,13 +22,13 @@ impl System {
     pub(crate) fn root(self, site: &Site) -> Result<PathBuf> {
         let base = root::ensure(site, self.release, self.bare)?;
         let Some((recipe, entry)) = self.derived(site, &base) else { return Ok(base) };
-        // Marked first, so that no other process prunes it as soon as it exists.
+        // Mark the cache entry as used before building it, so that no other process prunes it.
         root::mark_used(&entry)?;
         recipe.ensure(site, &entry)?;
         Ok(entry)
     }
 
-    /// The kernel of an emulated host with this system.
+    /// The kernel of a virtual machine with this system.
     pub(crate) fn kernel(self, site: &Site) -> Result<Kernel> {
         kernel::ensure(site, &root::ensure(site, self.release, self.bare)?, self.release, self.architecture)
     }
@@ -38,7 +38,7 @@ impl System {
         base.is_dir() && self.derived(site, &base).is_none_or(|(_, entry)| entry.is_dir())
     }
 
-    /// The recipe and the cache entry, unless this is Debian's own root filesystem.
+    /// The build recipe and cache path of a root filesystem derived from `base`. `None` if `base` is used unchanged.
     fn derived(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
         let Self { release, architecture, .. } = self;
         let script =
@@ -65,7 +65,7 @@ impl Options {
         }
     }
 
-    /// `None` if the lab has no emulated hosts.
+    /// `None` if the lab has no virtual machines.
     pub(crate) fn vm_system(&self) -> Option<System> {
         let containers = self.container_system();
         let bare = containers.bare || self.profile == Profile::Selinux || self.vm_architecture != Architecture::X86_64;
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn options_that_cannot_take_effect_are_refused() {
+    fn incompatible_profile_architecture_and_vm_options_are_refused() {
         let cases = [
             (options(Selinux, None), "--vm HOST"),
             (Options { vm_architecture: Aarch64, ..options(Debian, None) }, "--vm HOST"),

@@ -3,7 +3,7 @@
 //! A killed or paused host cannot recover by itself, so a supervisor process is started before such a fault. It has its
 //! own session and runs in the lab's cgroup, so it outlives the operator's process and ends with the lab. After a
 //! delay, it executes its undo job, unless that was cancelled. The job is a file in the lab's directory. The supervisor
-//! locks it while it is alive, so no PID is needed.
+//! locks that file until it exits, so no PID is needed.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{ErrorKind, Write};
@@ -26,7 +26,7 @@ use crate::{Error, Result, Site};
 pub enum Undo {
     Start(Vec<String>),
     Resume(Vec<String>),
-    /// Undo this cut and no other.
+    /// Removes only this network fault.
     Heal(Cut),
 }
 
@@ -143,7 +143,7 @@ impl Lab {
         Err(Error::SupervisorNotStarted { lab: self.name().to_owned(), output })
     }
 
-    /// The IDs of the jobs that were neither cancelled nor executed, for residue checks.
+    /// The IDs of the jobs that were neither cancelled nor executed, to detect leftovers.
     pub fn pending_undo_jobs(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
         let ids = entries
@@ -153,7 +153,7 @@ impl Lab {
         ids
     }
 
-    /// Cancels the scheduled heals of impairments. After a manual heal, they would end the next impairment early.
+    /// Cancels the jobs that would end a network impairment. After a manual repair, they would end the next one early.
     pub fn cancel_heals(&self) -> Result<()> {
         for path in self.pending_undo_jobs().iter().map(|id| job_path(&self.dir, id)) {
             let Ok(order) = File::open(&path) else { continue };

@@ -60,8 +60,8 @@ exec nice -n "$@"
 ' launch "$@"
 "#;
 
-/// Prioritizes an emulated host over the containers, which are about 12 times faster. It gets three times the CPU share
-/// of each, and more in a large lab.
+/// The nice value that prioritizes an emulated host over the containers, which are about 12 times faster. It gives
+/// three times a container's CPU share, and more in a large lab.
 fn niceness(hosts: usize) -> String {
     format!("-{}", 5 + hosts.saturating_sub(6).min(5))
 }
@@ -90,7 +90,8 @@ pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -
     let key = disk.upper.join("etc/ssh/ssh_host_ed25519_key.pub");
     let public = fs::read_to_string(&key).doing("cannot read", &key)?;
     fs::write(&files.known_hosts, format!("{} {public}", host.address)).doing("cannot write", &files.known_hosts)?;
-    // The root comes first: an overlay shows the attributes of the uppermost directory, including its SELinux label.
+    // The root filesystem is the top lower layer: an overlay shows the attributes of the uppermost directory, including
+    // its SELinux label.
     let layers = format!(
         "lowerdir={}:{},upperdir={},workdir={}",
         root.display(),

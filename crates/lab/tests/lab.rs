@@ -216,7 +216,7 @@ fn a_lab_supports_commands_faults_and_removal() {
 
 /// Runs in its own network namespace and only looks up routes, so that a failure sends no packets.
 #[test]
-fn traffic_stays_on_the_machine_after_the_lab_is_removed() {
+fn lab_traffic_is_not_routed_to_the_uplink_after_the_lab_is_removed() {
     // `down_all` in the machine's namespace would treat this lab as a leftover, because it cannot see its bridge.
     let _lock = lock_down_all();
     let (_dir, site) = site();

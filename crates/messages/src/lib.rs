@@ -1,4 +1,4 @@
-//! All messages for operators, in English and Chinese, from the catalogues under `locales`.
+//! All messages for operators, in English and Chinese, from the Fluent catalogues under `locales`.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -129,7 +129,8 @@ type RewriteFn = Arc<dyn Fn(&str) -> String + Send + Sync>;
 pub struct Texts {
     language: Language,
     rewrite: Option<RewriteFn>,
-    /// The subjects that make up the capability `control`, if the cluster file has services in it.
+    /// The IDs by which the capability `control` is shown: `service/NAME` for each of its services, `control` for the
+    /// rest.
     control_subjects: Arc<OnceLock<Vec<String>>>,
 }
 
@@ -160,7 +161,7 @@ impl Texts {
         let _ = self.control_subjects.set(subjects);
     }
 
-    /// The name of a service (`service/NAME`), or of a capability without its services.
+    /// The display name of a service (`service/NAME`), a network link (`link/NETWORK`) or a capability.
     pub fn subject(&self, id: &str) -> String {
         match id.split_once('/') {
             Some((components::LINK, network)) => self.get("subject-link", &[("network", network.to_owned())]),
@@ -169,7 +170,7 @@ impl Texts {
         }
     }
 
-    /// The name of a whole capability.
+    /// The display name of a capability. For `control`, it lists the services that provide it.
     pub fn capability(&self, id: &str) -> String {
         match self.control_subjects.get().filter(|_| id == model::Capability::Control.id()) {
             Some(subjects) => subjects.iter().map(|id| self.subject(id)).collect::<Vec<_>>().join(" + "),
@@ -193,7 +194,7 @@ impl Texts {
         Self { rewrite: Some(Arc::new(revise)), ..self }
     }
 
-    /// Texts with the same rewrite in another language, and without the service names of a cluster.
+    /// A copy in another language. It keeps the rewrite, but not the service names.
     #[must_use]
     pub fn in_language(&self, language: &str) -> Self {
         Self { rewrite: self.rewrite.clone(), ..Self::choose(Some(language)) }
@@ -241,7 +242,7 @@ impl Texts {
         })
     }
 
-    /// Translates a note, including its causes.
+    /// Translates a note (a message code with arguments), including its causes.
     pub fn note(&self, note: &Note) -> String {
         // An argument may be a nested note, which is translated in place.
         let translate = |name: &str, text| match note.inner(name) {
@@ -335,7 +336,7 @@ impl Texts {
         self.language.tag()
     }
 
-    /// One of the three texts of a problem in a cluster file: the message, `reason` or `hint`.
+    /// Formats a cluster file problem: its message, or the attribute `part` (`reason` or `hint`).
     pub fn problem(&self, problem: &model::Problem, part: Option<&str>) -> String {
         let id = format!("problem-{}{}", problem.code, part.map(|p| format!(".{p}")).unwrap_or_default());
         let arguments: Vec<_> = problem.args.iter().map(|(k, v)| (*k, v.clone())).collect();
@@ -348,7 +349,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn problems_are_translated_in_both_languages() {
+    fn cluster_file_problems_are_translated_in_both_languages() {
         let problem = model::parse("apiVersion: x\n").unwrap_err().0.remove(0);
         for language in ["en", "zh_CN.UTF-8"] {
             let texts = Texts::choose(Some(language));
@@ -401,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_bootstrap_pair_mentions_apt_only_if_it_is_a_package_source() {
+    fn the_empty_bootstrap_pair_note_mentions_apt_only_if_packages_are_enabled() {
         let mut cluster = model::parse(include_str!("../../../examples/offline.yaml")).unwrap();
         let report = wire::ProbeReport {
             component: components::registry::ID.to_owned(),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Console {
     pub port: u16,
-    /// The endpoint at whose virtual IP the console is also served. All its candidates are control hosts.
+    /// The endpoint at whose virtual IP the console is also served. Only control hosts can hold that address.
     pub endpoint: Option<String>,
     /// Certificate and key on the operator's machine. With `None`, browsers get a certificate of the cluster's CA.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -16,6 +16,6 @@ pub struct Console {
 
 impl Console {
     pub const DEFAULT_PORT: u16 = 9350;
-    /// The name of its generated password among the cluster's secrets.
+    /// The name of the console's generated password among the cluster's secrets.
     pub const PASSWORD: &str = "console/password";
 }

@@ -51,7 +51,8 @@ pub enum DatabaseTls {
 }
 
 impl DatabaseTls {
-    /// The external database's CA is stored with the secrets, so that operators who lack the file can still apply.
+    /// The name of the secret that stores the external database's CA, so that operators without the file can run
+    /// `apply`.
     pub const CA_SECRET: &str = "external-database/ca";
 
     /// `None` if the mode needs a CA file and has none, or would ignore it. As in MySQL, a CA file alone means

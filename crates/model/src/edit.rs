@@ -87,7 +87,8 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
         changed.get(span.offset..span.offset + span.len)?;
         changed.replace_range(span.offset..span.offset + span.len, &new);
     }
-    // Other references to the old name, such as candidates, now fail validation, which gives their positions.
+    // Other references to the old name, such as virtual IP candidates, now fail validation, which gives their
+    // positions.
     while let Some(span) = crate::parse(&changed).err().and_then(|problems| {
         let is_former_name = |span: &Span| {
             changed
@@ -102,8 +103,8 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
     has_hosts(&changed, names).then_some(changed)
 }
 
-/// Copies the successor's entry from `next`, without the role `without`, and inserts it after the host that it
-/// replaces. Returns `None` if the file must be edited manually.
+/// Adds the replacement host `successor` to `text`, after `former`. Its entry is copied from `next`, the cluster file
+/// after the replacement, minus the role `without`. Returns `None` if the file must be edited manually.
 pub fn with_pending_successor(
     text: &str,
     next: &str,
@@ -281,7 +282,7 @@ spec:
     }
 
     #[test]
-    fn a_successor_takes_the_entry_of_the_replaced_host() {
+    fn replacing_a_host_changes_only_its_name_and_address() {
         let changed = with_successor(TEXT, "node3", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         assert_eq!(changed, TEXT.replace("node3", "node7").replace("10.88.0.13", "10.88.0.17"));
         assert_eq!(with_successor(TEXT, "node9", "node7", "10.88.0.17".parse().unwrap()), None);
@@ -298,7 +299,7 @@ spec:
     }
 
     #[test]
-    fn a_successor_is_inserted_after_the_host_it_replaces() {
+    fn a_pending_replacement_host_is_inserted_after_the_old_host() {
         let address = "10.88.0.17".parse().unwrap();
         let two_roles =
             TEXT.replace("[control]", "[control, build]").replace("- control", "- build\n        - control");
@@ -321,7 +322,7 @@ spec:
     }
 
     #[test]
-    fn only_a_replacement_allows_an_even_member_count() {
+    fn an_even_member_count_is_valid_only_during_a_host_replacement() {
         let text = crate::preset(crate::Preset::ThreeNode);
         let next = with_successor(text, "node2", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         let both = with_pending_successor(text, &next, ("node2", "node7"), None).unwrap();

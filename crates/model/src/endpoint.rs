@@ -115,7 +115,7 @@ impl BalancerKind {
         }
     }
 
-    /// Whether it can also accept clients at a previous address. The other balancers support only one address.
+    /// Whether the balancer can serve an endpoint's previous address in addition to its current one.
     pub const fn serves_several_addresses(self) -> bool {
         matches!(self, Self::Haproxy)
     }
@@ -132,7 +132,7 @@ pub struct Vip {
     pub network: String,
     /// Prefix length of that network.
     pub prefix: u8,
-    /// 1..=255, unique in the file; derived from the address unless the cluster file sets it.
+    /// The VRRP router ID: 1..=255, unique in the file; derived from the address unless the cluster file sets it.
     pub vrid: u8,
     /// Hosts that may hold the address, most preferred first; at least one.
     pub candidates: Vec<HostName>,

@@ -1,6 +1,7 @@
 //! Files and directories on the operator's machine that are copied to a service's hosts.
 //!
-//! The cluster file has only their paths. `ops` lists their contents before a run, because this crate does no I/O.
+//! The cluster file has only their paths. The `ops` crate lists their contents before a run, because this crate does no
+//! I/O.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -30,7 +31,7 @@ impl FileSource {
 /// The contents of a source, if they are known on this machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum SourceContents {
-    /// Each host keeps the version that it has.
+    /// The source was not read. Each host keeps its current version.
     #[default]
     Unknown,
     /// The source is missing locally. Each host keeps its version, and a host without one receives this listing.

@@ -25,7 +25,7 @@ impl ImageRegistry {
         format!("{}{}/password", Self::SECRET_PREFIX, self.address)
     }
 
-    /// The CA is stored with the secrets so that operators who lack the file can still apply.
+    /// The name of the secret that stores the CA, so that operators without the file can run `apply`.
     pub fn ca_secret(&self) -> String {
         format!("{}{}/ca", Self::SECRET_PREFIX, self.address)
     }

@@ -13,9 +13,10 @@ use crate::upstream::Version;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Install {
     pub helm: Version,
-    /// A download mirror, or a directory on the hosts. `None`: the bootstrap pair, or else the official downloads.
+    /// The source of Helm: a mirror, or a directory on the hosts. `None`: the bootstrap pair, or else the official
+    /// downloads.
     pub helm_from: Option<String>,
-    /// `None`: the bootstrap pair, or else the vendor.
+    /// `None`: the chart comes from the bootstrap pair, or else from the vendor.
     pub chart: Option<ChartLocation>,
     /// The checksum of the chart's archive, in lower case.
     pub sha256: Option<String>,
@@ -24,7 +25,7 @@ pub struct Install {
     pub values_files: Vec<PathBuf>,
     pub patches: Vec<ObjectPatch>,
     pub timeout_s: u64,
-    /// `None` if the run does not change the release: in most other workflows, or if an input file is missing.
+    /// `None` if the command does not change the Helm release, or if an input file is missing.
     #[serde(skip)]
     pub inputs: Option<InstallInputs>,
 }
@@ -60,7 +61,7 @@ pub struct InstallInputs {
     pub values: Vec<BTreeMap<String, Value>>,
     /// A local chart, as a compressed archive.
     pub chart: Option<Vec<u8>>,
-    /// The installed version, if it differs from the file's. The run is then an upgrade that has been checked.
+    /// The installed version, if it differs from the file's. It is set only after the upgrade checks have passed.
     pub upgrade_from: Option<String>,
 }
 

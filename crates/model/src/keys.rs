@@ -40,7 +40,7 @@ pub(crate) fn unknown_keys(text: &str, first: &Problem) -> Vec<Problem> {
 /// Warnings for keys that are present but have no value.
 pub fn empty_key_warnings(text: &str) -> Vec<FileWarning> {
     let mut found = KeyFindings::default();
-    // Use no schema, so that this also works for a bundle recipe.
+    // Use no schema, so that this also works for other files, such as bundle recipes.
     let source = Source::new(text);
     let _ = yaml::read_with(&source.text, KeyVisitor { root: &Value::Null, schema: None, found: &mut found });
     let to_warning = |(parents, key): (Vec<String>, At<String>)| {
@@ -48,7 +48,7 @@ pub fn empty_key_warnings(text: &str) -> Vec<FileWarning> {
         let misread =
             |kind: &'static str| FileWarning::Misread { kind, args: vec![("line", key.span.line.to_string())] };
         if values::INLINE_VALUE_PATHS.iter().any(|root| parents.starts_with(root)) {
-            // Here a null removes a setting, which is intended if it is spelled out.
+            // In Helm values and patches, a null removes a setting. An explicit `null` is intended.
             let rest = source.text.get(key.span.offset + key.span.len..).unwrap_or_default();
             let value = rest.trim_start_matches(['"', '\'', ':', ' ', '\t']);
             let is_explicit = ["null", "Null", "NULL", "~"].iter().any(|null| value.starts_with(null));

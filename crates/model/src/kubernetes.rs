@@ -33,7 +33,7 @@ pub struct Kubernetes {
     /// The time within which the pods of a lost node are replaced, if the file sets it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failover_s: Option<u64>,
-    /// As `http://HOST:PORT`.
+    /// The HTTP proxy, as `http://HOST:PORT`.
     pub proxy: Option<String>,
     /// Domains, addresses and networks that bypass the proxy.
     pub no_proxy: Vec<String>,

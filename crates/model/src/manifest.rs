@@ -1,4 +1,4 @@
-//! Kubernetes manifests on the operator's machine. The cluster file has only their paths; `ops` reads them before a run.
+//! Kubernetes manifests on the operator's machine. The cluster file has only their paths; the `ops` crate reads them.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -80,7 +80,7 @@ impl ManifestObject {
         Ok(objects)
     }
 
-    /// Whether server-side apply can address it: it has a literal name, or is a list of objects.
+    /// Whether the object can be applied server-side: it has a literal name or is a list, and is not a Kustomize file.
     pub fn is_applicable(&self) -> bool {
         let has_name =
             crate::yaml::read_foreign::<NamedObject>(&self.text).is_ok_and(|it| !it.metadata.name.is_empty());
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn documents_keep_their_text_and_position() {
+    fn split_manifest_documents_keep_their_text_and_line_number() {
         let secret = "apiVersion: v1\nkind: Secret\nstringData:\n  key: |\n    ---\n    hunter2\nmode: 0644\n";
         let text =
             format!("# only a comment\n---\n{secret}--- # next\n{{\"apiVersion\": \"v1\", \"kind\": \"Namespace\"}}");
@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(objects[0].text, secret);
     }
 
-    /// YAML 1.2 forbids it, but Helm and kubectl accept it, and Rainbond's CRDs have it.
+    /// YAML 1.2 forbids this syntax, but Helm and kubectl accept it, and Rainbond's CRDs use it.
     #[test]
     fn a_quoted_scalar_may_continue_without_indentation() {
         let text = "apiVersion: v1\nkind: A\nspec:\n  description: 'one\n  two'\n";

@@ -73,7 +73,8 @@ pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
     }
 }
 
-/// A `docker run` line is masked from its first password, but its options, ports, volumes and image are not secret.
+/// Whether a problem is about a container's option, port, volume or image. These are not secret, although a `docker
+/// run` line is masked from its first password.
 fn is_about_container_option(problem: &Problem) -> bool {
     use crate::codes::{BAD_VALUE, COMPOSE_KEY, COMPOSE_VALUE, PORT_MAPPING};
     if problem.code != BAD_VALUE.id {
@@ -119,7 +120,7 @@ fn mask(text: &str) -> String {
         let key_prefixes = [&SECRET_KEYS[..], if notify.is_some() { &NOTIFY_SECRET_KEYS } else { &[] }].concat();
         let secret_start = |from| secret_start(&lower, from, &key_prefixes);
         let mut done = 0;
-        // A bot's URL is a credential.
+        // A webhook URL is a credential.
         let hook = line.find("://").map(|at| at + 3).or_else(|| hook_value_start(&lower));
         let hook = hook.filter(|_| notify.is_some()).map(|at| (at, line.len()));
         let address = hook.filter(|(at, _)| secret_start(0).is_none_or(|start| start >= *at));
@@ -200,7 +201,8 @@ fn secret_start(lower: &str, mut from: usize, key_prefixes: &[&str]) -> Option<u
     None
 }
 
-/// Whether this entry is a secret source. An invalid variable name is not, because it may be the secret itself.
+/// Whether the entry is a secret source. `env:` with an invalid variable name is not, because the name may be the
+/// secret itself.
 fn is_source(entry: &str) -> bool {
     let name = entry.strip_prefix("env:").and_then(|rest| rest.split(['}', ',']).next()?.split(" #").next());
     let is_invalid_name =
@@ -222,7 +224,7 @@ fn url_password_range(line: &str) -> Option<(usize, usize)> {
     })
 }
 
-/// The start of a channel's value if it is a scalar instead of a mapping. Such a value is the bot's URL or key.
+/// The start of a channel's value if it is a scalar instead of a mapping. Such a value is the webhook's URL or key.
 fn hook_value_start(lower: &str) -> Option<usize> {
     let (key, value) = lower.split_once(": ")?;
     let hook = ["webhook", "dingtalk", "feishu", "wecom"].contains(&key.trim_start());

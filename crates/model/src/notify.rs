@@ -7,6 +7,7 @@ use crate::types::SecretSource;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Notify {
+    /// Whether messages are in Chinese instead of English.
     pub chinese: bool,
     /// The HTTP proxy for webhooks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -92,17 +93,17 @@ impl Channel {
         }
     }
 
-    /// The name of its URL among the cluster's secrets. It cannot collide with an account name.
+    /// The name of the webhook URL among the cluster's secrets. It cannot collide with an account name.
     pub fn url_secret_name(&self) -> String {
         format!("{}{}-url", Self::SECRET_PREFIX, self.name())
     }
 
-    /// The name of its password or signing secret among the cluster's secrets.
+    /// The name of the channel's password or signing secret among the cluster's secrets.
     pub fn secret_name(&self) -> String {
         format!("{}{}-secret", Self::SECRET_PREFIX, self.name())
     }
 
-    /// The names and sources of its secrets.
+    /// The names and sources of the channel's secrets.
     pub fn secrets(&self) -> Vec<(String, &SecretSource)> {
         let (url, secret) = match self {
             Self::Hook { url, secret, .. } => (Some(url), secret.as_ref()),

@@ -1,6 +1,7 @@
 //! The platform that runs on top of the cluster.
 //!
-//! Its own installer deploys most of it. The cluster file still names it, because capabilities depend on it.
+//! The platform's own installer deploys most of it. The cluster file still names the platform, because capabilities
+//! depend on it.
 
 use serde::{Deserialize, Serialize};
 
@@ -24,7 +25,7 @@ impl Platform {
         self.kind != PlatformKind::Kubernetes
     }
 
-    /// Whether Helm can install it on a Kubernetes cluster that its own installer did not deploy.
+    /// Whether Helm can install the platform on an existing Kubernetes cluster.
     pub fn has_chart(self) -> bool {
         match self.kind {
             PlatformKind::Rainbond => self.version == Some((5, 17)) || self.is_rainbond_6(),
@@ -34,7 +35,7 @@ impl Platform {
         }
     }
 
-    /// The default registries of its chart and its operator.
+    /// The default image registries of the platform's Helm chart and Kubernetes operator.
     pub fn image_registries(self) -> &'static [&'static str] {
         match self.kind {
             PlatformKind::Cloudpods => &["docker.io", "registry.cn-beijing.aliyuncs.com"],
@@ -63,7 +64,7 @@ impl Platform {
         }
     }
 
-    /// Whether it stores data of its own in the Kubernetes etcd, and needs a certificate for it.
+    /// Whether the platform stores its own data in the Kubernetes etcd, and needs a certificate for it.
     pub fn is_etcd_client(self) -> bool {
         self.kind == PlatformKind::Rainbond && !self.is_rainbond_6()
     }
@@ -74,7 +75,7 @@ impl Platform {
     }
 }
 
-/// Paths of DCE's installation media on each bootstrap host.
+/// Paths of the DaoCloud Enterprise (DCE) installation media on each bootstrap host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InstallationMedia {
     pub directory: String,

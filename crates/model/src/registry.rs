@@ -9,7 +9,7 @@ use crate::types::{Cluster, Endpoint, Host, Role, SecretSource};
 /// Settings of a bootstrap pair that Quorate runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bootstrap {
-    /// The public key that bundles must be signed with.
+    /// The public key that bundles (archives of the pair's content) must be signed with.
     pub signer: String,
     /// Whether the hosts use the pair as a package repository.
     pub packages: bool,
@@ -23,7 +23,7 @@ pub struct Bootstrap {
 }
 
 impl Bootstrap {
-    /// A placeholder for the signer until the first bundle is created, which generates the key.
+    /// The value of `signer` until the key is generated, which happens when the first bundle is created.
     pub const PENDING_SIGNER: &str = "pending";
 
     pub fn lacks_signer(&self) -> bool {

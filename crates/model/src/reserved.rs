@@ -1,5 +1,5 @@
-//! The engines' directories and ports, which a cluster file must not use. Components import the same constants, so
-//! validation and deployment agree.
+//! The directories and ports of MariaDB, etcd, Kubernetes and NFS, which a cluster file must not use. Components import
+//! the same constants, so validation and deployment agree.
 
 use std::path::Path;
 

@@ -25,7 +25,7 @@ pub struct Service {
     /// `None` if the service is managed externally.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run: Option<Run>,
-    /// `None` if the service is only used in calculations. Always set if it is run or published.
+    /// `None` if the service is only used in failure calculations. Always set if it is run or published.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<Health>,
     /// Its listening ports, including those of its routes and its health check; sorted.
@@ -41,7 +41,7 @@ pub struct Service {
     pub account: Option<ServiceAccount>,
 }
 
-/// The name of the account's password among the service's secrets.
+/// The name of the [`ServiceAccount`] password among the service's secrets.
 pub const ACCOUNT_SECRET: &str = "password";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,7 +68,7 @@ pub struct Run {
     pub env: BTreeMap<String, Template>,
     /// File contents by absolute path, as the service sees it.
     pub files: BTreeMap<String, Template>,
-    /// The same for files and directories that are copied from the operator's machine.
+    /// The files and directories that are copied from the operator's machine, by absolute path.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub sources: BTreeMap<String, FileSource>,
     /// The service's secrets by name. Those without a source are generated.
@@ -154,7 +154,7 @@ pub enum Health {
     Nfs {
         port: u16,
     },
-    /// The unit is active, which is all that can be checked for a service without ports.
+    /// The systemd unit is active, which is all that can be checked for a service without ports.
     Runs,
 }
 

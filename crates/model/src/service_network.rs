@@ -13,12 +13,12 @@ pub struct ServiceLink<'c> {
 }
 
 impl Host {
-    /// Its own address on a network, if it is attached to it.
+    /// The host's address on a network; `None` if it is not attached.
     pub fn address_on(&self, network: &Network) -> Option<IpAddr> {
         self.own_addresses().find(|address| network.cidr.contains(address))
     }
 
-    /// Its cluster address, followed by its service addresses.
+    /// The host's cluster address, followed by its service addresses.
     pub fn own_addresses(&self) -> impl Iterator<Item = IpAddr> {
         std::iter::once(self.address).chain(self.service_addresses.iter().copied())
     }
@@ -34,7 +34,7 @@ impl Cluster {
         self.hosts.iter().flat_map(|host| &host.service_addresses).any(|address| network.cidr.contains(address))
     }
 
-    /// The networks from which hosts connect to each other. Without service addresses, any network may be one.
+    /// The networks from which hosts connect to each other. If no host has service addresses, these are all networks.
     pub fn cluster_networks(&self) -> impl Iterator<Item = &Network> {
         let is_separated = self.hosts.iter().any(|host| !host.service_addresses.is_empty());
         let has_host = |network: &Network| self.hosts.iter().any(|host| network.cidr.contains(&host.address));

@@ -23,12 +23,12 @@ impl<'c> SiteCertificate<'c> {
 
     /// The names of the certificate and of the key among the cluster's secrets.
     pub fn secret_names(&self) -> [String; 2] {
-        // An endpoint may be called `console`, but its name has no dot.
+        // `spec.console` cannot collide with an endpoint named `console`, because endpoint names have no dots.
         let owner = self.endpoint.map_or("spec.console", |endpoint| endpoint.name.as_str());
         ["certificate", "key"].map(|part| format!("{}{owner}/{part}", Self::SECRET_PREFIX))
     }
 
-    /// The key of the cluster file that refers to it.
+    /// The YAML key that configures this certificate.
     pub fn cluster_file_key(&self) -> String {
         self.endpoint.map_or_else(|| "console.tls".to_owned(), |endpoint| format!("endpoints[{}].tls", endpoint.name))
     }

@@ -99,13 +99,13 @@ impl Storage {
     }
 }
 
-/// One volume on all hosts with the role `storage`.
+/// One GlusterFS volume on all hosts with the role `storage`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Glusterfs {
     /// Copies of each file; 2 or more.
     pub replicas: usize,
-    /// Each file is stored on one set. Either all sets have an arbiter or none has.
+    /// Each file is stored on one replica set. Either all sets have an arbiter or none has.
     pub sets: Vec<ReplicaSet>,
     /// Whether the operator accepts the split-brain risk of two replicas without an arbiter.
     pub may_split: bool,
@@ -122,7 +122,7 @@ pub struct Glusterfs {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaSet {
     pub copies: Vec<HostName>,
-    /// Stores file names and which copy is current, but no content.
+    /// The tie-breaker host. It stores file names and which copy is current, but no content.
     pub arbiter: Option<HostName>,
 }
 

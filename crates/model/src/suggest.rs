@@ -3,7 +3,7 @@
 /// Longer words are not worth comparing and would cost quadratic time on hostile input.
 const MAX_CHARS: usize = 64;
 
-/// Quorate's names, each with its equivalents in other tools.
+/// Quorate's keys and values, each with its equivalents in other tools.
 const SYNONYMS: [(&str, &[&str]); 22] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),

@@ -23,7 +23,7 @@ pub(crate) fn seconds(text: &str) -> Option<i64> {
     milliseconds.div_ceil(1000).try_into().ok()
 }
 
-/// All prefixes are binary, as in Docker and MariaDB.
+/// Parses a size into MiB. All unit prefixes are powers of 1024, as in Docker and MariaDB.
 pub(crate) fn mib(text: &str) -> Option<i64> {
     let factor = |unit: &str| {
         let has = |prefix: &&str| matches!(unit.strip_prefix(*prefix), Some("" | "b" | "i" | "ib"));

@@ -23,8 +23,8 @@ pub fn parse_values(text: &str) -> Result<Vec<BTreeMap<String, Value>>, Problem>
     yaml::read_foreign_documents::<At<Value>>(text)?.into_iter().map(map).collect()
 }
 
-/// Likely errors in the map at the key path `root`, up to the first syntax error. Each has a line and a kind, whose
-/// message is `misread-<kind>`.
+/// Finds likely errors in the map at the key path `root`, up to the first syntax error. Returns the kind and line of
+/// each. The kind selects the message `misread-<kind>`.
 pub fn lint_values(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> {
     // One entry for each open collection. A map has its latest key, and whether that key's value comes next.
     let mut open: Vec<Option<(String, bool)>> = Vec::new();
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_has_a_kind_and_a_line_but_no_value() {
+    fn a_helm_values_parse_error_has_a_code_and_line_but_leaks_no_value() {
         for (text, code, line) in [
             ("a: hunter2\nb: 2\na: hunter2\n", "duplicate-key", 3),
             ("a: 1\nb: hunter2: c\n", "yaml-syntax", 2),

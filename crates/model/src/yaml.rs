@@ -96,13 +96,14 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, Proble
     serde_saphyr::from_str_with_options(text, options()).map_err(|e| problem(&e, text))
 }
 
-/// Reads a document of another tool, which may be deeply nested and repeat keys. The error is the line of the problem.
+/// Reads a Helm or Kubernetes document, which may be deeply nested and repeat keys. The error is the line of the
+/// problem.
 pub(crate) fn read_foreign<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, usize> {
     serde_saphyr::from_str_with_options(text, foreign_options(DuplicateKeyPolicy::FirstWins))
         .map_err(|e| problem(&e, text).span.line as usize)
 }
 
-/// Reads the non-empty documents of another tool's file. A duplicate key is an error.
+/// Reads the non-empty documents of a Helm values file. A duplicate key is an error.
 pub(crate) fn read_foreign_documents<'de, T: Deserialize<'de>>(text: &'de str) -> Result<Vec<T>, Problem> {
     serde_saphyr::from_multiple_with_options(text, foreign_options(DuplicateKeyPolicy::Error))
         .map_err(|e| problem(&e, text))
@@ -283,8 +284,8 @@ fn hint_for_key(kind: &str, before: &str) -> &'static str {
     }
 }
 
-/// The corrected value, if it is unambiguous. Only list items and digits are repeated, because no secret belongs in a
-/// list or a number.
+/// The corrected value, if it is unambiguous. Only list items and digits are shown, because no secret belongs in a list
+/// or a number.
 fn suggested_value(kind: &str, written: &str) -> Option<String> {
     let is_word = |w: &str| !w.is_empty() && w.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     match kind {

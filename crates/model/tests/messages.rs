@@ -85,7 +85,7 @@ fn every_problem_is_explained_in_every_language() {
 }
 
 #[test]
-fn both_languages_use_the_same_arguments() {
+fn english_and_chinese_messages_use_the_same_arguments() {
     let [(_, en), (_, zh)] = LANGUAGES;
     assert_eq!(message_arguments(en), message_arguments(zh));
 }

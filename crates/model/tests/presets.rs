@@ -24,7 +24,7 @@ fn examples_have_no_problems() {
 }
 
 #[test]
-fn only_the_comments_are_translated() {
+fn chinese_presets_differ_from_english_ones_only_in_comments() {
     for which in all() {
         let keys = |text: &str| -> Vec<String> {
             let written = text.lines().map(|l| l.split('#').next().unwrap_or_default().trim_end().to_owned());

@@ -1,4 +1,4 @@
-//! TLS to an agent's port.
+//! TLS between the web console and an agent.
 //!
 //! A console authenticates with its server certificate. It must not have a client certificate, because etcd and Galera
 //! accept every client certificate of the cluster.

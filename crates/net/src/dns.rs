@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_matching_record_is_used() {
+    fn reverse_lookup_skips_unresponsive_servers_and_mismatched_query_ids() {
         let lookup = |servers: &[SocketAddr]| reverse_lookup(servers, [10, 88, 0, 11].into(), TIMEOUT);
         let unresponsive = UdpSocket::bind("127.0.0.1:0").unwrap();
         let servers =

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use ring::digest::{Context, SHA256};
 use wire::registry::Digest;
 
-/// The read size. A chunk stays in the CPU cache until it is passed on.
+/// Small enough for a chunk to stay in the CPU cache until it is passed on.
 const CHUNK_SIZE: usize = 256 << 10;
 
 pub fn digest_bytes(bytes: &[u8]) -> Digest {

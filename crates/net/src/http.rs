@@ -94,8 +94,8 @@ impl Resolver for FixedResolver {
     }
 }
 
-/// Parses the URL's authority as a socket address. ureq's resolver starts a thread per request even for an IP address:
-/// 14 per second on an idle host of a replicated database.
+/// Parses the URL's authority as a socket address. ureq's resolver starts a thread per request even for an IP address,
+/// which is 14 threads per second on an idle database host with replication.
 #[derive(Debug)]
 struct IpLiteralResolver;
 
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeout_differs_from_an_invalid_response() {
+    fn a_slow_body_is_timed_out_and_a_non_http_reply_is_invalid_data() {
         assert_eq!(get("HTTP/1.1 200 OK\r\n\r\n", true), Err(io::ErrorKind::TimedOut));
         assert_eq!(get("", false), Err(io::ErrorKind::InvalidData));
         assert_eq!(get("SSH-2.0-OpenSSH\r\n", false), Err(io::ErrorKind::InvalidData));

@@ -33,7 +33,7 @@ fn mtls_config(ca_pem: &[u8], identity: &[u8], timeout: Duration) -> Result<ureq
 }
 
 impl Api {
-    /// `identity` is a PEM certificate with its key. `timeout` is the timeout of each request.
+    /// Creates an mTLS client. `identity` is a PEM certificate with its key. `timeout` applies to each request.
     ///
     /// # Errors
     /// If a certificate or the key cannot be parsed.

@@ -10,7 +10,7 @@ pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
 pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
 /// The config media type of the manifest whose layers are a bundle's files.
 pub const FILES_MEDIA_TYPE: &str = "application/vnd.quorate.files.v1+json";
-/// Annotations: an image's name in a layout, and a file's path.
+/// Annotation keys for an image's name in an OCI layout, and for a file's path.
 pub const NAME_ANNOTATION: &str = "org.opencontainers.image.ref.name";
 pub const TITLE_ANNOTATION: &str = "org.opencontainers.image.title";
 /// Annotations of a bundle's index.

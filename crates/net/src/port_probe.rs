@@ -56,7 +56,8 @@ pub fn handshakes(targets: &[SocketAddr], timeout: Duration) -> io::Result<Vec<H
     Ok(results)
 }
 
-/// Only Linux can withhold the final ACK. The operator's machine probes too rarely for that to matter.
+/// Completes the handshake, because only Linux can withhold the final ACK. That is harmless: other systems are
+/// operators' machines, which rarely probe.
 #[cfg(not(target_os = "linux"))]
 fn start_connect(address: SocketAddr) -> io::Result<TcpStream> {
     TcpStream::connect(address)
@@ -99,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_set_returns_immediately() {
+    fn probing_no_ports_returns_immediately() {
         let start = Instant::now();
         assert!(probe_ports(&BTreeSet::new(), Duration::from_secs(5)).is_empty());
         assert!(start.elapsed() < Duration::from_secs(1));

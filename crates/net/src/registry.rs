@@ -1,4 +1,5 @@
-//! The HTTPS client for one bootstrap host. It uses the pair's name and trusts the cluster CA.
+//! The HTTPS client for the registry on one host of the bootstrap pair. It connects to the host's address, requests the
+//! pair's shared DNS name, and trusts the cluster CA.
 
 use std::io::Read;
 use std::net::{IpAddr, SocketAddr};
@@ -44,7 +45,7 @@ impl Client {
     /// The `Accept` header of registry clients.
     pub const ACCEPT: &str = MANIFEST_MEDIA_TYPES;
 
-    /// `timeout` is the timeout of each request, including the response body.
+    /// `timeout` applies to each request, including the response body.
     pub fn new(service: &Service, address: IpAddr, ca_pem: &[u8], timeout: Duration) -> Self {
         let config = direct_config(timeout).tls_config(web::tls_config_with_roots(ca_pem)).build();
         Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }

@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_valid_reply_is_accepted() {
+    fn an_rpc_call_accepts_only_a_valid_reply() {
         let (mut client, mut server) = UnixStream::pair().unwrap();
         let serving = std::thread::spawn(move || {
             answer(&mut server, |program, procedure| encode_words(&[program, procedure])).unwrap();

@@ -1,4 +1,6 @@
 //! Decides which alerts fire, and suppresses those that are symptoms of another alert. No I/O.
+//!
+//! An alarm is a firing alert. A reading alert tests a value that a probe reports.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,17 +43,17 @@ pub enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
     pub severity: Severity,
-    /// Seconds after which it causes a notification. `None` if it is expected or another alarm reports its cause; it
-    /// then only delays the recovery notification.
+    /// Seconds that the alarm must fire to cause a notification. `None` if the alarm is expected or another one reports
+    /// its cause; it then only delays the recovery notification.
     pub hold_s: Option<u64>,
-    /// Its line in a message, unless another line covers it.
+    /// The alarm's line in a notification, unless another line covers it.
     note: Option<Note>,
-    /// Alarms with the same note share a line, which lists their values of this argument.
+    /// The name and value of an argument of `note`. Alarms with the same note share a line that lists their values.
     listed: Option<(&'static str, String)>,
 }
 
 impl Alarm {
-    /// Whether it has a line in a message, which becomes stale when the alarm clears.
+    /// Whether the alarm has a line in a notification. That line becomes stale when the alarm clears.
     pub fn has_line(&self) -> bool {
         self.note.is_some()
     }
@@ -67,13 +69,13 @@ pub struct Evaluator<'c> {
     /// The outage conditions that have been false at least once. While a change is applied, any other condition belongs
     /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
-    /// The alarms of members and ports that the next configuration removes.
+    /// The names of the alarms for members and ports that the next configuration removes.
     retired: BTreeSet<String>,
 }
 
 impl<'c> Evaluator<'c> {
     pub fn new(cluster: &'c Cluster, established: BTreeSet<String>) -> Result<Self, Error> {
-        // Maintenance is handled here, host by host.
+        // Use the conditions without maintenance silences, because `Round` handles maintenance for each host.
         let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
         errors.into_iter().next().map_or(Ok(Self { cluster, rules, established, retired: BTreeSet::new() }), Err)
     }
@@ -87,7 +89,7 @@ impl<'c> Evaluator<'c> {
         self.retired = &names(self.cluster) - &names(next);
     }
 
-    /// `changing`: a run of `apply` has begun and not finished.
+    /// Returns the firing alarms. `changing` means that an `apply` is unfinished.
     pub fn alarms(&mut self, metrics: &Metrics, changing: bool) -> Alarms {
         let previous = std::mem::take(&mut self.established);
         let mut round = Round {
@@ -267,7 +269,7 @@ impl Round<'_> {
         } else {
             REBOOT_HOLD_S
         });
-        // A daemon that leaves a host can stop long before the agent there stops probing it.
+        // A daemon that `apply` removes from a host can stop long before the agent there stops probing it.
         let hold_s = (!(self.changing && AUXILIARY.contains(&id.as_str()))).then_some(hold_s);
         let without_line = Alarm { severity, hold_s: None, note: None, listed: None };
         for labels in firing.keys() {

@@ -15,7 +15,7 @@ fn probe(component: &str, ok: bool) -> String {
     format!("quorate_probe_ok{{component=\"{component}\",name=\"member\"}} {}\n", u8::from(ok))
 }
 
-/// One responding host for each text, which overrides the metrics of a healthy host.
+/// The metrics of one responding host for each entry of `hosts`. The entry overrides the healthy defaults.
 fn scrape(cluster: &Cluster, hosts: &[&str]) -> Metrics {
     let mut healthy: String = alerts(cluster).iter().map(|alert| probe(&alert.component, true)).collect();
     healthy += &format!("quorate_canary_age_milliseconds 1\nquorate_galera_cluster_size {}\n", hosts.len());
@@ -100,7 +100,7 @@ fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
 }
 
 #[test]
-fn maintenance_silences_all_but_outages_and_stays_degraded() {
+fn maintenance_counts_as_degraded_and_silences_all_alerts_but_outages() {
     let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
     assert_eq!(notification_times(&[(100, &with_responding(2, maintenance))]), [0; 0]);
     assert_eq!(max_severity(&with_responding(2, maintenance)), Some(Severity::Degraded));
@@ -150,7 +150,7 @@ fn an_expiring_certificate_is_an_advisory() {
 }
 
 #[test]
-fn a_healing_brick_or_a_probe_warning_keeps_the_cluster_degraded() {
+fn pending_glusterfs_heals_or_a_probe_warning_degrade_the_cluster() {
     for text in ["quorate_storage_unhealed_files 377", "quorate_probe_warning{component=\"backup\",code=\"x\"} 1"] {
         assert_eq!(max_severity(&evaluate(&cluster(STORAGE), &[text, "", ""])), Some(Severity::Degraded), "{text}");
     }
@@ -158,7 +158,7 @@ fn a_healing_brick_or_a_probe_warning_keeps_the_cluster_degraded() {
 }
 
 #[test]
-fn a_group_that_serves_with_one_member_is_not_down() {
+fn galera_with_one_serving_member_is_degraded_not_an_outage() {
     let joining = probe("galera", false) + &probe("etcd", false);
     let severity = |first| max_severity(&evaluate(&cluster(""), &[first, &joining, &joining]));
     assert_eq!(severity("quorate_verdict{name=\"database\"} 1"), Some(Severity::Degraded));

@@ -99,13 +99,13 @@ struct Notifier<'a> {
     metrics: Metrics,
     sender: Sender<'a>,
     started: Instant,
-    /// When a URL or a password was last written, in Unix seconds.
+    /// When a channel's URL or password file was last written, in Unix seconds.
     secrets_changed_s: Option<i64>,
     debouncer: Debouncer,
     ledger: Ledger,
     /// The copy of the ledger that is served to peers and saved to disk.
     published: Arc<Mutex<Ledger>>,
-    /// The last turn in which this notifier attempted delivery.
+    /// The number of the last turn (a time slot of [`TURN_S`]) in which this notifier attempted delivery.
     last_turn: u64,
     /// The delivery errors of that turn, by channel.
     delivery_errors: BTreeMap<&'static str, String>,
@@ -132,7 +132,7 @@ impl Notifier<'_> {
         let now_s = u64::try_from(crate::now_s()).unwrap_or_default();
         if has_turn(index, count, now_s) && self.last_turn != now_s / TURN_S {
             self.last_turn = now_s / TURN_S;
-            // During a backoff, the notifier that was rejected keeps showing the server's full error.
+            // During a backoff, keep reporting the mail server's full error. The ledger has only its reply code.
             let in_backoff = self.ledger.mail.backoff_reason(crate::now_s()).is_some();
             let mail_error = self.delivery_errors.remove_entry("email").filter(|_| in_backoff);
             self.delivery_errors = self.sender.deliver(&mut self.ledger);

@@ -20,7 +20,7 @@ pub struct Debouncer {
     firing: HoldTimers<String, u64>,
     /// The time at which each reported alarm cleared.
     cleared: BTreeMap<String, u64>,
-    /// Alarms that last fired without a line in a message. Their end is reported only as part of the all-clear.
+    /// Alarms that last fired without a line in a notification. Their end is reported only once all alarms clear.
     without_line: BTreeSet<String>,
     /// The current alarms, and the time at which that set last changed.
     steady: (BTreeSet<String>, u64),

@@ -1,4 +1,4 @@
-//! The log of events, and the channels to which each is still undelivered. No I/O.
+//! The ledger: a replicated log of events, with the channels to which each is still undelivered. No I/O.
 //!
 //! Events are only added and pending deliveries only removed, so ledgers can be merged in any order, even after a
 //! partition.
@@ -15,8 +15,8 @@ use crate::smtp::MailState;
 
 /// The number of events that are retained for a channel that is unreachable for a long time.
 const MAX_EVENTS: usize = 100;
-/// The length of a sending slot, in seconds. Only one notifier sends in it; the others learn of its deliveries before
-/// their turn.
+/// The length of a turn: a time slot in which only one notifier sends. The others learn of its deliveries before their
+/// own turn.
 pub const TURN_S: u64 = 12;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +32,7 @@ pub enum State {
 pub struct Event {
     /// A sequence number. Duplicates occur only across a network partition.
     pub number: u64,
+    /// The host that recorded the event.
     pub seen_from: String,
     /// Seconds since 1970.
     pub at_s: i64,
@@ -104,7 +105,7 @@ impl Ledger {
         self.events.iter().find(|event| event.pending_channels.contains(channel))
     }
 
-    /// If several events are pending for a channel, the latest one with a note that counts the others.
+    /// If several events are pending for a channel, returns the latest one with a note that counts the others.
     pub fn substitute(&self, channel: &str) -> Option<Event> {
         let (before, latest) =
             self.events.iter().filter(|event| event.pending_channels.contains(channel)).enumerate().skip(1).last()?;
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_substitute_counts_the_dropped_events() {
+    fn the_latest_pending_event_reports_how_many_earlier_ones_are_dropped() {
         let mut ledger = Ledger::default();
         (1..=3).for_each(|at_s| ledger.add(event("a", at_s)));
         let substitute =

@@ -12,7 +12,7 @@ pub fn suppress(alarms: &mut Alarms, cluster: &Cluster, ledger: &Ledger) {
     let channels = cluster.notify.iter().flat_map(|notify| &notify.channels);
     let destinations: usize = channels.map(|c| if let Channel::Email(email) = c { email.to.len() } else { 1 }).sum();
     // A single destination would get the alarm only after it has recovered. A channel that accepts the alarm but
-    // rejects its all-clear, as a keyword filter can, would cause an endless loop of both.
+    // rejects its resolved notification, as a keyword filter can, would cause an endless loop of both.
     if destinations < 2 || ledger.last_only_cleared(UNDELIVERED) {
         alarms.remove(UNDELIVERED);
     }
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rejected_all_clear_does_not_raise_the_alarm_again() {
+    fn a_rejected_resolved_notification_does_not_refire_the_delivery_alert() {
         let cases: [(&[&[&str]], bool); 6] = [
             (&[&[], &[UNDELIVERED]], true),
             (&[&[UNDELIVERED], &[]], false),

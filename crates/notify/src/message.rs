@@ -20,7 +20,7 @@ pub struct Message<'a> {
     pub cluster: &'a str,
     pub event: &'a Event,
     pub subject: String,
-    /// With the subject as its first line.
+    /// The body, whose first line is the subject.
     pub text: String,
 }
 

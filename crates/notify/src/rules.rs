@@ -59,8 +59,8 @@ pub struct RuleSet {
 }
 
 impl RuleSet {
-    /// `promql_of` is [`Rule::expression`] or [`Rule::condition`]. A rule that does not parse is omitted, and returned as
-    /// an error.
+    /// Parses the cluster's rules. `promql_of` is [`Rule::expression`] or [`Rule::condition`]. A rule that does not
+    /// parse is omitted, and returned as an error.
     pub fn parse(cluster: &Cluster, promql_of: fn(&Rule) -> String) -> (Self, Vec<Error>) {
         let (mut parsed, mut errors) = (Vec::new(), Vec::new());
         for rule in Rule::all(cluster) {
@@ -77,7 +77,7 @@ impl RuleSet {
         self.parsed.iter().map(|(rule, _)| rule)
     }
 
-    /// Each rule, with the series for which it holds now.
+    /// Each rule, with the series for which its expression is true now.
     pub fn evaluate(&self, metrics: &Metrics) -> impl Iterator<Item = (&Rule, Vector)> {
         self.parsed.iter().map(|(rule, expr)| (rule, metrics.query(expr)))
     }

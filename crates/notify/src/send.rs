@@ -16,9 +16,9 @@ use crate::smtp::{self, ContentRejected, MailState, SkippedRecipients};
 
 /// The timeout for one message, which must be sent within its notifier's turn.
 const SEND_TIMEOUT: Duration = Duration::from_secs(6);
-/// Additional messages of a backlog are started only within this time.
+/// Pending messages are started only within this time after the start of a delivery.
 const BACKLOG_WINDOW: Duration = Duration::from_millis(500);
-/// The latest message is sent as a substitute for a rejected one only within this time.
+/// The latest message replaces a rejected one only within this time after the start of a delivery.
 const SUBSTITUTE_WINDOW: Duration = Duration::from_secs(2);
 const MAX_RESPONSE_BYTES: u64 = 64 << 10;
 
@@ -131,7 +131,7 @@ impl Sender<'_> {
     /// For `status`: the recipients that the mail server rejected.
     pub fn skipped_recipients(&self, ledger: &Ledger) -> Option<wire::Note> {
         let email = self.channels().find_map(|c| if let Channel::Email(email) = c { Some(email) } else { None })?;
-        // Positions refer to the list of recipients at that time.
+        // The stored indexes are valid only if the recipient list is unchanged since the last event.
         ledger.last().filter(|event| {
             event.mail_settings_hash == self.mail_settings_hash() && ledger.oldest_pending("email").is_none()
         })?;

@@ -11,10 +11,11 @@ use serde::{Deserialize, Serialize};
 const FIRST_BACKOFF_S: i64 = 300;
 const LONGEST_BACKOFF_S: i64 = 3600;
 
-/// SMTP reply codes by the recipient's position in the cluster file: any host can read the ledger, so it has no addresses.
+/// SMTP reply codes by the recipient's index in the cluster file. Addresses are not stored, because any host can read
+/// the ledger (the notifiers' shared event log).
 pub type SkippedRecipients = BTreeMap<usize, String>;
 
-/// Shared by all notifiers through the ledger: their failed logins count towards the same account lockout.
+/// The email backoff state. All notifiers share it, because their failed logins count towards one account lockout.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MailState {

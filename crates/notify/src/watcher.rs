@@ -42,7 +42,7 @@ pub fn watch(
     let sender = Sender { cluster, secrets, translate };
     let (mut ledger, mut reachable, mut last_confirmed, mut last_attempt) =
         (Ledger::default(), true, Instant::now(), Instant::now());
-    // Send a greeting, so that blocked outbound connections are noticed before an outage.
+    // Send a test message, so that blocked outbound connections are noticed before an outage.
     let channels = || sender.channels().map(|c| c.name().to_owned()).collect();
     let greeting = vec![Note::new("event-watched").with("cluster", &cluster.name)];
     ledger.add(Event::now(own_name, State::Healthy, [].into(), greeting, channels()));

@@ -23,7 +23,7 @@ pub struct Action {
     connection_info: Arc<Mutex<Option<ConnectionInfo>>>,
 }
 
-/// The data to reconnect after a workflow. Its own connections are closed when it ends, to release the run lock.
+/// The data needed to reconnect and record the result. A workflow closes its connections to release the run lock.
 pub(crate) struct ConnectionInfo {
     pub targets: Vec<Target>,
     pub directory: PathBuf,

@@ -69,7 +69,7 @@ pub async fn apply_from_bundle(
     }
     let fleet = session.connect(file).await?;
     registry::check_architectures(session, &file.cluster, &fleet, &bundle).await?;
-    // The last run would refuse an unsupported version too, but only after the push has replaced the pair's content.
+    // The last run would refuse an unsupported version too, but only after the push has replaced the previous bundle.
     crate::platform::inputs::complete(session, missing, &mut cluster, &fleet).await?;
     drop(fleet);
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };

@@ -43,13 +43,15 @@ impl ClusterFile {
         Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }
     }
 
-    /// Validates the result of a `model::edit` function, which is `None` if the layout cannot be edited. Saves nothing.
+    /// Validates the result of a `model::edit` function, which is `None` if the YAML layout cannot be edited
+    /// automatically. Saves nothing.
     pub(crate) fn edited(&self, text: Option<String>) -> Result<Self, Failure> {
         let text = text.ok_or_else(|| Failure::input(Note::new("node-by-hand").with("path", self.path.display())))?;
         Ok(self.with_version(parse(&self.path, &text, true)?, text))
     }
 
-    /// Saves `next` over this version. `done` selects the hint if the file was modified concurrently.
+    /// Saves `next` over this version. If the file was modified concurrently, the error says what was already `done`:
+    /// `left` (the hosts were removed) or `nothing`.
     pub(crate) fn replace_with(&self, session: &Session, next: &Self, done: &str) -> Result<(), Failure> {
         if !files::replace(&self.path, &self.text, &next.text)? {
             return Err(self.concurrent_edit_error(done));

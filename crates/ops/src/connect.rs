@@ -205,7 +205,7 @@ pub(crate) fn difference_note(text: &str, base: Option<u64>, applied: &str, gene
     (!runner::state::revision::is_equivalent(text, applied)).then_some(note)
 }
 
-/// Hosts that respond at a new address would otherwise be reported only as unreachable at the applied one.
+/// A notice about hosts that respond at a new address. They would otherwise be reported only as unreachable.
 fn pending_move(applied: &Cluster, file: &Cluster, is_connected: impl Fn(&model::HostName) -> bool) -> Option<Note> {
     let mut moved = planner::relocation::moves(applied, file);
     moved.retain(|host| host.is_readdressed() && is_connected(&model::HostName::from(host.name.as_str())));
@@ -229,7 +229,7 @@ fn hosts(cluster: &Cluster) -> impl Iterator<Item = (&model::HostName, std::net:
     cluster.hosts.iter().map(|host| (&host.name, host.address))
 }
 
-/// The SSH settings may have changed since the last `apply`, and the operator's file has the current ones.
+/// Copies the SSH settings from the operator's file, because they may have changed since the last `apply`.
 pub(crate) fn with_logins_of(mut applied: Cluster, file: &Cluster) -> Cluster {
     for host in &mut applied.hosts {
         if let Some(current) = file.hosts.iter().find(|other| other.address == host.address) {
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pending_move_is_reported_only_if_the_host_responds_at_its_new_address() {
+    fn a_pending_readdress_is_reported_only_if_the_new_address_responds() {
         let applied = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let (mut readdressed, mut renamed) = (applied.clone(), applied.clone());
         readdressed.hosts[0].address = [192, 0, 2, 1].into();
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn the_difference_note_reports_whether_the_base_revision_is_current() {
+    fn the_file_mismatch_notice_says_whether_the_base_revision_is_current() {
         for (base, expected) in [(Some(1), "older"), (Some(2), "current"), (Some(3), "unknown"), (None, "unknown")] {
             assert_eq!(difference_note("mine", base, "theirs", 2).unwrap().args["base"], expected);
         }

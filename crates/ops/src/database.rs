@@ -35,7 +35,7 @@ const FAILOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
 /// Long enough for a copy of all data.
 const REINIT_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
-/// An agent starts no clone attempt after the command has expired, which takes a minute.
+/// How long an agent may retry a clone: the rebuild command expires after a minute.
 const CLONE_RETRY_PERIOD: Duration = Duration::from_secs(65);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -127,8 +127,8 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
         let replicas = Replicas::new(cluster, members);
         let record = replicas.record().filter(|record| members.keys().all(|host| host.0 != record.primary))?;
         let has_lease = members.values().any(|it| it.coordinated && it.leader.as_ref() == Some(&record.primary));
-        // A paused primary serves without its agent, and so without a lease.
-        // Replicas keep reconnecting to a dead one, but report a lag only while they are connected.
+        // While failover is paused, the primary can serve without its agent, and so without a lease. Replicas keep
+        // reconnecting to a dead primary, but report a lag only while they are connected.
         let is_followed =
             record.paused && members.iter().any(|(host, it)| replicas.follows(host) && it.server.lag_ms.is_some());
         (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
@@ -147,7 +147,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     let (before, _) = statuses(&cluster, &fleet).await;
     let host = Replicas::new(&cluster, &before).check_reinit(host)?;
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
-    // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
+    // Make another replica synchronous, or writes wait during the restart. The clone is safe even if this fails.
     let _ = session.cancellable(runner::actions::database::move_sync_replica(&cluster, &fleet, &host)).await?;
     send_command(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
@@ -178,7 +178,7 @@ fn is_being_cloned(status: &wire::database::replication::Status) -> bool {
     status.why.as_deref() == Some("rebuild") || status.trouble.as_ref().is_some_and(|note| note.code == wire::COPYING)
 }
 
-/// Reports the progress of a host's transfers until it is dropped.
+/// Reports the progress of a host's transfers until the future is dropped.
 async fn report_transfers(session: &Session, cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Infallible {
     let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
     loop {

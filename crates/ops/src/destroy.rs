@@ -51,7 +51,7 @@ pub async fn destroy(
 }
 
 /// Uninstalls the cluster from a host that was removed as lost and has come back. Such a host still acts as a member,
-/// and its engines prevent any other use of it.
+/// and its running services prevent any other use of it.
 pub async fn clean(
     session: &Session,
     file: &ClusterFile,
@@ -63,7 +63,7 @@ pub async fn clean(
     // The file may lack a host that the cluster still depends on.
     let (applied, fleet) = session.connect_applied(file, RequiredHosts::AnyHost, Limits::default()).await?;
     refuse_member(&applied.cluster, host)?;
-    // A single control host may have missed that the host was added.
+    // Require a majority of the control hosts, because a minority may not know that the host was added.
     let control = runner::state::revision::state_hosts(&applied.cluster);
     if control.iter().filter(|host| fleet.links.contains_key(host)).count() * 2 <= control.len() {
         return Err(Failure::failed(fleet.explain(Note::new("clean-nobody-tells").with("host", name))));

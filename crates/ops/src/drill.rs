@@ -26,7 +26,7 @@ const EVALUATION_WINDOW_MS: u64 = 5000;
 const PARTIAL_HOLD_S: u64 = 30;
 /// The time for the cluster to recover, which may include a state transfer of the database.
 const RECOVERY_TIMEOUT_MS: u64 = 180_000;
-/// The time after the end of a fault at which hosts and supervisors revert it automatically.
+/// The delay after a fault's planned end at which hosts and supervisors revert it automatically.
 const AUTO_REVERT_DELAY_MS: u64 = 30_000;
 
 /// The faults to inject.
@@ -100,7 +100,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;
     let hosts = Connector { session: session.clone(), file: file.clone(), runtime: Handle::current() };
     let (hold_ms, output_directory) = (hold_s * 1000, directory.clone());
-    // The conductor times faults against client threads, and blocks meanwhile.
+    // The conductor blocks while it injects the faults and runs the client threads.
     let conduct = move || {
         let (evaluation_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + AUTO_REVERT_DELAY_MS);
         let conductor = Conductor {

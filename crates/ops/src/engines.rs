@@ -1,4 +1,4 @@
-//! Selects the source of the engines: the hosts' packages or images.
+//! Selects the source of the engines (third-party servers such as MariaDB and etcd): OS packages or engine images.
 
 use std::path::{Path, PathBuf};
 

@@ -57,7 +57,7 @@ pub enum Phase {
     Execute {
         steps: usize,
     },
-    /// The backups before an upgrade, or after the host that stored them has left.
+    /// Takes backups before an upgrade or a platform restore, or after the host that stored them was removed.
     SafetyBackup,
     UpgradeEngines,
     /// Cancellation takes effect before the next host.
@@ -72,7 +72,7 @@ pub enum Phase {
     RotatePasswords,
     RotateBackupKey,
     RotateEncryptionKey,
-    /// Cancellation takes effect before the next of its three runs.
+    /// Consists of three runs. Cancellation takes effect before the next one.
     RotateCa,
     ListBackups,
     /// A host creates or restores a backup. It cannot be cancelled, and continues if the operator disconnects.

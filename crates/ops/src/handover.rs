@@ -61,7 +61,8 @@ pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<PreparedHa
     Ok(PreparedHandover { handover, findings })
 }
 
-/// Changes the platform's region records that point to a single host to the endpoints. Returns their number.
+/// Replaces single-host addresses in the platform's region records with the cluster's endpoints. Returns the number of
+/// updated records.
 pub async fn update_regions(session: &Session, file: &ClusterFile) -> Result<usize, Failure> {
     let mut fleet = connect_healthy(session, file).await?;
     let (regions, host_bound) = Regions::host_bound_addresses(&file.cluster, &mut fleet).await?;

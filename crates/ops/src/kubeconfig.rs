@@ -31,7 +31,8 @@ pub struct Access {
 }
 
 impl Access {
-    /// A user name and its prefix must fit a certificate's common name. The other names become parts of API paths.
+    /// A user name and its `quorate:` prefix must fit a certificate's common name. The other names become parts of API
+    /// paths.
     fn validate(&self) -> Result<(), Note> {
         let names = [("user", &self.user, "._@-", 56), ("role", &self.role, ".:_-", 253)].into_iter();
         for (what, name, punctuation, max_length) in
@@ -56,7 +57,7 @@ async fn connect(session: &Session, file: &ClusterFile) -> Result<Fleet, Failure
     session.connect(file).await
 }
 
-/// Returns the kubeconfig and its certificate. The prefix avoids collisions with built-in and OIDC users.
+/// Returns the kubeconfig and its certificate. The `quorate:` prefix avoids collisions with built-in and OIDC users.
 async fn issue(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -119,7 +120,7 @@ pub async fn revoke(session: &Session, file: &ClusterFile, id: &str) -> Result<A
     let fleet = connect(session, file).await?;
     let grant = call_any(&file.cluster, &fleet, AccessRequest::List).await?.into_iter().find(|grant| grant.id == id);
     let grant = grant.ok_or_else(|| Failure::input(Note::new("kubeconfig-unknown").with("id", id)))?;
-    // Every control plane node records it, and one is enough to enforce it.
+    // Every control plane node records the revocation, and one node is enough to enforce it.
     let request = |name: &HostName| {
         let is_control_plane = file.cluster.control_plane_nodes().iter().any(|host| host.name == *name);
         is_control_plane.then(|| call::access(AccessRequest::Revoke { id: id.to_owned() }))

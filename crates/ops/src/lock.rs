@@ -1,4 +1,4 @@
-//! The run lock, for workflows that move roles or change settings without a plan.
+//! Takes the cluster-wide run lock for workflows that move roles or change settings without a plan.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

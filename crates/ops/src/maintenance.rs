@@ -114,7 +114,7 @@ async fn confirm_and_hand_over(
     Ok(ForcedEntry { outage: outage.subjects.iter().map(components::Subject::id).collect() })
 }
 
-/// The quorum guard and the pod network check.
+/// Refuses if stopping `hosts` would cause an outage (the quorum guard) or fails the pod network check.
 async fn check_stop(
     session: &Session,
     cluster: &Cluster,
@@ -166,8 +166,8 @@ fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
     preview
 }
 
-/// Lists the hosts as drained or in maintenance, and waits for their roles to move, except those of an `accepted`
-/// outage.
+/// Lists the hosts as drained or in maintenance, and waits for their roles to move. It does not wait for roles that the
+/// `accepted` outage covers.
 async fn hand_over(
     session: &Session,
     cluster: &Cluster,
@@ -231,8 +231,8 @@ pub struct Exited {
 }
 
 impl Exited {
-    /// The IDs of the result's messages, each with the selected `hosts` that it applies to. `purpose` is the one that
-    /// the operator requested; exiting ends both a drain and a stop.
+    /// The IDs of the result's messages, each with the selected `hosts` that it applies to. `purpose` is the mode that
+    /// the operator asked to end; exiting ends both a drain and a stop.
     pub fn messages(&self, hosts: &[HostName], purpose: Purpose) -> Vec<(&'static str, String)> {
         let (listed, others) = hosts.iter().partition(|host| is_listed(&self.previous, host));
         let was_stopped = |host: &&HostName| self.previous.iter().any(|entry| entry.quiet && entry.host == host.0);
@@ -285,8 +285,8 @@ pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName
     Ok(impact)
 }
 
-/// Maintenance only warns of a quorum loss: a set with two members on one host would otherwise block that host's
-/// reboots permanently.
+/// Reports the impact on pods. Their loss of quorum is only a warning here: a set of pods with two members on one host
+/// would otherwise block that host's reboots permanently.
 async fn warn_of_pods(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
     let impact = runner::observe::placement::impact(cluster, hosts, fleet).await;
     for note in &impact.notes {
@@ -320,7 +320,7 @@ fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
     }
 }
 
-/// No capability depends on backups, so the quorum guard does not report that they stop.
+/// A warning if a stopped host stores the backups. The quorum guard omits this, because no capability depends on them.
 fn backup_interruption_note(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
     let Some(BackupDestination::Directory { host, .. }) = cluster.backup_destination() else { return None };
     stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))

@@ -61,7 +61,8 @@ pub(crate) async fn stop_refusal(
     boxed(|| runner::actions::platform::stop_refusal(cluster, hosts, fleet)).await
 }
 
-/// Adds the result of [`stop_refusal`] to the quorum guard's verdict, as an outage that the operator may accept.
+/// Adds the result of [`stop_refusal`] to `guard`, the result of the quorum check, as an outage that the operator may
+/// accept.
 pub(crate) fn add_refusal(guard: Result<(), Box<Refusal>>, refusal: Option<Note>) -> Result<(), Box<Refusal>> {
     let Some(note) = refusal else { return guard };
     let mut refusal =
@@ -115,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_refusal_can_be_forced_but_does_not_override_the_guard() {
+    fn a_pod_network_refusal_is_a_forceable_outage_but_keeps_a_busy_refusal() {
         let network_refusal = || Some(Note::new("stop-loses"));
         assert_eq!(add_refusal(Ok(()), None), Ok(()));
         let Cause::Outage(outage) = add_refusal(Ok(()), network_refusal()).unwrap_err().cause else {

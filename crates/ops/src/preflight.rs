@@ -1,4 +1,4 @@
-//! Preflight outside a run.
+//! Runs the preflight checks on their own, without applying anything.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ use crate::inputs;
 use crate::run::{Mode, RunOptions};
 use crate::session::Session;
 
-/// Queries that listen to the network take more than a second.
+/// The timeout for a host's facts. Queries that listen to the network take more than a second.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The findings of preflight, worst first. `images` is the same as [`RunOptions::engines`].

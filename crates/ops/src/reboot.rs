@@ -27,7 +27,7 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(600);
 const SSH_GRACE: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Returns the cluster's health after the last host.
+/// Reboots the hosts after confirmation, and returns the cluster's health after the last one.
 pub async fn reboot(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Health, Failure> {
     let preview = check(session, file, hosts).await?;
     session.confirm(&preview, Question::Reboot(hosts.to_vec()), Note::new("reboot-declined")).await?;

@@ -1,4 +1,4 @@
-//! Pushes bundles to the bootstrap pair, rolls them back, and switches its endpoint.
+//! Pushes and rolls back bundles on the bootstrap pair (the two registry hosts), and moves the pair's endpoint.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -84,7 +84,7 @@ async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Resul
     Ok((applied.cluster, fleet))
 }
 
-/// Opens a bundle, and verifies that the file's signer has signed it.
+/// Opens a bundle, and verifies its signature against the signer in the cluster file.
 pub(crate) fn open_bundle(file: &ClusterFile, path: &Path) -> Result<Bundle, Failure> {
     pair::pair(&file.cluster).and_then(|_| Bundle::open(path, signer(&file.cluster))).map_err(Failure::input)
 }

@@ -109,7 +109,7 @@ async fn run_locked(
     session.phase(Phase::Execute { steps: plan.steps.len() }, boxed(|| prepared.execute())).await.map_err(failure)
 }
 
-/// The platform's backup set includes the snapshot that an upgrade of Kubernetes needs.
+/// Takes the backup before an upgrade. The platform's backup set includes the etcd snapshot that Kubernetes needs.
 async fn back_up(session: &Session, file: &ClusterFile, plan: &Plan, upgrades_platform: bool) -> Result<(), Failure> {
     if upgrades_platform {
         let taken =
@@ -198,7 +198,8 @@ pub(crate) fn reached_all_hosts(report: &Report) -> bool {
     report.is_complete() && !report.was_cut_short && report.absent.is_empty()
 }
 
-/// Why this version cannot deploy the file, if it cannot. A partially deployed cluster would be useless.
+/// Why this version of Quorate cannot deploy the cluster file, if it cannot. A partially deployed cluster would be
+/// useless.
 pub(crate) fn undeployable_reason(cluster: &Cluster) -> Option<Note> {
     if let Some(why) = &cluster.kubernetes_lacks {
         return Some(Note::new("kubernetes-lacks").with("why", why));
@@ -226,7 +227,7 @@ pub(crate) async fn plan(
     if let Some(upgrade) = platform::Upgrade::of(&inputs.cluster)
         .filter(|_| !options.no_backup && platform::has_release_step(&planned.plan))
     {
-        // The set is taken before the file is applied.
+        // The backup set is taken before the file is applied, so the applied file must support it too.
         let applied = planner::preflight::applied(planned.facts.values());
         let remark = upgrade
             .announcement(&file.cluster)

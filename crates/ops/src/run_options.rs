@@ -92,9 +92,9 @@ pub(crate) struct Mode {
     /// Install the newest packages.
     pub upgrade: bool,
     pub rotation: Rotation,
-    /// The CAs of a snapshot, which replace those of Kubernetes.
+    /// The CAs from an etcd snapshot, which replace those of Kubernetes.
     pub authorities: Option<Authorities>,
-    /// The encryption keys of a snapshot, which are added to those of Kubernetes.
+    /// The encryption keys from an etcd snapshot, which are added to those of Kubernetes.
     pub encryption_keys: Option<Keyring>,
     /// Kubernetes is deployed by a second run, so its absence is not reported.
     pub defers_kubernetes: bool,

@@ -168,7 +168,7 @@ impl Request<'_> {
         Ok(PlannedRestart { restart, preview, secrets: state.secrets.clone() })
     }
 
-    /// The reason for a failed or refused step is in its event.
+    /// Fails unless all steps are done. The reason for a failed or refused step is in that step's event.
     fn require_complete(&self, restart: &Restart, outcomes: &BTreeMap<String, StepOutcome>) -> Result<(), Failure> {
         let steps = restart.plan.steps.iter();
         let unfinished: Vec<_> =
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn any_difference_from_the_previewed_order_is_reported() {
+    fn a_restart_order_that_differs_from_the_preview_is_reported() {
         let hosts = |names: &str| names.split(' ').map(HostName::from).collect::<Vec<_>>();
         for (current, expected) in [
             ("node3 node1 node2", None),

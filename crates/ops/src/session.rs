@@ -71,7 +71,7 @@ impl Session {
         Self { changes, ..self }
     }
 
-    /// Applies to a switchover, maintenance and draining. A run with a plan is always refused.
+    /// Sets how a switchover, maintenance or a drain reacts to a held run lock. A run with a plan is always refused.
     #[must_use]
     pub fn if_locked(self, if_locked: IfLocked) -> Self {
         Self { if_locked, ..self }
@@ -86,7 +86,7 @@ impl Session {
         if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
     }
 
-    /// Abandons `wait` after a cancellation, so it must not change anything.
+    /// Runs `wait` until the session is cancelled. `wait` may be dropped at any point, so it must not change anything.
     pub(crate) fn cancellable<F: Future>(&self, wait: F) -> impl Future<Output = Result<F::Output, Failure>> {
         let wait = self.cancellation.run_until_cancelled(Box::pin(wait));
         async move { wait.await.ok_or_else(|| Failure::cancelled(Note::new("workflow-stopped"))) }

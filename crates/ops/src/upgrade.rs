@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_empty_answer_means_that_no_reboot_is_needed() {
+    fn a_failed_or_missing_reboot_query_result_is_an_error() {
         let read = |answer: Option<wire::Fact>| {
             let answers = answer.map(|fact| (wire::FactQuery::Reboot.key(), fact)).into_iter().collect();
             let facts = wire::Facts { answers, ..Default::default() };

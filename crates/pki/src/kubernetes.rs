@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_renewal_keeps_the_key_and_adds_no_group() {
+    fn renewal_reuses_the_key_and_adds_no_organization_to_the_subject() {
         let now = OffsetDateTime::now_utc();
         let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
         let subject = Subject::client("system:node:a", Some("system:nodes"));

@@ -36,7 +36,7 @@ pub(crate) fn validate_cluster_name(name: &str) -> Result<&str, Error> {
     }
 }
 
-/// Validates the common name, and truncates it to fit. It need not be unique, because the subjects identify a peer.
+/// Validates the common name, and truncates it to fit. It need not be unique, because the SANs identify a peer.
 pub(crate) fn validate_common_name(name: &str) -> Result<&str, Error> {
     if !is_dns_name(name) {
         return Err(Error::Name { what: "the common name", name: name.to_owned(), expected: EXPECTED_DNS });
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_unambiguous_names_are_allowed() {
+    fn invalid_alt_names_and_cluster_names_are_rejected() {
         for valid in ["node1", "node1.demo", "localhost", "a-b.c", "10.88.0.11", "fd00::1", "1", "1.2.3"] {
             assert!(parse_alt_name(valid).is_ok(), "{valid}");
         }

@@ -77,8 +77,8 @@ pub fn needs_renewal(
     check_validity(&[leaf, intermediate, &root], now)
 }
 
-/// Why the intermediate must be recreated, if it must. That requires the root's key. Until then, its expiry shortens no
-/// leaf's lifetime.
+/// Why the intermediate must be recreated, if it must. That requires the root's key. While this returns `None`, the
+/// intermediate outlives every new leaf.
 pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, now: OffsetDateTime) -> Option<Reason> {
     let blocks = read::parse_blocks(&intermediate.certificate).unwrap_or_default();
     let Some(certificate) = blocks.first().and_then(read::parse_certificate) else { return Some(Reason::Damaged) };
@@ -102,7 +102,7 @@ pub fn key_matches(chain_pem: &str, key_pem: &Secret) -> bool {
     key.subject_public_key_info() == leaf.public_key().raw
 }
 
-/// Whether a certificate has exactly these subjects, ignoring their order and the notation of addresses.
+/// Whether a certificate has exactly this common name and these SANs, in any order and address notation.
 fn has_exact_names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> bool {
     let mut common_names = leaf.subject().iter_common_name().filter_map(|a| a.as_str().ok());
     let found =
@@ -113,7 +113,7 @@ fn has_exact_names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[St
     common_names.next() == Some(name::truncate(common_name)) && found == Some(wanted)
 }
 
-/// A subject as text; `None` for a kind that Quorate never issues.
+/// A subject alternative name as text; `None` for a kind that Quorate never issues.
 fn alt_name_text(name: &GeneralName<'_>) -> Option<String> {
     match name {
         GeneralName::DNSName(name) => Some((*name).to_owned()),

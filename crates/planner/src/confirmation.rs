@@ -1,7 +1,7 @@
 //! Decides when a round of probes is enough to allow or refuse a disruptive operation.
 //!
-//! The guard protects only what works now. A probe that times out on a busy host makes a working service look down, so
-//! the guard would allow the very outage that it exists to prevent.
+//! The quorum guard protects only services that are up. A probe that times out on a busy host makes a working service
+//! look down, so the guard would allow the outage that it should prevent.
 
 use std::time::Duration;
 

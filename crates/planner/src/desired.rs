@@ -62,7 +62,7 @@ impl<'a> EngineSource<'a> {
     }
 }
 
-/// The parts of all reachable hosts, in component order and then in the cluster file's host order.
+/// The desired resources of all reachable hosts, in component order and then in the cluster file's host order.
 pub fn parts(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,

@@ -68,7 +68,8 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
             let has_down_leaf = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
             let down: Vec<&HostName> = others.filter(has_down_leaf).collect();
-            // The substitute may be waiting for this step: a new replica waits until the primary's agent knows it.
+            // The failover target may be waiting for this step: a new replica waits until the primary's agent
+            // knows it.
             let is_transparent =
                 components::by_id(component).is_some_and(|c| c.disruption().restarts_transparently(seen.cluster));
             if is_transparent && !down.is_empty() && down.iter().all(|name| seen.is_up(component, name)) {
@@ -177,12 +178,12 @@ pub fn check_maintenance_reliance(
     Err(with_subjects(note, cluster, &subject, &relies).with("resting", in_maintenance.join(",")))
 }
 
-/// Refuses to stop these hosts if something that works now would go down.
+/// Refuses to stop these hosts if a working capability would go down.
 pub fn refuse_outage(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     crate::outage::check(seen, hosts, &[]).map_err(|refusal| refusal.note)
 }
 
-/// Refuses to shrink a cluster if something that works now would not work on the remaining hosts.
+/// Refuses to shrink a cluster if a working capability would not work on the remaining hosts.
 pub fn check_shrink(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     // Removing any host rotates the CAs, which restarts the members.
     crate::pause::guard(seen, &|_, _| true)?;
@@ -222,6 +223,6 @@ fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &Hos
     let up_if_healthy = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&up_now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
-    // Copies that each lack different writes still serve together, until one of them stops.
+    // Replicas that each lack different writes still serve together, until one of them stops.
     holds(&|c, h| seen.is_running(c, h)) && !holds(&up_after) && rule.holds(Losses::AtOnce, &up_if_healthy)
 }

@@ -68,7 +68,7 @@ pub struct CapabilityHealth {
     /// Whether the capability runs outside the cluster, so that its failure tolerance is unknown.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub external: bool,
-    /// If services contribute to the capability: each of them, and the remainder without a `service`.
+    /// If services contribute to the capability: one entry per service, and one without a `service` for the rest.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub parts: Vec<CapabilityHealth>,
 }
@@ -302,7 +302,7 @@ fn capability_health(
     let mut notes = Vec::new();
     let external_works = |dependency: &str| seen.external_works(dependency);
     let leaves = rule.leaves();
-    // If the copies each lack different writes, every file still has a current copy while all of them run.
+    // If storage replicas each lack different writes, every file still has a current copy while all of them run.
     let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.is_running(c, h));
     let serves_jointly = |c: &str, h: &HostName| seen.is_up(c, h) || (seen.is_running(c, h) && all_run(c));
     let healing = !current.works && settled.holds_with(Losses::AtOnce, &serves_jointly, &external_works);

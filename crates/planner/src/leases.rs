@@ -1,6 +1,6 @@
-//! Capabilities while coordination is read-only. Existing leases are renewed, so their holders keep serving, but no
-//! other host can acquire one: the capability works and tolerates no failure. The same holds for a failsafe member
-//! while coordination is down.
+//! Health and guards while etcd (the coordination capability) is read-only. Existing leases are renewed, so their
+//! holders keep serving, but no other host can acquire one: a capability works and tolerates no failure. The same holds
+//! for a member in failsafe mode, which keeps serving while etcd is down.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ pub(crate) fn reports_with_leases(
         return None;
     }
     let foundation = components::with_dependencies(seen.cluster, capability);
-    // A control plane that shares the store must write to it.
+    // A control plane that shares this etcd must write to it.
     let writes = |report: &ProbeReport| {
         let rules = components::by_id(&report.component).map_or(vec![], |c| c.failure_model().rules(seen.cluster));
         rules.iter().any(|(served, _)| *served != Capability::Coordination && foundation.contains(served))
@@ -56,7 +56,7 @@ pub(crate) fn failsafe_rule(seen: ClusterReports<'_>, capability: Capability, ru
     dependents.map(|component| component.id()).eq([failsafe.as_str()]).then(|| Rule::All(remaining.cloned().collect()))
 }
 
-/// The reports that the guard uses to restart a member of the read-only store itself. Its members still form the quorum
+/// The reports that the guard uses to restart a member of the read-only etcd itself. Its members still form the quorum
 /// that renews leases, so they count as working. `None` for other components, and if no quorum can exist without this
 /// member.
 pub(crate) fn reports_for_restart(

@@ -30,7 +30,7 @@ pub enum RemovalAction {
 pub fn removal_actions(cluster: &Cluster, host: &HostName) -> Vec<RemovalAction> {
     let removals = components::all().iter().map(|c| (c.id(), c.membership().remove_member(cluster, host)));
     let removals = removals.filter(|(_, r)| !r.is_empty());
-    // A drain may be refused, so it comes while the host still has all its votes.
+    // A drain may be refused, so it runs while the host is still a voting member of its groups.
     let (drains, votes): (Vec<_>, Vec<_>) =
         removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
     let to_action = |(component, resources)| RemovalAction::RemoveMember { component, resources };
@@ -124,7 +124,7 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
     combined
 }
 
-/// Whether a run can reach `combined`: every copy of data stays on its host, and the groups of `former` get a
+/// Whether `before` can grow into `combined`: every copy of data stays on its host, and the groups of `former` get a
 /// successor.
 fn can_grow_to(before: &Cluster, combined: &Cluster, former: &HostName) -> bool {
     let keeps =
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_joins_first_if_the_groups_can_grow() {
+    fn a_replacement_host_joins_before_the_removal_if_its_groups_can_grow() {
         assert_eq!(late_joined_groups(GALERA, "node1"), Some(vec![]));
         assert_eq!(late_joined_groups(REPLICATION, "node2"), Some(vec!["replication"]));
         let pair = REPLICATION.replacen(", database]", "]", 1);
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_does_not_cover_a_vip_whose_only_candidate_is_the_old_host() {
+    fn a_replacement_host_cannot_serve_a_vip_pinned_to_the_old_host() {
         let covered = |text: &str| {
             let next = model::edit::with_successor(text, "node3", "new", "10.88.0.77".parse().unwrap()).unwrap();
             covers_capabilities(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())

@@ -31,7 +31,7 @@ const UNIT_DIRECTORY: &str = "/etc/systemd/system/";
 /// Time to stop units.
 const STEP_TIMEOUT_S: u64 = 180;
 
-/// The keys of the manifests' resources that no part desires, in creation order.
+/// The keys of the resources in each host's manifest that no component desires, in creation order.
 pub fn leftovers(parts: &[DesiredPart], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<String>> {
     let mut leftovers = BTreeMap::new();
     let mut by_host: BTreeMap<&HostName, Vec<&DesiredPart>> = BTreeMap::new();

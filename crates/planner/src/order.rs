@@ -83,9 +83,9 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
             let same_host = *host == step.host;
             let is_needed = match step.stage {
                 Stage::Configure => {
-                    // A host's certificates and accounts follow its identity. Everything follows its firewall, or a
-                    // member would wait for peers that cannot connect.
-                    // Certificates also wait for the clock, which determines their validity.
+                    // Certificates and accounts wait for the host's identity. Every step waits for the host's firewall,
+                    // or a member would wait for peers that cannot connect. Certificates also wait for the clock, which
+                    // determines their validity.
                     same_host
                         && match stage {
                             Stage::Configure => (first(other) || for_packages(other)) && !first(&step.component),
@@ -295,7 +295,7 @@ fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipP
     predecessors
 }
 
-/// The units that a step restarts and that [change first](MembershipPlan::first).
+/// The units that a step restarts and that are [upgraded first](MembershipPlan::upgraded_first).
 pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a MembershipPlan) -> impl Iterator<Item = &'a str> {
     let restarts =
         |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));

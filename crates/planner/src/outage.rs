@@ -21,7 +21,7 @@ pub struct Refusal {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Cause {
-    /// A restore or an alarm, which must end first.
+    /// An operation or a state that must end first, such as a restore or a read-only etcd.
     Busy,
     /// These subjects have replicated data, and would lose their quorum or their last current copy.
     Replicas(BTreeSet<Subject>),
@@ -74,8 +74,8 @@ pub fn describe(note: Note, subjects: &BTreeSet<Subject>) -> Note {
     if affected == capabilities { note } else { note.with(AFFECTED, affected.join(", ")) }
 }
 
-/// Refuses to stop `hosts` if something works now and would not without them. The hosts `in_maintenance` count as
-/// stopped too, but an acceptable outage that involves none of `hosts` is no reason to refuse.
+/// Refuses to stop `hosts` if a working capability would go down. The hosts `in_maintenance` count as stopped too, but
+/// an acceptable outage that involves none of `hosts` is no reason to refuse.
 pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[HostName]) -> Result<(), Box<Refusal>> {
     let stopped = [hosts, in_maintenance].concat();
     crate::pause::guard(seen, &|_, host| hosts.contains(host)).map_err(Refusal::busy)?;
@@ -88,7 +88,7 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     };
     let is_lost = |rule: &Rule| {
         let settled = seen.effective_rule(rule);
-        // Copies that each lack different writes still serve together, until one of them stops.
+        // Replicas that each lack different writes still serve together, until one of them stops.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));
         let up_after = |c: &str, h: &HostName| {

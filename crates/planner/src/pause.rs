@@ -1,4 +1,4 @@
-//! Capabilities while database failover is paused: they need the current writer, but no agents.
+//! Health and guards while database failover is paused. Capabilities then need the current writer, but no agents.
 
 use std::collections::BTreeMap;
 
@@ -39,7 +39,7 @@ impl<'a> Paused<'a> {
         reports
     }
 
-    /// If the writer's host is unreachable, the probes of the endpoint decide whether it serves.
+    /// The effect of the pause on health. If the writer's host is unreachable, the endpoint's probes decide instead.
     pub(crate) fn findings(self, seen: ClusterReports<'_>) -> Vec<Finding> {
         let writer = HostName::from(self.writer);
         let is_down = seen.reports.get(&writer).is_some_and(|reports| {

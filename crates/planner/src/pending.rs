@@ -41,8 +41,8 @@ pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<
     notes
 }
 
-/// The command that finishes these moves, if `apply` is refused until then. An unreachable or blank host does not block
-/// it.
+/// The command that finishes these address or name changes, if `apply` is refused until then. An unreachable or
+/// undeployed host does not block `apply`.
 pub fn blocking_move_command(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>) -> Option<&'static str> {
     let mut reached = moves.iter().filter_map(|moved| hosts.get(&HostName::from(moved.name.as_str())));
     reached.any(|p| p.generation.is_some() || p.begun.is_some()).then_some("quorate node readdress")
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_host_that_missed_a_run_is_behind() {
+    fn a_host_that_missed_a_run_is_reported_as_outdated() {
         assert_eq!(
             pending_lines(&[("a", Some(2), None), ("b", Some(3), None), ("c", Some(3), None)]),
             ["host-older a"]

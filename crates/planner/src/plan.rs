@@ -32,7 +32,7 @@ pub struct Plan {
 pub struct Step {
     /// The step ID, such as `etcd/node1/run`.
     pub id: String,
-    /// The component's number, for `-j`.
+    /// The component's number, by which the CLI option `-j` selects steps.
     pub number: usize,
     pub component: String,
     pub host: HostName,

@@ -147,7 +147,7 @@ fn check_components(check: &mut Check<'_>) {
     }
 }
 
-/// The hosts of the last applied file whose address no host of this file has.
+/// The hosts of the last applied file whose address is no longer in `cluster`.
 pub fn removed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Host> {
     let is_kept = |host: &Host| cluster.hosts.iter().any(|h| h.address == host.address);
     let hosts = applied(facts.values()).map(|applied| applied.hosts).unwrap_or_default();
@@ -162,7 +162,7 @@ pub fn undeployed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) ->
     cluster.hosts.iter().filter(|h| !known(h)).filter(is_blank).map(|h| h.name.clone()).collect()
 }
 
-/// The reasons why the selected part of this file cannot be applied. If there are any, no step runs.
+/// The reasons why the selected part of the cluster file cannot be applied. If there are any, no step runs.
 pub fn refusals(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
@@ -208,9 +208,9 @@ const EXTERNAL_DENIED: &str = "preflight-external-denied";
 
 /// Why an external database cannot be used as configured. A run is then refused before it changes anything.
 ///
-/// If the cluster is already deployed with this file (`is_deployed`), only a wrong password counts, because the run
-/// would copy it to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not
-/// block a repair of the cluster.
+/// If the cluster file is already applied (`is_deployed`), only a wrong password counts, because the run would copy it
+/// to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not block a
+/// repair of the cluster.
 pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, is_deployed: bool) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     external::check(&mut check);

@@ -54,7 +54,8 @@ fn mount_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     all_fail.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
-/// The bootstrap pair is lost if no host reaches it by name. A probe that hangs on a dead resolver may still succeed.
+/// The bootstrap pair (two hosts that serve images and packages) is lost if no host reaches it by name. A probe that
+/// hangs on a dead resolver may still succeed.
 fn bootstrap_source_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut results =
         seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
@@ -213,7 +214,7 @@ fn endpoint_findings(
     findings
 }
 
-/// Reports standby candidates whose firewall would block clients. No probe can test this before they hold the address.
+/// Reports standby hosts of a virtual IP whose firewall would block clients. No probe can test this before a failover.
 fn standby_findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
@@ -223,8 +224,8 @@ fn standby_findings(
 ) -> Vec<Finding> {
     let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
     let ports = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
-    // If the operator's machine passes a firewall that admits only cluster hosts, it is one of them. The clients may be
-    // too.
+    // If the operator's machine passes a firewall that admits only cluster hosts, it is a cluster host. The clients may
+    // be too.
     let admits_operator = |published_port: &PublishedPort<'_>| {
         missing_firewall_rules(seen, published_port, holders).is_some()
             && from_operator.iter().any(|r| r.name == published_port.probe.name && r.ok)

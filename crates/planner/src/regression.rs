@@ -32,7 +32,7 @@ fn has_code<'n>(notes: impl IntoIterator<Item = &'n Note>, note: &Note) -> bool 
     notes.into_iter().any(|other| other.code == note.code)
 }
 
-/// Parts are compared separately: one service that is down would otherwise hide all others of its capability.
+/// Services are compared separately: one that is down would otherwise hide all others of its capability.
 fn worse_capabilities(before: &[CapabilityHealth], now: &[CapabilityHealth]) -> Vec<String> {
     let mut worse = Vec::new();
     for it in now {
@@ -72,7 +72,8 @@ fn has_rejoined(previous: Option<&ComponentHealth>, now: &ComponentHealth, host:
     }
 }
 
-/// Warnings are counted across hosts, because some belong to an active role and move with it.
+/// Whether the members on the other hosts have new faults. Warnings are counted across hosts, because some belong to an
+/// active role and move with it.
 fn others_are_worse(previous: Option<&ComponentHealth>, now: &ComponentHealth, rebooted: &HostName) -> bool {
     let (failed, notes) =
         previous.map(|previous| (previous.failed.as_slice(), previous.notes.as_slice())).unwrap_or_default();

@@ -11,7 +11,7 @@ use crate::vip_change::{overlap_cluster, previous_if_unfinished};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 
-/// The remarks for the change from the last applied file to this one.
+/// The remarks for the change from the last applied cluster (`before`) to the desired one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
     let added: Vec<_> = added(before, after).into_iter().map(|h| h.name.as_str()).collect();
@@ -131,7 +131,7 @@ pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
     Some(moved.with("path", path.display()).with("stays", old_host_stays))
 }
 
-/// Remarks for addresses of the file before the last one whose change is unfinished. Clients may still use them.
+/// Remarks for virtual IP changes that the last run left unfinished. Clients may still use the old addresses.
 pub fn unfinished_move_remarks(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     let progress = facts.values().map(|f| &f.progress);
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_change_without_overlap_is_announced() {
+    fn a_vip_and_port_change_is_announced_without_an_overlap_phase() {
         let replaced = "plan-address-moves endpoint=platform from=10.88.0.100 overlap=no to=10.88.0.110";
         assert_eq!(announced("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
     }

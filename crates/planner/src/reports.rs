@@ -43,8 +43,8 @@ impl ClusterReports<'_> {
             && only_host_is_impaired()
     }
 
-    /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
-    /// quorum with fewer members than the cluster file implies, and then needs all of them.
+    /// The availability rule for the groups' current members. A group that is growing, or whose other members left
+    /// gracefully, has a quorum with fewer members than the cluster file implies, and then needs all of them.
     pub(crate) fn effective_rule(&self, rule: &Rule) -> Rule {
         let up = |c: &str, h: &HostName| self.is_up(c, h);
         let reduced = |r: &ProbeReport| {
@@ -129,7 +129,7 @@ pub(crate) fn impaired_according_to<'a>(
     warnings.flat_map(|note| wire::network::suspect_hosts(note, host.as_str()))
 }
 
-/// Whether a component, or this part of it, has probes on a host.
+/// Whether a component, or its part `leaf` (such as one service), has probes on a host.
 pub(crate) fn is_probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
     component.monitoring().probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
 }

@@ -34,7 +34,7 @@ impl Restart {
     }
 }
 
-/// Restarts the instances on the `selected` hosts, or all if there are none. Fails if the guard would refuse any step.
+/// Plans restarts on the `selected` hosts, or on all if none is selected. Fails if the guard would refuse any step.
 pub fn plan(
     seen: ClusterReports<'_>,
     service: &Service,
@@ -181,7 +181,7 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
     }
 }
 
-/// Rewords a refusal or failure of a step. Those of a rolling update refer to a new version and to `apply`.
+/// Rewords a step's refusal or failure for a restart. The original messages mention a new version and `apply`.
 pub fn reword_for_restart(note: &Note) -> Note {
     let reworded = match note.code.as_str() {
         guard::REFUSED => Note::new("restart-refused"),

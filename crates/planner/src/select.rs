@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn step_numbers_parse_in_dce_syntax() {
+    fn step_number_lists_and_ranges_are_parsed() {
         assert_eq!(parse_numbers("1,2").unwrap(), vec![(1, 1), (2, 2)]);
         assert_eq!(parse_numbers("3+").unwrap(), vec![(3, usize::MAX)]);
         assert_eq!(parse_numbers("2-4, 7").unwrap(), vec![(2, 4), (7, 7)]);

@@ -55,7 +55,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let health =
         health_of(ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None }, evidence);
 
-    // Standbys report the holder of a singleton service until its lease expires, even if it is dead.
+    // Standbys report the lease holder of a singleton service until its lease expires, even if that host is dead.
     let is_inactive = |service: &&model::Service| {
         let role = format!("service-{}", service.name);
         // The standbys' mounts do not help the active instance.
@@ -161,7 +161,7 @@ fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
     ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
 }
 
-/// `None` unless the cluster runs its own database.
+/// Whether the database accepts writes; `None` unless the cluster runs its own database.
 ///
 /// The rule of `database` holds if a writer can exist, which is also true throughout a failover. An outage ends only
 /// when a writer acknowledges commits and the endpoint reaches a server.

@@ -22,7 +22,7 @@ type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
 /// The host, the component and the probe's name.
 type ProbeKey = (HostName, String, String);
 
-/// The probe results of one wait. All times count from its start.
+/// Tracks probe results while a command waits for the cluster. All times count from the start of that wait.
 pub struct SlowHosts {
     first_pass_timeout: Duration,
     last_pass: BTreeMap<ProbeKey, Duration>,

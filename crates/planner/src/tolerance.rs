@@ -26,7 +26,7 @@ pub fn losses_during_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec
     let restarting: Vec<_> = plan.steps.iter().filter(restarts).filter(|step| is_disruptive(step)).collect();
     let mut notes = Vec::new();
     for (subject, full_rule) in subjects(before) {
-        // A restart leaves a group no time to settle without its member.
+        // A restart is too short for a dynamic quorum to shrink, so only members that are already down reduce it.
         let rule = full_rule.as_settled(&is_up);
         let leaves = rule.leaves();
         let steps = restarting.iter().filter(|step| leaves.iter().any(|(c, host)| affects(before, step, c, host)));
@@ -128,7 +128,7 @@ fn with_tolerances(note: Note, subject: &Subject, initial: usize, after: &Cluste
     subject.describe(note).with("before", initial).with("after", final_margin)
 }
 
-/// Each service has its own tolerance: one that is down, or runs on one host, must not hide the others' losses.
+/// Each capability and service with its rule. A service that is down, or on one host, must not hide the others' losses.
 fn subjects(cluster: &Cluster) -> Vec<(Subject, Rule)> {
     components::scopes(cluster).into_iter().map(|scope| (scope.subject, scope.rule)).collect()
 }

@@ -18,8 +18,8 @@ pub fn previous_if_unfinished<'p>(
     model::parse(previous.filter(|_| hosts.all(|p| p.generation != Some(generation)))?).ok()
 }
 
-/// The intermediate cluster between the last applied file and this one: endpoints whose virtual IP changes serve at
-/// both addresses, and names still point to the old one. `None` if no address needs this overlap.
+/// The intermediate cluster between `before` and `after`: endpoints whose virtual IP changes serve at both addresses,
+/// and names still point to the old one. `None` if no address needs this overlap.
 pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
     let mut taken: Vec<u8> = after.vips().map(|(_, vip)| vip.vrid).collect();
     let mut former = Vec::new();
@@ -130,13 +130,13 @@ mod tests {
     }
 
     #[test]
-    fn swapped_addresses_get_no_overlap() {
+    fn swapping_two_vips_has_no_overlap_phase() {
         let swapped = cluster(&[("10.88.0.101", "x"), ("10.88.0.100", "10.88.0.101"), ("x", "10.88.0.100")]);
         assert_eq!(overlap_cluster(&cluster(&[]), &swapped), None);
     }
 
     #[test]
-    fn the_agent_of_a_replicated_primary_holds_both_addresses() {
+    fn a_vip_change_with_replication_updates_the_agent_and_probes_the_old_vip() {
         let text = include_str!("../../../examples/replication.yaml");
         let before = model::parse(text).unwrap();
         let (_, vip) = before.vips().find(|(e, _)| e.name == model::DATABASE).unwrap();

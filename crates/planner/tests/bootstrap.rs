@@ -62,7 +62,7 @@ fn a_bootstrap_pair_with_its_own_dns_has_no_external_dependency() {
 }
 
 #[test]
-fn no_vip_overlap_if_the_bootstrap_name_or_port_changes() {
+fn a_vip_change_has_no_overlap_phase_if_the_bootstrap_name_or_port_changes() {
     let file = include_str!("../../../examples/offline.yaml");
     let overlaps = |to: &str| {
         let after = model::parse(&file.replace("102, names: [bootstrap.example.com]", to)).unwrap();

@@ -187,7 +187,7 @@ fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
 }
 
 #[test]
-fn grpc_proxy_starts_after_the_balancer_and_node_removal_rotates_all_cas() {
+fn the_etcd_grpc_proxy_starts_after_the_balancer_and_exposes_all_cas() {
     let example = include_str!("../../../examples/rainbond-5.17-kubernetes.yaml")
         .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
     let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
@@ -436,7 +436,7 @@ fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
 }
 
 #[test]
-fn a_drained_node_is_upgraded_first_and_a_patch_upgrade_drains_none() {
+fn an_interrupted_node_is_upgraded_first_and_patch_upgrades_do_not_drain() {
     let mut hosts = running("1.29.4");
     node_facts(&mut hosts, "node5").switching = true;
     let plan = plan(&cluster("1.29.9"), &hosts, &Difference::None);

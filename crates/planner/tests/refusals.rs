@@ -287,7 +287,7 @@ fn settings_that_define_the_data_format_cannot_change() {
 }
 
 #[test]
-fn settings_are_written_with_the_restart_of_each_host() {
+fn database_settings_are_written_in_each_hosts_rolling_restart_step() {
     const FILE: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
     for (text, id) in [(THREE.to_owned(), "galera"), (THREE.replace("galera: {}", "replication: {}"), "replication")] {
         let text = text.replace("    schemas:", "    settings: { tmpdir: /data }\n    schemas:");
@@ -307,7 +307,7 @@ fn remarks_with_code(world: &World, code: &str) -> Vec<String> {
 }
 
 #[test]
-fn all_old_addresses_are_announced_after_an_unfinished_change() {
+fn the_plan_lists_every_old_vip_after_an_unfinished_vip_change() {
     let with_vip = |address: &str| THREE.replace("10.88.0.100", address);
     let mut world = deployed_then_edited(&with_vip("10.88.0.102"), &with_vip("10.88.0.103"));
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.previous = Some(THREE.to_owned()));

@@ -11,7 +11,7 @@ fn cluster(inputs: Option<InstallInputs>) -> Cluster {
 }
 
 #[test]
-fn the_release_follows_all_other_steps_and_carries_no_secret() {
+fn the_helm_release_step_runs_last_and_carries_no_secret() {
     let plan = World::new(cluster(Some(InstallInputs::default())), false).plan();
     let release = plan.steps.last().unwrap();
     assert_eq!((release.id.as_str(), &release.blocked), ("release/node1/once", &None));

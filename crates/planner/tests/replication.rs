@@ -126,7 +126,7 @@ fn recovery_compares_the_logs_of_all_members() {
 }
 
 #[test]
-fn a_known_database_is_never_bootstrapped_again() {
+fn an_existing_database_is_never_bootstrapped_again() {
     assert_eq!(world(true).plan().steps, []);
     // A host that lost its data, or a new one: its agent copies the data.
     let plan =

@@ -39,7 +39,7 @@ fn new_servers_start_before_the_only_existing_one_restarts() {
 }
 
 #[test]
-fn a_host_with_a_new_server_goes_first_even_if_it_restarts_another() {
+fn a_host_that_adds_a_service_goes_first_even_if_it_restarts_another() {
     let world = restarting(scaling_out(), "node2", JOBS);
     assert_eq!(needs(&world, "node2"), [""; 0]);
     assert!(needs(&world, "node1").contains(&"service/node2/run".to_owned()));

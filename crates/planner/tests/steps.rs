@@ -106,7 +106,7 @@ fn initial_etcd_and_galera_members_bootstrap_in_parallel() {
 }
 
 #[test]
-fn only_differences_are_repaired() {
+fn a_plan_repairs_only_the_resources_that_differ() {
     let settled = || World::settled(Preset::ThreeNode);
     let cases: &[(&str, World, &[&str])] =
         &[
@@ -299,7 +299,7 @@ fn dropped_connections_and_a_missing_backup_directory_are_announced() {
 }
 
 #[test]
-fn only_steps_that_wait_for_an_unreachable_host_refuse_a_multi_step_command() {
+fn preflight_reports_only_the_steps_blocked_by_an_unreachable_host() {
     let refusals = |plan: &Plan| {
         let findings = planner::preflight::needs_absent_hosts(plan).into_iter();
         findings.map(|finding| format!("{}: {}", finding.host.unwrap(), finding.note)).collect::<Vec<_>>()
@@ -350,7 +350,7 @@ fn nothing_is_planned_for_a_host_that_was_not_reached() {
 }
 
 #[test]
-fn a_stopped_member_of_a_known_group_just_starts() {
+fn a_stopped_member_of_an_existing_cluster_starts_without_a_bootstrap() {
     let world = World::settled(Preset::ThreeNode)
         .with_difference("node2", "unit:etcd.service", stopped())
         .with_difference("node3", "unit:mariadb.service", stopped())
@@ -428,7 +428,7 @@ fn with_an_empty_member_the_operator_must_choose_the_bootstrap_host() {
 
 /// Debian starts an engine when its package is installed: then the restart is the first start in the group.
 #[test]
-fn engines_that_the_distribution_has_started_bootstrap_too() {
+fn engines_already_started_by_their_package_are_still_bootstrapped() {
     let mut world = World::fresh(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         for unit in ["unit:etcd.service", "unit:mariadb.service"] {
@@ -455,7 +455,7 @@ fn engines_that_the_distribution_has_started_bootstrap_too() {
 }
 
 #[test]
-fn leftovers_are_removed() {
+fn managed_units_and_files_that_are_no_longer_desired_are_removed() {
     let mut world = World::settled(Preset::FiveNode);
     let wanted: Vec<_> = world.observed[&"node4".into()].iter().map(|o| o.key.clone()).collect();
     let owned = &mut world.facts.get_mut(&"node4".into()).unwrap().owned;
@@ -505,7 +505,7 @@ fn notifiers_are_configured_before_a_service_is_removed() {
 }
 
 #[test]
-fn a_selection_keeps_the_rolling_order() {
+fn selecting_steps_keeps_the_rolling_restart_order() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         world = world.with_difference(host, ETCD_ENV, edited());

@@ -16,7 +16,7 @@ fn notes(world: &World) -> Vec<String> {
 }
 
 #[test]
-fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
+fn a_rolling_restart_temporarily_lowers_fault_tolerance_to_zero() {
     let three = || World::settled(Preset::ThreeNode);
     assert_eq!(
         notes(&restarted(three(), MARIADB, &["node1", "node2", "node3"])),
@@ -35,7 +35,7 @@ fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
 }
 
 #[test]
-fn restarting_a_replicated_database_leaves_no_tolerance_for_a_while() {
+fn restarting_a_replicated_database_temporarily_leaves_no_fault_tolerance() {
     let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
     let notes = notes(&restarted(World::new(cluster, true), MARIADB, &["node1"]));
     assert_eq!(notes[0], "plan-tolerance after=1 before=1 capability=database during=0 hosts=node1");

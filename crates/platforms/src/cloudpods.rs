@@ -105,7 +105,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let k3s = on_k3s(platform);
     let install = format!("./ocboot.{} install {FILE}", if (major, minor) >= SHELL_SCRIPT_SINCE { "sh" } else { "py" });
     let mut steps: Vec<_> = quoting_warning(&database).into_iter().collect();
-    // CP-8. This cannot be checked from a host.
+    // Virtual machines need their cloud's source address check disabled (CP-8). A host cannot detect that setting.
     steps.push(Note::new("handover-cloudpods-virtual"));
     // ocboot has two series of Git tags. In 3.11, only those with the `master-` prefix install k3s.
     let download = Note::new("handover-cloudpods").with("line", if k3s { "master" } else { "plain" });

@@ -82,7 +82,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
                 .with("standby", &standby.name)
                 .with("lines", checksum),
         );
-        // Without this list of steps, the installer would install the cluster a second time.
+        // Without `-j`, which limits its steps, the installer would install the cluster a second time.
         let standby_install = format!("{} -j 1,2,3,4,5", install(STANDBY_FILE));
         steps.push(Note::new("handover-dce-standby").with("host", &standby.name).with("lines", standby_install));
         upgrades += &format!("\n{} -u tinder", install(STANDBY_FILE));

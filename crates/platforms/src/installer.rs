@@ -1,4 +1,4 @@
-//! Which platform another installer deploys, and on which hosts.
+//! The platform that its vendor's installer deploys, and the hosts that it runs on.
 
 use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
 use wire::Note;

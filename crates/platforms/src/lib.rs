@@ -1,8 +1,8 @@
 //! The platform itself: its console and API on the control hosts, and the workloads on the compute hosts.
 //!
-//! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds.
-//! Quorate deploys plain Kubernetes itself (`components::kubernetes`); this crate models it only if the file lacks its
-//! settings.
+//! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the infrastructure that Quorate
+//! deploys. Quorate deploys plain Kubernetes itself (`components::kubernetes`); this crate models Kubernetes only if
+//! the cluster file has no settings for it.
 //!
 //! # Adding a platform
 //!

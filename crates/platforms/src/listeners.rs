@@ -1,5 +1,5 @@
-//! The platform's own servers on the ports that the file assigns to it. Quorate probes and models them, but never
-//! deploys them.
+//! The platform's own servers, on the ports that the cluster file assigns to the platform. Quorate probes and models
+//! them, but never deploys them.
 
 use std::net::SocketAddr;
 use std::path::Path;

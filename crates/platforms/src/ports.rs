@@ -21,7 +21,7 @@ pub(super) const RAINBOND: [u16; 3] = [6060, RAINBOND_CONSOLE_PORT, 8443];
 const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
 /// The other ports of the gateway of Rainbond 6: APISIX, its controller, and the controller's embedded etcd.
 const RAINBOND_6_GATEWAY: [u16; 6] = [7080, 8099, 8889, 9009, 9180, 12379];
-/// Additional ports that the 5.1 install script requires to be free on a manager.
+/// Additional ports that the install script of Rainbond 5.1 requires to be free on a control host.
 const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 
 /// The ports that the platform listens on, on this host.
@@ -29,7 +29,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
     let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
-        // kube-proxy forwards to its pods.
+        // kube-proxy forwards to the pods of Cloudpods, so it needs no host port.
         Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
         Some(PlatformKind::Cloudpods) => {
             let old = !cluster.platform.is_some_and(cloudpods::on_k3s);

@@ -43,7 +43,7 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
     if matches!(host_facts.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
         notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
     }
-    // Quorate does not set it, because `destroy` would revert it while the platform still runs.
+    // Quorate does not enable IP forwarding, because `destroy` would revert it while the platform still runs.
     if matches!(host_facts.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
         let lines = "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-zz-forward.conf && sysctl -p /etc/sysctl.d/99-zz-forward.conf";
         notes.push(Note::new("platform-forwarding").with("lines", lines));
@@ -58,7 +58,7 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
     notes.extend(ports_in_use(catalog, host_facts));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, is_cluster_wide: false }).collect();
-    // On Quorate's own Kubernetes, the runtime component reports it.
+    // On Quorate's own Kubernetes, the container runtime component reports this override.
     found.extend(forwarding_override(host_facts).filter(|_| host_facts.cluster.kubernetes.is_none()));
     if host_facts.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == host_facts.host.name) {
         let file_notes = super::handover::missing_setting(catalog, host_facts.cluster)

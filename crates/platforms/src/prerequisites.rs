@@ -11,7 +11,7 @@ use super::cloudpods::{needs_cgroup_v1, newest_debian};
 use super::installer::{is_node, platform};
 use crate::component::HostFacts;
 
-/// The minimum size of a manager's root filesystem for grctl.
+/// The minimum size of a control host's root filesystem for grctl, the installer of Rainbond 5.1.
 const GRCTL_ROOT_GIB: u64 = 30;
 const CGROUP_V1: &str = "systemd.unified_cgroup_hierarchy=0";
 
@@ -106,7 +106,7 @@ fn unmet_for_ocboot(host_facts: HostFacts<'_>, platform: Platform) -> [Option<No
             .is_some_and(Option::is_some)
             .then(|| Note::new("platform-cloudpods-nbd").with("release", &host_facts.facts.kernel)),
         reboot_by_ocboot(host_facts, platform),
-        // CP-10.
+        // Cloudpods requires SELinux to be disabled (CP-10).
         ["enforcing", "permissive"].contains(&host_facts.facts.selinux.as_str()).then(|| {
             let lines = "sed -i 's/^SELINUX=.*/SELINUX=disabled/' /etc/selinux/config";
             Note::new("platform-cloudpods-selinux").with("mode", &host_facts.facts.selinux).with("lines", lines)

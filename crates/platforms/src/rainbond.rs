@@ -16,7 +16,7 @@ use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
 const PASSWORD_FILE: &str = "database-password";
-/// Its storage class is `nfs-client`, as the guide requires (R517-8).
+/// The NFS provisioner's chart. Its storage class is `nfs-client`, as Rainbond's install guide requires (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 pub(super) const NFS_CLASS: &str = "nfs-client";
 pub(super) const NAMESPACE: &str = "rbd-system";
@@ -174,8 +174,8 @@ pub(super) fn has_built_in_registry(cluster: &Cluster) -> bool {
     super::registry::registry_service(cluster).is_none()
 }
 
-/// The highly available address of the built-in registry. The operator maps the registry's name to the first gateway's
-/// `internalIP`, on nodes and in pods, and selects gateways only by name. So that field gets this address.
+/// The highly available address of the built-in registry. It is set as the first gateway's `internalIP`, because
+/// Rainbond's operator maps the registry's name to that field, on nodes and in pods, and selects gateways only by name.
 pub(super) fn registry_address(cluster: &Cluster) -> Option<IpAddr> {
     // With `handover`, a hook of 5.17 checks for free ports at each `internalIP`.
     let applies = cluster.install().is_some() || cluster.platform.is_some_and(Platform::is_rainbond_6);
@@ -219,7 +219,7 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
 pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
     let anonymous = super::registry::registry_service(site.cluster).filter(|_| registry_account(site).is_none());
     let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));
-    // Version 6 has been run on MariaDB.
+    // Version 6 has been tested on MariaDB.
     let is_untested = !site.cluster.platform.is_some_and(model::Platform::is_rainbond_6);
     let mariadb =
         (is_untested && !site.cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb"));

@@ -21,11 +21,11 @@ pub(super) const CONSOLE: &str = "rbd-app-ui";
 pub(super) const CONSOLE_GIB: u32 = 5;
 /// The component of the built-in registry, which serves plain HTTP through the gateway.
 pub(super) const REGISTRY: &str = "rbd-hub";
-/// The name and size in GiB of its claim. The operator creates a ReadWriteOnce claim unless this one exists.
+/// The name and size in GiB of the registry's PVC. The operator creates a ReadWriteOnce PVC unless this one exists.
 pub(super) const REGISTRY_CLAIM: (&str, u32) = (REGISTRY, 200);
-/// The first operator that reads `STORAGE_CLASS_NAME`.
+/// The first version whose operator reads `STORAGE_CLASS_NAME`.
 const STORAGE_CLASS_SINCE: (u32, u32) = (6, 4);
-/// The first operator that gives all console pods one key for login tokens. Earlier pods derive it from their address.
+/// The first version whose console pods share one key for login tokens. Earlier pods derive it from their address.
 pub(super) const SHARED_TOKEN_KEY_SINCE: (u32, u32) = (6, 9);
 
 /// The values for the chart, as YAML.
@@ -50,8 +50,8 @@ pub(super) fn registry_affinity(nodes: usize) -> Value {
     )
 }
 
-/// Warns of the gateway's admin ports. No value or patch closes them: the operator hard-codes the command that opens
-/// the second one.
+/// Warns of the gateway's two admin ports. No Helm value or patch closes them: Rainbond's operator hard-codes the
+/// command that opens the second one.
 pub(super) fn exposed_ports(cluster: &Cluster) -> Option<Note> {
     let applies = cluster.install().is_some() && cluster.platform.is_some_and(Platform::is_rainbond_6);
     applies.then(|| Note::new("handover-rainbond6-admin-ports"))
@@ -106,13 +106,15 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     Ok(Handover { files, steps })
 }
 
-/// Rainbond's guide edits containerd's configuration for the built-in registry, but Quorate owns that file.
+/// Whether the cluster file lacks a containerd mirror for the built-in registry. Rainbond's guide edits containerd's
+/// configuration instead, but Quorate owns that file.
 fn lacks_mirror(cluster: &Cluster) -> bool {
     let has_mirror = cluster.kubernetes.as_ref().is_some_and(|it| it.mirrors.contains_key(Platform::RAINBOND_REGISTRY));
     has_built_in_registry(cluster) && !has_mirror
 }
 
-/// The chart has no value for this. The operator reverts changes to the Deployment, but follows the RbdComponent.
+/// The commands that scale the console to two replicas, for which the chart has no value. The operator reverts changes
+/// to the Deployment, but follows the RbdComponent.
 fn replicate_console(nodes: usize) -> String {
     let kubectl = format!("kubectl -n {NAMESPACE}");
     let patch = |spec| {

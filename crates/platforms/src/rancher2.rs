@@ -20,7 +20,7 @@ pub(super) const NAMESPACE: &str = "cattle-system";
 pub(super) const RELEASE: &str = "rancher";
 const VALUES: &str = "rancher-values.yaml";
 const SERVICE: &str = "rancher-service.yaml";
-/// `stable` lacks the first releases of each minor version.
+/// The `latest` chart repository, because `stable` lacks the first releases of each minor version.
 pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
 pub(super) const PASSWORD_SECRET: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
@@ -39,7 +39,8 @@ pub(super) fn uses_host_addresses(cluster: &Cluster) -> bool {
     cluster.endpoint(model::CONTROL).is_some_and(|endpoint| !matches!(endpoint.kind, EndpointKind::Vip(_)))
 }
 
-/// The endpoint's default name is only in the hosts' /etc/hosts, so browsers and downstream clusters get its address.
+/// Rancher's hostname. An endpoint's default name is only in the hosts' /etc/hosts, so without a configured name,
+/// browsers and downstream clusters use its address.
 pub(super) fn hostname(cluster: &Cluster) -> Result<String, Note> {
     let missing = || Note::new("handover-needs-endpoint").with("endpoint", model::CONTROL);
     let endpoint = cluster.endpoint(model::CONTROL).ok_or_else(missing)?;
@@ -111,7 +112,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     Ok(Handover { files, steps })
 }
 
-/// Rancher signs its certificate with `tls-rancher`, and hands `tls-ca` to its agents.
+/// Commands that create the CA. Rancher signs its certificate with `tls-rancher`, and sends `tls-ca` to its agents.
 fn ca_commands() -> String {
     let kubectl = format!("kubectl -n {NAMESPACE} create secret");
     [

@@ -21,7 +21,7 @@ fn page(cluster: &Cluster) -> Option<(String, Query<Page>)> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.is_installed_by_grctl())?;
     let (_, address) =
         registry_service(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
-    // containerd is configured for it, so the host's CAs do not matter.
+    // containerd has its own TLS settings for this registry, so the host's CAs do not matter.
     if let Some(registry) = cluster.image_registry(address).filter(|registry| registry.has_custom_transport()) {
         let url = format!("{}/v2/", registry.url());
         return Some((url.clone(), query::page(url)));

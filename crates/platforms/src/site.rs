@@ -1,4 +1,4 @@
-//! The input and the result of each platform's handover, and quoting for its files.
+//! The input and output of `quorate handover`, which generates files for a platform's installer, and quoting helpers.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use wire::{Facts, Note};
 use crate::component::HostFacts;
 use crate::shared::addresses;
 
-/// The SSH key with which installers log in to the other hosts.
+/// The path of the SSH key with which installers log in to the other hosts.
 pub(super) const SSH_KEY: &str = "/root/.ssh/id_rsa";
 
 /// The files and steps for a platform's installer.
@@ -17,7 +17,7 @@ pub(super) const SSH_KEY: &str = "/root/.ssh/id_rsa";
 pub struct Handover {
     /// File names and contents. They may contain passwords; the steps do not.
     pub files: Vec<(&'static str, Secret)>,
-    /// The operator's steps, in order. Commands are in the argument `lines`.
+    /// The operator's steps, in order. Commands are in each note's `lines` argument.
     pub steps: Vec<Note>,
 }
 

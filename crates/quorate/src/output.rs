@@ -1,6 +1,6 @@
 //! Replacements for `println!` and related macros. The standard ones panic on a closed pipe, as in `quorate plan |
-//! head`, which could abort work on the hosts. `main.rs` declares this module first, so that these shadow them. Colour
-//! is stripped if the output does not support it.
+//! head`, which could abort work on the hosts. `main.rs` declares this module first, so that its macros shadow them.
+//! Colour is stripped if the output does not support it.
 
 use std::fmt::Arguments;
 use std::io::{Error, ErrorKind, Write};
@@ -52,7 +52,7 @@ pub fn is_closed() -> bool {
     CLOSED.get().is_some()
 }
 
-/// A pipe reports `POLLERR`, and a socket or a terminal `POLLHUP`. Neither has to be requested.
+/// Without a reader, a pipe reports `POLLERR`, and a socket or terminal `POLLHUP`. `poll` always reports both events.
 fn has_no_reader(output: BorrowedFd<'_>) -> bool {
     let mut polled = [PollFd::new(output, PollFlags::empty())];
     poll(&mut polled, PollTimeout::ZERO).is_ok()

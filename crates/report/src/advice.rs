@@ -11,16 +11,16 @@ use wire::Note;
 use crate::phrases;
 use crate::status::{is_running, maintenance_remarks, merge_similar, possibly_lost};
 
-/// The code of the remark that the observer's own host may be the one that is cut off.
+/// The code of the remark that the host that collected the health may itself be isolated.
 pub const ISOLATED: &str = "advice-maybe-isolated";
-/// The code of the remark that the observer's host list differs from the one that was applied last.
+/// The code of the remark that the web console's host list differs from the one that was applied last.
 pub const OUTDATED: &str = "advice-console-outdated";
 /// The code of the remark that the history shows an ongoing network partition.
 pub const PARTITIONED: &str = "advice-partitioned";
 
-/// The findings that announce an automatic takeover, which needs a quorum.
+/// The codes of findings that announce an automatic failover, which needs a quorum.
 const TAKEOVERS: [&str; 1] = [wire::code::AGENT_NO_WRITER];
-/// The groups that `apply --recover-with` can restart from one member.
+/// The components that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
 /// The maximum number of host findings that are listed. Each host's page lists all of its findings.
 const MAX_FINDINGS: usize = 20;
@@ -28,7 +28,7 @@ const MAX_NAMES: usize = 10;
 
 pub struct Advice {
     pub host: Option<HostName>,
-    /// Its argument `lines` has the commands to run.
+    /// The note's `lines` argument has the commands to run.
     pub note: Note,
     pub text: String,
 }
@@ -61,7 +61,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     // An unfinished change explains the findings of the components that it has not deployed yet.
     all.extend(health.owed.iter().cloned().map(general));
 
-    // While hosts are unreachable, a finding without its own remedy is only a symptom of that.
+    // While hosts are unreachable, a finding that suggests no command is only a symptom.
     let is_cause = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
     let has_quorum = !health.components.iter().any(has_lost_quorum);
     let is_useful = |it: &Advice| is_cause(it) && (has_quorum || !TAKEOVERS.contains(&it.note.code.as_str()));
@@ -76,7 +76,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     all.extend(notes.map(on_holder).filter(is_useful));
     all.extend(findings(health, texts).into_iter().filter(is_useful).take(MAX_FINDINGS));
 
-    // These remedies discard data, and an outdated observer may name the wrong hosts.
+    // These remedies discard data, and an outdated web console may name the wrong hosts.
     if health.remarks.iter().any(|note| note.code == OUTDATED) {
         return all;
     }
@@ -90,7 +90,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     all
 }
 
-/// Whether a remark limits how far the other advice can be trusted. Such remarks are the first advice.
+/// Whether a remark limits how far the other advice can be trusted. Such remarks are listed first.
 pub fn is_caveat(remark: &Note) -> bool {
     [ISOLATED, OUTDATED, PARTITIONED].contains(&remark.code.as_str())
 }

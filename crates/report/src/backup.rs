@@ -10,7 +10,7 @@ fn seconds(ms: u64) -> String {
     format!("{:.1}", ms as f64 / 1000.0)
 }
 
-/// `removed` are the backups that retention has deleted.
+/// The result of a backup. `removed` lists the backups that retention has deleted.
 pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Line> {
     let record = &backup.record;
     let arguments = [

@@ -1,7 +1,7 @@
 //! Self-contained HTML reports, the Grafana dashboard, and wording that the CLI and the web console share.
 //!
-//! The reports are pure functions of a finished survey or drill. CSS and SVG are inline, and there are no scripts or
-//! external resources. maud escapes the names that come from files.
+//! The reports are pure functions of a failure tolerance analysis or a finished drill. CSS and SVG are inline, and
+//! there are no scripts or external resources. maud escapes the names that come from files.
 
 pub mod advice;
 mod architecture;

@@ -60,7 +60,7 @@ pub fn remedy(texts: &Texts, component: &str) -> Option<String> {
     optional_message(texts, &format!("page-remedy-{component}"))
 }
 
-/// The remedies for a single point of failure. `components` run only on the lost host.
+/// The remedies for a single point of failure. `components` are those that run only on the lost host.
 pub fn remedies(texts: &Texts, loss: &Loss, components: &BTreeSet<String>) -> Vec<String> {
     let remedy_for = |component: &String| remedy(texts, component);
     match loss {

@@ -80,7 +80,7 @@ pub fn reverts_drift(change: &PlannedChange) -> bool {
     change.drift && change.kind == ChangeKind::Change
 }
 
-/// Whether `before` and `after` are the texts of a file, to be shown as a diff.
+/// Whether the aspect's `before` and `after` are the texts of a file, to be shown as a diff.
 pub fn is_content(aspect: &Change) -> bool {
     aspect.aspect == "content" && !is_hidden(aspect)
 }

@@ -34,7 +34,7 @@ pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
     })
 }
 
-/// Failed steps are errors, and blocked ones are warnings. Steps that did not start are counted in one line per reason.
+/// One error per failed step, one warning per blocked step, and one line per reason for the steps that never started.
 pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut counts_by_reason: BTreeMap<String, usize> = BTreeMap::new();
@@ -62,7 +62,7 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts)
     lines
 }
 
-/// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
+/// Explains why a host was skipped. The advice to rerun is added here, because `status` shows the same note without it.
 pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
     let mut line = Line::from_note(Tone::Bad, note, texts).with_subject(host);
     if note.code == code::HOST_UNREACHABLE {

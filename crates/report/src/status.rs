@@ -17,8 +17,8 @@ pub fn maintenance_remarks(health: &Health) -> impl Iterator<Item = &Note> + Clo
     health.remarks.iter().filter(|note| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&note.code.as_str()))
 }
 
-/// Merges the notes that differ only in their host's name and address. Returns the first of each with its text, which
-/// lists the other hosts.
+/// Merges the notes that differ only in their host's name and address. Returns the first note of each group, with a
+/// text that lists the other hosts.
 pub fn merge_similar<'n>(
     notes: impl IntoIterator<Item = &'n (HostName, Note)>,
     health: &Health,
@@ -58,7 +58,8 @@ pub fn component_state(component: &ComponentHealth) -> State {
     }
 }
 
-/// The unreachable hosts of a component that has no working member. They have no notes that could explain its state.
+/// The unreachable hosts of a component that has no working member. Such hosts send no notes that could explain the
+/// outage.
 pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: &Texts) -> Option<String> {
     let is_unreachable = |name: &&HostName| health.hosts.iter().any(|host| host.host == **name && !host.reached);
     let hosts: Vec<_> = component.failed.iter().filter(is_unreachable).map(HostName::to_string).collect();
@@ -77,7 +78,8 @@ pub fn possibly_lost(health: &Health) -> Option<&HostName> {
     (health.state != State::Lost && !has_maintenance && !removed).then_some(&unreachable.host)
 }
 
-/// Whether an unreachable host is running nevertheless: it is stalled, or the port, the key or the account is wrong.
+/// Whether a connection error shows that the host is powered on: it is stalled, or the port, the key or the account is
+/// wrong.
 pub(crate) fn is_running(why: &Note) -> bool {
     [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
         .contains(&why.code.as_str())

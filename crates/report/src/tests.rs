@@ -220,7 +220,7 @@ fn assert_valid_page(name: &str, page: &str) {
 }
 
 #[test]
-fn every_example_has_a_valid_page_in_both_languages() {
+fn every_example_has_a_valid_html_report_in_both_languages() {
     for (name, cluster) in examples() {
         for language in LANGUAGES {
             assert_valid_page(&name, &survive_page(&cluster, &[], language));
@@ -231,7 +231,7 @@ fn every_example_has_a_valid_page_in_both_languages() {
 }
 
 #[test]
-fn drills_have_valid_pages_in_both_languages() {
+fn drills_have_valid_html_reports_in_both_languages() {
     for language in LANGUAGES {
         let texts = Texts::choose(Some(language));
         let failed = drill_page::page(&failed_report(), &texts);
@@ -261,7 +261,7 @@ fn both_languages_have_the_same_message_ids() {
 }
 
 #[test]
-fn names_from_files_are_escaped() {
+fn html_reports_escape_names_from_the_cluster_file() {
     let mut cluster = example("five-node.yaml");
     cluster.name = HOSTILE.to_owned();
     let renamed = cluster.hosts[0].name.clone();

@@ -37,7 +37,7 @@ pub fn entry(entry: &Entry, texts: &Texts) -> String {
 /// The text of an entry's note.
 pub fn event(note: &Note, texts: &Texts) -> String {
     let text = texts.note(note);
-    // The advice that follows a probe's finding is of no use later.
+    // The advice that follows a probe's finding is outdated when the history is read.
     let has_advice =
         ["history-member-failed-because", "history-failover", "history-writes-blocked", "history-alert-finding"]
             .contains(&note.code.as_str());

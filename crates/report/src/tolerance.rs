@@ -29,7 +29,7 @@ pub struct Comparison {
     pub trend: Ordering,
 }
 
-/// Every capability of either survey.
+/// Compares every capability that occurs in `before` or `after`.
 pub fn compare(before: &Survey, after: &Survey, texts: &Texts) -> Vec<Comparison> {
     let all: BTreeSet<_> = before.capabilities.iter().chain(&after.capabilities).map(|c| c.capability).collect();
     let compare = |capability| {

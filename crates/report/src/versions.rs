@@ -1,7 +1,7 @@
 //! Conflicts between the versions of Kubernetes and its `upstream` releases, found without hosts.
 //!
-//! The rules stay in the components, which are evaluated for an empty host. Their findings on versions then depend only
-//! on the cluster file.
+//! The components' own checks are evaluated for a host without facts. Their findings on versions then depend only on
+//! the cluster file.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use components::{ClusterFacts, HostFacts, Severity, Start, kubernetes};
 use model::{Cluster, HostName};
 use wire::{Fact, FactQuery, Facts, Note};
 
-/// The components' other findings about an empty host do not apply to the real one.
+/// Only findings with these codes are kept. Other findings about an empty host do not apply to the real host.
 const VERSION_CONFLICT_CODES: [&str; 3] =
     ["kubernetes-etcd-old", "kubernetes-containerd", "kubernetes-containerd-unsupported"];
 

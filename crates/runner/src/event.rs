@@ -10,10 +10,11 @@ pub enum StepOutcome {
         took_ms: u64,
     },
     Failed(Note),
-    /// The plan or the guard refused it.
+    /// The plan or the quorum guard refused the step.
     Blocked(Note),
-    /// One of its dependencies did not complete.
+    /// A dependency of the step did not complete.
     Skipped {
+        /// The dependency's step ID.
         needs: String,
     },
 }
@@ -34,8 +35,8 @@ pub enum Event {
         step: String,
         note: Note,
     },
-    /// The progress of the healing and transfers that a step waits for, or the command itself if `step` is `None`. Each
-    /// event replaces the previous one of the same wait. `notes` is empty when the wait ends.
+    /// The progress of the storage healing and data transfers that `step` waits for. If it is `None`, the command
+    /// waits. Each event replaces the previous one of the same wait. `notes` is empty when the wait ends.
     Transfers {
         step: Option<String>,
         notes: Vec<Note>,

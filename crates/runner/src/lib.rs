@@ -32,7 +32,7 @@ pub enum Error {
     Hosts(Vec<ssh::Error>),
     #[error("{0}")]
     Noted(wire::Note),
-    /// An error from a host whose note does not mention that host.
+    /// An error on `host`, for a note that does not name the host itself.
     #[error("{host}: {note}")]
     AtHost { host: model::HostName, note: wire::Note },
     #[error("{what} {}: {source}", path.display())]

@@ -65,7 +65,7 @@ impl PendingSignatures {
 /// Signs through ssh-agent during one login.
 pub(crate) struct AgentSigner {
     client: AgentClient<UnixStream>,
-    /// The entry that signs. The agent need not hold the certificate that is offered.
+    /// The agent's identity that signs. The agent need not hold the certificate that is offered.
     key: AgentIdentity,
     pending: PendingSignatures,
 }

@@ -118,7 +118,7 @@ impl Binary {
         })
     }
 
-    /// Whether it is a Quorate binary, which can compute its own hash on the host.
+    /// Whether this is a Quorate binary, which can compute its own hash on the host.
     pub(crate) fn hashes_itself(&self) -> bool {
         matches!(self.0.content, Content::File { .. })
     }
@@ -180,7 +180,7 @@ impl Binary {
         field(40, 8).saturating_add(field(58, 2) * field(60, 2)) <= self.0.size
     }
 
-    /// Uses the fastest level, because higher ones cost more time than they save.
+    /// Compresses at the fastest level, because higher ones cost more time than they save.
     pub(crate) async fn gzip(&self) -> Bytes {
         let compress = || async {
             let bytes = self.bytes().clone();

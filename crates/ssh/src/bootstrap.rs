@@ -43,8 +43,7 @@ pub(crate) fn with_ready_line(command: &str, sudo: &Sudo) -> String {
 
 /// The prefix that runs a command as root.
 fn as_root(sudo: Option<&Sudo>) -> String {
-    // `env`, because not every login shell supports `NAME=value command`. The C locale, because sudo's output is
-    // parsed.
+    // Use the C locale, because sudo's output is parsed. Not every login shell supports `NAME=value` without `env`.
     match sudo {
         None => String::new(),
         Some(Sudo::NoPassword) => "env LC_ALL=C sudo -n ".to_owned(),
@@ -52,7 +51,7 @@ fn as_root(sudo: Option<&Sudo>) -> String {
     }
 }
 
-/// The script's first line.
+/// The parsed ready line, which is the script's first output.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Ready {
     pub is_root: bool,

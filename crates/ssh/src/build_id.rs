@@ -6,7 +6,7 @@ const MAX_LENGTH: usize = 64;
 
 /// A marker of the form `NAME=ID;` that is embedded in every binary, so that it can be read without executing the file.
 ///
-/// The name is taken from the marker, because a second copy of it in the binary would be found as well.
+/// `NAME=` is sliced from the marker, because a separate string literal would also match when a binary is searched.
 #[derive(Clone, Copy, Debug)]
 pub struct BuildId {
     prefix: &'static str,

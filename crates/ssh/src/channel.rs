@@ -20,7 +20,7 @@ use wire::Note;
 
 use crate::guard::KeepOpen;
 
-/// Only this much of the tail of stderr is kept for error messages.
+/// The length of the tail of stderr that is kept for error messages.
 const MAX_STDERR_BYTES: usize = 64 * 1024;
 
 /// How a command ended.

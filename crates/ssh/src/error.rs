@@ -55,7 +55,7 @@ pub enum Error {
         path: PathBuf,
         reason: Note,
     },
-    /// The key cannot be used.
+    /// The operator's login key cannot be used.
     KeyFile {
         path: PathBuf,
         reason: KeyFileReason,
@@ -100,8 +100,7 @@ pub enum Error {
         user: String,
         reason: Note,
     },
-    /// The login shell exited, or printed too much, before the bootstrap script ran. `output` is the tail of its
-    /// output.
+    /// The login shell exited, or printed too much, before the bootstrap script ran. `output` has its last lines.
     Shell {
         host: String,
         user: String,

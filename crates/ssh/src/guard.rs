@@ -31,7 +31,7 @@ impl<S: Unpin> Guarded<S> {
         (Self { inner, cancelled }, Arc::new(KeepOpen { _cancel: token.drop_guard(), _bastion: bastion }))
     }
 
-    /// Also registers the task, so that a pending operation is woken when the stream is cancelled.
+    /// The inner stream, unless it is cancelled. Registers the waker, so that cancellation wakes a pending operation.
     fn stream(&mut self, cx: &mut Context<'_>) -> io::Result<Pin<&mut S>> {
         match self.cancelled.as_mut().poll(cx) {
             Poll::Ready(()) => Err(io::ErrorKind::TimedOut.into()),

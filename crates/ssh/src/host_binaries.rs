@@ -20,7 +20,7 @@ pub struct HostBinarySearch {
 }
 
 impl HostBinarySearch {
-    /// `$QUORATE_HOST_BINARIES`, the directory of the running binary, and the directory that the packages use.
+    /// `$QUORATE_HOST_BINARIES`, the directory of the running binary, and `../libexec/quorate`, which packages use.
     pub fn from_environment(build_id: BuildId) -> Self {
         let configured = std::env::var_os("QUORATE_HOST_BINARIES").filter(|path| !path.is_empty()).map(PathBuf::from);
         let running = running_path();

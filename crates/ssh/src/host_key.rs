@@ -9,12 +9,10 @@ use russh::keys::PublicKey;
 pub struct HostKey {
     /// The host's name in the cluster file.
     pub host: String,
-    /// The address that offered it.
     pub address: IpAddr,
-    /// The DNS name to which it is pinned instead, if the operator's SSH configuration gave one.
+    /// The DNS name to which the key is pinned instead of the address, if the operator's SSH configuration gave one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hostname: Option<String>,
-    /// The port that offered it.
     pub port: u16,
     /// For example, `ssh-ed25519`.
     pub algorithm: String,

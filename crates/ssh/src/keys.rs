@@ -53,7 +53,7 @@ impl Keys {
         Self { agent: Agent::query(agent).await, loaded: BTreeMap::new(), default_identities: None }
     }
 
-    /// Loads only the key of this file. The file may be the public key of a key in the agent.
+    /// Loads only the key at `path`. The file may be the public key of a key in the agent.
     pub fn load_file(&mut self, path: &Path, passphrase: &mut PassphraseProvider<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(loaded) = self.loaded.get(path) {
             return Ok(loaded.clone());

@@ -1,8 +1,8 @@
 //! Parses a known_hosts file as OpenSSH does (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and matches host keys against
 //! it. No I/O.
 //!
-//! Unlike OpenSSH, this does not skip malformed lines. Such a line may pin or revoke a key, so a host that it may refer
-//! to is never treated as new.
+//! Unlike OpenSSH, this parser does not skip malformed lines. Such a line may pin or revoke a key, so a host that it
+//! may refer to is never treated as new.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -55,7 +55,7 @@ pub(crate) enum KeyMatch<'a> {
     New,
     /// Other keys are pinned for the host, on these lines.
     Changed(Vec<(usize, &'a PublicKey)>),
-    /// The line that revokes it.
+    /// The key is revoked on this line.
     Revoked(usize),
     /// A malformed line that may refer to the host.
     Malformed(usize),
@@ -78,7 +78,7 @@ impl KnownHosts {
         text.clone_into(&mut self.text);
     }
 
-    /// `location` is the address, or `[address]:port` where the port is not 22.
+    /// Looks up an offered key. `location` is the address, or `[address]:port` where the port is not 22.
     pub(crate) fn match_key(&self, location: &str, offered: &PublicKey) -> KeyMatch<'_> {
         let same = |key: &PublicKey| key.key_data() == offered.key_data();
         for entry in self.entries.iter().filter(|e| matches!(e.marker, Marker::Revoked | Marker::Unknown)) {

@@ -107,7 +107,7 @@ impl HelperPipe {
 }
 
 impl HelperSender {
-    /// Sends one frame of at most [`MAX_FRAME`] bytes. Not cancel-safe: a partial frame may be sent, so do not use the
+    /// Sends one frame of at most [`MAX_FRAME_BYTES`]. Not cancel-safe: a partial frame may be sent, so do not use the
     /// pipe after a cancellation.
     pub async fn send(&mut self, frame: Vec<u8>) -> Result<(), Error> {
         self.send_parts(frame, vec![]).await

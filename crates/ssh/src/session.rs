@@ -57,7 +57,7 @@ impl Session {
         !self.0.handle.is_closed()
     }
 
-    /// Runs a command in the account's login shell, without sudo. Never put a secret into it: `ps` shows it.
+    /// Runs a command in the account's login shell, without sudo. `ps` shows `command`, so it must hold no secret.
     pub async fn exec(&self, command: &str) -> Result<Exec, Error> {
         self.start(command, None).await
     }

@@ -91,7 +91,7 @@ impl Trust {
         !self.algorithms(target).is_empty()
     }
 
-    /// Whether the target has been reached with the operator's SSH configuration, which pinned the keys on that route.
+    /// Whether a route of the operator's SSH configuration has reached the target. That route's keys are then pinned.
     pub fn has_route_for(&self, target: &Target) -> bool {
         matches!(self.routes.get(target.socket()), Some(CachedRoute::Alias(_)))
     }
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn an_import_adds_only_hosts_without_a_key() {
+    fn importing_known_hosts_skips_hosts_with_a_pinned_key() {
         let dir = tempfile::tempdir().unwrap();
         let (path, other) = (dir.path().join("known_hosts"), dir.path().join("other"));
         fs::write(&path, format!("10.0.0.1 {A} node1")).unwrap();

@@ -1,7 +1,7 @@
 //! The client side of the bootstrap script: the sudo prompt, the ready line and, if necessary, the upload.
 //!
 //! Only the password is sent before the ready line, and nothing follows the binary until it is acknowledged. This
-//! prevents a process on the host from consuming input that is meant for the next one.
+//! prevents a process on the host from consuming input that is meant for the next process.
 
 use std::time::Duration;
 
@@ -25,14 +25,14 @@ const MAX_BANNER_BYTES: usize = 256 * 1024;
 /// longer while this machine is busy.
 const LAN_ROUND_TRIP: Duration = Duration::from_millis(20);
 
-/// The timeout applies to each chunk of this size.
+/// The upload timeout applies to each chunk separately.
 const CHUNK_SIZE: usize = 1024 * 1024;
 
 /// Unpacking and hashing the binary may take this multiple of the start timeout. Keepalives detect a lost host
 /// meanwhile.
 const INSTALL_TIMEOUT_FACTOR: u32 = 6;
 
-/// Uploads share this machine's link. With hundreds at once, none would send a chunk within the timeout.
+/// Uploads share this machine's bandwidth. With hundreds at once, none would send a chunk within the timeout.
 static UPLOAD_SLOTS: Semaphore = Semaphore::const_new(16);
 
 impl Session {

@@ -44,7 +44,6 @@ pub struct Alert {
     /// Whether clients lose a capability when it fires. They do not if only backups or time synchronization stop.
     #[serde(skip)]
     pub outage: bool,
-    /// The hosts of the members.
     #[serde(skip)]
     pub hosts: Vec<HostName>,
     /// A PromQL expression that proves that the group serves with fewer members, as it does while it grows or shrinks.
@@ -55,7 +54,7 @@ pub struct Alert {
     dependencies: Vec<String>,
 }
 
-/// An alert on a reading, with the component that defines it.
+/// An alert on a reading (a value that a probe reports), with the component that defines it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadingAlert {
     pub component: &'static str,
@@ -411,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn a_three_member_quorum_alerts_no_margin_at_two_up_and_lost_at_one() {
+    fn a_quorum_of_three_alerts_no_margin_with_one_down_and_lost_with_two() {
         use Level::{Lost, NoMargin};
         for component in ["etcd", "galera"] {
             let levels = levels(&component_alerts(model::Preset::ThreeNode, component));

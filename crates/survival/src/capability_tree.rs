@@ -44,7 +44,7 @@ pub fn capability_tree(
     losses: Losses,
     granularity: Granularity,
 ) -> Result<CapabilityTree, TreeError> {
-    // A host that has already failed is a house event.
+    // A host that has already failed is a constant (a house event).
     let hosts = failed_hosts.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
     let mut tree_builder = TreeBuilder {

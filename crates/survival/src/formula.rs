@@ -1,4 +1,4 @@
-//! A rule compiled for incremental evaluation as hosts fail and recover.
+//! An availability rule compiled for incremental evaluation as hosts fail and recover.
 //!
 //! Every inner node counts its children that hold, and holds while the count reaches its threshold. `all`, `any` and
 //! `at_least` differ in the threshold alone. Rules are monotone, so a loss can only make nodes stop holding, and a

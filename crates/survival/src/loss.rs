@@ -18,7 +18,7 @@ pub enum Loss {
     Domain { kind: String, name: String },
     /// A failure domain is partitioned from all other hosts and from the clients, but its hosts keep running.
     Cut { kind: String, name: String },
-    /// An external dependency.
+    /// An external dependency fails.
     Outside(String),
 }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::formula::Formula;
 
-/// The maximum number of smallest fatal sets that are reported.
+/// Limits the reported fatal sets: the sets of hosts whose loss breaks the rule.
 pub const MAX_FATAL_SETS: usize = 20;
 
 /// The failure tolerance of a rule in the current state.

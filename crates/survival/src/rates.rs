@@ -24,17 +24,17 @@ impl Rate {
     }
 }
 
-/// A host, with its disk, power supply and network card. Assumes 4.3 months between failures, of the order that Ford et
-/// al. report for nodes of a large fleet ("Availability in Globally Distributed Storage Systems", OSDI 2010), and a
-/// repair within four working hours.
+/// The default for a host, with its disk, power supply and network card. Assumes 4.3 months between failures, of the
+/// order that Ford et al. report for nodes of a large fleet ("Availability in Globally Distributed Storage Systems",
+/// OSDI 2010), and a repair within four working hours.
 pub const HOST: Rate = Rate { mtbf_hours: 3139.0, mttr_hours: 4.0 };
 
 /// A process that stays down despite systemd's restarts, and needs an operator. Our assumption: twice a year for half
 /// an hour.
 pub const COMPONENT: Rate = Rate { mtbf_hours: 4380.0, mttr_hours: 0.5 };
 
-/// A rack with its power and switch: an assumption, 10.2 years between failures, of the order that the same paper
-/// reports for racks (see [`HOST`]); four hours until repair.
+/// A rack with its power and switch. Assumes 10.2 years between failures, similar to the racks in the paper cited at
+/// [`HOST`], and a repair within four hours.
 pub const DOMAIN: Rate = Rate { mtbf_hours: 89_352.0, mttr_hours: 4.0 };
 
 /// The network path to a failure domain. Our assumption: once in five years for an hour.

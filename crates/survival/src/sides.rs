@@ -16,6 +16,7 @@ use serde::{Serialize, Serializer};
 pub struct Sides {
     /// The display name of the isolated side: `rack a`, or its hosts.
     pub name: String,
+    /// The isolated hosts.
     pub near: Vec<HostName>,
     pub far: AllHostsExcept,
     pub capabilities: Vec<CapabilitySides>,
@@ -60,7 +61,7 @@ pub fn domain_cuts(cluster: &Cluster) -> Vec<Sides> {
     domain_cuts_without(cluster, &BTreeSet::new())
 }
 
-/// Like [`domain_cuts`], with hosts that have already failed and count on neither side.
+/// Like [`domain_partitions`], with hosts that have already failed and count on neither side.
 pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Vec<Sides> {
     let mut domains: BTreeMap<(&String, &String), BTreeSet<HostName>> = BTreeMap::new();
     for host in &cluster.hosts {
@@ -80,7 +81,6 @@ pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>
 /// size.
 struct PartitionEvaluator {
     hosts: Arc<[HostName]>,
-    /// `all` has all hosts up, and `none` has all hosts down.
     all: Formulas,
     none: Formulas,
 }
@@ -119,7 +119,7 @@ struct Formulas {
     nodes: Vec<Node>,
     /// The root node of each capability.
     roots: Vec<(Capability, usize)>,
-    /// A host's leaves.
+    /// The leaf nodes of each host.
     leaves: HashMap<HostName, Vec<usize>>,
     up: bool,
 }

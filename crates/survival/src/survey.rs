@@ -1,4 +1,4 @@
-//! Calculates all results of `quorate survive` once. Other crates render them.
+//! Calculates the survey: the failure tolerance report of `quorate survive`. Other crates render it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,7 +61,7 @@ pub struct CapabilitySurvey {
     /// How many hosts may fail simultaneously in the worst case. `None` means at least four, or at least the requested
     /// order.
     pub margin: Option<usize>,
-    /// The same for hosts lost one after another, with time to settle in between.
+    /// Like `margin`, if hosts fail one after another and the cluster reconfigures in between.
     pub margin_settled: Option<usize>,
     pub survives_any_one: bool,
     pub survives_any_two: bool,
@@ -72,7 +72,7 @@ pub struct CapabilitySurvey {
     pub cut_sets: Vec<String>,
     /// `None` if the tree is too large for an exact calculation. There is no approximation.
     pub availability: Option<Availability>,
-    /// The top events by Fussell-Vesely importance; empty if `availability` is `None`.
+    /// The basic events with the highest Fussell-Vesely importance; empty if `availability` is `None`.
     pub importance: Vec<LossImportance>,
 }
 
@@ -89,7 +89,6 @@ pub struct LossImportance {
     pub rrw: Option<f64>,
 }
 
-/// A single point of failure.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SinglePoint {
@@ -215,7 +214,7 @@ fn survey_capability(
     Ok((survey, single_points(cluster, capability, &singles)))
 }
 
-/// The single points of failure, each reported once. Components on a host that is one itself are listed with that host.
+/// The single points of failure, each reported once. If a whole host is one, its components are listed with it.
 fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> Vec<SinglePoint> {
     let known: BTreeSet<&Loss> = losses.iter().collect();
     // Omit a rack if one of its hosts is already a single point of failure.

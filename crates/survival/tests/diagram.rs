@@ -274,7 +274,7 @@ fn deep_trees_do_not_overflow_the_stack() {
 }
 
 #[test]
-fn exceeding_the_node_limit_suggests_limiting_the_order() {
+fn exceeding_the_node_limit_suggests_limiting_the_cut_set_order() {
     // This diagram is large for every variable order, because all pairs must be distinguished.
     let mut tree = Builder::new("grid");
     let events: Vec<Vec<Input>> =

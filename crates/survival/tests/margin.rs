@@ -78,7 +78,7 @@ fn margins_match_hand_calculated_values() {
 }
 
 #[test]
-fn a_broken_rule_has_no_margin() {
+fn a_rule_that_is_already_unsatisfied_has_a_margin_of_zero() {
     let h = hosts(3);
     for rule in [Rule::majority(up("etcd", &h)), Rule::Any(vec![])] {
         let found = margin(&rule, &h, Losses::AtOnce, &|_, host| host.as_str() == "n1", 3);
@@ -115,7 +115,7 @@ fn the_margin_search_over_100_hosts_takes_under_2_seconds() {
 }
 
 #[test]
-fn the_number_of_reported_sets_is_limited() {
+fn the_number_of_reported_fatal_host_sets_is_limited() {
     let h = hosts(30);
     assert_eq!(margin(&Rule::All(up("a", &h)), &h, Losses::AtOnce, &all_up, 3).smallest.len(), MAX_FATAL_SETS);
     assert_eq!(
@@ -152,7 +152,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2000))]
 
     #[test]
-    fn the_search_matches_brute_force(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=HOST_COUNT), 0..4)) {
+    fn the_margin_search_matches_brute_force(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=HOST_COUNT), 0..4)) {
         let h = hosts(HOST_COUNT);
         let up = |c: &str, host: &HostName| !down.iter().any(|(dc, dn)| dc == c && host.as_str() == format!("n{dn}"));
         let found = margin(&rule, &h, Losses::AtOnce, &up, HOST_COUNT);

@@ -38,7 +38,7 @@ fn approx_eq(a: f64, b: f64) -> bool {
 }
 
 #[test]
-fn every_connective_is_read() {
+fn every_boolean_operator_is_parsed() {
     let (a, b, c) = (r#"<event name="a"/>"#, r#"<basic-event name="b"/>"#, r#"<event name="c" type="basic-event"/>"#);
     let cases = [
         (format!("<and>{a}{b}{c}</and>"), 0.006),
@@ -326,7 +326,7 @@ fn invalid_common_cause_groups_are_rejected() {
 
 /// Chains of parameters and gates that would overflow the call stack with recursion.
 #[test]
-fn long_chains_are_read() {
+fn long_reference_chains_do_not_overflow_the_stack() {
     let mut text = String::new();
     for n in 0..30_000 {
         let next = n + 1;

@@ -240,7 +240,7 @@ fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
 }
 
 #[test]
-fn on_replica_loss_block_makes_both_database_hosts_single_points() {
+fn blocking_on_replica_loss_makes_both_db_hosts_single_points_of_failure() {
     let block = ("replication: {}", "replication: { onReplicaLoss: block }");
     let plan = plan_with_replacement("cloudpods-5", block.0, block.1);
     claim("CP-5 with block", &plan, Database, "0: db1 db2");

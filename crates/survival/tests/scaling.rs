@@ -36,7 +36,7 @@ fn cpu_seconds(hosts: usize) -> f64 {
 }
 
 #[test]
-fn survey_time_grows_no_faster_than_n_log_n() {
+fn survival_analysis_time_grows_no_faster_than_n_log_n() {
     /// Allows for more CPU cache misses with more hosts.
     const CACHE_SLOWDOWN: f64 = 1.3;
     let best = |hosts, runs| (0..runs).map(|_| cpu_seconds(hosts)).fold(f64::INFINITY, f64::min);

@@ -51,7 +51,7 @@ fn result_of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
 }
 
 #[test]
-fn only_replica_memory_is_reported_as_a_data_loss_risk() {
+fn only_replica_memory_durability_is_reported_as_a_data_loss_risk() {
     for (durability, expected) in [("replicaDisk", &[][..]), ("replicaMemory", &["replication-memory-risk"])] {
         let cluster = example_with_replacement("replication", "timing: safe ", &format!("durability: {durability} "));
         let risks = survey_without(&cluster, &[]).data_loss_risks;
@@ -113,7 +113,7 @@ fn tolerance_of_one_and_two_failures_is_reported() {
 }
 
 #[test]
-fn a_survey_agrees_with_the_margins_of_status() {
+fn the_survival_analysis_and_status_compute_the_same_margins() {
     for name in EXAMPLES {
         let cluster = example(name);
         let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
@@ -151,7 +151,7 @@ fn a_single_point_of_failure_is_reported_once() {
 }
 
 #[test]
-fn a_rack_is_a_single_point_only_if_none_of_its_hosts_is() {
+fn a_rack_is_a_single_point_of_failure_only_if_none_of_its_hosts_is() {
     // Two voters of three behind one switch.
     let shared = example_with_replacement("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
     let found = survey_without(&shared, &[]);
@@ -256,7 +256,7 @@ fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
 }
 
 #[test]
-fn availability_equals_the_sum_over_every_state() {
+fn availability_matches_brute_force() {
     for cluster in [example("three-node"), example("single")] {
         let survey = survey_without(&cluster, &[]);
         for (capability, rule) in components::capabilities(&cluster) {
@@ -316,7 +316,7 @@ fn failure_rates_in_the_cluster_file_override_the_defaults() {
 }
 
 #[test]
-fn every_example_is_surveyed_without_duplicates() {
+fn no_example_has_duplicate_cut_sets_or_single_points_of_failure() {
     for name in EXAMPLES {
         let found = survey_without(&example(name), &[]);
         for capability in &found.capabilities {
@@ -402,7 +402,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(300))]
 
     #[test]
-    fn the_cut_sets_of_a_tree_are_those_of_its_rule(rule in rules(), lost in proptest::option::of(1..=5_usize)) {
+    fn fault_tree_cut_sets_match_brute_force(rule in rules(), lost in proptest::option::of(1..=5_usize)) {
         let cluster = example("five-node");
         let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let without: Vec<HostName> = lost.into_iter().map(|n| hosts[n - 1].clone()).collect();
@@ -433,7 +433,7 @@ proptest! {
     }
 
     #[test]
-    fn the_probability_of_a_tree_is_that_of_its_rule(rule in rules()) {
+    fn fault_tree_probability_matches_brute_force(rule in rules()) {
         let cluster = uniform_cluster(5);
         // The same rule over hosts that share no rack.
         let rule = with_uniform_host_names(&rule);

@@ -8,7 +8,7 @@ use crate::error::ApiError;
 
 static ASSETS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets");
 
-/// Serves a file, or the application for the path of one of its pages.
+/// Serves a static file, or `index.html` for a route of the single-page application.
 pub async fn serve(method: Method, uri: Uri) -> Response {
     let path = uri.path().trim_start_matches('/');
     // The names of these files contain a hash of their content.

@@ -41,7 +41,7 @@ fn version(text: &str) -> String {
     URL_SAFE_NO_PAD.encode(digest(&SHA256, text.as_bytes()))
 }
 
-/// Converts line endings to `\n`, which editors in browsers use.
+/// Builds the response. Line endings become `\n`, which editors in browsers use.
 fn saved_file(path: &Path, text: Option<&str>) -> SavedFile {
     SavedFile {
         path: path.display().to_string(),

@@ -16,7 +16,7 @@ use crate::language::Language;
 
 /// Enough for the messages of axum's extractors.
 const MAX_REJECTION_BYTES: usize = 4096;
-/// The limit for cluster file problems in one response. Later ones appear when these are fixed.
+/// The maximum number of cluster file problems in one response. Later ones appear when these are fixed.
 pub const MAX_PROBLEMS: usize = 100;
 
 #[derive(Clone)]

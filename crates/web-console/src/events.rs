@@ -9,7 +9,7 @@ use serde::Serialize;
 
 /// Streams end after this time. The client reconnects, which checks its session again.
 const LIFETIME: Duration = Duration::from_secs(120);
-/// A client that receives nothing for longer assumes that the server has failed.
+/// The keepalive interval. A client that receives nothing assumes that the server has failed.
 pub const HEARTBEAT: Duration = Duration::from_millis(500);
 
 /// Sends each item as one JSON event.

@@ -23,7 +23,7 @@ const MAX_READ_ONLY_BYTES: usize = 256 * 1024;
 const MAX_OPERATOR_BYTES: usize = model::MAX_BYTES + model::MAX_BYTES / 4;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The component library sets inline styles. Nothing may come from another origin.
+/// The UI library needs inline styles. Nothing may come from another origin.
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; \
     font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -32,7 +32,8 @@ pub struct Guard {
     /// The lowercase names and addresses of this server. Refusing others prevents DNS rebinding. The port is not
     /// compared, because a tunnel may change it.
     pub hosts: BTreeSet<String>,
-    /// The operator's certificate, as PEM. The names that it covers are accepted too: no other site controls them.
+    /// The certificate chain that the operator supplied, as PEM. The names that it covers are accepted too: no other
+    /// site controls them.
     pub site_chain: Option<String>,
 }
 
@@ -54,7 +55,7 @@ impl Guard {
         if !name.is_some_and(|name| self.serves(&name)) {
             return Err(ApiError::new(StatusCode::MISDIRECTED_REQUEST, Note::new("console-foreign-host")));
         }
-        // Other sites may link to a page.
+        // Pages need no origin check, because other sites may link to them.
         if !is_api(uri) {
             return Ok(0);
         }

@@ -10,7 +10,7 @@ use wire::Note;
 
 use crate::api::{Message, Named};
 
-/// The catalogue of the first language in `Accept-Language`.
+/// The message catalogue of the first language in `Accept-Language`.
 #[derive(Clone)]
 pub struct Language(pub Texts);
 

@@ -2,7 +2,7 @@
 //!
 //! It runs in two places. [`operator`] serves everything on the operator's machine, over the workflows in `ops`.
 //! [`cluster`] serves the read-only views on the control hosts. Both get the views' data from a [`source::Source`].
-//! This crate only presents: health, guards and plans are decided by the crates that the CLI uses.
+//! This crate only presents: health, safety checks and plans are decided by the crates that the CLI uses.
 
 pub mod api;
 mod assets;

@@ -17,7 +17,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 
 const MAX_CONNECTIONS: usize = 256;
-/// A browser opens six. Several users may share an address.
+/// A browser opens up to six connections. Several users may share an address.
 const MAX_PER_CLIENT: usize = 64;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Also ends idle connections.
@@ -67,7 +67,7 @@ pub async fn serve(listener: TcpListener, router: Router, tls: Option<TlsAccepto
     let counts = Counts::default();
     loop {
         let Ok((stream, address)) = listener.accept().await else {
-            // Such as too many open files.
+            // For example, too many open files.
             sleep(Duration::from_millis(50)).await;
             continue;
         };
@@ -89,7 +89,7 @@ pub async fn serve(listener: TcpListener, router: Router, tls: Option<TlsAccepto
     }
 }
 
-/// Returns `None` after it has told a client without TLS to use HTTPS.
+/// Accepts TLS. A plain HTTP client is told to use HTTPS, and the result is `None`.
 async fn handshake(mut stream: TcpStream, tls: &TlsAcceptor) -> std::io::Result<Option<TlsStream<TcpStream>>> {
     let mut first = [0];
     stream.peek(&mut first).await?;

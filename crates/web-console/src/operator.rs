@@ -33,8 +33,8 @@ pub struct Console {
 }
 
 impl Console {
-    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet. Responses keep the
-    /// rewritten commands of `texts` (see `Texts::revised`), in the language of each request.
+    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet. Responses use the language of
+    /// each request, and the command rewriting of `texts` (see `Texts::with_rewrite`).
     pub async fn start(file: PathBuf, settings: Settings, port: u16, texts: Texts) -> Result<Self, Failure> {
         crate::design::check_path(&file)?;
         let listen_error =
@@ -62,7 +62,7 @@ impl Console {
         Ok(Self { address, sessions, runs, server: tokio::spawn(listen::serve(listener, router, None)) })
     }
 
-    /// A link that signs in once. Browsers keep a fragment out of requests and referrers.
+    /// A single-use sign-in link. The token is in the URL fragment, which browsers omit from requests and referrers.
     pub fn new_link(&self) -> Secret {
         Secret::new(format!("http://{}/#token={}", self.address, self.sessions.new_link_token().expose()))
     }

@@ -29,7 +29,7 @@ use crate::error::ApiError;
 use crate::listen::Peer;
 
 const LIFETIME_S: u64 = 24 * 3600;
-/// For each client address.
+/// The limit of sign-in attempts for each client address.
 const ATTEMPTS_PER_MINUTE: NonZeroU32 = NonZeroU32::MIN.saturating_add(9);
 
 pub struct Sessions {

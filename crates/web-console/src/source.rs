@@ -19,11 +19,12 @@ pub struct Observation {
     pub health: Health,
     /// The probe results of the reachable hosts.
     pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
-    /// Cluster time, which the history uses.
+    /// The time of the observation on the cluster's clock, which the history also uses.
     pub at_ms: i64,
 }
 
 pub enum ObserveError {
+    /// The cluster file is missing (`None`) or invalid.
     NoFile(Option<Failure>),
     NotConnected(Failure),
     NotDeployed,

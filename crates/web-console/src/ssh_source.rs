@@ -1,4 +1,4 @@
-//! The views' data on the operator's machine, read over SSH. It never prompts.
+//! The data source of the console on the operator's machine. It reads over SSH, and never prompts.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -54,8 +54,8 @@ impl SshSource {
         Ok(current.watcher.hosts().await?)
     }
 
-    /// The watcher for the present file, pinned keys and answers. A new one retries all hosts at once.
-    /// An error in the file does not end the observation of a deployed cluster.
+    /// Locks the watcher. If the cluster file, the pinned host keys or the cached secrets have changed, a new watcher
+    /// retries all hosts immediately. An error in the file does not end the observation of a deployed cluster.
     async fn lock_watcher(&self) -> Result<tokio::sync::OwnedMutexGuard<WatcherState>, ObserveError> {
         let mut watching = self.watching.lock().await;
         if let Some(ActiveWatcher { shared, answers }) = watching.as_ref() {
@@ -96,7 +96,7 @@ impl SshSource {
     }
 }
 
-/// A file's problems are not notes, so the remark carries the first one in each language.
+/// The remark about an invalid cluster file. Its problems are not notes, so the first is included in each language.
 fn invalid_file(failure: &Failure) -> Note {
     ["en", "zh-CN"].into_iter().fold(Note::new(FILE_INVALID), |note, language| {
         let texts = Texts::choose(Some(language));

@@ -1,4 +1,4 @@
-//! What-if: the result of `quorate survive` and the planned topology, from a cluster file alone.
+//! What-if analysis: calculates the failure tolerance (`quorate survive`) and the topology from a cluster file alone.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -50,7 +50,8 @@ impl Calculator {
     }
 }
 
-/// Acquires the permit before spawning, so that a request that is abandoned while queued costs nothing.
+/// Runs one calculation at a time. Acquires the permit before spawning, so that a request that is abandoned while
+/// queued costs nothing.
 pub async fn calculate<T: Send + 'static>(work: impl FnOnce() -> Result<T, ApiError> + Send + 'static) -> ApiResult<T> {
     let permit = CALCULATIONS.acquire().await;
     let result = blocking(move || {

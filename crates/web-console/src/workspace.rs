@@ -24,7 +24,7 @@ impl Workspace {
         ClusterFile::load(&self.path, &self.settings)
     }
 
-    /// The operator's earlier answer.
+    /// The secret that the operator entered earlier for this prompt.
     pub fn answer(&self, purpose: &Purpose) -> Option<Secret> {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner).get(purpose).cloned()
     }

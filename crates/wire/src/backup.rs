@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Note;
 
-/// A host's backup configuration, which the `backup` component writes to [`CONFIG`]. It contains no secrets.
+/// A host's backup configuration, which the `backup` component writes to [`CONFIG_PATH`]. It contains no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackupConfig {
@@ -43,7 +43,7 @@ pub const CREDENTIALS: &str = "/etc/quorate/backup/credentials.json";
 /// The result of the last check of the target ([`BackupStatus`]). The agent reads it.
 pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
 
-/// The stage in which a restore on one Galera member waits for the writer to swap the tables.
+/// The progress stage in which a restore on one Galera member waits for the writer to swap the tables.
 pub const AWAITS_WRITER: &str = "writer";
 
 /// Reading key: the data that an interrupted restore was loading. No live data has changed.
@@ -178,7 +178,7 @@ pub struct ListedBackup {
     /// A test restore found it damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<FailedVerification>,
-    /// The last second that the archived binary logs can recover from it. `None` if only the backup can be restored.
+    /// The end of point-in-time recovery from this backup, in Unix seconds. `None` if only the backup can be restored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reaches_s: Option<i64>,
     /// Another cluster with this name took it: a lost one, or one that runs alongside this one.
@@ -192,7 +192,7 @@ pub struct ListedBackup {
 pub struct BackupStatus {
     /// When backups were first configured on this host, in seconds since 1970.
     pub since_s: i64,
-    /// Recorded while only etcd snapshots were configured, so it does not describe the database.
+    /// This status was recorded while only etcd snapshots were configured, so it does not describe the database.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub snapshots_alone: bool,
     /// End of the latest backup.
@@ -216,13 +216,13 @@ pub struct BackupStatus {
     /// When the latest verified backup of the shared files started or, if there is none, when they were configured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_s: Option<i64>,
-    /// There is no such backup yet, so `files_s` is when they were configured.
+    /// The shared files have no verified backup yet, so `files_s` is when their backups were configured.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub files_awaited: bool,
     /// Like `failed`, for the shared files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_failed: Option<FailedBackup>,
-    /// Why the last attempt failed.
+    /// Why the last backup attempt failed.
     #[serde(default)]
     pub trouble: Option<crate::Note>,
     /// `trouble` is the first failure in a row: the previous attempt succeeded.
@@ -234,7 +234,7 @@ pub struct BackupStatus {
     /// The directory in which backups were last seen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<PathBuf>,
-    /// Why that directory was unusable at the last check.
+    /// Why `place` was unusable at the last check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gone: Option<crate::Note>,
     #[serde(default)]
@@ -383,7 +383,7 @@ pub enum BackupRequest {
     /// List the live schemas that have tables.
     ListSchemas,
     ListSets,
-    /// Record a set, which protects its parts from retention.
+    /// Record a backup set, which protects its backups from retention.
     StoreSet(BackupSet),
     /// Archive the current binary log, and search all archived ones. `identity` holds the keys, one per line.
     Search {
@@ -398,12 +398,14 @@ pub enum BackupRequest {
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum BackupReply {
     Maker {
+        /// Whether the local database server is serving, is the writer, and lags.
         serves: bool,
         writes: bool,
         behind: bool,
     },
     Taken {
         backup: ListedBackup,
+        /// The backups that retention deleted.
         removed: Vec<String>,
         #[serde(default)]
         own_disk: bool,
@@ -434,7 +436,7 @@ pub enum BackupReply {
     },
     FilesRestored {
         path: PathBuf,
-        /// See [`FilesVerified::missed`].
+        /// See [`FilesVerification::missed`].
         missed: u64,
     },
     VolumesReplaced {
@@ -474,7 +476,8 @@ pub struct BackupSet {
     pub database: Option<SetDatabase>,
     /// The name of the backup of the shared files.
     pub files: Option<String>,
-    /// A digest of the cluster's passwords that the platform stores. It includes a random one, so it cannot be guessed.
+    /// A digest of the cluster's passwords that the platform stores. One is random, so the digest cannot be
+    /// brute-forced.
     pub credentials: Option<String>,
     /// Another cluster of this name took it.
     #[serde(default)]
@@ -525,7 +528,7 @@ pub struct SearchResult {
     pub searched: Vec<Period>,
     /// The number of logs that are damaged, or that none of the keys decrypts.
     pub unreadable: usize,
-    /// Why the first of them could not be read.
+    /// Why the first unreadable log could not be read.
     pub unreadable_error: Option<crate::Note>,
     /// Why the server's current log could not be archived, and so was not searched.
     pub archive_error: Option<crate::Note>,
@@ -552,7 +555,7 @@ pub struct FoundStatement {
     pub until: String,
     /// The latest backup from which the logs reach that point.
     pub backup: Option<String>,
-    /// Another cluster of this name executed it.
+    /// Another cluster with the same name executed the statement.
     pub of_another: bool,
 }
 
@@ -613,10 +616,11 @@ pub struct BinlogSpan {
 pub struct Restored {
     pub backup: String,
     pub host: String,
-    /// Tables per schema, with their rows.
+    /// The table and row counts of each schema.
     pub schemas: Vec<RestoredSchema>,
-    /// The number of binary logs that were applied, and the host that wrote them.
+    /// The number of binary logs that were applied.
     pub binlogs: usize,
+    /// The host that wrote those logs.
     pub binlogs_of: Option<String>,
     /// The last restored transaction.
     pub gtid: String,

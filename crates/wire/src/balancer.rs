@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 
 /// Reading key: the gateways that answered through the balancer, separated by spaces.
 pub const ANSWERED: &str = "answered";
-/// Reading key of [`crate::ProbeKind::Doors`]: the reachable addresses, separated by spaces.
+/// Reading key of the TCP reachability probe ([`crate::ProbeKind::Doors`]): the reachable addresses, separated by
+/// spaces.
 pub const OPEN: &str = "open";
-/// The note of a probe that could not resolve the balancer's name.
+/// The note code of a probe that could not resolve the balancer's name.
 pub const UNRESOLVED: &str = "balancer-unresolved";
 
 /// A port at an IP address, or at a name that the probing host resolves.
@@ -20,7 +21,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// The socket address if `host` is an IP address.
+    /// `None` unless `host` is an IP address.
     pub fn literal(&self) -> Option<SocketAddr> {
         Some(SocketAddr::new(self.host.parse().ok()?, self.port))
     }

@@ -102,11 +102,11 @@ pub const TLS_WEAK_SIGNATURE: &str = "tls-weak-signature";
 pub const UNIT_FAILED: &str = "unit-failed";
 pub const UNIT_UNKNOWN: &str = "unit-unknown";
 
-/// Every result of a preflight check begins with this.
+/// The prefix of all preflight codes.
 pub const PREFLIGHT_PREFIX: &str = "preflight-";
-/// Every outcome of a rolled-back change begins with this.
+/// The prefix of the codes of rolled-back changes.
 pub const ROLLBACK_PREFIX: &str = "rollback-";
-/// Every refusal to overwrite a database ends with this.
+/// The suffix of refusals to overwrite a database.
 pub const FOREIGN_DATA_SUFFIX: &str = "-foreign-data";
-/// Every timeout of a check ends with this.
+/// The suffix of the codes of checks that timed out.
 pub const HANGS_SUFFIX: &str = "-hangs";

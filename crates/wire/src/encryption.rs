@@ -89,7 +89,7 @@ pub struct EncryptionFacts {
     pub current: Option<String>,
     /// The key that its API server is configured to encrypt with.
     pub writes: Option<String>,
-    /// The keys that its API server has loaded. Empty until that configuration has been seen to run.
+    /// The keys that its API server can decrypt with. Empty until the server has been seen running with them.
     pub reads: BTreeSet<String>,
 }
 

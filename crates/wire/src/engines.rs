@@ -1,4 +1,4 @@
-//! Quorate's engine image, for hosts that install no packages: the definitions that the CLI and the hosts share.
+//! Shared definitions of the engine image, which provides the servers (such as etcd and MariaDB) without packages.
 //!
 //! An image has only `/usr`. Everything else (configuration, data, sockets, logs, accounts) is the host's, where operators
 //! look for it. Units run with the image as their root, into which the host's other directories are bound.
@@ -21,7 +21,7 @@ pub const ENGINES: &str = "/opt/quorate/engines";
 pub const CURRENT: &str = "/opt/quorate/engines/current";
 /// The directory from which Quorate and operators can run the image's programs on the host.
 pub const BIN_DIR: &str = "/opt/quorate/bin";
-/// Inside an image: its description.
+/// Inside an image: its [`Image`] as JSON.
 pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
 /// Inside an image: every package that contributed a file, one per line with its version.
 pub const CONTENTS: &str = "usr/share/quorate-packages";
@@ -107,7 +107,7 @@ pub struct Image {
     #[serde(serialize_with = "debian_name")]
     pub architecture: Architecture,
     pub packages: BTreeMap<String, ImagePackage>,
-    /// Those of its packages that are in [`SERVICES_ROOT`].
+    /// The packages that are in [`SERVICES_ROOT`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub of_services: BTreeSet<String>,
 }
@@ -168,7 +168,7 @@ pub struct Setup {
     /// The paths in the package's `/etc` that are copied to the host if they are missing there.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub configuration: Vec<String>,
-    /// The command that creates the initial data, if the path `unless` is missing.
+    /// Creates the initial data, unless [`DataInitCommand::unless`] exists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first: Option<DataInitCommand>,
 }

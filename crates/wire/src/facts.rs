@@ -45,6 +45,7 @@ pub struct Facts {
     /// The listening TCP ports and their processes. A wildcard address is shown as such. Collected only if the request
     /// includes [`FactQuery::Firewall`].
     pub listening: Vec<ListeningSocket>,
+    /// Whether the helper runs as root.
     pub root: bool,
     /// Whether systemd is the host's init.
     pub systemd: bool,
@@ -59,10 +60,11 @@ pub struct Facts {
     pub came_up: Vec<String>,
     /// The cluster's state as this host keeps it (control hosts only).
     pub state: Option<ClusterState>,
+    /// The holder of the run lock.
     pub lock: Option<LockHolder>,
     /// Highest fencing token this host has seen.
     pub token: u64,
-    /// Steps whose intent was written and whose result was not.
+    /// Steps that the journal shows as started, but not as finished.
     pub unfinished: Vec<JournalEntry>,
     #[serde(default)]
     pub progress: Progress,
@@ -76,6 +78,7 @@ pub struct Facts {
     pub users: BTreeMap<String, crate::service::AccountId>,
     #[serde(default)]
     pub groups: BTreeMap<String, u32>,
+    /// The host files that units in the engine image need.
     #[serde(default)]
     pub links: crate::engines::HostLinks,
 }
@@ -140,7 +143,7 @@ pub enum FactQuery {
     Answers(IpAddr),
     /// VRRP router identifiers heard on the segment within a little more than a second.
     Vrids,
-    /// The same on the interface that has this address.
+    /// Like [`Self::Vrids`], on the interface that has this address.
     VridsAt(IpAddr),
     /// Which of this traffic the host's firewall blocks.
     Firewall(Vec<FirewallRule>),
@@ -163,7 +166,7 @@ pub enum FactQuery {
     },
     /// The options that the database server would inherit from option files that are not the cluster's.
     InheritedOptions,
-    /// Whether a server that passes its current check would fail this one, or does not listen on `published`.
+    /// Whether a service that passes its current health check would fail `check`, or does not listen on `published`.
     ServiceCheck {
         name: String,
         check: crate::service::Check,
@@ -257,7 +260,7 @@ pub enum Fact {
     Replication(Box<ReplicaFacts>),
     /// The members, with empty client URLs for one that never started. `Err` if no member answered.
     EtcdMembers(Result<Vec<EtcdMember>, String>),
-    /// The hardware address that answered.
+    /// The MAC address that answered the ARP request.
     Answers(Option<String>),
     Vrids(Vec<u8>),
     TimeZone(crate::database::time_zone::ZoneFacts),
@@ -337,8 +340,8 @@ pub struct GaleraPosition {
     /// The member is not running, and did not save its position when it ended.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub crashed: bool,
-    /// The position that a crashed member recovered when it started, while it waits for its peers. It is only advice
-    /// for the operator: a recovery stops the member, and reads `seqno` again.
+    /// The position that a crashed member recovered when it started, while it waits for its peers. It is informational
+    /// only: a recovery stops the member, and reads `seqno` again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub start_seqno: Option<i64>,
 }

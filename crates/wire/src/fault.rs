@@ -23,13 +23,14 @@ pub enum Fault {
     Stop { unit: String },
     /// The filesystem of this directory is filled.
     Fill { directory: PathBuf },
-    /// Packets are dropped on this host.
+    /// A network partition: this host drops packets.
     Cut(Cut),
-    /// All packets on the interface that has this address are dropped; the carrier stays. See [`Cut::except_ssh_of`].
+    /// All packets on the interface that has this address are dropped; the carrier stays. See
+    /// [`Cut::except_ssh_of`].
     CutLink { address: IpAddr, cluster_address: IpAddr, except_ssh_of: Option<IpAddr> },
     /// The traffic from `peers` is degraded, or the whole link flaps. See [`Cut::except_ssh_of`].
     Impair { impairment: Impairment, peers: Vec<IpAddr>, except_ssh_of: Option<IpAddr> },
-    /// The unit's processes are repeatedly stopped and continued; see [`STALL`].
+    /// The unit's processes are repeatedly stopped and continued; see [`STALL_CYCLE`].
     Stall { unit: String },
     /// No more files can be created on the filesystem of this directory.
     ExhaustInodes { directory: PathBuf },
@@ -42,7 +43,7 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// Its description in the history.
+    /// The fault's description in the history.
     pub fn note(&self) -> Note {
         match self {
             Self::Kill { unit } => Note::new("history-drill-kill").with("unit", unit),
@@ -72,7 +73,7 @@ pub const STALL: (Duration, Duration) = (Duration::from_millis(1200), Duration::
 /// How long a flapping link is down, and how long it is then up.
 pub const FLAP: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(3));
 
-/// A partial network failure of one host. Drills and the lab share its rules.
+/// A partial network failure of one host. Drills and the test lab use the same nftables rules for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Impairment {
@@ -80,7 +81,7 @@ pub enum Impairment {
     Loss { percent: u8 },
     /// Larger inbound packets are dropped without an ICMP error.
     Mtu { bytes: u16 },
-    /// The host is repeatedly isolated, also from clients; see [`FLAP`].
+    /// The host is repeatedly isolated, also from clients; see [`FLAP_CYCLE`].
     Flap,
 }
 

@@ -10,11 +10,11 @@ use xxhash_rust::xxh64::xxh64;
 
 use crate::Note;
 
-/// The agent's files: one per day, and its state.
+/// The agent's directory, with one file of records per day and its own state.
 pub const DIRECTORY: &str = "/var/lib/quorate/history";
-/// Root's records, which the agent copies. Root never writes to the agent's directory.
+/// The records that root writes, and that the agent copies. Root never writes to the agent's directory.
 pub const INBOX: &str = "/var/lib/quorate/history-inbox";
-/// Exists on the hosts that observe the whole cluster.
+/// Exists on recorders: the hosts that observe the whole cluster and record its state.
 pub const RECORDER_CONFIGURATION: &str = "/var/lib/quorate/recorder.json";
 pub const DAY_MS: i64 = 86_400_000;
 /// Longer lines are neither written nor read.
@@ -28,7 +28,7 @@ pub fn day_of(at_ms: i64) -> i64 {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Record {
-    /// Cluster time. This field must come first: see [`Line::parse`].
+    /// Unix milliseconds on the cluster's clock. This field must come first: see [`Line::parse`].
     pub at_ms: i64,
     /// The host that wrote the record.
     pub host: String,
@@ -117,7 +117,7 @@ pub enum Origin {
     Change,
     /// The first view of a day, so that each day can be read by itself.
     Daily,
-    /// The recorder observes again. Its previous view ended at this time, if that is known.
+    /// The recorder has resumed observing. Its previous view ended at this time, if that is known.
     Resumed { previous_until_ms: Option<i64> },
 }
 
@@ -150,7 +150,7 @@ pub struct Action {
 #[serde(rename_all = "camelCase")]
 pub enum Outcome {
     Succeeded,
-    /// It completed, and left the cluster degraded or down.
+    /// The command completed, and left the cluster degraded (or `Down`).
     Degraded,
     Down,
     Failed,
@@ -180,7 +180,7 @@ impl Record {
     }
 }
 
-/// A stored record whose checksum is correct. It need not be of a kind that this release knows.
+/// A stored record whose checksum is correct. Its event type may be unknown to this release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Line<'a> {
     pub id: u64,
@@ -199,7 +199,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Detects damage. It is no protection against forgery.
+/// Detects corruption, but not forgery.
 pub fn checksum(bytes: &[u8]) -> u64 {
     xxh64(bytes, 0)
 }

@@ -1,8 +1,8 @@
 //! Messages between operator, helper, agent and server. No I/O.
 //!
-//! The CLI sends [`Request`]s to the helper on a host and gets one [`Reply`] for each, as length-delimited JSON frames
-//! ([`frame`]). Everything that crosses a process boundary is defined here, so that the planner and the hosts share the
-//! same types.
+//! The CLI sends [`Request`]s to the helper (the same binary, started on a host over SSH) and gets one [`Reply`] for
+//! each, as length-delimited JSON frames ([`frame`]). Everything that crosses a process boundary is defined here, so
+//! that the planner and the hosts share the same types.
 
 mod architecture;
 pub mod backup;

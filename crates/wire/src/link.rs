@@ -57,7 +57,7 @@ pub struct LinkState {
     /// The peers that answered over it in the last round.
     pub reaches: BTreeSet<String>,
     pub failure: Option<LinkFailure>,
-    /// It is down, and another host's link to the same network is not.
+    /// This link is down, and another host's link to the same network is not.
     pub isolated: bool,
     /// A running peer is unreachable over it, and no third host shows which of the two has the fault.
     pub unconfirmed: bool,

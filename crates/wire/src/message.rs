@@ -82,7 +82,8 @@ pub enum Request {
         token: u64,
         generation: Option<u64>,
     },
-    /// Record that the host has this generation's assignment of virtual IPs, although the rest is not applied yet.
+    /// Record that the host has applied this generation's assignment of virtual IPs, although the rest is not applied
+    /// yet.
     Addressed {
         token: u64,
         generation: u64,
@@ -138,7 +139,7 @@ pub enum Request {
         size: u64,
         /// The offset of this chunk.
         at: u64,
-        /// The host must not be changed yet, so it buffers the chunk in memory.
+        /// Sent before the host may be changed, so the host buffers the chunk in memory.
         ahead: bool,
         /// Sent after the JSON, in the same frame.
         #[serde(skip)]
@@ -153,7 +154,7 @@ pub enum Request {
         me: String,
         list: Maintenance,
     },
-    /// Read or change a platform's own records.
+    /// Run one SQL statement on a platform's database.
     Sql(crate::database::external::Statement),
     /// Reboot the host in one second.
     Reboot,
@@ -199,7 +200,7 @@ pub struct StepRequest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Breakpoint {
-    /// After the intent was written, before the first change.
+    /// After the step's start is written to the journal, before the first change.
     BeforeAction,
     /// After the last change, before the result is written.
     BeforeResult,
@@ -226,6 +227,7 @@ pub enum Reply {
     Kept(Box<HostRecord>),
     Revisions(Vec<Revision>),
     Logs(LogPage),
+    /// The request succeeded, and has no result.
     Noted,
     Withdrawn {
         removed: Vec<String>,
@@ -245,7 +247,7 @@ pub enum Reply {
         bytes: u64,
         whole: bool,
     },
-    /// In Base64; empty at the end of the archive.
+    /// A chunk of an exported engine image in Base64; empty at the end.
     EnginesChunk(String),
     Bootstrap(crate::registry::BootstrapReply),
     Upload(crate::upload::UploadReply),

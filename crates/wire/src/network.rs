@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::note::Note;
 
-/// The agent's route that returns its [`NetworkReport`].
+/// The agent's HTTP path that returns its [`NetworkReport`].
 pub const ROUTE: &str = "/network";
 /// The name of the probe that reports an impairment.
 pub const PROBE: &str = "network";
-/// The entry of [`NetworkReport::fit`] for a serving storage brick.
+/// The entry of [`NetworkReport::fit`] for a serving GlusterFS brick.
 pub const BRICK: &str = "brick";
 
 /// A fault that lets some traffic through.
@@ -70,11 +70,11 @@ pub struct NetworkReport {
     pub bricks: BTreeSet<String>,
 }
 
-/// The warning of a host whose own link is faulty.
+/// Note code: this host's own link is faulty.
 pub const IMPAIRED: &str = "network-impaired";
-/// The warning about a faulty path that cannot be attributed to either end.
+/// Note code: a path is faulty, and the fault cannot be attributed to either end.
 const PATH: &str = "network-path";
-/// The warning about an impaired peer without an agent.
+/// Note code: a peer without an agent is impaired.
 const PEER: &str = "network-peer-impaired";
 
 /// The hosts whose links may be faulty according to a warning from `reporter`.

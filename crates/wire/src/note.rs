@@ -1,6 +1,6 @@
 //! Messages for the operator, before translation.
 //!
-//! Hosts and decision crates report a code with arguments, and the CLI renders it in the operator's language. Each
+//! Hosts and library crates report a code with arguments, and the CLI renders it in the operator's language. Each
 //! message is therefore worded once, and nothing on a host depends on a locale.
 
 use std::collections::BTreeMap;
@@ -23,12 +23,12 @@ pub struct Note {
 }
 
 impl Note {
-    /// The error for an operation that needs the primary, which is now `leader`.
+    /// The error for an operation that needs the database primary, which is now on the host `leader`.
     pub fn not_primary(leader: &str) -> Self {
         Self::new("replication-not-primary-here").with("leader", leader)
     }
 
-    /// Whether the operation can be retried on another host, which the run's next pass selects.
+    /// Whether the host was not the primary. The run then replans, and retries on the new primary.
     pub fn is_not_primary(&self) -> bool {
         self.code == code::REPLICATION_NOT_PRIMARY_HERE
     }
@@ -67,7 +67,6 @@ impl Note {
         Self { code: code.to_owned(), args: BTreeMap::new() }
     }
 
-    /// Adds an argument.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl ToString) -> Self {
         self.args.insert(name.to_owned(), value.to_string());

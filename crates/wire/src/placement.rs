@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::Note;
 
-/// `Ok(None)`: the host has no Kubernetes.
+/// The result of a placement query. `Ok(None)`: the host has no Kubernetes.
 pub type Reading = Result<Option<Inventory>, Note>;
 
-/// The time after which a host requests no more pages, in seconds.
+/// The deadline for listing API objects. After it, a host requests no more pages.
 pub const DEADLINE_S: u64 = 20;
-/// The time for one page, in seconds.
+/// The timeout for one page of API objects.
 pub const PAGE_LIMIT_S: u64 = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,9 +81,9 @@ pub enum Constraint {
 pub struct Quorum {
     pub basis: QuorumBasis,
     pub members: usize,
-    /// The ready members that it needs for full service.
+    /// The number of ready members needed for full service.
     pub needs: usize,
-    /// The ready members that it needs for reads.
+    /// The number of ready members needed for reads.
     pub needs_for_reads: usize,
 }
 

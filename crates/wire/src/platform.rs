@@ -8,9 +8,9 @@ use serde_json::Value;
 
 /// The directory with Helm's archive and the chart among a bundle's files.
 pub const FOLDER: &str = "platform";
-/// The aspect of a change that installs another version of the platform.
+/// The [aspect](crate::Change::aspect) of a change that installs another version of the platform.
 pub const VERSION: &str = "version";
-/// The prefix of the notes with which a release fails. A run does not repeat such a step, because hooks would run again.
+/// The prefix of the note codes of a failed release. A run does not retry the step, because Helm hooks would run again.
 pub const FAILURE_PREFIX: &str = "release-";
 
 /// The resource that installs or upgrades the platform.
@@ -26,7 +26,7 @@ pub struct Update {
 }
 
 impl Update {
-    /// For downloads, image pulls and an earlier job, none of which count towards the operator's timeout.
+    /// Extra time for downloads, image pulls and an earlier job, none of which count towards the operator's timeout.
     const PREPARATION_S: u64 = 3600;
 
     /// The time limit of its step.
@@ -47,7 +47,8 @@ pub struct Job {
     pub helm: String,
     /// The only other version that the job may replace: its upgrade was checked and backed up.
     pub upgrade_from: Option<String>,
-    /// Pointers to the values that locate data and that the cluster file sets itself. Only these may change.
+    /// Pointers to the Helm values that locate data and that the cluster file sets explicitly. Other such values must
+    /// not change.
     pub confirmed: Vec<String>,
     pub timeout_s: u64,
     pub administrator: Account,
@@ -58,17 +59,17 @@ pub struct Job {
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Release {
-    /// The identifier of its definition, such as `rancher-2`.
+    /// The platform's identifier, such as `rancher-2`.
     pub platform: String,
     pub version: String,
     /// The login URL, without a trailing slash.
     pub url: String,
     pub chart: Chart,
     pub values: Value,
-    /// Objects that the chart lacks, with their namespaces. They are applied before it, and never deleted.
+    /// Objects that the chart lacks, with their namespaces. They are applied before the chart, and never deleted.
     pub objects: Vec<Value>,
     pub patches: Vec<Patch>,
-    /// Input for the definition's own steps on the host.
+    /// Input for the platform-specific steps on the host.
     pub settings: Value,
 }
 
@@ -90,7 +91,7 @@ pub struct Chart {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Source {
-    /// Its index has the archive's location and checksum.
+    /// A Helm repository, whose index has the archive's location and checksum.
     Repository { url: String, name: String, version: String },
     /// Unless the chart has a digest, the checksum is read from the same URL with `.sha256` appended.
     Archive { url: String },
@@ -134,12 +135,12 @@ pub struct Installed {
 pub enum Check {
     /// No release is running on this host. Otherwise, the note describes its current stage.
     Idle,
-    /// The monitoring account can log in. The file has its password. The node daemon attempts the logins, and this
-    /// probe reads a recent result.
+    /// The monitoring account can log in. `password_file` has its password. The Kubernetes node daemon attempts the
+    /// logins, and this probe reads a recent result.
     Login { platform: String, url: String, password_file: std::path::PathBuf },
 }
 
-/// The notes of [`Check::Login`].
+/// The note codes of [`Check::Login`].
 pub mod login {
     /// The node daemon has no recent result.
     pub const UNCHECKED: &str = "platform-login-unchecked";
@@ -155,7 +156,7 @@ pub mod login {
     pub const UNREADY: &str = "platform-login-unready";
     /// Logins fail, but the platform may still be starting.
     pub const FAILED: &str = "platform-login-failed";
-    /// Logins have failed for longer than [`START_S`].
+    /// Logins have failed for longer than [`START_TIMEOUT_S`].
     pub const DOWN: &str = "platform-login-down";
     /// How long a platform may take to start once Kubernetes works.
     pub const START_S: u64 = 300;

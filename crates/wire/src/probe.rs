@@ -1,6 +1,7 @@
 //! Health probes. They check that a function works, not only that a port is open.
 //!
-//! `status`, the verification after `apply`, the quorum guard and the agent's health checks share the same probes.
+//! `status`, the verification after `apply`, the quorum guard and the agent's health checks share the same probes. A
+//! *reading* is a named value in a probe's result.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -87,8 +88,8 @@ pub enum ProbeKind {
         doors: Vec<SocketAddr>,
     },
     /// An externally installed server listens at `address`, or is not installed yet ([`AWAITED`]). The file `seen`
-    /// exists once it has listened; a probe with `notes` creates it. `ours` detects a Quorate server that still holds
-    /// the port.
+    /// exists once it has listened; the probe creates it if `notes` is set. `ours` detects a Quorate server that still
+    /// holds the port.
     Expected {
         address: SocketAddr,
         seen: PathBuf,
@@ -106,7 +107,7 @@ pub enum ProbeKind {
     },
     /// Reports packet loss, an MTU black hole or flapping that the local agent has measured.
     NetworkQuality,
-    /// This file holds no [`Note`]. A daemon keeps one there for as long as it has a problem.
+    /// Fails while this file holds a [`Note`]. A daemon keeps one there for as long as it has a problem.
     Noted {
         path: PathBuf,
     },
@@ -134,7 +135,8 @@ pub enum ProbeKind {
         socket: PathBuf,
         backend: String,
     },
-    /// Reads from HAProxy's socket the backends in which no server accepts connections ([`EMPTY`]). Never fails.
+    /// Reads from HAProxy's socket the backends in which no server accepts connections ([`EMPTY_BACKENDS`]). Never
+    /// fails.
     HaproxyBackends {
         socket: PathBuf,
     },
@@ -170,8 +172,8 @@ pub enum ProbeKind {
         interval_s: u64,
         directory: Option<PathBuf>,
     },
-    /// The host's firewall allows all of these rules. Client ports that are open only to the cluster's hosts and
-    /// `vips` are reported as readings ([`HOSTS_ONLY`]).
+    /// The host's firewall allows all of these rules. Client ports that are open only to the cluster's hosts and `vips`
+    /// are reported as readings ([`HOSTS_ONLY_PREFIX`]).
     Firewall {
         openings: Vec<FirewallRule>,
         #[serde(default)]
@@ -213,7 +215,8 @@ pub enum ProbeKind {
     Director {
         services: Vec<SocketAddr>,
     },
-    /// Reads the remaining validity of this certificate. Never fails, because another host has the same expiry.
+    /// Reads the remaining validity of this certificate. Never fails, because a failover would not help: other hosts
+    /// have the same expiry.
     Expiry {
         certificate: PathBuf,
     },
@@ -222,12 +225,13 @@ pub enum ProbeKind {
         directories: Vec<PathBuf>,
     },
     /// The service's server passes [its own check](crate::service::Spec). An externally started server is [`AWAITED`]
-    /// until it first passes; a probe with `notes` records that in a file.
+    /// until it first passes; the probe records that in a file if `notes` is set.
     Service {
         name: String,
         notes: bool,
     },
-    /// The brick's fence is in sync with etcd. Reports the fenced hosts ([`crate::singleton::FENCED`]).
+    /// The fencing service of this GlusterFS brick is in sync with etcd. Reports the fenced hosts
+    /// ([`crate::singleton::FENCED`]).
     Fence,
     /// The brick is being served. Reports the bricks that lack its writes ([`BEHIND`]).
     Brick,
@@ -253,7 +257,7 @@ pub enum ProbeKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         input: Option<PathBuf>,
     },
-    /// According to its agent, this host does not yield any of these elections for being unreachable.
+    /// According to its agent, this host has not given up any of the elections in `choices` for being unreachable.
     Reached {
         agent: SocketAddr,
         choices: Vec<String>,
@@ -273,67 +277,69 @@ impl ProbeKind {
         )
     }
 
-    /// Whether its readings decide if a component counts on other hosts: by [`BEHIND`], or for lack of [`AWAITED`].
+    /// Whether its readings can mark a component on other hosts as failed: through [`BEHIND`], or the absence of
+    /// [`AWAITED`].
     pub fn affects_other_hosts(&self) -> bool {
         matches!(self, Self::Brick | Self::Mount | Self::Expected { .. } | Self::Service { .. })
     }
 }
 
-/// The reading of a serving member that lists the expected members that have not joined yet.
+/// Reading key on a serving member: the expected members that have not joined yet.
 pub const NOT_JOINED: &str = "notJoined";
 
-/// The note of a member whose cluster has a member that is not in the cluster file. `addresses` lists all members.
+/// The note code of a member whose cluster has a member that is not in the cluster file. `addresses` lists all members.
 pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
 /// Like [`FOREIGN_MEMBER`], if the unexpected member's address is known.
 pub const FOREIGN_MEMBER_AT_ADDRESS: &str = "galera-stranger";
 
-/// The note of a member that is being cloned. A run waits for it without a time limit.
+/// The note code of a member that is being cloned. A run waits for it without a time limit.
 pub const COPYING: &str = "replication-copying";
-/// The note of a brick that is healing, with its progress. A run waits as long as the progress changes.
+/// The note code of a brick that is healing, with its progress. A run waits as long as the progress changes.
 pub const HEALING: &str = "brick-behind";
 
-/// The reading with a host's roles, separated by spaces: elections that it won, or components that have a leader.
+/// Reading key: a host's roles, separated by spaces: elections that it won, or components that have a leader.
 pub const LEADS: &str = "leads";
 
-/// The reading of a port at which another installer's server has never listened.
+/// Reading key: an externally installed server has never listened at this port.
 pub const AWAITED: &str = "awaited";
 
-/// The reading of a unit that the next `apply` installs.
+/// Reading key: the unit is missing until the next `apply` installs it.
 pub const NOT_INSTALLED: &str = "notInstalled";
 
-/// The reading of a gateway that lists its backends without a server, separated by spaces.
+/// Reading key: a gateway's backends without a working server, separated by spaces.
 pub const EMPTY: &str = "empty";
 
 /// The prefix of a firewall reading, followed by a port that is open only to the cluster's hosts. The value is the
 /// commands that open the port.
 pub const HOSTS_ONLY: &str = "hostsOnly:";
 
-/// The reading of a member that cannot detect whether its data is current. Its peers report that with [`BEHIND`].
+/// Reading key: this member holds a copy of the data, but cannot detect whether it is current. Its peers report that
+/// with [`BEHIND`].
 pub const COPY: &str = "copy";
 
-/// The reading with the hosts whose [`COPY`] misses writes, separated by spaces.
+/// Reading key: the hosts whose [`HOLDS_COPY`] misses writes, separated by spaces.
 pub const BEHIND: &str = "behind";
 
-/// The reading of a member that blocks all others. Capabilities that depend on it are down, however many members are
+/// Reading key: this member blocks all others. Capabilities that depend on it are down, however many members are
 /// healthy.
 pub const BLOCKS_CLUSTER: &str = "holdsUp";
-/// The reading of a coordination member that rejects writes, but still serves reads and renews leases.
+/// Reading key: this etcd member rejects writes, but still serves reads and renews leases.
 pub const READ_ONLY: &str = "rejectsWrites";
-/// The note of a capability that works, but cannot fail over because coordination is [`READ_ONLY`].
+/// The note code of a capability that works, but cannot fail over because coordination is [`READ_ONLY`].
 pub const NO_FAILOVER: &str = "no-failover";
-/// The reading of a member that keeps serving without coordination, and the code of the capability's note.
+/// Reading key: this member keeps serving without etcd. Also the code of the capability's note.
 pub const FAILSAFE: &str = "failsafe";
-/// The reading of a member that can take over only while one of these hosts works. They are separated by commas.
+/// Reading key: comma-separated hosts, one of which must work for this member to take over.
 pub const TAKEOVER_REQUIRES: &str = "byWayOf";
-/// The reading of a member that is not a leader, but has a task that another takes over when its host is drained.
+/// Reading key: this member is not a leader, but has a task that another member takes over when its host is drained.
 pub const RELIEVABLE: &str = "relievable";
 
-/// The reading with a clock's NTP stratum.
+/// Reading key: the clock's NTP stratum.
 pub const STRATUM: &str = "stratum";
-/// The reading with the seconds by which a clock is ahead.
+/// Reading key: the seconds by which the clock is ahead.
 pub const CLOCK_AHEAD: &str = "clockAhead";
 
-/// A reading of a probe that had nothing to check. `status` omits the check instead of showing it as passed.
+/// Reading key: the probe had nothing to check. `status` omits the check instead of showing it as passed.
 pub const NOT_APPLICABLE: &str = "notApplicable";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

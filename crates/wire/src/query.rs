@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_missing_answer_and_one_of_another_type_are_rejected() {
+    fn missing_or_wrongly_typed_fact_answers_are_rejected() {
         let facts = |fact: Option<Fact>| Facts {
             answers: fact.map(|fact| (FactQuery::Reboot.key(), fact)).into_iter().collect(),
             ..Facts::default()

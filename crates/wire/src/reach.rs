@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 
-/// Prefix for an election's name. The resulting verdict reports whether this host already holds its address.
+/// With an election's name appended, names the health check that reports whether this host should keep a virtual IP
+/// that another host also claims.
 pub const INCUMBENT: &str = "incumbent-";
-/// Reading of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
+/// Reading key of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
 pub const CONNECTED: &str = "connected";
 
 /// A group of hosts of which one at a time is selected as the active one. Each can be probed at its own address,
@@ -55,7 +56,7 @@ pub struct ReachReport {
     /// The hosts that it knows to be in maintenance.
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Its partial failures, by the election that they affect.
+    /// This host's partial failures, by the election that they affect.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub handicaps: BTreeMap<String, Degradation>,
     /// The elections in which it is the active host.
@@ -70,7 +71,8 @@ pub struct ReachReport {
     /// The virtual IPs of that file, with the hosts that may hold each.
     #[serde(default)]
     pub addresses: BTreeMap<IpAddr, BTreeSet<String>>,
-    /// The elections that it stays out of because a newer file no longer assigns it their address, with that generation.
+    /// The elections whose address a newer cluster file no longer assigns to this host, each with that file's
+    /// generation.
     #[serde(default)]
     pub outdated: BTreeMap<String, u64>,
 }

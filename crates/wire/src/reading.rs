@@ -1,4 +1,4 @@
-//! Typed access to the readings of a probe, and the names of those that a driver reports for a decision elsewhere.
+//! Typed access to readings (the named values in a probe result), and the keys of those that other crates evaluate.
 //!
 //! Readings are sent as text, because agents of different releases exchange them.
 
@@ -9,7 +9,7 @@ use crate::ProbeReport;
 /// Whether the host holds the virtual IP [`ADDRESS`].
 pub const HOLDS: &str = "holds";
 pub const ADDRESS: &str = "address";
-/// The probes of the ports that no other host can reach at this holder of an address, separated by spaces.
+/// On the holder of a virtual IP: the space-separated probes whose ports no other host can reach.
 pub const BLOCKED_PROBES: &str = "shut";
 /// A certificate's remaining lifetime, last day and file.
 pub const SECONDS_LEFT: &str = "secondsLeft";
@@ -31,7 +31,7 @@ pub const ETCD_MEMBERS: &str = "members";
 /// The number of files that a brick has yet to heal.
 pub const UNHEALED: &str = "unhealed";
 
-/// The text of a reading that [`ProbeReport::flag`] reads.
+/// Encodes a boolean reading for [`ProbeReport::flag`].
 pub fn yes_or_no(flag: bool) -> &'static str {
     if flag { "yes" } else { "no" }
 }

@@ -1,7 +1,7 @@
 //! The resources that make up a host's desired state.
 //!
-//! A resource is observed, compared and, where it differs, changed by the helper. The comparison holds nothing
-//! volatile: applying a resource to its own result changes nothing.
+//! A resource is observed, compared and, where it differs, changed by the helper. Applying a resource is idempotent,
+//! because the comparison ignores volatile state.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -88,7 +88,8 @@ pub enum Resource {
         mode: u32,
         /// The name among the cluster's secrets.
         secret: String,
-        /// A template of the file, with [`SECRET`] as the placeholder. `None` if the file contains only the secret.
+        /// A template of the file, with [`SECRET_PLACEHOLDER`] as the placeholder. `None` if the file contains only the
+        /// secret.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         around: Option<String>,
         /// If not empty, these make up the whole file, and `secret` is only a label.
@@ -208,6 +209,7 @@ pub enum Resource {
     },
     /// Initialises an empty directory as a GlusterFS brick.
     NewBrick(crate::storage::NewBrick),
+    /// A step in adding replica sets to the GlusterFS volume.
     Growth(VolumeExpansion),
     /// A database (schema) with its character set.
     SqlSchema {
@@ -284,8 +286,8 @@ pub struct Certificate {
     /// The root that the chain must end in, PEM.
     #[serde(default)]
     pub root: String,
-    /// Whether the served chain includes its root. MariaDB's own clients, from 11.4 on, then accept it on the local
-    /// host without a configured CA.
+    /// Whether the served chain includes its root. MariaDB's own clients, from 11.4 on, then accept the chain on the
+    /// local host without a configured CA.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub with_root: bool,
     /// The program reloads the certificate for each connection, but reads the root only at startup.
@@ -297,10 +299,10 @@ pub struct Certificate {
     /// Its root file also contains the CAs that verify `serves_only` certificates.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub trusts_servers: bool,
-    /// Used instead of `touches` when a root is no longer trusted, if that needs more than a new certificate does.
+    /// Used instead of `touches` when a root CA is removed, if that needs other reloads or restarts than a renewal.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<UnitTrigger>,
-    /// The [Kubernetes CA](crate::kubernetes::CA_STEMS) that is its issuer and root, if any.
+    /// The [Kubernetes CA](crate::kubernetes::CA_STEMS) that is both issuer and root, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
 }
@@ -498,7 +500,7 @@ impl Resource {
         if !changes.is_empty() && !later.is_empty() && changes.iter().all(is_deferred) { &[] } else { self.triggers() }
     }
 
-    /// Whether it changes the membership of a group.
+    /// Whether it is an operation on an etcd member.
     pub fn changes_members(&self) -> bool {
         matches!(self, Self::EtcdMember { .. })
     }
@@ -539,7 +541,7 @@ impl Resource {
         )
     }
 
-    /// Whether the step is complete when this action ends. The probes that its component awaits depend on other steps.
+    /// Whether the step ends with this action, without waiting for its component's probes, which depend on other steps.
     pub fn ends_step(&self) -> bool {
         matches!(self, Self::Kubernetes(NodeOperation::Join { .. } | NodeOperation::Joined))
     }
@@ -627,6 +629,6 @@ pub struct Change {
 }
 
 impl Change {
-    /// The aspect of a block whose last line is missing. Only the operator knows where it belongs.
+    /// The aspect of a [`Resource::Block`] whose end marker is missing. Only the operator knows where the block ends.
     pub const BLOCK_END: &str = "end";
 }

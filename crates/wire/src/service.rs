@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 
 /// Contains `NAME.json`, and `NAME/` with the files that only root may read.
 pub const DIRECTORY: &str = "/etc/quorate/services";
-/// The reading of a server that is starting or stopping. Gateways keep its connections, but send it no new ones.
+/// Reading key: the server is starting or stopping. Gateways keep its connections, but send it no new ones.
 pub const DRAINS: &str = "drains";
-/// The reading of a server whose check is too slow. It still serves if no other server does.
+/// Reading key: the server's check is too slow. It still serves if no other server does.
 pub const SLOW: &str = "slow";
 
-/// The reading of a server with a new version running alongside it: `ready`, or `drain` while that starts or stops.
-/// Also the suffix in the name of that second server.
+/// Reading key: the state of the new version that runs at a spare port during an update: `ready`, or `drain` while it
+/// starts or stops. Also the suffix of that spare server's name.
 pub const SPARE_MARKER: &str = "beside";
 /// Holds `NAME.json` of the version that was started last, and `NAME.out`.
 pub const RUNTIME: &str = "/run/quorate-services";
@@ -61,7 +61,7 @@ pub struct Spec {
     /// The name of its Docker container, if any. Such a container does not stop with the unit's processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub docker: Option<String>,
-    /// It is a [singleton](crate::singleton), and runs only while its lease controller holds the lease.
+    /// The service is a [singleton](crate::singleton), and runs only while its lease controller holds the lease.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
 }
@@ -69,7 +69,7 @@ pub struct Spec {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Check {
-    /// A status below 400. `host` is the `Host` header.
+    /// An HTTP request returns a status below 400. `host` is the `Host` header.
     Http {
         address: SocketAddr,
         path: String,
@@ -78,7 +78,7 @@ pub enum Check {
     Tcp(SocketAddr),
     /// An NFS NULL call is answered.
     Nfs(SocketAddr),
-    /// An argument list, never a shell.
+    /// A command succeeds. It is an argument list, and never runs in a shell.
     Command(Vec<String>),
     /// The unit is active.
     Runs,

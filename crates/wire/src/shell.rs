@@ -10,7 +10,8 @@ pub fn quote(word: &str) -> String {
     quote_always(word)
 }
 
-/// Also safe as the first word of a command, where a shell would recognize a keyword, an alias or an assignment.
+/// Quotes unconditionally. The result is also safe as the first word of a command, where a shell would recognize a
+/// keyword, an alias or an assignment.
 pub fn quote_always(word: &str) -> String {
     format!("'{}'", word.replace('\'', r"'\''"))
 }

@@ -1,4 +1,4 @@
-//! The names, paths and readings of singleton services that the CLI and the hosts share.
+//! Names, paths and probe result keys of singleton services, which run on one host at a time.
 
 use std::path::{Path, PathBuf};
 
@@ -6,17 +6,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::service::RUNTIME;
 
-/// The prefix of their keys in etcd.
 pub const PREFIX: &str = "quorate/once/";
 pub const FENCE_UNIT: &str = "quorate-fence.service";
-/// The configuration of a brick's fence, and its copy on hosts that mount the storage, for lease controllers and the
-/// mount's watcher.
+/// The configuration of the fencing service on a host with a GlusterFS brick.
 pub const FENCE_CONFIG: &str = "/etc/quorate/fence.json";
+/// Its copy on hosts that mount the storage, read by the lease controllers and the mount monitor.
 pub const MOUNT_FENCE_CONFIG: &str = "/etc/quorate/mount/once.json";
 
-/// The reading of a host that could take over. Its value is the active host, or empty.
+/// Probe result key on a standby host. The value is the active host, or empty.
 pub const STANDBY: &str = "standby";
-/// The reading of a fence: `SERVICE/HOST` of each fenced instance, separated by spaces.
+/// Probe result key of the fencing service: `SERVICE/HOST` of each fenced instance, separated by spaces.
 pub const FENCED: &str = "fenced";
 
 const UNIT: (&str, &str) = ("quorate-keeper-", ".service");
@@ -48,7 +47,7 @@ pub struct ReplicaSet {
     pub quorum: usize,
 }
 
-/// The definitions that the NFS export's server and its configuration share.
+/// Ports and paths of the singleton NFS server that exports the shared storage.
 pub mod export {
     /// On the loopback address. nfs-ganesha requests its volume file only there.
     pub const VOLFILE_PORT: u16 = 24007;

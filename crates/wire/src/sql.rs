@@ -10,7 +10,7 @@ pub fn qualified(schema: &str, name: &str) -> String {
     format!("{}.{}", quote(schema), quote(name))
 }
 
-/// Text as an expression that has the same value in every `sql_mode`.
+/// Quotes text as an expression that has the same value in every `sql_mode`.
 pub fn literal(text: &str) -> String {
     if text.contains('\\') {
         format!("_utf8mb4 x'{}'", text.bytes().map(|byte| format!("{byte:02x}")).collect::<String>())
@@ -19,8 +19,8 @@ pub fn literal(text: &str) -> String {
     }
 }
 
-/// Text where the grammar allows no expression, such as an account name or a comment. Under `NO_BACKSLASH_ESCAPES` its
-/// backslashes are doubled, but the text still cannot end the string.
+/// Quotes text where the grammar allows no expression, such as an account name or a comment. Under
+/// `NO_BACKSLASH_ESCAPES` its backslashes are doubled, but the text still cannot end the string.
 pub fn quoted_string(text: &str) -> String {
     format!("'{}'", text.replace('\\', r"\\").replace('\'', "''"))
 }

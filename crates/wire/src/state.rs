@@ -84,7 +84,8 @@ pub struct Author {
     pub at_ms: i64,
 }
 
-/// Generated once per cluster. Sent only inside frames, and stored only in root's files with mode 0600.
+/// The cluster's CAs, passwords and backup keys. Sent only in protocol frames, and stored only in root's files with
+/// mode 0600.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterSecrets {
@@ -99,7 +100,7 @@ pub struct ClusterSecrets {
     /// The old CAs have been removed from these secrets, but no run has removed them from all hosts yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub forgetting: bool,
-    /// Set once a host has been removed from a cluster whose servers are trusted by external clients.
+    /// The former root CA that external clients still trust. Set once a host has been removed from such a cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<ExternalCa>,
     /// The [Kubernetes CAs](crate::kubernetes::CA_STEMS) that the next CA rotation must include.
@@ -263,14 +264,14 @@ pub struct StartedRun {
     pub under_way: bool,
 }
 
-/// One line of a journal: an intent, or the result of one.
+/// One line of a journal: the start of a step ([`Outcome::Intent`]), or its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct JournalEntry {
     pub run: String,
     /// Such as `etcd/node1/run`.
     pub step: String,
-    /// Milliseconds since 1970 by the writer's clock.
+    /// Milliseconds since 1970 by the clock of the machine that wrote the entry.
     pub at_ms: i64,
     pub outcome: Outcome,
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::Note;
 
-/// The code of every progress note begins with this.
+/// The prefix of all progress note codes.
 pub const PROGRESS_PREFIX: &str = "progress-";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,12 +36,12 @@ impl Kind {
         }
     }
 
-    /// The reading with the amount that the host has transferred.
+    /// The reading key for the amount that the host has transferred.
     pub fn done_reading(self) -> String {
         format!("transferDone:{}", self.id())
     }
 
-    /// The reading with the expected amount. If the receiver cannot know it, the source of the transfer reports it.
+    /// The reading key for the expected amount. If the receiver cannot know it, the source of the transfer reports it.
     pub fn total_reading(self) -> String {
         format!("transferTotal:{}", self.id())
     }
@@ -68,7 +68,7 @@ impl Transfer {
         })
     }
 
-    /// The arguments `done` and `total` are the exact numbers, for programs.
+    /// The progress note. Its arguments `done` and `total` are the exact numbers, for scripts.
     pub fn note(self, host: &str) -> Note {
         let note = match self.kind {
             Kind::Sst => Note::new("progress-sst"),

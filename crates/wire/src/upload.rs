@@ -13,7 +13,7 @@ use crate::trigger::UnitTrigger;
 /// Bytes per request.
 pub const CHUNK: u64 = 1 << 20;
 
-/// One path in the copy of a source.
+/// One path on the host, copied from a source file or directory on the operator's machine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Upload {
@@ -34,10 +34,11 @@ pub enum Entry {
         group: String,
         mode: u32,
     },
-    /// A file that was deleted from its source. The path reverts to its state before Quorate. That precedes the
-    /// restart, so that the new version cannot load the file.
+    /// A file that was deleted from its source. The path reverts to its original state before the service restarts, so
+    /// that the new version cannot load the file.
     Removed,
-    /// The list of a service's copies on this host. Plans show no diff of it, because it repeats the other changes.
+    /// The list of a service's copied files on this host. Plans show no diff of it, because it repeats the other
+    /// changes.
     Index(String),
 }
 

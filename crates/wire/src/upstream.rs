@@ -9,9 +9,9 @@ use crate::kubernetes::{Proxy, RELEASES};
 /// Where all projects but Helm publish their releases. A mirror has the same paths.
 pub const ORIGIN: &str = "https://github.com";
 pub const HELM_ORIGIN: &str = "https://get.helm.sh";
-/// The directory of such a mirror among a bundle's files.
+/// The directory of the release mirror in an air-gapped bundle.
 pub const FOLDER: &str = "kubernetes/upstream";
-/// The kind in the key of an [`Install`].
+/// The prefix of the resource key of an [`Install`].
 pub const KIND: &str = "release";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -67,7 +67,7 @@ impl Project {
         Some(directory.file_name()?.to_str()?.strip_prefix(self.name())?.strip_prefix('-')?.to_owned())
     }
 
-    /// All assets are statically linked, so the host's C library does not matter.
+    /// The release asset of a version. All assets are statically linked, so the host's C library does not matter.
     pub fn asset(self, version: &str, architecture: &str) -> Asset {
         let (repository, name) = match self {
             Self::Etcd => ("etcd-io/etcd", format!("etcd-v{version}-linux-{architecture}.tar.gz")),
@@ -108,7 +108,8 @@ impl Asset {
         Self { checksums: format!("{path}.sha256sum"), path }
     }
 
-    /// Its SHA-256 in the text of the checksum file, which may list other files and have an OpenPGP signature.
+    /// Finds the asset's SHA-256 in the text of the checksum file, which may list other files and have an OpenPGP
+    /// signature.
     pub fn checksum(&self, text: &str) -> Option<String> {
         let name = self.path.rsplit('/').next()?;
         let lines = text.lines().filter_map(|line| line.split_once(' '));

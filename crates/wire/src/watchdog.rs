@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// Read in every round, so a change needs no restart.
+/// The watchdog rereads this file for every check, so a change needs no restart.
 pub const CONFIGURATION: &str = "/etc/quorate/watchdog.json";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

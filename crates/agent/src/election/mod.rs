@@ -1,6 +1,6 @@
 //! Elects the single Galera writer, using Galera itself for consensus. No I/O and no clock.
 //!
-//! The election state is one replicated row (host, epoch, beat). Two mechanisms prevent a second writer:
+//! The election state is one replicated row (host, epoch, heartbeat counter). Two mechanisms prevent a second writer:
 //!
 //! * **The epoch.** A claim is a compare-and-swap on the row. Galera certifies it on all members, so at most one of
 //!   several claims succeeds. A member without quorum cannot claim.
@@ -216,8 +216,8 @@ struct WriterLease {
 struct ObservedRow {
     row: ElectionRow,
     since: Duration,
-    /// This member was stalled. The next write that it sees may have waited behind the same change on the writer, so it
-    /// does not prove that the writer has finished that change.
+    /// This member was stalled, as by DDL. The next heartbeat that it sees may have waited behind the same DDL on the
+    /// writer, so that heartbeat does not prove that the writer has finished the DDL.
     was_stalled: bool,
     vacant_since: Option<Duration>,
     /// No claim by this host can still replace this row's writer, because the row has changed since any such claim.
@@ -342,7 +342,8 @@ impl Election {
         self.lease = Some(WriterLease { epoch, sent, until: before.max(sent + LEASE) });
     }
 
-    /// An expired lease is restored only once the other members have had time to observe the pause, too.
+    /// Extends the lease during flow control. An expired lease is restored only once the other members have had time to
+    /// observe the pause, too.
     fn extend_during_pause(&mut self, epoch: u64, now: Duration) {
         let since =
             self.pause.filter(|(_, last)| now.saturating_sub(*last) <= MAX_ROUND_GAP).map_or(now, |(first, _)| first);
@@ -394,14 +395,14 @@ impl Election {
         Some(lease.until)
     }
 
-    /// The row names this host.
+    /// Decides when the election row names this host as the writer.
     fn decide_as_writer(&self, row: &ElectionRow, until: Option<Duration>, now: Duration) -> (Reason, Option<Action>) {
         let due = until.is_none() || self.last_write.is_none_or(|last| now.saturating_sub(last) >= HEARTBEAT_INTERVAL);
         let reason = if until.is_some() { Reason::Writer } else { Reason::Unconfirmed };
         (reason, due.then_some(Action::Heartbeat { epoch: row.epoch }))
     }
 
-    /// The row names another host, or none.
+    /// Decides when the election row names another host as the writer, or none.
     fn decide_as_standby(&mut self, row: &ElectionRow, member: &MemberState) -> (Reason, Option<Action>) {
         self.lease = None;
         let Some(observed) = &mut self.observed else { return (Reason::Vacant, None) };

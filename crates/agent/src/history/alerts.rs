@@ -1,4 +1,4 @@
-//! Copies alert events into the history from the notifier's ledger, which keeps only the latest hundred.
+//! Copies alert events into the history from the notifier's state file (ledger), which keeps only the latest hundred.
 
 use std::collections::BTreeSet;
 use std::time::SystemTime;
@@ -45,7 +45,7 @@ impl AlertReader {
 
     fn take_new(&mut self, ledger: Ledger, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {
         let (last_s, last_number) = self.last;
-        // Neither is monotonic: a lost ledger resets the number, and a clock correction can reduce the time.
+        // Compare both: a lost ledger resets the event number, and a clock correction can reduce the time.
         let is_new =
             |event: &Notification| event.seen_from == host && (event.at_s > last_s || event.number > last_number);
         let mut events = Vec::new();

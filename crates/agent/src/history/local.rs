@@ -10,16 +10,16 @@ use crate::metrics::STALE_MS;
 
 /// The time that a restarted agent needs to detect its roles.
 const WARM_UP_MS: i64 = 3000;
-/// Enough for one probe round.
+/// Long enough for one probe round.
 const SHORT_WARM_UP_MS: i64 = 500;
 
-/// During the warm-up, recorders use the previous agent's last snapshot. If commits have resumed since, that snapshot
-/// prolongs an outage that has ended, so the warm-up is shorter.
+/// Whether the agent is too new to publish a snapshot. Meanwhile, the history uses the previous process's last one.
+/// If commits have resumed, that snapshot would prolong an outage that has ended, so the warm-up is shorter.
 pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
     running_ms < if has_resumed_commits { SHORT_WARM_UP_MS } else { WARM_UP_MS }
 }
 
-/// `None` until the probes have run. `stalled` means that the writer's heartbeat is overdue.
+/// This host's probe results; `None` until the probes have run. `stalled` means that the writer's heartbeat is overdue.
 pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
     let all = board.all_results();
     if all.iter().all(|(name, ..)| *name != "others") {
@@ -37,7 +37,7 @@ pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
             if name == DATABASE && host_system::pause::current().is_some() {
                 report.readings.insert(history::FAILOVER_PAUSED.to_owned(), "yes".to_owned());
             }
-            // Check the virtual IP again: the probe interval is too long to time its moves.
+            // Check the virtual IP again: the probe interval is too long to timestamp a failover precisely.
             let address = report.readings.get(reading::ADDRESS).filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {
                 report.readings = host_system::probes::address::probe_address(address).readings;

@@ -1,8 +1,8 @@
-//! Records the history, and exchanges it with the other agents. The `history` crate selects the events.
+//! Records the cluster's event history, and exchanges it with the other agents. The `history` crate selects the events.
 //!
-//! Failover must never depend on this module. Its only change to the board is to update the maintenance list. It runs
-//! on its own threads, and is restarted after a panic; a panic in any other thread terminates the process. All disk
-//! access for records is on the [`store`]'s thread.
+//! Failover must never depend on this module. In the agent's shared status (the board), it changes only the maintenance
+//! list. It runs on its own threads, and is restarted after a panic; a panic in any other thread terminates the
+//! process. All disk access for records is on the [`store`]'s thread.
 
 mod alerts;
 mod local;

@@ -1,4 +1,5 @@
-//! Polls the other agents and the endpoints for a recorder, each in its own task, so that a dead host delays no others.
+//! Polls the other agents and probes the client endpoints on a host that records the cluster's history. Each has its
+//! own task, so that a dead host delays no others.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
@@ -21,7 +22,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 const MAX_ROUND_TRIP_MS: i64 = 200;
 /// Endpoints are probed only for this long after a change, or while they fail: servers log every connection.
 const PROBE_WINDOW_MS: i64 = 10_000;
-/// Applies to a failing endpoint within the probe window, to time the end of an outage.
+/// For a failing endpoint within the probe window, so that the end of an outage is timestamped precisely.
 const PROBE_INTERVAL: Duration = Duration::from_millis(400);
 const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
 

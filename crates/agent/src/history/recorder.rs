@@ -1,4 +1,4 @@
-//! The recorder role: polls all agents, and derives a view of the cluster from their snapshots.
+//! The history recorder: polls all agents, and derives a view of the cluster's health from their probe snapshots.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -142,14 +142,14 @@ impl<'a> Recorder<'a> {
     }
 }
 
-/// In that case, the remaining recorders cannot determine whether the control hosts still serve clients.
+/// If all their agents are stopped, a recorder cannot determine whether the control hosts still serve clients.
 fn are_control_agents_stopped(cluster: &model::Cluster, peers: &BTreeMap<String, Peer>) -> bool {
     let control = cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
     let connections = control.map(|host| peers.get(host.name.as_str()).and_then(|peer| peer.connection));
     connections.map(|connection| connection == Some(Connection::NoAgent)).reduce(|a, b| a && b) == Some(true)
 }
 
-/// `None` if the host may be healthy, but there is no snapshot of it.
+/// The state of a peer's host; `None` if it may be healthy, but there is no snapshot of it.
 fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
     let restarting = peer.unresponsive_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
     match peer.connection? {

@@ -1,4 +1,4 @@
-//! Serves the history protocol to recorders and consoles.
+//! Serves the history protocol to consoles, and to the agents that record the cluster's history (recorders).
 
 use std::io;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::metrics;
 
 /// Five recorders need two connections each. The rest allows for half-open connections after a partition.
 const MAX_CONNECTIONS: usize = 48;
-/// Counted separately, so that consoles cannot displace recorders. Each needs up to three.
+/// A separate limit, so that consoles cannot displace recorders. Each console needs up to three connections.
 const MAX_CONSOLES: usize = 48;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longer than the polling interval of the largest cluster.

@@ -24,10 +24,11 @@ pub struct Shared(Arc<Mutex<State>>);
 /// All times are uptimes, unless stated otherwise.
 pub struct State {
     pub clock: ClusterClock,
-    /// Whether the clock has ever been compared with others. Until then nothing is recorded.
+    /// Whether the clock has ever been compared with other hosts' clocks. Until then nothing is recorded.
     pub clock_checked: bool,
+    /// Whether this host polls all agents to record the cluster's history.
     pub is_recorder: bool,
-    /// `None` unless this host is a recorder.
+    /// The revision of the recorder's configuration; `None` unless this host is a recorder.
     pub applied_revision: Option<Revision>,
     /// This host's snapshot with its fingerprint; `None` while the agent is starting.
     pub own_snapshot: Option<(u64, Arc<Snapshot>)>,

@@ -25,7 +25,7 @@ pub struct Store {
     log: Log,
     inbox: Log,
     hours: BTreeMap<i64, Digest>,
-    /// The stamp of each day's file when it was last indexed or imported.
+    /// The metadata of each day's file when it was last indexed or imported, to detect changes.
     indexed: BTreeMap<i64, FileStamp>,
     imported: BTreeMap<i64, FileStamp>,
     unsaved: Vec<String>,

@@ -1,4 +1,4 @@
-//! Copies missing lines from every other agent to this recorder, by comparing digests per day and then per hour.
+//! Copies missing history lines from every other agent to this host, by comparing digests per day and then per hour.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -18,7 +18,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// A longer transfer continues in the next round, after the other hosts have had their turn.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The local and a peer's digest when all of its lines had been copied. They remain different if it has fewer lines.
+/// The local digest and a peer's digest after the last complete sync. They differ if the peer has fewer lines.
 type SyncedDigests = (Digest, Digest);
 
 pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketAddr)>) {

@@ -1,4 +1,4 @@
-//! The commits and blocked writes that the database threads report on the board.
+//! Buffers the database threads' reports of commits and blocked writes until the history records them.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -10,7 +10,7 @@ use super::shared::uptime_ms;
 /// Bounds the memory while nothing is recorded.
 const MAX_COMMITS: usize = 120;
 
-/// The reports since the history's previous tick, with their uptimes.
+/// The reports that the history has not read yet, each with the host's uptime in milliseconds.
 #[derive(Default)]
 pub(super) struct Pending {
     pub(super) commits: VecDeque<i64>,

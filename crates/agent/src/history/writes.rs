@@ -20,7 +20,7 @@ pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Ve
     events.into_iter().map(|(at_ms, event)| (at_ms + offset_ms, event)).collect()
 }
 
-/// The heartbeat from which the next agent process measures the outage if this process exits now.
+/// The latest heartbeat. If this process exits now, the next agent process measures the outage from it.
 pub fn latest(tracker: &HeartbeatTracker, config: &Config, board: &Board, offset_ms: i64) -> Option<Heartbeat> {
     // While failover is paused, clients need no agent.
     let at_ms = tracker.latest_ms().filter(|_| host_system::pause::current().is_none())?;

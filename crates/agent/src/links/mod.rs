@@ -1,4 +1,4 @@
-//! Monitors the network links of a host that has service networks.
+//! Monitors the network links of a host that serves clients on separate networks (service networks).
 //!
 //! Twice a second the agent probes a few peers on each link. If no peer responds on one link, it fetches their reports
 //! over another link, and [`tracker`] decides whose link is at fault. A host releases a virtual IP while a link that

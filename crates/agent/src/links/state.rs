@@ -1,4 +1,4 @@
-//! The state of the network links on the board.
+//! The state of this host's network links, shared with the agent's other threads.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -9,10 +9,10 @@ use host_system::clock;
 use wire::Note;
 use wire::link::LinkState;
 
-/// An older report is not served to other hosts.
+/// A report older than this is not served to other hosts.
 const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
-/// The results of the last round, for the agent's other threads.
+/// The results of the last probe round.
 #[derive(Default)]
 pub(crate) struct Links {
     latest: RwLock<Round>,
@@ -42,8 +42,8 @@ impl Links {
         self.links_for_vip(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
     }
 
-    /// Whether this host reaches no peer on the service network of an address. If so, its failed probes do not show
-    /// that the holder has failed.
+    /// Whether this host reaches no peer on the service network of a virtual IP. If so, this host's failed probes do
+    /// not prove that the address's holder has failed.
     pub(crate) fn is_isolated_from(&self, vip: IpAddr) -> bool {
         self.links_for_vip(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
     }

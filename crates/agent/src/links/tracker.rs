@@ -25,7 +25,7 @@ enum Evidence {
     Up,
 }
 
-/// The verdict on one link over time.
+/// Tracks whether one link is down, with hysteresis.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
     failure: Option<LinkFailure>,

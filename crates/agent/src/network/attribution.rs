@@ -1,4 +1,4 @@
-//! Attributes faulty paths to hosts, with hysteresis. No I/O.
+//! Attributes faulty network paths to hosts, with hysteresis. No I/O.
 //!
 //! A faulty path does not show which end is at fault. A host is impaired if most of its paths are faulty, and two of the
 //! peers on those paths have a clean path to each other.
@@ -67,8 +67,8 @@ impl ImpairmentMarks {
             };
             self.0.insert((*host).clone(), ImpairmentMark { impairment, confirmed_at: now, hold });
         }
-        // Impaired hosts are taken out of service, so they must be a minority. Current evidence takes precedence over a
-        // hold.
+        // Impaired hosts are taken out of service, so they must be a minority. If too many are marked, only those with
+        // current evidence count.
         let marked = |applies: &dyn Fn(&ImpairmentMark) -> bool| {
             let marks = self.0.iter().filter(|(_, mark)| applies(mark));
             let marked: BTreeMap<_, _> = marks.map(|(host, mark)| (host.clone(), mark.impairment)).collect();
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_is_attributed_only_with_two_healthy_witnesses() {
+    fn a_host_is_impaired_only_if_two_of_its_peers_have_a_clean_path() {
         for (case, matrix, expected) in [
             ("healthy", "-.. .-. ..-", ""),
             ("inbound fault", "-.M .-M ..-", "c"),

@@ -26,7 +26,6 @@ use crate::board::{Board, ProbeRound};
 use crate::{Error, worker};
 
 const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
-/// A peer's older measurements are ignored.
 const MAX_MEASUREMENT_AGE: Duration = Duration::from_secs(3);
 
 /// Starts the measurements, unless no peers are configured.

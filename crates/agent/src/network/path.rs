@@ -1,4 +1,4 @@
-//! Classifies the path to one peer from the results of its probes. No I/O.
+//! Classifies the network path to one peer from the results of its probes. No I/O.
 //!
 //! Time is counted in rounds, so a paused or starved host sees no outage.
 

@@ -1,4 +1,4 @@
-//! The network measurements on the board.
+//! The measurements of network quality, shared with the agent's other threads.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -15,7 +15,6 @@ pub(super) const MAX_FITNESS_AGE: Duration = Duration::from_secs(12);
 /// Longer than two holders of a virtual IP need to notice each other after a partition.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
-/// The measurements, for the agent's other threads.
 #[derive(Default)]
 pub(crate) struct Network {
     state: Mutex<State>,

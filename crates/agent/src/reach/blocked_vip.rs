@@ -1,4 +1,4 @@
-//! Detects a holder that is reachable at its own address, but not at its virtual IP. No I/O.
+//! Detects a host that is reachable at its own address, but not at the virtual IP that it holds. No I/O.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -28,7 +28,7 @@ pub fn is_vip_blocked(election: &ElectionGroup, address: IpAddr, me: &str, repor
     endpoints.filter_map(is_blocked).any(|is_blocked| is_blocked)
 }
 
-/// The candidate that takes the address while this host backs off.
+/// The candidate that takes over the virtual IP while this host yields it.
 pub fn find_successor(election: &ElectionGroup, me: &str, reports: &[ReachReport]) -> Option<Evidence> {
     let can_take_over = |c: &&Candidate| {
         c.host != me && reports.iter().any(|report| report.host == c.host && report.fit.contains(&election.name))

@@ -1,4 +1,4 @@
-//! Decides whether this host yields an election to a candidate that other hosts reach better. No I/O.
+//! Decides whether this host yields a virtual IP or the writer role to a more reachable candidate. No I/O.
 //!
 //! Only relative reachability counts. No host yields if no candidate is reachable, as when firewalls admit only
 //! clients, or if this host receives no reports: the address would be lost for no gain. A host yields only to a strict
@@ -169,8 +169,8 @@ impl CandidacyTracker {
         (self.candidacy, self.pending_change) = (Candidacy::Yields(host), None);
     }
 
-    /// Yields while a local unit stalls and there is a `successor`, and returns whether this host yields. Afterwards it
-    /// is eligible immediately, because the successor may have begun to stall too.
+    /// Yields to `successor`, which is set while a local systemd unit stalls. Returns whether this host yields.
+    /// Afterwards this host is eligible immediately, because the successor may have begun to stall too.
     pub fn avoid_stalls(&mut self, successor: Option<String>) -> bool {
         let yielded = std::mem::replace(&mut self.yielded_for_stalls, successor.is_some());
         match successor {

@@ -76,7 +76,7 @@ fn a_host_yields_only_to_a_strict_superset_of_its_reachable_ports() {
 }
 
 #[test]
-fn in_a_pair_a_host_yields_only_if_the_fault_is_asymmetric() {
+fn with_two_candidates_a_host_yields_only_if_the_fault_is_asymmetric() {
     let pair = election(&["a", "b"]);
     let evaluate = |me, reports: &[ReachReport]| evaluate(&pair, me, reports);
     let peer_reports = reports(&["a", "b"], &firewalled_hosts(&["a"]));
@@ -227,7 +227,7 @@ fn a_host_that_starts_isolated_does_not_claim_a_vip_that_is_in_use() {
 }
 
 #[test]
-fn leaving_maintenance_discards_earlier_evidence() {
+fn leaving_maintenance_restarts_the_confirmation_delay() {
     let mut tracker = CandidacyTracker::new(&election(&HOSTS));
     let mut observe = |at, leaves_maintenance| {
         if leaves_maintenance {

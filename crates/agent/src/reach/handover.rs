@@ -14,7 +14,7 @@ pub(super) struct Handover {
 }
 
 impl Handover {
-    /// `successor` is an intact member that could take over, if this host is a diverged writer.
+    /// Starts a handover to `successor`, if there is one and the retry interval has passed.
     pub(super) fn update(&mut self, successor: Option<String>, now: Duration) {
         if self.last.as_ref().is_none_or(|(started, _)| now.saturating_sub(*started) >= RETRY_INTERVAL) {
             self.last = successor.map(|host| (now, host));

@@ -2,7 +2,7 @@
 //!
 //! Once a second, the agent probes the published ports at each candidate's own address and at the virtual IPs. It
 //! serves the results, and fetches the other agents' results over outbound connections, which work even if a firewall
-//! blocks inbound ones. [`evaluation`] compares them.
+//! blocks inbound ones. [`evaluation`] compares the results, to elect a host for each virtual IP and the writer role.
 
 mod blocked_vip;
 mod evaluation;
@@ -31,7 +31,7 @@ use crate::{Error, client, worker};
 pub const WRITER_ELECTION: &str = "writer";
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
-/// The interval while the candidacy of any election is unknown, because this host cannot serve that election until then.
+/// The shorter interval while any candidacy is unknown, because this host cannot be elected until it is known.
 const STARTUP_ROUND_INTERVAL: Duration = Duration::from_millis(250);
 /// Shared by all probes of a round, which run in parallel.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -81,7 +81,7 @@ struct PortStatus {
 struct Monitor {
     me: String,
     candidacies: Vec<(CandidacyTracker, ElectionGroup)>,
-    /// The elections whose address is no longer assigned to this host; `None` before the first round.
+    /// By election, the generation that no longer assigns its address to this host; `None` before the first round.
     outdated: Option<BTreeMap<String, u64>>,
     /// The virtual IP that a replicated database's primary holds itself.
     primary_vip: Option<IpAddr>,
@@ -278,7 +278,7 @@ impl Monitor {
         })
     }
 
-    /// Whether this host could serve an election: its service is healthy, and it can take the address.
+    /// Whether this host could be elected: its service is healthy, and it can take the address.
     fn is_fit(&self, election: &ElectionGroup) -> bool {
         let is_healthy = |name: &str, matches_probe: &dyn Fn(&ProbeReport) -> bool| {
             let reports = self.board.reports(name, MAX_REPORT_AGE);

@@ -15,7 +15,7 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const MIN_PAUSE: Duration = Duration::from_millis(100);
 /// A slower write counts as failed.
 const WRITE_TIME_LIMIT: Duration = Duration::from_millis(1500);
-/// A lock wait times out after a second. A heartbeat that takes this long is not waiting for a lock.
+/// A heartbeat that takes this long is not waiting for a lock, because a lock wait times out after a second.
 const LOCK_WAIT_LIMIT: Duration = Duration::from_secs(3);
 /// How often the agents' tables and accounts are reconciled, because hosts can be added.
 const PROVISION_INTERVAL: Duration = Duration::from_secs(60);

@@ -1,5 +1,5 @@
-//! Controls the primary's client port: its nftables gate and its virtual IP. Commands run in the protocol's order, on a
-//! thread that does no slow work.
+//! Controls access to the primary database: its nftables rules (the gate) and its virtual IP. Commands run in the order
+//! in which the failover protocol sends them, on a thread that does no slow work.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -29,6 +29,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
+    /// Allows clients and holds the virtual IP until this time.
     Open(Duration),
     /// Like `Open`, but without the virtual IP.
     OpenReadOnly(Duration),
@@ -37,7 +38,6 @@ pub enum Command {
     Admit(BTreeSet<String>),
 }
 
-/// This host's client port.
 pub struct ClientPort {
     pub gate: Gate,
     /// The endpoint's virtual IP, and the previous one during an address change.
@@ -146,7 +146,7 @@ impl ClientPort {
         }
     }
 
-    /// Another tool may have flushed the nftables ruleset to load its own. The replicas that were admitted are admitted
+    /// Recreates the nftables rules, which another tool may have flushed. The replicas that were admitted are admitted
     /// again, and all other hosts are blocked.
     fn rebuild_rules(&self, error: &host_system::Error, state: &mut State) -> Result<(), host_system::Error> {
         tracing::warn!(%error, "rebuilding the database's nftables rules");

@@ -190,7 +190,7 @@ impl Driver {
             }
             Input::Claimed { event, lease } => {
                 if let Event::Claimed { stored: failover::WriteOutcome::Done(epoch), sent } = &event {
-                    // The lease's terms are placeholders until the protocol sends them with `Action::PersistLease`.
+                    // The lease's fields are placeholders until the protocol sends them with `Action::PersistLease`.
                     self.held_lease = Some(HeldLease {
                         lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
                         id: lease,

@@ -1,5 +1,5 @@
-//! Keeps the etcd leader off the primary's host. [`failover::coordination`] decides; this module queries etcd and
-//! transfers the leadership.
+//! Keeps the etcd leader off the primary database's host. [`failover::coordination`] decides; this module queries etcd
+//! and transfers the leadership.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -106,7 +106,7 @@ impl EtcdMembers {
     }
 }
 
-/// The members on hosts that are drained, in maintenance or impaired.
+/// The IDs of the etcd members on the `avoided` hosts, which are drained, in maintenance or impaired.
 fn avoided_members(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, EtcdError> {
     if avoided.is_empty() {
         return Ok(vec![]);

@@ -1,4 +1,4 @@
-//! The threads that execute the protocol's actions on etcd and on the server, each one action at a time.
+//! The threads that execute the failover protocol's actions on etcd and on the database server, each one at a time.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -23,7 +23,7 @@ const RECONFIGURE_INTERVAL: Duration = Duration::from_secs(2);
 /// Prevents a busy loop, because the protocol retries some failed tasks immediately.
 const FAILURE_DELAY: Duration = Duration::from_millis(100);
 
-/// A change to the leader key or the record in etcd.
+/// A change in etcd to the leader key, or to the record of which hosts may become the primary.
 pub enum StoreRequest {
     Claim { record: u64 },
     UpdateRecord(RecordUpdate),
@@ -31,7 +31,7 @@ pub enum StoreRequest {
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
 }
 
-/// A report to write, with the revisions that the write requires.
+/// This host's report for etcd, with the revisions that its compare-and-swap expects.
 pub struct ReportUpdate {
     pub report: Report,
     pub report_revision: u64,

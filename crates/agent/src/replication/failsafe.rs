@@ -31,7 +31,7 @@ pub fn confirm() -> Option<Duration> {
     reply_rx.recv_timeout(REPLY_TIMEOUT).ok()?
 }
 
-/// The promise of an earlier agent process.
+/// The expiry of the promise that an earlier agent process gave.
 pub(super) fn stored_promise() -> Duration {
     json_file::read(PROMISE_FILE).unwrap_or_default()
 }
@@ -41,7 +41,7 @@ pub(super) fn promise(node: &mut Node) -> Option<Duration> {
     json_file::publish(PROMISE_FILE, &node.promised_until()).ok().and(Some(valid_for))
 }
 
-/// Starts the thread that requests confirmations from all other members in parallel, once per message that it receives.
+/// Starts a thread that requests confirmations from all other members each time the returned sender is signalled.
 pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
     let _ = DRIVER_INBOX.set(inbox.clone());
     let (sender, requests) = channel();

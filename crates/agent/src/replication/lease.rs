@@ -1,4 +1,4 @@
-//! Saves this host's lease for the next agent process, so that a restart within the lease does not affect clients.
+//! Saves the primary's lease for the next agent process, so that a restart within the lease does not affect clients.
 
 use std::path::Path;
 use std::{fs, io};

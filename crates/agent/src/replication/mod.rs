@@ -1,10 +1,10 @@
 //! Primary-replica replication: the driver that executes the failover protocol's decisions on this host.
 //!
 //! One thread runs the protocol. It receives events through its [`Inbox`], and sends actions to executors: worker
-//! threads that each execute one action at a time, for etcd, the lease, reports, the client port and the server. A kill
-//! bypasses the executors. `watch` polls etcd and the server, `canary` writes heartbeats, `scheduled_events` reconciles
-//! MariaDB's events, `etcd_leadership` keeps the etcd leader off the primary's host, `socket` accepts local requests,
-//! and `status` derives the verdict, metrics and status.
+//! threads that each execute one action at a time, for etcd, the lease, reports, the client port and the server.
+//! Killing the server bypasses the executors. `polling` polls etcd and the server, `canary` writes heartbeats,
+//! `scheduled_events` reconciles MariaDB's events, `etcd_leadership` keeps the etcd leader off the primary's host,
+//! `socket` accepts local requests, and `status` derives the verdict, metrics and status.
 
 mod canary;
 mod client_port;
@@ -47,7 +47,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// A message to the protocol's thread.
 enum Input {
     Event(Event),
-    /// A claim has completed. `lease` is its etcd lease ID if it succeeded.
+    /// An attempt to create the leader key has ended. `lease` is its etcd lease ID if it succeeded.
     Claimed {
         event: Event,
         lease: u64,

@@ -42,7 +42,7 @@ impl Progress {
 mod tests {
     use super::*;
 
-    /// Each sample is the time, the last healthy time, and the MiB written.
+    /// Whether each sample counts as progress. A sample is the time, the last healthy time, and the MiB written.
     fn observed<const N: usize>(samples: [(u64, u64, u64); N]) -> [bool; N] {
         let mut progress = Progress::default();
         samples.map(|(now, healthy, mib)| {

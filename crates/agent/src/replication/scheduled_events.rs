@@ -1,5 +1,5 @@
-//! Reconciles scheduled events. A writable primary restores the states that they had on the previous primary, and all
-//! other hosts disable them.
+//! Reconciles MariaDB's scheduled events. A writable primary restores the states that they had on the previous primary,
+//! and all other hosts disable them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -17,7 +17,7 @@ const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The epoch in which this host is the writable primary or the Galera writer.
 pub type WriterEpoch = Arc<Mutex<Option<u64>>>;
 
-/// `on_standby` runs instead of the reconciliation while this host has no such epoch.
+/// Starts the reconciliation thread. While `writer_epoch` is `None`, the thread runs `on_standby` instead.
 pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(), SessionError>) -> Result<(), Error> {
     worker::start("events", move || {
         let (mut session, mut sync_state): (Option<Session>, _) = (None, EventSyncState::default());

@@ -14,9 +14,8 @@ use wire::database::replication::{AGENT_SOCKET, AgentReply, AgentRequest};
 use super::{Inbox, Input};
 use crate::{Error, worker};
 
-/// For reading the request, and for writing the reply.
 const IO_TIMEOUT: Duration = Duration::from_secs(1);
-/// For the reply of the protocol's thread.
+/// How long to wait for the failover protocol's thread.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(700);
 /// A request is a few dozen bytes.
 const MAX_REQUEST_BYTES: u64 = 4096;

@@ -1,4 +1,4 @@
-//! Derives the verdict, the metrics and the status from the protocol's state.
+//! Derives the database's verdict, metrics and status from the failover protocol's state.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -235,7 +235,7 @@ fn source(node: &Node) -> Option<&Source> {
     up.source.as_ref().filter(|s| primary == Some(s.host.as_str()) && s.sql_running && !s.diverged && !s.rows_differ)
 }
 
-/// The lease holder, if the record is of its epoch and its log is not broken.
+/// The lease holder, if the replication record in etcd has its epoch and its binary log is not broken.
 fn lease_holder(view: &EtcdFacts) -> Option<&str> {
     let (leader, record) = (view.leader.as_ref()?, view.current_record()?);
     (leader.epoch == record.epoch && record.log_broken_at.is_none()).then_some(leader.host.as_str())
@@ -343,8 +343,7 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     }
     // An operator's request for a clone expires, and the original error must then be reported again.
     let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
-    // The clone's note replaces that of a failed start, which it repairs. The other failures' notes already mention the
-    // clone.
+    // A clone repairs a failed start, so report the clone instead. The notes of the other failures already mention it.
     let explains_copy =
         retries_copy && matches!(observations.last_failure, Some((Attempt::Copy | Attempt::Recovery, _)));
     if let Some(source) = node.clone_source().filter(|_| !explains_copy) {

@@ -1,4 +1,5 @@
-//! The protocol's state in etcd: the leader key, which expires with its lease, the record, and one report per host.
+//! The failover protocol's state in etcd: the leader key, which expires with its lease; the record, which determines
+//! the hosts that may become the primary; and one status report per host.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -15,7 +16,7 @@ const REPORT_KEY_PREFIX: &str = wire::database::replication::REPORT_KEYS;
 /// Longer than an etcd leader election usually takes.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(1500);
 /// The timeout for a report while etcd commits quickly. A write that was forwarded to a failed etcd leader gets no
-/// reply, and must not delay the heartbeat or challenge that follows the election.
+/// reply, and must not delay the next report after etcd's leader election.
 const MIN_REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 /// For a read of the whole state, including the attempts on all endpoints.
 const READ_TIMEOUT: Duration = Duration::from_secs(1);
@@ -63,7 +64,7 @@ impl Store {
         }
     }
 
-    /// The ID of the etcd cluster that supplied the last view.
+    /// The ID of the etcd cluster that answered the last read.
     pub fn cluster_id(&self) -> &str {
         &self.cluster_id
     }
@@ -148,7 +149,7 @@ impl Store {
         }
     }
 
-    /// Deletes another host's leader key, unless one of these reports has changed.
+    /// Deletes another host's leader key, if each host's report is still at its revision in `unchanged`.
     pub fn depose(&mut self, epoch: u64, unchanged: &BTreeMap<String, u64>) {
         if let WriteOutcome::Done(_) = self.commit(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
             tracing::warn!(epoch, "deposed the primary, which sent no heartbeat for the duration of its lease");
@@ -206,7 +207,7 @@ fn json(value: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(value).unwrap_or_default()
 }
 
-/// The error is the key with an invalid value. An unreadable record must not be mistaken for a missing one.
+/// Fails with the key whose value is invalid, so that an unreadable record is not mistaken for a missing one.
 fn parse(range: &Range) -> Result<EtcdFacts, String> {
     let mut view = EtcdFacts { revision: range.revision, ..EtcdFacts::default() };
     for entry in &range.entries {

@@ -1,4 +1,4 @@
-//! Polls etcd and the server, each on its own thread, at the intervals that the protocol sets.
+//! Polls etcd and the database server, each on its own thread, at the intervals that the failover protocol sets.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -24,7 +24,7 @@ use crate::{Error, worker};
 
 /// The interval between checks for connections of dead replicas. It is shorter than a host's reboot.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(3);
-/// An older bootstrap flag is left over from an earlier run.
+/// A bootstrap flag file older than this is left over from an earlier run.
 const MAX_BOOTSTRAP_FLAG_AGE: Duration = Duration::from_secs(300);
 /// While commits wait for an acknowledgement, the probe reconnects at this interval.
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
@@ -121,7 +121,7 @@ fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
     }
 }
 
-/// Passes the plan's bootstrap flag to the protocol once, and deletes the flag when the record exists.
+/// Sends the bootstrap command once if the flag file exists. Deletes the file when etcd has the replication record.
 fn check_bootstrap_flag(record_exists: bool, flag_seen: &mut Option<SystemTime>, inbox: &Inbox) {
     let flag = Path::new(BOOTSTRAP_FLAG);
     let Ok(written) = std::fs::metadata(flag).and_then(|m| m.modified()) else { return };

@@ -38,8 +38,8 @@ pub(super) struct Transaction {
 
 pub(super) struct Query<'e> {
     pub transaction: Transaction,
-    /// The position just before the transaction. Its own domain has the preceding number: a replay stops there, whether
-    /// or not a transaction has that number.
+    /// The GTID position just before the transaction. In the transaction's domain, the sequence number is one lower. A
+    /// replay stops there, even if no transaction has that number.
     pub before: &'e GtidPosition,
     pub schema: &'e str,
     pub sql: &'e str,

@@ -1,4 +1,4 @@
-//! Searches binary logs for statements that destroyed data, and finds the restore that stops just before each.
+//! Searches binary logs for statements that destroyed data, and finds a backup and recovery target just before each.
 
 mod events;
 mod statement;
@@ -72,8 +72,8 @@ impl<'s> Search<'s> {
         Self { filter, ownership, matches: Matches::new(), searched: vec![] }
     }
 
-    /// Newest first. The logs of all hosts are read, because each may lack transactions that its server received by a
-    /// state transfer (SST) or a clone.
+    /// Sorts the logs, newest first. The logs of all hosts are read, because each may lack transactions that its server
+    /// received by a state transfer (SST) or a clone.
     pub fn order(logs: &[Binlog]) -> Vec<&Binlog> {
         let mut ordered: Vec<_> = logs.iter().collect();
         ordered.sort_by_key(|log| std::cmp::Reverse((log.to_s, log.sequence)));
@@ -119,7 +119,7 @@ impl<'s> Search<'s> {
         Ok(())
     }
 
-    /// `backups` and `logs` are everything at the target.
+    /// Builds the result. `backups` and `logs` are all those at the backup target.
     pub fn finish(mut self, backups: &[ListedBackup], logs: &[Binlog]) -> SearchResult {
         let limited = self.matches.len() > self.limit();
         if limited {

@@ -28,7 +28,7 @@ pub(super) struct Statement {
 }
 
 impl Statement {
-    /// `None` for a statement that destroys no data. `schema` is the session's default schema.
+    /// Returns `None` for a statement that destroys no data. `schema` is the session's default schema.
     pub fn parse(sql: &str, schema: &str, quoting: Quoting) -> Option<Self> {
         let mut parser = Parser { tokens: Tokens::new(sql, quoting).peekable(), schema };
         if parser.accept_keyword("SET") {

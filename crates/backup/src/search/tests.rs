@@ -1,4 +1,4 @@
-//! Tests of the search, on synthetic binary logs.
+//! Tests of the search for destructive statements, on synthetic binary logs.
 
 use flate2::write::ZlibEncoder;
 use proptest::prelude::*;
@@ -10,7 +10,7 @@ use crate::{BinlogFilter, Position, ReplayRange, latest_backup, parse_until};
 const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };
 const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
 
-/// The event's checksum is text, which would become part of a name if the parser did not remove it.
+/// A binary log event. Its checksum is text, which would become part of a name if the parser did not remove it.
 fn event(at_s: u32, kind: u8, body: &[u8]) -> Vec<u8> {
     let length = (HEADER_BYTES + body.len() + 4) as u32;
     [&at_s.to_le_bytes()[..], &[kind], &1_u32.to_le_bytes(), &length.to_le_bytes(), &[0; 6], body, b"CRCX"].concat()

@@ -54,8 +54,8 @@ pub struct IndexEntry {
     digest: Option<String>,
 }
 
-/// The fields that Rancher's and DCE's catalogues use. Parsed separately, so that one malformed chart does not break
-/// the index.
+/// The Chart.yaml fields that the app catalogues of Rancher and DaoCloud Enterprise use. Parsed separately, so that one
+/// malformed chart does not break the index.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct CatalogueFields {

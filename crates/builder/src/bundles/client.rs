@@ -17,7 +17,6 @@ use crate::bundles::download::{RESPONSE_TIMEOUT, download_error};
 /// How long a request is retried if the server sends `Retry-After`, and if it does not.
 const RETRY_AFTER_TIMEOUT: Duration = Duration::from_secs(300);
 const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
-/// Longer pauses are reported to the operator.
 const MAX_SILENT_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]

@@ -1,4 +1,4 @@
-//! Completes a recipe with the packages, engines and Kubernetes release of a cluster file.
+//! Adds the packages, engine images and Kubernetes release of a cluster file to a bundle's recipe.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -71,7 +71,7 @@ pub(super) fn uses_package_repository(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_none_or(|pair| pair.packages)
 }
 
-/// The hosts are unknown here, so this also includes the packages that a component installs only on some systems.
+/// The cluster's packages. No host facts are available, so this includes those that only some systems need.
 fn packages(cluster: &Cluster) -> BTreeSet<String> {
     let (mut names, facts) = (BTreeSet::new(), Facts::default());
     components::memoized(cluster, || {
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn the_packages_are_those_of_the_clusters_components() {
+    fn a_recipe_gains_the_packages_of_the_clusters_components() {
         let has = |preset, name: &str| {
             let recipe = completed("{ name: a, packages: { names: [vim] } }", preset);
             recipe.packages.unwrap().names.contains(&name.to_owned())

@@ -73,7 +73,7 @@ impl Collector<'_> {
         pull(self, &mut open(image, options.recipe.plain_http.contains(&image.registry)))
     }
 
-    /// Includes a blob that need not be fetched, because the previous bundle or this one already has it.
+    /// References a blob without fetching it. `None` unless the previous bundle or this one already has it.
     pub fn reuse_blob(&mut self, digest: &Digest) -> Option<Blob> {
         let before =
             self.options.previous.and_then(|previous_bundle| previous_bundle.catalogue.sizes.get(digest)).copied();
@@ -96,7 +96,7 @@ impl Collector<'_> {
         self.reuse_blob(&hash::digest_bytes(bytes)).map_or_else(|| self.store_blob(bytes), Ok)
     }
 
-    /// `path` is only for error messages.
+    /// Adds the reader's content as a blob. `path` is only for error messages.
     pub fn add_stream(&mut self, reader: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
         let blob = self.writer.add(reader)?.map_err(read_error(path))?;
         match expected {

@@ -40,7 +40,7 @@ impl ItemErrors {
     }
 }
 
-/// Returns all errors if any item fails. No bundle is created then.
+/// Creates the bundle. If any item fails, returns all errors and creates nothing.
 pub fn create(options: &CreateOptions<'_>) -> Result<Bundle, Vec<Note>> {
     let mut errors = ItemErrors::default();
     match build(options, &mut errors) {

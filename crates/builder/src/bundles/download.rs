@@ -40,7 +40,7 @@ pub fn download_error(error: impl ToString) -> Note {
     Note::new(code::BUNDLE_DOWNLOAD).with("error", error)
 }
 
-/// With `resume`, the file's existing content is treated as the beginning of this download.
+/// Downloads to `path`. With `resume`, the file's existing content is treated as the beginning of this download.
 pub fn to_file(request: Request<'_>, path: &Path, resume: bool, max_bytes: u64) -> Result<(), Note> {
     let mut file = File::options().create(true).append(true).open(path).map_err(write_error)?;
     let length = |file: &File| file.metadata().map(|file| file.len()).map_err(write_error);

@@ -38,7 +38,7 @@ pub fn add(collector: &mut Collector<'_>, File { from, name, sha256 }: &File) ->
     collector.register_file(path, blob)
 }
 
-/// Follows symlinks. `ancestors` has the device and inode of each ancestor directory, to detect loops.
+/// Adds a file or directory, following symlinks. `ancestors` has each parent's device and inode, to detect loops.
 fn add_local(
     collector: &mut Collector<'_>,
     from: &Path,

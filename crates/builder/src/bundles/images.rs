@@ -56,7 +56,7 @@ pub fn resolve(
         reference.digest.as_ref(),
         oci::MAX_MANIFEST_BYTES,
     )?;
-    // The archive does not keep the original manifest of a chart.
+    // Cache the manifest on disk, because the bundle does not keep a chart's original manifest.
     fs::write(manifest_path(collector, &hash::digest_bytes(&bytes)), &bytes).map_err(write_error)?;
     Ok(bytes)
 }

@@ -11,7 +11,7 @@ use crate::bundles::recipe::Recipe;
 
 pub struct CreateOptions<'o> {
     pub recipe: &'o Recipe,
-    /// The cluster that was added to the recipe, with the inputs of its platform.
+    /// The cluster whose requirements were added to the recipe, with its platform's local chart and values loaded.
     pub cluster: Option<&'o Cluster>,
     /// The base of the recipe's relative paths. `home` is the base of those with `~`.
     pub directory: &'o Path,

@@ -171,7 +171,7 @@ pub fn add_repository_index(collector: &mut Collector<'_>, packages: &[Stanza]) 
     let unique = packages.iter().filter(|stanza| seen.insert(stanza.field("Filename").to_owned()));
     let list = unique.fold(String::new(), |list, stanza| list + &stanza.0 + "\n\n");
     let (digest, size) = collector.add_bytes(list.as_bytes())?;
-    // The date is fixed: apt rejects an earlier one, which would prevent a rollback to the previous generation.
+    // The date is constant: apt rejects a date that moves back, which would prevent a rollback to the previous bundle.
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
     let _ = writeln!(release, " {} {size} Packages", digest.hex());
     let signed = collector.add_bytes(signer::in_release(collector.options.key.pair(), &release).as_bytes())?;

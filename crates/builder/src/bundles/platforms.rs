@@ -1,4 +1,4 @@
-//! Validates the `platforms` of a recipe.
+//! Validates the `platforms` of a bundle's recipe, such as `linux/amd64`.
 
 use net::oci;
 use wire::Note;

@@ -18,8 +18,9 @@ pub struct Recipe {
     /// A cluster file, whose requirements are added to the recipe.
     pub cluster: Option<PathBuf>,
     #[serde(default)]
+    /// Download sources for the application platform that the cluster installs, such as Rancher.
     pub platform: PlatformSources,
-    /// The platforms of container images, Kubernetes and packages. Defaults to this machine's.
+    /// The OS and architecture of images, Kubernetes and packages, such as `linux/amd64`. Defaults to this machine's.
     #[serde(default)]
     pub platforms: Vec<String>,
     /// Images to pull from registries.
@@ -55,7 +56,7 @@ impl Recipe {
         self.archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image))
     }
 
-    /// Kubernetes releases need kubeadm, and packages need apt.
+    /// A recipe key that is set and works only on Linux: `kubernetes` needs kubeadm, and `packages` needs apt.
     pub(super) fn key_that_needs_linux(&self) -> Option<&'static str> {
         if self.kubernetes.is_empty() { self.packages.as_ref().map(|_| "packages") } else { Some("kubernetes") }
     }
@@ -65,7 +66,7 @@ impl Recipe {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Kubernetes {
     pub version: String,
-    /// A URL or a directory with releases in Kubernetes' published layout.
+    /// The source of the binaries: a URL or a directory in Kubernetes' published layout.
     pub programs: Option<String>,
     pub image_repository: Option<String>,
     #[serde(default)]
@@ -138,7 +139,7 @@ pub struct Packages {
     pub sources: Option<PathBuf>,
 }
 
-/// A key without a value is treated as absent.
+/// Deserializes one path or a list of paths. A key without a value is treated as absent.
 fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::Error> {
     #[derive(Deserialize)]
     #[serde(transparent)]

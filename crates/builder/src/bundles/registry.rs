@@ -87,7 +87,7 @@ impl<'c> Repository<'c> {
         Self { query: format!("?{query}"), ..self }
     }
 
-    /// `path` is relative to the repository, such as `manifests/1.0`.
+    /// Requests a path that is relative to the repository, such as `manifests/1.0`.
     pub fn get(&mut self, path: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
         self.request(&Method::GET, path, headers)
     }

@@ -1,5 +1,5 @@
-//! Builds an engine image. Debian packages are fetched and unpacked next to the output. No maintainer script runs, and
-//! this machine's own packages are not touched.
+//! Builds an engine image: a signed archive of server software such as MariaDB. Debian packages are fetched and
+//! unpacked next to the output. No maintainer script runs, and this machine's own packages are not touched.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -16,7 +16,7 @@ use wire::{Architecture, Note};
 
 /// Packages that the hooks in a service's unit need.
 const HOOK_PACKAGES: [&str; 2] = ["coreutils", "dash"];
-/// The tree with the tools that the build scripts run.
+/// The directory with the tools that the build scripts run.
 const TOOLS: &str = "tools";
 /// Higher zstd levels are slower and hardly smaller.
 const ZSTD_LEVEL: i32 = 12;
@@ -116,7 +116,7 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
     if is_large { pack(work_dir, &tree, &image, recipe.key, LARGE_IMAGE_ZSTD_LEVEL) } else { Ok(file) }
 }
 
-/// Services get a separate root that is not pruned, because their needs are unknown.
+/// Unpacks the services' packages into a separate root. It is not pruned, because the files they need are unknown.
 fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
     let (services_tree, destination) = (tree.with_file_name("services"), tree.join(SERVICES_ROOT));
     let names: Vec<&str> = names.iter().map(String::as_str).chain(HOOK_PACKAGES).collect();

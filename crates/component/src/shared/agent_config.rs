@@ -54,7 +54,7 @@ pub struct Config {
     /// All other health checks, by name.
     #[serde(flatten, deserialize_with = "lists_of_probes")]
     pub verdicts: BTreeMap<String, Vec<Probe>>,
-    /// The probes of all other components on this host, for the metrics that alerts use.
+    /// The probes on this host that feed no health check, for the metrics that alerts use.
     #[serde(default)]
     pub others: Vec<Probe>,
     /// Probe readings that are exported as separate metrics.
@@ -62,7 +62,7 @@ pub struct Config {
     pub metrics: Vec<Metric>,
 }
 
-/// Ignores keys of other types, which another version may have written.
+/// Deserializes the health checks. Ignores values that are not probe lists, which another version may have written.
 fn lists_of_probes<'de, D: Deserializer<'de>>(rest: D) -> Result<BTreeMap<String, Vec<Probe>>, D::Error> {
     let rest = BTreeMap::<String, serde_json::Value>::deserialize(rest)?;
     Ok(rest.into_iter().filter_map(|(name, value)| Some((name, serde_json::from_value(value).ok()?))).collect())
@@ -157,6 +157,7 @@ pub struct ReachabilityConfig {
     /// The hosts whose agents exchange their results.
     #[serde(default)]
     pub witnesses: Vec<Witness>,
+    /// The elections whose candidates are probed.
     #[serde(default)]
     pub choices: Vec<ElectionGroup>,
     /// The addresses that clients use.
@@ -197,8 +198,9 @@ pub struct GaleraRecoveryConfig {
     /// All members, in the cluster file's order.
     pub members: Vec<String>,
     pub etcd: EtcdAccess,
-    /// The flag file that makes the unit's next start bootstrap the group. `lead` is the file's content.
+    /// The flag file that makes the unit's next start bootstrap the group.
     pub flag: PathBuf,
+    /// The content of the flag file.
     pub lead: String,
 }
 

@@ -38,7 +38,7 @@ pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, pa
         }
         let package = packages.iter().copied().find(|p| p.name == name).unwrap_or(Package::plain(""));
         let mut packaged = image.packages.get(&name).cloned().unwrap_or_default();
-        // Quorate's own units come from the resources, because the image may be older than they are.
+        // Quorate's own units come from the resources, because the image may predate them.
         packaged.units.retain(|unit, _| !unit.starts_with("quorate-"));
         let own =
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));

@@ -27,6 +27,7 @@ pub fn external(cluster: &Cluster) -> Option<Export> {
     })
 }
 
+/// The export that containers mount: that of the cluster's export service, or else the one that the hosts mount.
 pub fn for_containers(cluster: &Cluster) -> Option<Export> {
     let own = cluster.service_vips().find(|(service, _)| service.is_export());
     let own = own.map(|(_, vip)| ganesha_export(vip.to_string()));

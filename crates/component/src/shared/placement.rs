@@ -62,7 +62,7 @@ pub fn brick_quorum(set: &ReplicaSet) -> usize {
     wire::storage::quorum(set.bricks().count())
 }
 
-/// The replica sets in the form of the hosts' configuration.
+/// The volume's replica sets, in the format of the hosts' configuration files.
 pub fn replica_sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
     let to_wire = |set: &ReplicaSet| wire::singleton::ReplicaSet {
         bricks: set.bricks().map(HostName::to_string).collect(),

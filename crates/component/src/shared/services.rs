@@ -30,7 +30,7 @@ pub fn unit(service: &Service) -> Option<String> {
     })
 }
 
-/// The unit that is enabled on each of its hosts: the server's own, or a singleton's lease controller.
+/// The unit that is enabled on each of a service's hosts: the server's own, or a singleton's lease controller.
 pub fn enabled_unit(service: &Service) -> Option<String> {
     if service.is_singleton() { Some(wire::singleton::lease_controller_unit(&service.name)) } else { unit(service) }
 }

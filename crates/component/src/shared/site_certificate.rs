@@ -8,11 +8,12 @@ use super::secret_resource;
 use crate::{AlertRule, Metric};
 
 pub const SECONDS_LEFT: &str = reading::SECONDS_LEFT;
-/// Enough time to order another certificate.
+/// How long before expiry warnings begin: enough time to order another certificate.
 const WARNING_S: u64 = 14 * 86_400;
 
-/// `private` holds the chain and the key, for root and `group`. `public` holds only the chain, from which the agent
-/// reads the expiry. Chain and key share a file, so that a server never starts with the key of another certificate.
+/// The certificate's two files. `private` holds the chain and the key, for root and `group`. `public` holds only the
+/// chain, from which the agent reads the expiry. Chain and key share a file, so that a server never starts with the key
+/// of another certificate.
 pub fn files(
     site: SiteCertificate<'_>,
     (private, public): (&str, &str),

@@ -5,7 +5,7 @@ pub const AGENT: &str = "quorate-agent.service";
 pub const IMPORT: &str = "quorate-import.service";
 pub const TIME: &str = "quorate-time.service";
 pub const BALANCER: &str = "haproxy.service";
-/// Not the database's balancer, which ends its sessions with each reload.
+/// A separate HAProxy, because the database's balancer ends its sessions with each reload.
 pub const GATEWAY: &str = "quorate-gateway.service";
 pub const BOOTSTRAP: &str = "quorate-bootstrap.service";
 pub const ETCD: &str = "etcd.service";

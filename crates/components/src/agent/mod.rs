@@ -45,7 +45,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         "quorate_network_impaired",
         "Whether packet loss, an MTU black hole or flapping is attributed to this host.",
     )],
-    // Its refusals are those of the database group.
+    // The agent's refusals come from the database's membership plan.
     refusals_are_per_host: false,
     // systemd keeps the socket for the next agent.
     processes: &["quorate", "systemd"],
@@ -111,7 +111,7 @@ impl Component for Agent {
 
 impl Membership for Agent {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        // An agent must not take over a server with foreign data.
+        // An agent must not take over a server whose data is not from this cluster.
         if !mode::is_replicated(view.cluster) {
             return MembershipPlan::default();
         }

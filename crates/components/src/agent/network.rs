@@ -11,9 +11,9 @@ use crate::shared::{Catalog, ids, memo};
 /// The components in which one impaired member can disrupt the others. The order keeps the database in one group.
 const SENSITIVE_COMPONENTS: [&str; 7] =
     [ids::GALERA, ids::ARBITRATOR, ids::REPLICATION, ids::ETCD, ids::KUBE_ETCD, ids::VIP, ids::GLUSTERFS];
-/// Attributing a fault to a host requires two other hosts.
+/// The minimum number of hosts in a group: attributing a fault to a host requires two other hosts.
 pub(super) const SMALLEST_GROUP: usize = 3;
-/// Bounds the cost for each agent, and the size of its report.
+/// The maximum number of hosts in a group. It bounds each agent's cost and the size of its report.
 const LARGEST_GROUP: usize = 12;
 
 /// The other agents in a host's group; empty if the host is not measured.
@@ -50,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_host_is_in_one_group_of_bounded_size() {
+    fn every_host_is_in_one_measurement_group_of_bounded_size() {
         for count in SMALLEST_GROUP..200 {
             let hosts = Vec::from_iter(0..count);
             assert!(groups(&hosts).flatten().eq(&hosts));

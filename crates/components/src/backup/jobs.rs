@@ -125,8 +125,8 @@ pub(super) fn timer_probe(component: &str, unit: &str) -> Probe {
     Probe { component: component.to_owned(), name: unit.clone(), kind: ProbeKind::Unit { unit } }
 }
 
-/// Agents start before the timers are deployed, and would raise false alerts. They detect a stopped timer by the age of
-/// its last result instead.
+/// Omits the timer probes: agents start before the timers are deployed, and would raise false alerts. Agents detect a
+/// stopped timer by the age of its last result instead.
 pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
     probes
         .into_iter()

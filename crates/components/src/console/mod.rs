@@ -33,8 +33,8 @@ pub const PASSWORD: &str = "/etc/quorate/console/password";
 /// supplies a certificate.
 pub const CERTIFICATE: &str = "/etc/quorate/console/console.crt";
 pub const KEY: &str = "/etc/quorate/console/console.key";
-/// The operator's certificate for browsers, with its key. It is outside the directory of the issued certificate, where
-/// it would never be removed.
+/// The operator's certificate for browsers, with its key. It is outside [`DIRECTORY`], from which it would never be
+/// removed.
 pub const SITE_CERTIFICATE: &str = "/etc/quorate/console-site.pem";
 /// The operator's certificate chain, without the key.
 pub const SITE_CHAIN: &str = "/etc/quorate/console-site-public.pem";

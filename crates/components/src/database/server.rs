@@ -17,7 +17,7 @@ pub use crate::shared::credentials::AGENT_ACCOUNT;
 pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 
 pub const UNIT: &str = crate::shared::units::MARIADB;
-/// Debian's socket activation holds the port that a member must bind itself.
+/// Debian's socket activation unit. It is disabled, because a member must bind the port itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
 pub const DATA_DIR: &str = model::reserved::DATABASE_DATA;
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
@@ -45,7 +45,7 @@ pub const INSTALL_DB: &[&str] = &[
     "--aria-pagecache-buffer-size=4M",
     "--key-buffer-size=1M",
 ];
-/// The server, the state transfer tools, and nftables for the replication port gate.
+/// The server, the state transfer tools, and nftables, with which a replicated server's client port is blocked.
 pub(crate) const PACKAGES: &[Package] = &[
     Package {
         units: &[UNIT],
@@ -123,7 +123,8 @@ pub(crate) fn units() -> Vec<Resource> {
     ]
 }
 
-/// `is_galera`: Galera's group traffic uses the certificate too, and trusts the old CAs until the server restarts.
+/// The server's certificate. With `is_galera`, Galera's group traffic uses it too, and trusts the old CAs until the
+/// server restarts.
 pub(crate) fn certificate(at: HostFacts<'_>, is_galera: bool) -> Resource {
     let mut subjects = credentials::subject_alt_names(at);
     subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
@@ -258,7 +259,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fix_is_missing_only_in_earlier_releases_of_its_series() {
+    fn a_bug_fix_is_reported_missing_only_for_older_patches_of_its_series() {
         for (version, expected) in
             [((10, 11, 18), Some("10.11.19")), ((10, 11, 19), None), ((11, 4, 1), None), ((11, 8, 3), Some("11.8.9"))]
         {

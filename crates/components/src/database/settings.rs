@@ -39,7 +39,7 @@ fn content(database: &Database) -> String {
     content
 }
 
-/// Validates the settings before planning, because the server would not restart with an unknown one.
+/// The query that validates the settings before planning, because the server would not restart with an unknown one.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     let database = cluster.database.as_ref().filter(|d| !d.settings.is_empty())?;
     cluster.database_members().iter().find(|h| h.name == host.name)?;

@@ -15,7 +15,7 @@ pub(super) struct Group<'a> {
     pub members: Vec<&'a Host>,
     /// The members with data that is not known to belong to another cluster.
     pub with_data: Vec<&'a Host>,
-    /// The source member of an unfinished restore or recovery.
+    /// The source member of an unfinished restore or recovery, which serves only local clients.
     pub local_only: Option<&'a Host>,
     /// The members that belong to a cluster other than the surviving one.
     pub in_other_cluster: Vec<&'a HostName>,
@@ -34,7 +34,7 @@ pub(super) enum MemberState<'a> {
     Member {
         learner: bool,
     },
-    /// A new host, or one that has lost the data of the given member.
+    /// A new host, or one that has lost its data, with its former member.
     Joining(Option<&'a EtcdMember>),
     /// The data is gone, and no member list is available.
     DataLost,
@@ -173,7 +173,8 @@ impl<'a> Group<'a> {
         self.listed_members().filter(|m| !m.learner && !reached(m)).map(|m| m.name.as_str()).collect()
     }
 
-    /// Whether a majority is lost. If no member answers, those with data may still be starting, so they count.
+    /// Whether the quorum is lost. If no member answers, those with data may still be starting, so they count as
+    /// voters.
     pub fn lost_quorum(&self) -> bool {
         let starting = self.with_data.len() - usize::from(self.local_only.is_some());
         if self.member_list.is_some() {

@@ -41,7 +41,7 @@ const CERTIFICATES: &str = "/etc/quorate/etcd";
 const BOOTSTRAP_ENV_FILE: &str = "/run/quorate/etcd-bootstrap.env";
 /// While this file exists, the member serves only local clients, even after a crash or a reboot.
 pub const LOCAL_ONLY_FILE: &str = "/var/lib/quorate/etcd-secluded.env";
-/// Only a member without data reads this setting.
+/// The setting that lists the initial members. Only a member without data reads it.
 pub(super) const INITIAL_CLUSTER_PREFIX: &str = "ETCD_INITIAL_CLUSTER=";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -165,7 +165,8 @@ impl Etcd {
     }
 }
 
-/// A non-default client port implies another etcd on the host, so the directory differs too. Neither can change later.
+/// The data directory of the cluster's own etcd. A non-default client port implies another etcd on the host, so the
+/// directory differs too. Neither can change later.
 pub fn data_dir(cluster: &Cluster) -> &'static str {
     ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }

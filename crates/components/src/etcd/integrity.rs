@@ -29,7 +29,7 @@ pub struct LocalMember {
 }
 
 impl LocalMember {
-    /// `read` returns the contents of a file on the host.
+    /// Loads the settings from the unit's environment file. `read` returns the contents of a file on the host.
     pub fn load(unit: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let etcd = [Etcd::Own, Etcd::Kubernetes].into_iter().find(|etcd| etcd.unit() == unit)?;
         let settings = read(etcd.env_file())?;
@@ -66,7 +66,7 @@ impl Etcd {
         Some(Note::new("etcd-damaged").with("evidence", evidence))
     }
 
-    /// These files take effect at the member's next start.
+    /// The integrity monitor's unit and the member's drop-in. They take effect at the member's next start.
     pub(super) fn integrity_units(self, cluster: &Cluster) -> [Resource; 2] {
         let monitor = format!("quorate-{}-integrity.service", self.id());
         let values = context! {

@@ -23,7 +23,7 @@ use crate::shared::placement;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
 const INITIAL_STATE_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
-/// A member that has data ignores this setting.
+/// Makes a member without data join an existing cluster. A member with data ignores it.
 const INITIAL_STATE_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
 /// Starts a member as a new single-member cluster with its existing data.
 pub(super) const FORCE_NEW_CLUSTER: &str = "ETCD_FORCE_NEW_CLUSTER=true";
@@ -211,8 +211,8 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     membership
 }
 
-/// The CORRUPT alarm survives a recovery and a restore. It would reject all writes, although a single member cannot differ
-/// from its peers.
+/// Disarms the CORRUPT alarm, which survives a recovery and a restore. It would reject all writes, although a single
+/// member cannot differ from its peers.
 fn disarm_corruption_alarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
     etcd.membership_change(survivor.name.to_string(), vec![etcd.client_address(cluster, survivor)], EtcdChange::Disarm)
 }

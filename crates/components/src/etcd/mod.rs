@@ -223,8 +223,9 @@ impl Membership for EtcdCluster {
         matches!(flag, Resource::Flag { content, .. } if content.starts_with(FORCE_NEW_CLUSTER))
     }
 
-    /// etcd's raft loop waits for its streams to a removed member to stop. A write to a lost host can block a stream
-    /// for five seconds, which stalls the cluster for longer than the database's lease.
+    /// Closes the connections to a lost member. etcd's raft loop waits for its streams to a removed member to stop. A
+    /// write to a lost host can block a stream for five seconds, which stalls the cluster for longer than the
+    /// database's lease.
     fn disconnect_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
         let (peer_port, endpoints) = (self.etcd.ports(cluster)[1], vec![]);

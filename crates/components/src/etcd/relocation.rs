@@ -23,7 +23,7 @@ fn voters(etcd: Etcd, view: ClusterFacts<'_>) -> Vec<&Host> {
     etcd.members(view.cluster).into_iter().filter(has_data).collect()
 }
 
-/// `desired` returns a member's desired state.
+/// Plans the members' name and address changes. `desired` returns a member's desired state.
 pub(super) fn plan(
     etcd: Etcd,
     view: ClusterFacts<'_>,

@@ -96,7 +96,7 @@ impl Monitoring for Firewall {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let vips =
             cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
-        // Routed traffic may bypass the rules, so `status` evaluates them only after a survey has failed.
+        // Routed traffic may bypass the rules, so `status` evaluates them only after a network check has failed.
         let kind = ProbeKind::Firewall { openings: port_rules(self.0, cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }

@@ -47,7 +47,7 @@ impl Component for Gateway {
         let [serving, other] = units(at.cluster);
         let mut resources = if placement::uses_proxy(at.cluster) { proxy::desired(at) } else { page::desired(at) };
         resources.extend(real_server::desired(at));
-        // The former unit holds the ports, and as a leftover it would be stopped only after the new one has started.
+        // The former unit holds the ports, and the normal cleanup would stop it only after the new one has started.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
         let is_managed =
             at.facts.owned.contains(&former.key()) && !services::is_health_checked_unit(at.cluster, at.host, other);

@@ -26,8 +26,8 @@ const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]
 /// The name suffix of a backend that only checks the TLS of another backend's servers.
 const TLS_CHECK: &str = ".tls";
 
-/// The ports at the host's own address, each with the endpoint served there: the first without a virtual IP, or else
-/// the first.
+/// The ports at the host's own address, each with the endpoint served there. If endpoints share a port, the first one
+/// without a virtual IP wins, or else the first one.
 pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &'c Endpoint> {
     let mut all: Vec<_> = placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former).collect();
     all.sort_by_key(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)));

@@ -20,7 +20,7 @@ const SECONDS_LEFT: Metric = Metric {
     reading: reading::SECONDS_LEFT,
 };
 
-/// Only `apply` renews certificates, and a stable cluster may not be applied for a year.
+/// How long before expiry warnings begin. Only `apply` renews certificates, and it may not be run for a year.
 const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 
 const DESCRIPTOR: Descriptor = Descriptor {

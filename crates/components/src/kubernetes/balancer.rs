@@ -76,7 +76,7 @@ impl Monitoring for Balancer {
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
-        // The kubelet's alerts cover it.
+        // The kubelet's alerts cover the balancer.
         false
     }
 }

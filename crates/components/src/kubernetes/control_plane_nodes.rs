@@ -94,7 +94,7 @@ impl Component for ControlPlaneNodes {
 
     fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
         let keys = CA_STEMS.map(|stem| format!("{stem}.key"));
-        // Every node has the other two certificates.
+        // The other two CA certificates are already installed on every node.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
         let pod_files = TOKEN_SIGNING_KEYS.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
         let files = certificates.into_iter().chain(keys).chain(pod_files).map(|name| pki_file(&name));

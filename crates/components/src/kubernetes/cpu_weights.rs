@@ -11,7 +11,8 @@ use crate::shared::{directory, plain_file, units};
 
 const DROP_IN: &str = "10-quorate-cpu.conf";
 
-/// The slices compete with the pods, and the services within their slice. A drop-in for a missing unit has no effect.
+/// The `CPUWeight` of each unit. The slices compete with the pods, and the services within their slice. A drop-in for a
+/// missing unit has no effect.
 const WEIGHTS: [(&str, u16); 9] = [
     (units::AGENT, 2000),
     (units::ETCD, 2000),

@@ -71,7 +71,7 @@ pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Not
     Ok(())
 }
 
-/// The reachable nodes that have a control plane.
+/// The reachable nodes on which the control plane is deployed.
 fn deployed_nodes(view: ClusterFacts<'_>) -> impl Iterator<Item = &NodeFacts> {
     reachable_nodes(view, view.cluster.control_plane_nodes())
         .map(|(_, facts)| facts)
@@ -122,7 +122,7 @@ pub(super) fn rewrite_secrets(view: ClusterFacts<'_>) -> Option<NodeOperation> {
     Some(NodeOperation::EncryptSecrets { key: key.to_owned() })
 }
 
-/// Announces the passes that follow the plan's own steps.
+/// Announces the encryption phases that the run performs after the plan's listed steps.
 pub(super) fn remarks(view: ClusterFacts<'_>) -> Vec<Note> {
     let migrates =
         deployed_nodes(view).filter_map(|facts| facts.master.as_ref()).any(|node| !node.kubeadm.contains(FLAG));

@@ -8,13 +8,13 @@ use wire::registry::abbreviated_list;
 use super::nodes::reachable_nodes;
 use crate::component::{ClusterFacts, SurveyReports};
 
-/// Kubelets renew their lease four times per duration. The controller manager ignores the duration itself, so this does not
-/// change the timing of clusters that keep Kubernetes' defaults.
+/// The duration of a node's lease. Kubelets renew it four times per duration. The controller manager ignores the
+/// duration itself, so this does not change the timing of clusters that keep Kubernetes' defaults.
 pub(super) const NODE_LEASE_S: u64 = 20;
-/// Exceeds the longest gap between heartbeats of a healthy node: one renewal interval, plus the 12.5 s in which its balancer
-/// detects a hung API server.
+/// The minimum node monitor grace period. It exceeds the longest gap between heartbeats of a healthy node: one renewal
+/// interval, plus the 12.5 s in which its balancer detects a hung API server.
 const MIN_GRACE_S: u64 = 22;
-/// Kubernetes' default since 1.32.
+/// The maximum grace period: Kubernetes' default since 1.32.
 const MAX_GRACE_S: u64 = 50;
 /// The time for a leader election, the start of the controllers, two node checks, and the start of the replacement pod.
 const OVERHEAD_S: u64 = 33;
@@ -32,7 +32,7 @@ fn deployed_timings(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTimi
         .filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
 }
 
-/// Announces a change, which affects existing pods only in part.
+/// Announces a timing change, which affects existing pods only in part.
 pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
     let seconds = wanted.seconds.map_or_else(|| "default".to_owned(), |seconds| seconds.to_string());
     let changes = deployed_timings(view).any(|timing| timing.seconds != wanted.seconds);
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn failover_timing_changes_only_for_new_clusters_or_by_setting() {
+    fn existing_clusters_keep_their_failover_timing_unless_it_is_configured() {
         let tuned = FailoverTiming { seconds: Some(90), ..LEGACY };
         for (case, key, deployed, expected, announced) in [
             ("new", None, [None; 3], FAST, false),

@@ -21,7 +21,7 @@ declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 const CERTIFICATE_DIR: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED_UNIT: &str = instance::UNITS[0];
 
-/// On an etcd member, the packaged unit runs the cluster's etcd on other ports.
+/// Whether the host is a member of the cluster's own etcd, which the packaged unit then runs on other ports.
 fn is_etcd_member(cluster: &Cluster, host: &Host) -> bool {
     contains_host(&cluster.etcd_members(), &host.name)
 }
@@ -84,7 +84,7 @@ impl Component for GrpcProxy {
 
 impl Preflight for GrpcProxy {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        // Leftovers are removed last, so HAProxy would find the port in use.
+        // The obsolete grpc-proxy would be removed last, so HAProxy would find the port in use.
         let (current, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
         (current.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy)
             .then(|| Note::new("kubernetes-proxy-goes-first"))

@@ -35,12 +35,13 @@ pub(super) fn has_runtime(image: &Image) -> bool {
     image.has(CONTAINERD.name)
 }
 
-/// The image's shim and runc precede the host's. A shim outlives its image, so the path contains no digest.
+/// The unit's `PATH`, in which the image's shim and runc precede the host's. A shim outlives its image, so the path
+/// contains no digest.
 pub(super) fn path_setting() -> String {
     format!("Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:{}", host_path())
 }
 
-/// The image's iptables comes last, because the host's knows which kernel backend is in use.
+/// The host's search path. The image's iptables comes last, because the host's own selects the right kernel backend.
 pub(super) fn host_path() -> String {
     format!("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables")
 }

@@ -31,7 +31,7 @@ const RESOLV_CONF: &str = "/etc/resolv.conf";
 const SYSTEMD_RESOLV_CONF: &str = "/run/systemd/resolve/resolv.conf";
 const FALLBACK_RESOLV_CONF: &str = "/etc/quorate/kubernetes/resolv.conf";
 const CONFIG_FILE: &str = "/etc/quorate/kubernetes/kubelet.yaml";
-/// This flag matters only when the node registers, so a change of it restarts nothing.
+/// The unit file's line with the taints. It matters only when the node registers, so a change of it restarts nothing.
 const TAINTS_LINE: &str = "  --register-with-taints=";
 
 fn file_content<'a>(at: HostFacts<'a>, path: &str) -> &'a str {
@@ -102,7 +102,7 @@ impl Component for Kubelet {
                 .then(|| file(FALLBACK_RESOLV_CONF, text(include_str!("resolv.conf.j2")), 0o644)),
         );
         resources.extend([
-            // Some releases take a minute to reload it.
+            // Restart the kubelet, because some releases take a minute to reload the CA.
             pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), trigger(KUBELET, UnitEffect::Restart)),
             file(
                 CONFIG_FILE,

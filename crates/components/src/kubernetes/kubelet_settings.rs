@@ -13,7 +13,7 @@ pub(super) fn merge(defaults: &str, settings: &BTreeMap<String, Value>) -> Strin
     kept.chain(settings.iter().map(|(key, value)| format!("{key}: {value}\n"))).collect()
 }
 
-/// A step that changes the kubelet's version is not rolled back, so it must not bring untested settings.
+/// Refuses to change the kubelet's version and settings together, because a version change is not rolled back.
 pub(super) fn change_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let (before, after) = (before.kubernetes.as_ref()?, after.kubernetes.as_ref()?);
     (before.version() != after.version() && before.kubelet != after.kubelet)

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn only_changed_manifests_are_applied_and_plans_have_no_content() {
+    fn only_changed_manifests_are_applied_and_plans_omit_their_content() {
         let mut cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
         let manifest = |path: &str, digest: Option<&str>| {
             let contents =

@@ -33,7 +33,8 @@ pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<FirewallRule> {
     rules
 }
 
-/// Announces these firewall rules to a cluster of an earlier release, which is recognized by its lack of the probe.
+/// Announces these firewall rules to a cluster of an earlier release, which is recognized by its lack of the network
+/// probe pods.
 pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::ApiFacts>) -> Option<Note> {
     let is_due = cluster.firewall == model::Firewall::Managed && api?.lacks_network_probe;
     is_due.then(|| {
@@ -80,8 +81,8 @@ struct Attempt<'r> {
     succeeded: bool,
 }
 
-/// A node is isolated if all attempts from it, or all attempts to it, have failed. Those failures are not attributed to
-/// other nodes.
+/// Attributes failed attempts to nodes. A node is isolated if all attempts from it, or all attempts to it, have failed.
+/// Those failures are not attributed to other nodes.
 fn evaluate(reports: &SurveyReports) -> SurveyResult {
     let checked: BTreeMap<&str, _> = reports
         .iter()
@@ -157,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn each_pod_network_fault_is_attributed_to_its_cause_once() {
+    fn a_pod_network_fault_is_reported_only_for_the_node_that_causes_it() {
         for (case, reporting, failed, dns, faults, suspects) in [
             ("healthy", "abcd", "", &[][..], "", ""),
             ("both directions", "abcd", "ad bd cd da db dc", &[('d', "a b")], "d isolated", "d"),

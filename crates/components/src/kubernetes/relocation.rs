@@ -9,8 +9,8 @@ use super::nodes::{roles, work_resource};
 use super::{configuration, failover, kubelet_certificates};
 use crate::component::{ClusterFacts, Relocation};
 
-/// A Node object's name is immutable, and pods and local volumes are bound to it. The pod and Service CIDRs are
-/// immutable too.
+/// Refuses to rename a node, because a Node object's name is immutable and pods and local volumes are bound to it. Also
+/// refuses to change the pod and Service CIDRs.
 pub(super) fn refusal(before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
     let (current, wanted) = (before.kubernetes.as_ref()?, after.kubernetes.as_ref()?);
     let is_node = |host: &&HostMove| before.nodes().iter().any(|node| node.name.as_str() == host.former_name);

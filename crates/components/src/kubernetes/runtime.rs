@@ -94,7 +94,7 @@ fn pod_keepalive_s(cluster: &Cluster) -> Option<u32> {
     (cluster.install().is_some() && !cluster.database_members().is_empty()).then_some(10)
 }
 
-/// `plugins` is the directory of the standard CNI plugins in these packages.
+/// A node's desired state. `plugins` is the directory of the standard CNI plugins in `packages`.
 fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
     let upstream_plugins =
@@ -360,7 +360,7 @@ impl Monitoring for Runtime {
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
-        // The kubelet's alerts cover it.
+        // The kubelet's alerts cover containerd.
         false
     }
 }

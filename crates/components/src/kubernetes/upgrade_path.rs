@@ -7,7 +7,8 @@ use wire::{Facts, Note, code};
 
 const ETCD_PACKAGE: &str = "etcd-server";
 const CONTAINERD_PACKAGE: &str = super::image::CONTAINERD.name;
-/// Required by etcd's upgrade guide. Releases before 3.5.26 can hold two member lists, and 3.6 uses the stale one.
+/// The oldest version that etcd's guide allows to upgrade to 3.6. Releases before 3.5.26 can hold two member lists, and
+/// 3.6 uses the stale one.
 const ETCD_BEFORE_3_6: Version = Version(3, 5, 32);
 
 /// The version that a host runs.
@@ -136,7 +137,7 @@ pub(super) fn unsupported_on(kubernetes: &Kubernetes, current: Option<InstalledV
 mod tests {
     use super::*;
 
-    /// Upstream releases begin with `v`; the others are packages.
+    /// Parses a version. Upstream releases begin with `v`; the others are packages.
     fn installed(text: &str) -> InstalledVersion {
         InstalledVersion {
             version: Version::from_package_version(text.trim_start_matches('v')).unwrap(),

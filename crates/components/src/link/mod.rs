@@ -73,7 +73,7 @@ fn link_probe(ServiceLink { network, address }: ServiceLink<'_>) -> Probe {
     probe(&link_leaf(&network.name), &format!("link-{}", network.name), ProbeKind::Link { address })
 }
 
-/// The agents probe each other on every service network.
+/// The rules that let the agents probe each other on every service network.
 pub(crate) fn firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
     let rule = |link: ServiceLink<'_>| {
         FirewallRule::required(Traffic::Tcp([AGENT_PORT].into()), addresses_on(cluster, link.network))
@@ -170,7 +170,8 @@ impl Monitoring for Links {
         self.probes(cluster, host).into_iter().map(|probe| (None, probe)).collect()
     }
 
-    /// The number of working links says little: each virtual IP has its own candidates, and some hosts hold none.
+    /// The number of working links is not a useful alert: each virtual IP has its own candidates, and some hosts hold
+    /// none.
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
         false
     }

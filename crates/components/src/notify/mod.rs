@@ -16,13 +16,13 @@ pub struct Notify;
 declare_component!(Notify, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-notify.service";
-/// Separate from the agent's account, so that only the notifier can read the secrets.
+/// The system account. It is separate from the agent's, so that only the notifier can read the secrets.
 const ACCOUNT: &str = "quorate-notify";
 pub const CONFIGURATION: &str = "/etc/quorate/notify.json";
 const SECRETS_DIR: &str = "/etc/quorate/notify";
 /// The port on which notifiers exchange what they have sent.
 const PORT: u16 = 9348;
-/// Each observer queries every agent, so their number is limited.
+/// The limit on [`observers`], each of which queries every agent.
 const MAX_OBSERVERS: usize = 5;
 /// The notifier's event log.
 pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";

@@ -66,7 +66,7 @@ pub(crate) fn functional_probe(
     })
 }
 
-/// Probes every port of an endpoint on each backend. The agents probe database servers.
+/// Probes every port of an endpoint on each backend. Database servers are omitted, because the agents probe them.
 pub fn backend_probe(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
     expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?)

@@ -14,7 +14,8 @@ pub struct ArchitectureGaps {
     pub images: Option<Note>,
 }
 
-/// `platforms` are those for which the bundle's container images were fetched, such as `linux/arm64`; empty if unknown.
+/// Checks a bundle against the hosts' architectures. `platforms` are those for which the bundle's container images were
+/// fetched, such as `linux/arm64`; empty if unknown.
 pub fn architecture_gaps(
     cluster: &Cluster,
     catalogue: &Catalogue,
@@ -41,7 +42,8 @@ pub fn architecture_gaps(
     }
 }
 
-/// `has_content` returns whether the bundle has the content for an architecture, by Debian's name.
+/// The error for one kind of content. `has_content` returns whether the bundle has it for an architecture, by Debian's
+/// name.
 fn gap<'h>(
     content: &str,
     hosts: impl Iterator<Item = (&'h HostName, &'h Architecture)>,

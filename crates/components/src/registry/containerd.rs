@@ -30,7 +30,7 @@ pub(crate) fn origin_lines(cluster: &Cluster, registry: &str) -> Vec<String> {
     std::iter::once(format!("server = \"{}\"", registry.url())).chain(ca).collect()
 }
 
-/// The resource keys of the files that redirect containerd from a registry to the pair.
+/// The resource keys of the files that redirect containerd from a registry to the bootstrap pair.
 pub(crate) fn mirror_keys(registry: &str) -> Vec<String> {
     hosts_toml_resources(registry, String::new()).iter().map(Resource::key).collect()
 }

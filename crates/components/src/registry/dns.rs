@@ -1,5 +1,5 @@
-//! DNS failover for the two bootstrap hosts (requirements DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that
-//! name, and the local sync daemon updates it: a secondary would accept no update while its primary is down.
+//! DNS failover for the two bootstrap hosts (requirements DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for the
+//! pair's DNS name, and the local sync daemon updates it: a secondary would accept no update while its primary is down.
 //! Alternatively, the daemons update an external DNS server.
 
 use minijinja::context;

@@ -37,7 +37,7 @@ const STANDBY_SECONDS: Metric = Metric {
     help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
 };
-/// DaoCloud's guide requires a prompt failback to the primary (DCE-1).
+/// How long the standby may serve without an alert. DaoCloud's guide requires a prompt failback to the primary (DCE-1).
 const STANDBY_LIMIT_S: u64 = 3600;
 
 /// Fetches one artifact of each kind from a host of the pair. Can run on any host (DCE-11, DCE-14).
@@ -127,8 +127,8 @@ fn port_conflict(pair: &BootstrapPair, cluster: &Cluster, host: &Host) -> Option
     })
 }
 
-/// A foreign nginx or BIND on one of the pair's ports. Preflight would accept it by its process name, and two BINDs
-/// would even share the port.
+/// Reports an nginx or BIND that Quorate does not manage on one of the pair's ports. Preflight would accept it by its
+/// process name, and two BINDs would even share the port.
 fn foreign_listener(pair: &BootstrapPair, HostFacts { cluster, host, facts }: HostFacts<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
     let conflicts = |found: &&wire::facts::ListeningSocket| {
@@ -194,7 +194,7 @@ impl Component for BootstrapPair {
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
-        // Reverting these would stop units that the administrator has started since.
+        // Cleaning up these resources would stop units that the administrator has started since.
         let had_page = facts.owned.contains(&format!("file:{}", page::CONFIGURATION));
         let units =
             [servers::PACKAGED_REGISTRY_UNIT, dns::PACKAGED_UNIT].into_iter().chain((!had_page).then_some(page::UNIT));

@@ -1,4 +1,5 @@
-//! The services on each host of the pair: the registry, nginx for the registry and the files, and the sync daemon.
+//! The services on each host of the bootstrap pair: the registry, nginx for the registry and the files, and the sync
+//! daemon.
 
 use std::net::SocketAddr;
 
@@ -134,7 +135,8 @@ fn witnesses(cluster: &model::Cluster) -> impl Iterator<Item = &model::Host> {
     cluster.hosts.iter().filter(move |other| !pair.iter().any(|member| member.name == other.name)).take(MAX_WITNESSES)
 }
 
-/// `None` unless the host is a witness of two bootstrap hosts that accept uploads.
+/// The settings with which a host records the pair's uploads; `None` unless it is a witness of two bootstrap hosts that
+/// accept uploads.
 pub(crate) fn witness_settings(HostFacts { cluster, host, .. }: HostFacts<'_>) -> Option<WitnessSettings> {
     let pair: Vec<_> = cluster.bootstrap_hosts().iter().map(|member| member.address).collect();
     let polls = accepts_uploads(cluster) && pair.len() > 1 && witnesses(cluster).any(|other| other.name == host.name);

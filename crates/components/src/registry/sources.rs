@@ -1,5 +1,5 @@
-//! Configures every host as a client of the pair. apt, containerd, podman and Docker get its name and its CA, never a
-//! single host's address.
+//! Configures every host as a client of the bootstrap pair. apt, containerd, podman and Docker get its name and its CA,
+//! never a single host's address.
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};

@@ -13,7 +13,8 @@ use crate::component::{Agreement, ClusterFacts, Reports};
 use crate::shared::ids::{self, SERVICE as ID, service_leaf as leaf};
 use crate::shared::services;
 
-/// Neither useradd nor systemd allocates from this range, and it fits a container with 65536 ids.
+/// The IDs for service accounts. Neither useradd nor systemd allocates from this range, and it fits a container with
+/// 65536 ids.
 const ID_RANGE: Range<u32> = 60_706..61_184;
 
 /// The candidate IDs for an account. Their order depends only on the name, so a rebuilt cluster owns the files that it
@@ -24,7 +25,7 @@ fn candidates(name: &str) -> impl Iterator<Item = AccountId> {
     (first..ID_RANGE.end).chain(ID_RANGE.start..first).map(AccountId::from_number)
 }
 
-/// Another user or group on the host that has one of these numbers.
+/// Another user or group on the host that has this uid or gid.
 fn conflicting_account<'f>(facts: &'f Facts, name: &str, id: AccountId) -> Option<&'f String> {
     let users = facts.users.iter().filter(|(_, other)| other.uid == id.uid).map(|(name, _)| name);
     let groups = facts.groups.iter().filter(|(_, gid)| **gid == id.gid).map(|(name, _)| name);

@@ -7,7 +7,7 @@ use wire::{FactQuery, Note, Resource};
 use super::paths::{environment_files, host_path};
 use crate::component::HostFacts;
 
-/// These are the names of both the binaries and the packages. Only crun leaves containers in the unit's cgroup.
+/// The binaries that podman needs, which are also the package names. Only crun leaves containers in the unit's cgroup.
 const PODMAN: [&str; 2] = ["crun", "podman"];
 pub(super) const DOCKER_UNIT: &str = "docker.service";
 
@@ -28,7 +28,8 @@ pub(super) fn packages(at: HostFacts<'_>, runtime: Runtime) -> impl Iterator<Ite
     PODMAN.into_iter().filter(is_missing).map(Resource::package)
 }
 
-/// Quorate never installs Docker: it rewrites the host's packet filter, and platforms need specific versions.
+/// The refusal if a service needs Docker and the host lacks it. Quorate never installs Docker: it rewrites the host's
+/// packet filter, and platforms need specific versions.
 pub(super) fn missing_runtime(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
     let exists = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);

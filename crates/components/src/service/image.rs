@@ -1,5 +1,5 @@
-//! Servers whose binaries come from the engine image. Their files may be anywhere on the host, so they keep its root
-//! and get only `/usr` from the image.
+//! Servers whose binaries come from the engine image. Their files may be anywhere on the host, so they keep the host's
+//! root directory and get only `/usr` from the image.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ pub fn service_packages(cluster: &Cluster) -> BTreeSet<String> {
     cluster.services.iter().flat_map(image_packages).cloned().collect()
 }
 
-/// The root in this image that has all of a server's packages.
+/// The root directory in this image that has all of a server's packages.
 fn root(at: HostFacts<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     if service.is_export() {
         return ganesha::GLUSTER.is_from(at, image).then_some("");
@@ -71,7 +71,8 @@ pub(super) fn desired(
     resources
 }
 
-/// The operator's own program may depend on libraries that it bundles or finds in /usr/local.
+/// Whether the server's binary comes from a package. The operator's own may depend on libraries that it bundles or
+/// finds in /usr/local.
 fn is_packaged(service: &Service) -> bool {
     let program = service.run.as_ref().and_then(|run| run.templates().next()?.0.first());
     let packaged =

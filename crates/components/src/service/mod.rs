@@ -36,7 +36,7 @@ use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::lease_controller;
 use crate::storage::ganesha;
 
-/// A service that Quorate does not start has no `drainSeconds`.
+/// The drain time of a service that Quorate does not start, and that therefore has no `drainSeconds`.
 const UNMANAGED_DRAIN_S: u32 = 10;
 
 pub struct Services(pub Catalog);

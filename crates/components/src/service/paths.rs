@@ -13,7 +13,7 @@ pub(super) fn host_path(name: &str, run: &Run, path: &str) -> PathBuf {
     }
 }
 
-/// The files for variables without secrets, which plans show, and for those with secrets.
+/// The two environment files: one without secrets, which plans show, and one with secrets.
 pub(super) fn environment_files(name: &str) -> [String; 2] {
     ["env", "secrets"].map(|file| format!("{DIRECTORY}/{name}/{file}"))
 }

@@ -55,7 +55,7 @@ pub(super) fn missing(at: HostFacts<'_>) -> Vec<Note> {
     let mut notes = Vec::new();
     for service in with_health_check(at.cluster, at.host) {
         let packages = packages(service);
-        // An image is checked against the services when it is read.
+        // The packages in an engine image are checked when the image is read.
         if from_image && !packages.is_empty() {
             continue;
         }

@@ -18,7 +18,7 @@ use crate::storage::ganesha;
 
 const UNIT_DIR: &str = "/etc/systemd/system";
 
-/// The unit of the server or of its spare.
+/// The systemd unit of the main server, or of the spare server that runs a new version alongside it.
 pub(super) fn unit_of(instance: ServiceInstance<'_>) -> Option<String> {
     if instance.is_spare() { Some(wire::service::unit(&instance.name())) } else { services::unit(instance.service) }
 }
@@ -100,7 +100,7 @@ fn has_own_files(instance: ServiceInstance<'_>, run: &Run) -> bool {
 /// All of a service's files count as secret: the host's copy may contain secrets even if the desired content does not.
 fn files(instance: ServiceInstance<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
     let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<SecretPiece>| {
-        // Even an empty file needs a piece.
+        // `pieces` must not be empty, even for an empty file.
         pieces.push(SecretPiece::Text(String::new()));
         let (owner, group, secret) = (owner.to_owned(), group.to_owned(), instance.service.secret_name("*"));
         Resource::SecretFile {

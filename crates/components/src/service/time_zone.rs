@@ -6,7 +6,8 @@ use wire::{Note, query};
 use crate::component::ClusterFacts;
 use crate::component::agreement::differences;
 
-/// Whether the service has several hosts and uses the zone of each. The NFS export has no `run` in the cluster file.
+/// Whether the service has several hosts and uses each host's time zone. The NFS export is excluded: the cluster file
+/// has no `run` in which to set one.
 pub(super) fn depends_on_host(service: &Service) -> bool {
     let is_unset = service.run.as_ref().is_some_and(|run| run.time_zone.is_none() && !run.env.contains_key("TZ"));
     is_unset && service.hosts().len() > 1 && !service.is_export()

@@ -2,7 +2,7 @@
 //!
 //! Each host has an index of its copies, which is replaced and rolled back with them. The index shows which files were
 //! removed from a source, and substitutes for a source that is missing on the operator's machine. So the cluster state
-//! holds neither contents nor digests, and an operator without the sources never retries a version that was rolled
+//! holds neither contents nor digests, and an `apply` without the sources never redeploys a version that was rolled
 //! back.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,7 +131,7 @@ pub(super) fn keep_moved(resources: &mut Vec<Resource>) {
     resources.retain(|resource| !resource.removes_file() || !kept.contains(&resource.key()));
 }
 
-/// The directories of the versions that a host has. They can be removed only after their files.
+/// The resource keys of a host's uploaded directories. They can be removed only after their files.
 pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
     let index = |fact: &Fact| if let Fact::File(Some(text)) = fact { parse(text) } else { None };
     let mut keys = Vec::new();
@@ -142,7 +142,7 @@ pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
     keys
 }
 
-/// The refusal if neither this machine nor a reachable host has one of a service's sources.
+/// The refusal if neither the operator's machine nor a reachable host has one of a service's sources.
 pub(super) fn missing_source_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let mut sources = service.run.iter().flat_map(|run| &run.sources);
     let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;

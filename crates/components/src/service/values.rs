@@ -53,7 +53,7 @@ impl<'a> ServiceInstance<'a> {
         Self { cluster, host, service, spare: None }
     }
 
-    /// The values for the server on the spare port.
+    /// The instance of this service on its spare port, if it has one.
     pub fn on_spare_port(self) -> Option<Self> {
         Some(Self { spare: Some(self.service.spare_port()?), ..self })
     }
@@ -72,7 +72,7 @@ impl<'a> ServiceInstance<'a> {
         self.spare.unwrap_or(port)
     }
 
-    /// The `/etc/hosts` lines for the endpoint names that its templates use.
+    /// The `/etc/hosts` lines for the endpoint names that the service's templates use.
     pub fn hosts_lines(self, run: &Run) -> Vec<String> {
         let endpoints = run.templates().flat_map(Template::variables).filter_map(|variable| match variable {
             Variable::Endpoint(name) => self.cluster.endpoint(name),

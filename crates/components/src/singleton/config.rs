@@ -1,4 +1,4 @@
-//! The configuration file of the fences and lease controllers.
+//! The configuration file of the fencing daemons and lease controllers.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -1,4 +1,5 @@
-//! The fence at each brick: it blocks a host that may still run a service whose lease it has lost.
+//! The fencing daemon at each GlusterFS brick. It blocks hosts that may still run a singleton service without its
+//! lease.
 
 use failover::singleton::Key;
 use minijinja::context;
@@ -61,8 +62,8 @@ impl Membership for Fence {
         MembershipPlan::default()
     }
 
-    /// Only a host itself removes its `runs` key. If the key kept a former name, the bricks would block the host's
-    /// address permanently.
+    /// Renames hosts in the etcd keys. Only a host itself removes its `Key::Running`. If that key kept a former name,
+    /// the bricks would block the host's address permanently.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let singletons = view.cluster.services.iter().filter(|service| service.is_singleton());
         let prefixes: Vec<_> = singletons

@@ -64,7 +64,8 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[UnitTr
     plain_file(&format!("/etc/systemd/system/{}", lease_controller_unit(&service.name)), unit, restart.to_vec())
 }
 
-/// Refuses a packaged unit that runs without its lease controller: without its etcd key, the bricks cannot fence it.
+/// Refuses a packaged unit that runs without its lease controller: the GlusterFS bricks cannot fence a server that has
+/// no key in etcd.
 pub(crate) fn running_unit_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let unit = packaged_unit(service)?;
     let has_controller = at.facts.came_up.contains(&lease_controller_unit(&service.name))

@@ -1,4 +1,4 @@
-//! Singleton services, which run on one host at a time: the lease holder, and the fence at each brick.
+//! Singleton services, which run on one host at a time: their lease controllers, and fencing at the bricks.
 
 pub(crate) mod config;
 pub(crate) mod fence;

@@ -43,7 +43,7 @@ const METRICS: &[Metric] = &[
     },
 ];
 
-/// Whether any brick lists the host in this reading.
+/// Whether any brick's probe result lists the host under the key `reading`.
 fn is_listed(reports: &Reports, reading: &str, host: &HostName) -> bool {
     let lists = reports.values().flatten().filter(|r| r.component == ID).filter_map(|r| r.readings.get(reading));
     lists.flat_map(|list| list.split(' ')).any(|name| name == host.as_str())
@@ -191,7 +191,7 @@ impl Monitoring for Bricks {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        // Healing can take very long, so the guard waits for it instead.
+        // Healing can take very long, so it is checked before the next disruptive step instead.
         vec![listener_probe(host)]
     }
 

@@ -14,7 +14,7 @@ use crate::shared::{agent_config, directory, plain_file, render};
 
 /// The package that provides NFSv3 locking.
 const PACKAGE: &str = "nfs-common";
-/// The round-trip time above which preflight warns. Opening, writing and closing a small file takes at least four.
+/// The round-trip time above which preflight warns. Writing a small file takes at least four round trips.
 const MAX_ROUND_TRIP_US: u64 = 5_000;
 
 /// The first two hosts that mount the export test each other's locks.

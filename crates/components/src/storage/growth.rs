@@ -78,8 +78,9 @@ fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c Host
     names.filter(|name| !has_current_mount && !view.facts.contains_key(name)).collect()
 }
 
-/// Relabels a brick that was labelled for `sets` replica sets with `place`. Directories created after the first scan
-/// would lack their attributes, so the brick is scanned again once all mounts have stopped. That scan is fast.
+/// The steps that give a brick the label `place`; its old label is for `sets` replica sets. A brick of the only set
+/// first scans its directories to add the attributes that several sets need. Directories created later would lack them,
+/// so a fast second scan follows once all mounts have stopped.
 pub(super) fn relabel_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
     let in_use = mounts.iter().any(|(_, mount)| *mount == MountState::Current);
@@ -92,7 +93,8 @@ pub(super) fn relabel_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: us
         .collect()
 }
 
-/// `before`: the last applied cluster file. `has_grown`: a brick's label predates the added replica sets.
+/// Adds the expansion's steps to the plan. `before`: the last applied cluster file. `has_grown`: a brick's label
+/// predates the added replica sets.
 pub(super) fn decide(
     view: ClusterFacts<'_>,
     before: Option<&Cluster>,

@@ -162,7 +162,7 @@ fn start_empty_brick(
     member: &Member<'_>,
     members: &[Member<'_>],
 ) -> Start {
-    // If the brick was prepared for this position, the peers with files have already marked it.
+    // If the brick was prepared for this position, the peers with files have already marked it as stale.
     if is_prepared_for_position(volume, member) && member.brick.generation >= latest_generation(member, members) {
         return Start::Plain;
     }

@@ -42,13 +42,13 @@ fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec
     let unit = render(include_str!("quorate-mount.service.j2"), values);
     let client = volume::client_volume_file(at, &growth::usable_volume(at, volume), MOUNT_DIR, ClientKind::Mount);
     let names = volume::hosts_lines(at.cluster, volume);
-    // The client reads its certificates for each connection. Its volume file changes only with a release, which does
-    // not justify breaking open files, so it takes effect at the next mount.
+    // The client reads its certificates for each connection. Its volume file changes only with a Quorate upgrade. That
+    // does not justify breaking open files, so the change waits for the next mount.
     let mut resources = volume::common_resources(at, volume, MOUNT_DIR, vec![]);
     resources.extend([
         plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
         Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
-        // Created after the block, so reverted before it: the watcher would restore the block from this file.
+        // Created after the /etc/hosts block, so reverted before it: the watcher restores the block from this copy.
         plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, trigger(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
         watcher::unit(None),

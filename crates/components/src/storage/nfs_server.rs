@@ -144,8 +144,8 @@ impl Component for Nfs {
 }
 
 impl Preflight for Nfs {
-    /// Removing the server's host is allowed here, so that a lost server can be replaced. The guard refuses to remove a
-    /// working server, and its successor does not start without files.
+    /// Removing the server's host is allowed here, so that a lost server can be replaced. The availability check
+    /// refuses to remove a working server, and a new server does not start without the files.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let previous = before.nfs_server()?;
         let keeps_data = |current: &NfsServer| {

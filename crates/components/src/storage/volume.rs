@@ -35,7 +35,8 @@ pub(super) fn missing_prerequisite(at: HostFacts<'_>) -> Option<Note> {
     (at.fact(&fuse_query()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
 }
 
-/// Makes the units run the image's binaries if the host has none of its own. `remark` is appended to the unit files.
+/// Makes the units run the engine image's binaries if the host has none of its own. `remark` is appended to the unit
+/// files.
 pub(super) fn with_image_binaries(
     resources: Vec<Resource>,
     image: &Image,
@@ -108,11 +109,12 @@ pub(super) fn render_volume_file(
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ClientKind {
     Files,
-    /// Like `Files`, but addresses bricks by name ([`hosts_lines`]), because a mount outlives their hosts.
+    /// Like `Files`, but addresses bricks by name ([`hosts_lines`]), because a brick's host can be replaced while the
+    /// volume is mounted.
     Mount,
     /// The self-heal daemon of this host's replica set.
     Heal,
-    /// See [`wire::storage::JOIN`].
+    /// Notifies the peers of a new brick. See [`wire::storage::JOIN`].
     Join,
     /// Connects only to the brick at this position.
     SingleBrick(usize),

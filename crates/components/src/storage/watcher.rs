@@ -1,4 +1,4 @@
-//! The watcher that runs alongside each brick and each mount.
+//! The monitoring daemon (watcher) that runs alongside each GlusterFS brick and each mount of the shared storage.
 
 use minijinja::context;
 use model::HostName;
@@ -30,7 +30,7 @@ pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
     plain_file(&format!("{dir}/{WATCH}"), agent_config::to_json(&watch), triggers)
 }
 
-/// `part_of`: the unit that the mount watcher starts and stops with.
+/// The mount watcher's unit file. The watcher stops and restarts with the unit `part_of`.
 pub(super) fn unit(part_of: Option<&str>) -> Resource {
     let unit =
         render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });

@@ -143,7 +143,7 @@ impl Component for Time {
                 restart(),
             ),
         ];
-        // Each is stopped explicitly, so that `destroy` knows which one to start again.
+        // Each replaced time service is stopped explicitly, so that `destroy` knows which one to start again.
         resources.extend(replaced_units().map(|unit| Resource::Unit {
             name: unit.to_owned(),
             enabled: false,

@@ -106,7 +106,7 @@ fn interface_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     own.into_iter().map(interface_probe).collect()
 }
 
-/// The ports on which peers probe a candidate. A director serves no ports at its own address.
+/// The ports on which peers probe a candidate. An LVS director serves no ports at its own address.
 fn probed_ports(endpoint: &Endpoint) -> &[u16] {
     if endpoint.lvs.is_some() { &[AGENT_PORT] } else { &endpoint.ports }
 }
@@ -304,7 +304,8 @@ impl Monitoring for Vip {
         let is_unreachable = |p: &PublishedPort<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
-        // The platform's ports are closed until it is installed. Its own alerts account for that, but this one cannot.
+        // The platform's ports are closed until it is installed. The platform's alerts allow for that; this alert
+        // cannot.
         let managed = published(self.0, cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
         let expression = managed.map(|p| is_unreachable(&p)).collect::<Vec<_>>().join(" or ");
         let mut rules = Vec::new();

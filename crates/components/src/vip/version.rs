@@ -13,7 +13,8 @@ pub(super) fn query() -> Query<Versions> {
     query::packages(vec![PACKAGE.to_owned()])
 }
 
-/// If the package is not installed yet, this uses the candidate version that preflight found.
+/// Whether keepalived supports `down_timer_adverts`. If the package is not installed yet, this uses the candidate
+/// version that preflight found.
 pub(super) fn has_down_timer(at: HostFacts<'_>) -> bool {
     let lacks =
         |fact: &Fact| matches!(fact, Fact::Packages(all) if all.get(PACKAGE).is_some_and(|v| predates_down_timer(v)));

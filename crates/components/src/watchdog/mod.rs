@@ -76,7 +76,7 @@ pub(crate) fn restart_trigger() -> UnitTrigger {
     UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 
-/// Deployed in the agent's steps, which install the binary that both run.
+/// The watchdog's resources. They are deployed with the agent, because both run the same binary.
 pub(crate) fn desired(config: &Config) -> Vec<Resource> {
     let unit = render(include_str!("quorate-watchdog.service.j2"), context! { program => wire::PROGRAM });
     let mut resources = vec![plain_file(CONFIGURATION, agent_config::to_json(config), vec![])];

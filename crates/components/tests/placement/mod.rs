@@ -136,7 +136,7 @@ fn four_minio_members_on_three_hosts_tolerate_no_failure() {
 }
 
 #[test]
-fn pods_on_unreachable_hosts_do_not_count_towards_the_protected_read_quorum() {
+fn a_stop_is_refused_if_a_host_is_down_and_minio_would_lose_its_read_quorum() {
     let placement = assess(CLOUDPODS, &cloudpods(), &["node1"]);
     assert_eq!(placement.lost_quorums().unwrap().args["workloads"], "onecloud-minio/minio");
     let (is_refused, notes) = stop_impact(&placement, &["node3"], &[]);
@@ -147,7 +147,7 @@ fn pods_on_unreachable_hosts_do_not_count_towards_the_protected_read_quorum() {
 }
 
 #[test]
-fn a_pod_without_a_controller_is_a_workload_only_if_it_restarts() {
+fn a_pod_without_a_controller_is_a_workload_only_with_restart_policy_always() {
     for (policy, listed) in [("Always", 1), ("OnFailure", 0), ("Never", 0)] {
         let mut pod = pod("rbd-system", ("ClusterRole", "owner"), 1);
         pod["metadata"]["name"] = json!("helm-operation");

@@ -1,16 +1,16 @@
 //! Measures the outages of a capability from the clients' point of view.
 //!
-//! A gap starts when the first failed operation was sent, and ends when a later operation succeeds. This is the time
-//! that a user waits. Operations are only samples, so every gap has bounds:
+//! An outage starts when the first failed operation was sent, and ends when a later operation succeeds. This is the
+//! time that a user waits. Operations are only samples, so every outage has bounds:
 //!
-//! - upper: from the start of the last successful operation before the gap, which was served then or later, to the end
-//!   of the gap;
+//! - upper: from the start of the last successful operation before the outage, which was served then or later, to the
+//!   end of the outage;
 //! - lower: from the time by which the first failed operation should have been served to the start of the last failed
 //!   one. The expected latency is the 99th percentile before the first failure. The client's timeout is not used,
 //!   because it says nothing about the service.
 //!
-//! An outage shorter than the interval between operations may be missed. An outage that only delays operations is not a
-//! gap, but shows in [`Availability::slowest`] and [`Availability::silence`].
+//! An outage shorter than the interval between operations may be missed. A stall that only delays operations is not an
+//! outage, but shows in [`Availability::slowest`] and [`Availability::silence`].
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
@@ -37,18 +37,19 @@ pub struct Availability {
     pub slowest: u64,
     /// The longest time between two successes.
     pub silence: u64,
+    /// The outages.
     pub gaps: Vec<Gap>,
-    /// The sum of all gaps.
+    /// The total downtime.
     pub total: u64,
 }
 
-/// An outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gap {
     pub start: u64,
     /// `None` if the outage lasted until the end of the history.
     pub end: Option<u64>,
+    /// The measured duration. `at_least` and `at_most` are the bounds of the true one.
     pub observed: u64,
     pub at_least: u64,
     pub at_most: u64,
@@ -70,12 +71,11 @@ pub struct Lag {
 }
 
 impl Availability {
-    /// The longest gap.
     pub fn longest(&self) -> Option<&Gap> {
         self.gaps.iter().max_by_key(|g| g.observed)
     }
 
-    /// The longest gap that had not ended by `time`, and so may result from a fault at that time.
+    /// The longest outage that had not ended by `time`, and so may result from a fault at that time.
     pub fn longest_since(&self, time: u64) -> Option<&Gap> {
         self.gaps.iter().filter(|g| g.end.is_none_or(|e| e > time)).max_by_key(|g| g.observed)
     }
@@ -142,7 +142,7 @@ fn measure(history: &History, capability: Capability, kind: ClientKind) -> Avail
     let mut ends: Vec<u64> = good.iter().map(|o| o.ended).collect();
     ends.sort_unstable();
     let gaps = gaps(&operations, usual_latency, history.ended);
-    // An open gap also counts towards `silence`.
+    // An ongoing outage also counts towards `silence`.
     let open = gaps
         .iter()
         .filter(|g| g.end.is_none())
@@ -163,7 +163,7 @@ fn measure(history: &History, capability: Capability, kind: ClientKind) -> Avail
     }
 }
 
-/// Finds the gaps in `operations`, which must be sorted by start time.
+/// `operations` must be sorted by start time.
 fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
     // For each index, the earliest end of a successful operation at or after it.
     let mut next_good = vec![None; operations.len() + 1];

@@ -48,7 +48,7 @@ pub struct Findings {
     pub overlaps: Vec<Overlap>,
     /// Availability for each kind of client.
     pub services: Vec<Availability>,
-    /// Clients that fell behind their schedule, which makes their gaps less precise.
+    /// Clients that fell behind their schedule, which makes their outage times less precise.
     pub lags: Vec<Lag>,
     /// Data that was not read back, and so is unverified.
     pub unread: Vec<Unread>,

@@ -87,7 +87,7 @@ impl ReadChecker<'_, '_> {
         } else if saw < acknowledged {
             findings.stale.push(anomaly(acknowledged));
         }
-        // Store a lower value too, or every later read would be reported again.
+        // Store `saw` even if it is lower, or every later read would be reported again.
         *highest_seen = saw;
         if saw > 0 {
             self.seen.insert((read.client, Value { writer, sequence: saw }));

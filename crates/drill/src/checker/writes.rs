@@ -18,7 +18,7 @@ pub struct LostWrite {
     pub acknowledged: u64,
     /// The host that acknowledged it.
     pub by: Option<String>,
-    /// The hosts whose copy lacks it; `None` is the application's view.
+    /// The hosts whose copy lacks it; `None` is the data as read through the stable endpoint.
     pub missing_in: Vec<Option<String>>,
 }
 

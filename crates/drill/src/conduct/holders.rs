@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn one_holder_at_a_time_is_no_overlap() {
+    fn one_vip_holder_at_a_time_is_no_overlap() {
         assert_eq!(overlap_ms(&[]), (0, 0));
         assert_eq!(overlap_ms(&[(0, &[(A, 1), (B, 1)]), (150, &[]), (300, &[(A, 1)])]), (0, 0));
     }

@@ -17,7 +17,7 @@ use crate::trial::{HostFault, InjectionMethod, Partition, Trial};
 pub(super) struct ActiveFaults {
     /// Test hosts that are powered off or paused.
     halted: Vec<LabFault>,
-    /// A partition that the lab applies from outside the test hosts.
+    /// A partition that the lab (the local test environment) applies from outside the test hosts.
     partition: Option<LabFault>,
     undo_cancellers: Vec<CancelUndo>,
     /// The host and identifier of each fault that was sent to a helper.
@@ -179,7 +179,7 @@ impl Conductor<'_> {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
                     let answer = link.call(runner::connection::call::undo(id), UNDO_TIMEOUT).await;
-                    // A lost host reverts the fault itself. The residue check verifies that at the end.
+                    // A lost host reverts the fault itself. The check for leftovers verifies that at the end.
                     answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });
             }

@@ -49,11 +49,15 @@ pub enum ProgressEvent {
         of: usize,
         name: String,
     },
+    /// All capabilities serve, and the fault is about to be injected.
     Steady,
+    /// The fault was injected.
     Broken,
+    /// The fault was reverted.
     Undone,
     /// The hosts are overloaded, so the clients send fewer requests until the cluster has recovered.
     SlowedDown,
+    /// The cluster has recovered.
     Whole,
     Ended {
         trial: Box<TrialReport>,
@@ -64,7 +68,7 @@ pub enum ProgressEvent {
 pub struct Conductor<'a> {
     pub cluster: &'a Cluster,
     pub hosts: &'a dyn Hosts,
-    /// Drives the connections. The conductor blocks on it, so it must run outside the runtime's tasks.
+    /// Drives the connections. The drill blocks on this runtime, so it must not run in one of the runtime's tasks.
     pub runtime: Handle,
     /// Set if the hosts are test hosts on this machine.
     pub lab: Option<Box<dyn crate::Lab>>,

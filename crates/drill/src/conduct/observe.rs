@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn gaps_are_reported_in_milliseconds_if_there_are_any() {
+    fn outages_are_reported_in_milliseconds() {
         let served = history(vec![operation(PAGE, 1_100, 1_200, good())]);
         assert_eq!((ingress_observation(&served).gap_ms, ingress_observation(&served).gap_at_most_ms), (None, None));
         let broken = history(vec![
@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeline_has_the_marks_and_the_end() {
+    fn a_timeline_includes_drill_actions_and_the_end_time() {
         let mut history = history(vec![]);
         history.marks.push(Mark { at: 1_500, what: "inject".to_owned() });
         let timeline = timeline(&history, &[]);

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_platform_that_refuses_this_machine_is_omitted_and_reported_once() {
+    fn a_platform_whose_login_fails_is_omitted_and_reported_once() {
         let account = wire::platform::Account { user: String::new(), password: Secret::new(String::new()) };
         let platform = Platform { id: "", url: "https://a.test".into(), address: None, account };
         for result in [Ok(()), Err(Note::new("platform-no-response"))] {

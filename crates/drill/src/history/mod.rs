@@ -43,8 +43,8 @@ pub struct Client {
     pub timeout: u64,
 }
 
-/// A client's access pattern. Gaps are reported per kind, because a failover affects persistent connections differently
-/// from new ones.
+/// A client's access pattern. Outages are reported per kind, because a failover affects persistent connections
+/// differently from new ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ClientKind {
@@ -63,7 +63,7 @@ impl ClientKind {
     /// The kind of client that measures the capability's availability.
     ///
     /// The database is not measured over a persistent connection. Such a client notices the loss of its server only
-    /// when it times out, so its gaps reflect the client as much as the cluster.
+    /// when it times out, so its outages reflect the client as much as the cluster.
     pub fn for_capability(capability: Capability) -> Self {
         match capability {
             Capability::Database => Self::WriteAnew,
@@ -164,7 +164,7 @@ pub struct FinalState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DataCopy {
     pub capability: Capability,
-    /// The host whose local data was read, or `None` for the application's view.
+    /// The host whose local data was read, or `None` for a read through the stable endpoint.
     pub host: Option<String>,
     /// Each value with its number of occurrences, or the read error.
     pub values: Result<Vec<(Value, u64)>, String>,

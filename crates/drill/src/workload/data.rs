@@ -31,7 +31,7 @@ pub struct WorkloadData {
 }
 
 impl WorkloadData {
-    /// Derives the names, and creates nothing.
+    /// Derives the table name and the key prefix, and creates nothing.
     ///
     /// # Errors
     /// If the drill's name is invalid in table and key names, or there is no target.
@@ -84,8 +84,8 @@ impl WorkloadData {
         Ok(())
     }
 
-    /// Reads the final state: the application's view, and each database server's local copy. An unreadable copy
-    /// contains its error.
+    /// Reads the final state: the data at the stable endpoints, and each database server's local copy. An unreadable
+    /// copy contains its error.
     pub fn read_back(&self) -> FinalState {
         let mut copies = Vec::new();
         if let Some(target) = &self.targets.database {
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lagging_copy_is_read_again() {
+    fn a_lagging_replica_is_reread_until_it_catches_up() {
         let value = |sequence| (Value { writer: 0, sequence }, 1);
         let written = [value(1), value(2), value(3)];
         let reads = Cell::new(0);

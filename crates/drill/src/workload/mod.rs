@@ -156,7 +156,8 @@ impl Workload {
     pub fn stop(mut self) -> History {
         self.recorder.stop();
         for thread in self.threads.drain(..) {
-            // The operations of a client that panicked are already recorded, and the rest shows as a gap.
+            // The operations of a client that panicked are already recorded, and the later ones are missing from the
+            // history.
             let _ = thread.join();
         }
         self.recorder.snapshot()

@@ -18,7 +18,7 @@ pub struct Pace {
     /// A write and a read at each individual etcd member.
     pub etcd_member: Duration,
     pub etcd_read: Duration,
-    /// A page and a bare connection through the platform's endpoint.
+    /// An HTTP request and a bare TCP connection through the platform's endpoint.
     pub probe: Duration,
     /// The timeout of each step of a database client (connection, response), and of each probe as a whole.
     pub timeout: Duration,
@@ -65,7 +65,7 @@ impl Pace {
     }
 
     /// The pace of a probe that costs `factor` times as much as a gateway's page. The factor applies to the default
-    /// interval only: the conductor counts one second without a successful request as an outage.
+    /// interval only: the drill counts one second without a successful request as an outage.
     pub(super) fn for_costly_probe(&self, factor: u32) -> Self {
         Self { probe: self.probe.max(factor * Self::default().probe), ..self.clone() }
     }
@@ -101,8 +101,7 @@ impl Ticker {
     }
 }
 
-/// The limit of concurrent operations of one kind: the number that become due while one operation reaches its timeout
-/// in each of its `waits`.
+/// The limit of concurrent operations of one kind: the number that become due during `waits` consecutive timeouts.
 pub(super) fn max_in_flight(interval: Duration, timeout: Duration, waits: u32) -> usize {
     let interval_us = interval.as_micros().max(1);
     usize::try_from((timeout * waits).as_micros().div_ceil(interval_us)).unwrap_or(usize::MAX).clamp(8, 256)
@@ -124,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_client_waits_longer_until_its_pace_is_resumed() {
+    fn slow_down_lengthens_the_request_interval_until_resumed() {
         let (recorder, mut ticker) = (Recorder::new("test"), Ticker::new(Duration::from_millis(1)));
         let start = ticker.due;
         ticker.next_fixed_tick(&recorder).unwrap();

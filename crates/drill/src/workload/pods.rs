@@ -1,6 +1,7 @@
 //! The drill's workload on Kubernetes: a pod on each worker, behind a NodePort Service.
 //!
-//! The pods serve CoreDNS's health page, because every node has that image and no other one contains a server.
+//! The pods serve CoreDNS's health page, because every node has that image and no other such image contains an HTTP
+//! server.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -31,7 +32,7 @@ fn connect(target: &Kubernetes) -> Result<Api, Note> {
     Api::new(target.address, target.ca.as_bytes(), target.identity.expose().as_bytes(), REQUEST_TIMEOUT)
 }
 
-/// In the order of [`COLLECTIONS`]. `coredns` is the container of the cluster's DNS.
+/// The workload's manifests, in the order of [`COLLECTION_PATHS`]. `coredns` is CoreDNS's container spec.
 fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
     let (metadata, labels) = (json!({ "name": NAME }), json!({ "app.kubernetes.io/name": NAME }));
     let corefile = format!(".:5353 {{\n    health :{PORT}\n    whoami\n}}\n");
@@ -61,7 +62,7 @@ fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
     ]
 }
 
-/// Creates the workload, and returns its page on each worker when all of them serve it.
+/// Creates the workload, waits until every worker serves its health page, and returns those pages.
 pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<HttpTarget>, Error> {
     let create = || -> Result<Value, Note> {
         let api = connect(target)?;

@@ -93,7 +93,7 @@ impl Recorder {
         !was_slow
     }
 
-    /// Returns how long a client may still be in its last slow interval.
+    /// Reverts `slow_down`. Returns how long clients may take to notice.
     pub fn resume_pace(&self) -> Duration {
         if self.is_slow.swap(false, Ordering::Relaxed) { SLOW_INTERVAL } else { Duration::ZERO }
     }

@@ -17,7 +17,7 @@ use super::{Error, Platform};
 /// Slightly longer than any drill.
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
-/// With a longer TTL, clients recover later than a trial waits for them.
+/// With a longer DNS TTL, clients recover later than a trial waits for them.
 const MAX_TTL_S: u32 = 10;
 
 /// The largest number of hosts whose shared storage is probed.

@@ -11,13 +11,13 @@ use super::{Report, State, bootstrap_candidates};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RecoveryAction {
     Nothing,
-    /// Reports why it takes no action.
+    /// The member reports why it takes no action.
     Report(Note),
     /// Stops its server, which is not serving clients, and deletes its saved view. It can then only join or bootstrap.
     Hold,
-    /// Takes the lock if no report has changed, and bootstraps the cluster.
+    /// Takes the bootstrap lock in etcd if no report has changed, and bootstraps the cluster.
     Lead,
-    /// Starts, to join the others.
+    /// Starts its server, which joins the running cluster.
     Join,
     /// Restarts its server, which has dropped out of the cluster and does not return by itself.
     Rejoin,

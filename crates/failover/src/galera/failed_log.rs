@@ -15,13 +15,13 @@ pub enum LogState {
 #[derive(Debug, Default)]
 pub struct BypassDetector {
     has_observed: bool,
-    /// The standby epoch at the last check that found a working log.
+    /// The `standby_epoch` argument at the last check that found a working log.
     standby_epoch: Option<u64>,
 }
 
 impl BypassDetector {
     /// Returns whether this check reveals possibly unreplicated writes. `standby_epoch` is the writer's epoch just
-    /// before the check, if it could be read and does not name this member.
+    /// before the check, if it could be read and this member was not the writer.
     pub fn observe(&mut self, state: LogState, standby_epoch: Option<u64>) -> bool {
         let is_first = !std::mem::replace(&mut self.has_observed, true);
         match state {

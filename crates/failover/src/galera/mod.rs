@@ -72,7 +72,8 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub state: State,
-    /// The member has been in this state without progress for longer than a cluster needs to form by itself.
+    /// The member is stuck: it has been in this state without progress for longer than a cluster needs to form by
+    /// itself.
     pub lasting: bool,
     pub position: Position,
 }

@@ -11,11 +11,11 @@ use wire::Note;
 
 /// How long a quarantined member must be free of faults before it returns.
 const MIN_HOLD: Duration = Duration::from_secs(10);
-/// A quarantined member is a missing vote, so the backoff is short.
+/// The backoff limit. It is low, because the quorum lacks a quarantined member's vote.
 const MAX_HOLD: Duration = Duration::from_secs(80);
 /// A failure this soon after a return doubles the hold time.
 const RELAPSE_WINDOW: Duration = Duration::from_secs(30);
-/// A shorter delay is ordinary scheduling.
+/// A shorter delay is ordinary scheduling latency.
 const MIN_STALL: Duration = Duration::from_millis(400);
 const STALL_WINDOW: Duration = Duration::from_secs(15);
 /// A server is unreliable once it has stalled this often, and for this long in total, within the window.
@@ -105,7 +105,8 @@ impl Quarantine {
         }
     }
 
-    /// `peers` returns the conditions of the reachable members. It is not called while this member is healthy.
+    /// Starts or ends the quarantine. `peers` returns the conditions of the reachable members, and is not called while
+    /// this member is healthy.
     pub fn decide(&mut self, seen: &Observation, peers: impl FnOnce() -> Vec<Condition>) {
         if self.is_isolated() {
             return self.review_isolation(seen, &peers());

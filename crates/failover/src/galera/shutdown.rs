@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stop_is_forced_only_without_progress_and_outside_a_pause() {
+    fn a_stuck_shutdown_is_killed_unless_failover_is_paused() {
         for (case, leaves_at, writes_until, paused_until, expected) in [
             ("a deadlock", 100, 0, 0, Some(20)),
             ("a long flush after leaving", 5, 0, 0, None),

@@ -139,7 +139,7 @@ fn recovery_never_bootstraps_a_new_cluster() {
 /// For the states that a full outage can leave, and any order of actions: at most one member bootstraps, it has the
 /// latest writes, and all members join it.
 #[test]
-fn every_order_of_actions_ends_in_one_cluster() {
+fn every_order_of_recovery_actions_ends_in_one_primary_component() {
     use State::{Failed, Held, Outside, Primary, Waiting};
     fn walk(
         reports: &BTreeMap<String, Report>,

@@ -1,4 +1,4 @@
-//! Applies events to the node's state. It takes only the decisions that follow directly from a reply.
+//! Applies events to the node's state. The only decisions here are those that follow directly from a reply.
 
 use std::time::Duration;
 
@@ -167,8 +167,8 @@ impl Node {
     fn on_claim_result(&mut self, now: Duration, outcome: WriteOutcome, sent: Duration, out: &mut Vec<Action>) {
         self.in_flight.etcd_write = None;
         let WriteOutcome::Done(epoch) = outcome else {
-            // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
-            // key.
+            // If the claim succeeded without a reply, a later etcd read shows this host as the leader. The host then
+            // releases that key.
             self.in_flight.view_stale_before = now;
             self.phase = Phase::Follow { waits: None };
             return;
@@ -191,7 +191,8 @@ impl Node {
         out.push(Action::PersistLease(Some(lease)));
     }
 
-    /// A committed update is applied to the view at once. Otherwise, decisions wait for a new read of etcd.
+    /// A committed update is applied to the cached etcd state at once. Otherwise, decisions wait for a new read of
+    /// etcd.
     fn on_record_update_result(&mut self, now: Duration, outcome: WriteOutcome) {
         let pending = self.in_flight.etcd_write.take();
         match (outcome, pending, &mut self.view) {

@@ -47,7 +47,7 @@ impl Node {
         // The response to a renewal of the old lease must not be applied to the new one.
         let Some(view) = self.view().filter(|_| self.etcd_idle() && !self.in_flight.renewing) else { return };
         let (write, action) = match &view.leader {
-            // An earlier attempt succeeded without a response, so its lease is unknown.
+            // An earlier attempt succeeded without a response, so this host does not know the ID of that lease.
             Some(leader) => (EtcdWrite::Release, Action::Release { epoch: leader.epoch }),
             None => (EtcdWrite::Reacquire, Action::Claim { record: view.record_revision() }),
         };

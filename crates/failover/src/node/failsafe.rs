@@ -1,8 +1,8 @@
 //! Failsafe mode: keeps a primary serving during an etcd outage.
 //!
-//! A member that cannot read etcd promises, on request, not to acquire the lease for `ttl`. If all other members
-//! promise, the primary extends its deadline by `fence`, which keeps the usual safety margin. The record cannot change
-//! meanwhile, so commits still wait for the same replica.
+//! A member that cannot read etcd promises, on request, not to acquire the lease for `Timing::ttl`. If all other
+//! members promise, the primary extends its deadline by `Timing::fence`, which keeps the usual safety margin. The
+//! failover record in etcd cannot change meanwhile, so commits still wait for the same replica.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -38,7 +38,7 @@ impl Node {
         })
     }
 
-    /// The driver stores this before it sends a confirmation, and passes it to the next agent process.
+    /// Until when this host must not acquire the lease. The agent persists this before it sends a confirmation.
     pub fn promised_until(&self) -> Duration {
         self.promised_until
     }

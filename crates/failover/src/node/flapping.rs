@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// A wait for an acknowledgement of this length is noticeable to clients.
+/// Clients notice if a commit waits this long for an acknowledgement.
 pub(super) const LONG_STALL: Duration = Duration::from_millis(500);
 /// A replica that was dropped this often in a row is not tried again.
 pub(super) const MAX_LOSSES: u32 = 3;

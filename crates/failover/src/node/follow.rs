@@ -1,4 +1,6 @@
 //! A host without the lease: it rejects writes, replicates from the primary, and claims a free lease if it is eligible.
+//!
+//! The *record* is the [`Record`] in etcd. A *lineage* is the binary log history since the primary's promotion.
 
 use std::time::Duration;
 
@@ -131,7 +133,7 @@ impl Node {
         Some("no-record")
     }
 
-    /// The leader owns the record, so this host replicates from it.
+    /// Replicates from the lease holder, whose promotion is complete.
     fn follow_primary(
         &mut self,
         now: Duration,
@@ -271,7 +273,7 @@ impl Node {
         }
     }
 
-    /// The lease holder does not own the record yet. Unless it is the last primary, it is being promoted, so this host
+    /// The lease holder has not written its epoch to the record yet. If it is a replica being promoted, this host
     /// stops receiving from the old primary and keeps its relay log.
     fn await_promotion(&mut self, record: &Record, leader: &Leader, out: &mut Vec<Action>) -> Option<&'static str> {
         if leader.host != record.primary.host
@@ -369,7 +371,7 @@ impl Node {
             _ => return,
         };
         if status.source.as_ref().is_some_and(|s| !s.sql_running || s.diverged || s.rows_differ) {
-            // Received transactions that it cannot apply are discarded too.
+            // This discards the received transactions that the server cannot apply.
             return self.start_task(Task::Detach, out);
         }
         if self.etcd_idle() && self.server_idle() {

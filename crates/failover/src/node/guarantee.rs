@@ -16,7 +16,8 @@ const SETTINGS_RESTORE_INTERVAL: Duration = Duration::from_millis(500);
 const SETTINGS_RESTORE_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Node {
-    /// Called after every event, so that neither a fence nor a new report erases the evidence.
+    /// Detects commits that bypassed the binary log or the replica. Runs after every event, before fencing or a new
+    /// report can erase the evidence.
     pub(super) fn check_guarantee(&mut self, out: &mut Vec<Action>) {
         let (Some(status), Some(record), Phase::Lead(lead)) = (self.server_status(), self.own_record(), &self.phase)
         else {
@@ -30,7 +31,7 @@ impl Node {
         let highest =
             reported.map_or(0, |it| it.applied.sequence()).max(lead.highest_sequence).max(status.written.sequence());
         let broken = status.log != BinaryLog::Complete || (lead.lease.opened && status.written.sequence() < highest);
-        // The mode can be turned off and on again between two probes.
+        // Semi-synchronous mode can be turned off and on again between two probes.
         let fallbacks = status.fallbacks;
         let was_off =
             !status.semi_sync_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
@@ -74,7 +75,8 @@ impl Node {
         }
     }
 
-    /// Replaces a broken log with that of a new lineage. Returns whether clients must wait.
+    /// Replaces a broken binary log with an empty one, which starts a new [`Record::lineage`]. Returns whether clients
+    /// must wait.
     pub(super) fn repair_log(
         &mut self,
         record: &Record,
@@ -106,7 +108,8 @@ impl Node {
         true
     }
 
-    /// Runs on every member, because a replica keeps its variables when it is promoted.
+    /// Restores changed durability variables. Runs on every member, because a replica keeps its variables when it is
+    /// promoted.
     pub(super) fn restore_settings(&mut self, now: Duration, out: &mut Vec<Action>) {
         let managed = self.record().is_some_and(|record| !record.paused) && !matches!(self.phase, Phase::Claim);
         if !managed || !self.server_status().is_some_and(|status| status.settings_changed) {

@@ -11,8 +11,8 @@ const NO_SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(30);
 impl Node {
     /// Whether a synchronous replica could be promoted now.
     ///
-    /// It need not have the primary's whole log: with a full disk, the position includes transactions that were never
-    /// written. It always has the acknowledged ones.
+    /// The replica need not have the primary's whole log: with a full disk, the primary's position includes
+    /// transactions that were never written. The replica always has the acknowledged ones.
     pub fn has_successor(&self, now: Duration) -> bool {
         let (Some(view), Some(record)) = (self.view(), self.record()) else { return false };
         !record.paused
@@ -28,7 +28,7 @@ impl Node {
         !self.is_paused() && now.saturating_sub(since.max(self.busy_at)) >= limit
     }
 
-    /// Requires a recent read of etcd, because no server could be promoted without it.
+    /// Always false without a recent read of etcd, because no replica can be promoted while etcd is down.
     pub(super) fn primary_is_hung(&self, now: Duration, since: Duration) -> bool {
         let limit = if self.has_successor(now) { 2 * self.settings.timing.silence } else { NO_SUCCESSOR_TIMEOUT };
         self.has_recent_view(now) && self.is_hung(now, since, limit)
@@ -37,8 +37,8 @@ impl Node {
     /// Whether the primary answers queries but cannot commit, and a failover or a restart would help.
     pub(super) fn cannot_commit(&self, now: Duration, record: &Record) -> bool {
         let Phase::Lead(LeaderState { canary_stuck_since, stalled, .. }) = &self.phase else { return false };
-        // With `degrade`, commits should no longer wait. If they do, the server hangs on the new connection that would
-        // turn the wait off.
+        // With `OnReplicaLoss::Degrade`, commits should no longer wait. If they do, the server hangs on the new
+        // connection that would turn the wait off.
         let degrades = record.sync.is_empty() && self.settings.on_replica_loss == OnReplicaLoss::Degrade;
         let since = if degrades {
             stalled.map(|(since, _)| since)

@@ -39,7 +39,7 @@ impl Node {
             return None;
         }
         if let Some(member) = member.filter(|_| !self.is_primary_alive(now, record, view)) {
-            // A server that misses one probe is still the same instance at the next.
+            // A server that missed one probe may still be the synchronous replica.
             return self
                 .server_status()
                 .is_none_or(|status| status.instance == member.instance)

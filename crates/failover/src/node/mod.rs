@@ -18,7 +18,7 @@
 //! | `sync_replicas`, `flapping` | adding, replacing and removing synchronous replicas |
 //! | `renewal`, `takeover` | extending the lease, and deposing a holder that has stopped doing so |
 //! | `failsafe`, `expiry` | a lease that cannot be renewed |
-//! | `guarantee`, `rollback`, `hang` | a server that no longer protects writes, has lost data, or stalls |
+//! | `durability`, `rollback`, `hang` | a server that no longer protects writes, has lost data, or stalls |
 //! | `maintenance`, `pause` | an operator who stops a server, or pauses failover |
 
 mod events;
@@ -60,7 +60,7 @@ pub struct Lease {
     pub epoch: u64,
     /// On the clock of [`Node::step`].
     pub until: Duration,
-    /// Whether the server was instructed to accept writes, after which only a kill reliably stops them. Assumed if
+    /// Whether the server was instructed to accept writes, after which only a kill reliably stops them. True if
     /// unknown.
     #[serde(default = "assume_opened")]
     pub opened: bool,
@@ -116,7 +116,7 @@ pub struct Node {
     /// The revision of each host's report, and when that revision was first seen.
     reports_seen: BTreeMap<String, (u64, Duration)>,
     heartbeat: Option<Heartbeat>,
-    /// The lineage of which this host's log is a prefix.
+    /// The [`Record::lineage`] of which this host's log is a prefix.
     lineage: Option<u64>,
     /// The last published report.
     last_report: Option<Observed<Report>>,
@@ -133,11 +133,11 @@ pub struct Node {
     reconnected_at: Duration,
     /// When etcd last failed to store this host's report.
     report_failed_at: Duration,
-    /// See [`Node::confirm_primary`].
+    /// This host has promised not to acquire the lease before this time. See [`Node::confirm_primary`].
     promised_until: Duration,
     /// When the server was last [busy](LocalState::busy).
     busy_at: Duration,
-    /// [`Record::log_broken_at`], until the record has it or the data is replaced.
+    /// The pending value of [`Record::log_broken_at`]. Cleared when the record has it or the data is replaced.
     log_broken_at: Option<u64>,
     /// The first and the latest attempt to restore changed settings.
     restore_attempts: Option<(Duration, Duration)>,
@@ -177,8 +177,8 @@ struct LeaderState {
     no_replica_since: Option<Duration>,
     /// Since when the agent's test write has not completed.
     canary_stuck_since: Option<Duration>,
-    /// The instance that is becoming synchronous, and the position that it must reach: the end of the log once only
-    /// synchronous replicas could acknowledge.
+    /// The instance that is becoming synchronous, and the position that it must reach: where the log ended when all
+    /// other hosts had been blocked from acknowledging.
     catch_up_target: Option<(String, crate::Position)>,
     /// The host that is asked to become synchronous, and since when.
     requested_replica: Option<(String, Duration)>,

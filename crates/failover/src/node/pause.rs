@@ -1,7 +1,7 @@
 //! Pausing and resuming automatic failover.
 //!
 //! No replica acquires the lease while the record is paused. The primary therefore *pins* client access and the virtual IP,
-//! which then survive a stopped agent. It unpins them before it clears the flag.
+//! which then survive a stopped agent. It unpins them before it clears `Record::paused`.
 
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ impl Node {
     /// Takes one step towards the pause state that the operator has requested, or else the one in the record.
     pub(super) fn apply_pause(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.commands.pause.unwrap_or(record.paused);
-        // Otherwise an earlier attempt to resume could still be committed.
+        // Pinning waits for this, because an earlier attempt to resume could otherwise still be committed.
         let settled = self.etcd_idle() && self.in_flight.settled_revision == Some(view.record_revision());
         let Phase::Lead(lead) = &mut self.phase else { return };
         if lead.switchover.as_ref().is_some_and(|switchover| switchover.gate_closed_at.is_some()) {

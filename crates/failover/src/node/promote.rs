@@ -1,8 +1,8 @@
 //! Promotion: the steps from acquiring the lease to accepting writes.
 //!
 //! A synchronous replica stops receiving, applies its relay log, resets its source, and updates the record. The last
-//! primary starts with its unacknowledged tail, and waits until a synchronous replica has that tail too. The client
-//! port stays closed until the record names this epoch.
+//! primary starts with the unacknowledged tail of its binary log, and waits until a synchronous replica has that tail
+//! too. The client port stays closed until the record names this epoch.
 
 use std::time::Duration;
 
@@ -11,7 +11,8 @@ use crate::{Action, BinaryLog, DataDirectory, EtcdFacts, Member, Position, Recor
 
 /// With two synchronous replicas, how long to wait for the other's report.
 const OTHER_REPLICA_TIMEOUT: Duration = Duration::from_secs(3);
-/// The maximum age of a recent view: two or three read intervals of a busy primary, and more than one of an idle one.
+/// The maximum age of a recent etcd read: two or three read intervals on a busy primary, and over one on an idle
+/// primary.
 const VIEW_AGE_LIMIT: Duration = Duration::from_millis(500);
 /// How long the last primary's server may take to start before the lease is released.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
@@ -19,7 +20,7 @@ const START_TIMEOUT: Duration = Duration::from_secs(60);
 impl Node {
     pub(super) fn lead(&mut self, now: Duration, out: &mut Vec<Action>) {
         self.request_peer_confirmations(now, out);
-        // Without the record, only a server whose commits wait is known to be safe.
+        // Before the first etcd read, only a server whose commits wait for a replica is known to be safe.
         if self.view.is_some()
             || self.server_status().is_some_and(|status| status.semi_sync_primary && status.log == BinaryLog::Complete)
         {
@@ -100,7 +101,8 @@ impl Node {
                 return None;
             }
         };
-        // A last primary that the operator has forced starts a new lineage, because its log may be shorter than it was.
+        // After a forced failover, even the last primary starts a new `Record::lineage`, because its log may be
+        // shorter than it was.
         let forced = member.as_ref().is_some_and(|member| member.instance == status.instance);
         if is_last_primary && !forced {
             self.resume_as_primary(now, since, record, &status, view, out)
@@ -247,7 +249,7 @@ impl Node {
             let (lineage, begins) = (log.0.unwrap_or(epoch), log.1);
             let paused = view.current_record().is_some_and(|record| record.paused);
             let (wanted, handover) = (None, None);
-            // Also after a forced failover: the former primary has writes that its position does not show.
+            // Kept even after a forced failover: the former primary has writes that its position does not show.
             let log_broken_at = view.current_record().and_then(|record| record.log_broken_at).or(self.log_broken_at);
             self.update_record(
                 Record { epoch, primary, lineage, begins, sync, wanted, handover, paused, log_broken_at },

@@ -10,7 +10,8 @@ use super::takeover::CHALLENGE_WINDOW;
 use super::{LeaderState, Node, Phase};
 use crate::{Action, EtcdFacts, LeaseTerms, Timing};
 
-/// A heartbeat of this age can no longer be challenged. The extra two seconds allow for different clock rates.
+/// A replica can no longer challenge a heartbeat of this age, which is the first step of a takeover. The extra two
+/// seconds allow for different clock rates.
 const UNCHALLENGEABLE_AGE: Duration = CHALLENGE_WINDOW.saturating_add(Duration::from_secs(2));
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -30,7 +31,8 @@ impl Renewal {
 }
 
 impl LeaderState {
-    /// The terms to publish. `None` while the deadline inherited from an agent with a slower timing exceeds them.
+    /// The lease parameters to publish. `None` while a deadline inherited from an agent with longer timeouts is later
+    /// than `timing` allows.
     pub(super) fn terms(&self, now: Duration, timing: Timing) -> Option<LeaseTerms> {
         (self.lease.until <= now + timing.fence).then(|| timing.terms(self.lease.epoch))
     }
@@ -55,7 +57,7 @@ impl Node {
         lead.extend(out);
     }
 
-    /// Handles the end of a report's write. `committed`: etcd confirmed it.
+    /// Handles the result of writing a heartbeat (the holder's report). `committed`: etcd confirmed the write.
     pub(super) fn on_heartbeat_result(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
         let (Some(sent), Phase::Lead(lead)) = (self.in_flight.heartbeat_sent.take(), &mut self.phase) else { return };
         // After the deadline, the write may have been committed after a takeover.
@@ -67,8 +69,8 @@ impl Node {
         }
     }
 
-    /// A read that shows this host as the leader and no challenge also extends the lease, because any challenge is
-    /// committed after it. The primary therefore keeps serving while etcd's writes are slow or refused by an alarm.
+    /// Extends the lease after an etcd read that shows this host as the unchallenged leader. Any challenge is committed
+    /// after that read. The primary therefore keeps serving while etcd's writes are slow or refused by an alarm.
     pub(super) fn extend_by_read(&mut self, view: &EtcdFacts, as_of: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let heartbeat = self.reports_seen.get(&self.settings.me).copied();

@@ -53,7 +53,7 @@ impl Node {
     /// The report, and the record revision on which its write is conditional, if any.
     fn build_report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let status = match &self.local()?.server {
-            // The previous report is the evidence for an agent that restarts now.
+            // Keep the previous report: a restarted agent needs it to detect the violation.
             Server::Up(_) if self.guarantee_violation().is_some() => return None,
             Server::Up(status) => status,
             // A stopped server acknowledges nothing, and restarts with acknowledgements off.

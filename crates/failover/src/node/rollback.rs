@@ -8,7 +8,7 @@ use super::Node;
 use crate::{EtcdFacts, Position};
 
 impl Node {
-    /// If this host is a rolled-back primary: the best replica that has transactions which this host has lost.
+    /// The best replica that has transactions which this host has lost. `None` unless this is a rolled-back primary.
     pub fn rolled_back_behind(&self) -> Option<&str> {
         let (view, status) = (self.view()?, self.server_status()?);
         let record = view.current_record().filter(|record| record.primary.host == self.me() && !status.writable)?;
@@ -25,7 +25,7 @@ impl Node {
         ahead.max().map(|(.., host)| host)
     }
 
-    /// The value of [`crate::Report::watermark`] for this host.
+    /// The last position that this host received from the primary. See [`crate::Report::watermark`].
     pub(super) fn watermark(&self, view: &EtcdFacts) -> Position {
         let lineage = self.lineage();
         let primary =

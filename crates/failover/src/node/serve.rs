@@ -59,7 +59,7 @@ impl Node {
             Some((since, count)) if count == status.acked_commits => Some((since, count)),
             _ => Some((now, status.acked_commits)),
         };
-        // A stall is counted when it ends. One that does not end removes the replica anyway.
+        // A stall is counted when it ends. If it never ends, the replica is removed anyway.
         if lead.stalled == before {
             lead.long_stall = before.is_some_and(|(since, _)| observed >= since + LONG_STALL);
         } else if let (true, [replica]) = (std::mem::take(&mut lead.long_stall), record.sync.as_slice()) {
@@ -155,8 +155,8 @@ impl Node {
         }
     }
 
-    /// Moves an open client port's deadline with the lease, even while the server stalls. A new agent first checks its
-    /// server.
+    /// Moves an open client port's deadline with the lease, even while the server stalls. A restarted agent extends it
+    /// only after it has seen the server writable.
     pub(super) fn renew_gate(&mut self, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
         let serving = lead.was_writable || self.server_status().is_some_and(|status| status.writable);
@@ -211,8 +211,8 @@ impl Node {
             Some(gate_closed_at) => now.saturating_sub(gate_closed_at) > SWITCHOVER_TIMEOUT,
             None => now.saturating_sub(switchover.requested_at) > PREPARE_TIMEOUT,
         };
-        // Each attempt to make a flapping or full host synchronous pauses writes, and removes the working replica from
-        // the record.
+        // Each attempt to make a flapping or out-of-space host synchronous pauses writes, and removes the working
+        // replica from the record.
         let is_unfit = record.member(&switchover.to).is_none()
             && (losses.count(now, &switchover.to) >= MAX_LOSSES
                 || view.report(&switchover.to).is_some_and(|report| report.out_of_space));

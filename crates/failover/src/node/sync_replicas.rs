@@ -113,7 +113,7 @@ impl Node {
             Some((host, since)) if host == wanted => (host, since),
             _ => (wanted, now),
         });
-        // With `block`, commits were already waiting, so measure from when the replica was requested.
+        // With `OnReplicaLoss::Block`, commits were already waiting, so measure from when the replica was requested.
         let has_expired = |requested_at: Duration, since: Duration| {
             now.saturating_sub(since.max(requested_at)) >= self.settings.timing.patience
         };
@@ -123,7 +123,7 @@ impl Node {
                 || (!status.semi_sync_primary && now.saturating_sub(*requested_at) >= CONNECT_TIMEOUT)
         });
         if timed_out {
-            // With `block`, writes need a replica, so a delay would not help.
+            // With `Block`, writes need a replica, so a delay would not help.
             if self.settings.on_replica_loss == OnReplicaLoss::Degrade {
                 leader.next_add_attempt_at = now + ADD_RETRY_INTERVAL;
             }
@@ -323,7 +323,7 @@ impl Node {
                 lost.catch_up_target.as_ref().is_some_and(|catch_up_target| report.received.covers(catch_up_target))
             })
         };
-        // Re-adding a flapping replica would pause writes each time. With `block`, a bad replica is better than none.
+        // Re-adding a flapping replica would pause writes each time. With `Block`, a bad replica is better than none.
         let keeps_failing = |host: &String| {
             let is_flapping = leader.losses.count(now, host) >= MAX_LOSSES
                 || (self.impaired.contains(host) && leader.lost_replicas.contains_key(host));

@@ -34,7 +34,7 @@ pub(super) struct Heartbeat {
 }
 
 impl Node {
-    /// Called with a new view, before it replaces the previous one.
+    /// Tracks the holder's heartbeat. Must be called before `view`, a new read of etcd, replaces the previous one.
     pub(super) fn observe_heartbeat(&mut self, now: Duration, view: &EtcdFacts) {
         self.heartbeat = view.leader.as_ref().and_then(|leader| {
             let (report, revision) = view.reports.get(&leader.host)?;
@@ -46,8 +46,8 @@ impl Node {
                 return previous;
             }
             // An election can hide the last heartbeat for seconds, so estimate its send time from the previous
-            // heartbeat. This is safe only within the previous challenge window: later, a read may have extended the
-            // lease in full.
+            // heartbeat. This is safe only within the previous challenge window: after it, the holder may have extended
+            // its lease by a full period through a read.
             let sent_by = previous
                 .filter(|previous| now < previous.window_ends)
                 .map_or(now, |previous| now.min(previous.seen_at + sent.saturating_sub(previous.sent)));

@@ -1,9 +1,9 @@
-//! Selects the host that runs a singleton service, with a lease in etcd and fencing at the bricks. No I/O.
+//! Selects the host that runs a singleton service, with a lease in etcd and fencing at the GlusterFS bricks. No I/O.
 //!
-//! The holder stops its server before its lease can expire. A frozen host cannot, so safety does not rely on that. With
-//! the lease, a host writes a key that outlives it, and only that host removes the key, after its server has exited.
-//! Bricks reject every host that has such a key but no lease. The next holder starts when the bricks that have not
-//! confirmed this cannot form a write quorum.
+//! The holder stops its server before its lease can expire. A frozen host cannot, so safety does not rely on that.
+//! Along with the lease, a host writes a key that does not expire, and only that host removes the key, after its server
+//! has exited. Bricks reject every host that has such a key but no lease. The next holder starts when the bricks that
+//! have not confirmed this cannot form a write quorum.
 
 mod records;
 
@@ -30,7 +30,6 @@ const NO_SERVER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long etcd may be unreachable before that is reported. Longer than an etcd election.
 const ETCD_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// A lease that this host holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Term {
     pub lease: u64,

@@ -1,4 +1,4 @@
-//! The etcd keys of one service, and the fencing that they require from the bricks.
+//! The etcd keys of one singleton service, and the fencing that they require from the GlusterFS bricks.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

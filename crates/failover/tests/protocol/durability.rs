@@ -45,7 +45,7 @@ fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
 }
 
 #[test]
-fn only_a_power_loss_of_the_replica_with_a_lost_primary_loses_writes() {
+fn replica_memory_loses_writes_only_if_both_lose_power_and_failover_is_forced() {
     // The faults, whether the failover must be forced, and whether `replicaMemory` loses writes.
     let cases: [(&[Fault], bool, bool); 5] = [
         (&[PowerOff(PRIMARY)], false, false),

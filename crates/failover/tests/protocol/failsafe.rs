@@ -38,7 +38,7 @@ fn agent_restarts_during_an_etcd_outage_interrupt_no_write() {
 }
 
 #[test]
-fn one_missing_member_ends_failsafe_mode() {
+fn failsafe_mode_ends_when_one_member_goes_down() {
     for mut cluster in clusters(DEFAULT) {
         cluster.run_stage(&[EtcdDown], 10_000);
         cluster.run_stage(&[PowerOff(2)], 3600);

@@ -71,7 +71,7 @@ fn a_semi_sync_fallback_between_two_probes_blocks_clients() {
 }
 
 #[test]
-fn read_only_is_restored_without_a_kill() {
+fn a_changed_read_only_flag_is_reverted_without_killing_the_server() {
     for mut cluster in clusters(DEFAULT) {
         cluster.world.has_clients = false;
         cluster.run_stage(&[ReadOnly(0, true)], 1500);

@@ -21,7 +21,7 @@ fn a_busy_primary_is_not_killed() {
 }
 
 #[test]
-fn a_stalled_primary_is_killed_late_if_no_host_can_take_over() {
+fn a_stalled_primary_gets_a_longer_timeout_if_no_host_can_take_over() {
     let alone = [PowerOff(1), PowerOff(2)];
     for (before, survives, killed_within) in [(&[][..], 3500, 5500), (&alone, 25_000, 32_000)] {
         for mut cluster in clusters(DEFAULT) {
@@ -97,7 +97,7 @@ fn a_replica_is_not_killed_during_a_long_audit() {
 }
 
 #[test]
-fn an_agent_that_restarts_before_etcd_expires_its_lease_keeps_the_server() {
+fn an_agent_restart_before_lease_expiry_can_keep_the_primary_running() {
     // The restart takes a random time. It must fall between the gate's deadline and the end of the lease.
     let outcomes = clusters(DEFAULT).map(|mut cluster| {
         let served = cluster.run_stage(&[StopAgent(0)], 3500);

@@ -311,7 +311,7 @@ fn every_mutant_violates_its_invariant() {
 
 /// Random faults rarely show this: the old primary must acknowledge a write during the few milliseconds of a promotion.
 #[test]
-fn a_promoted_host_that_keeps_receiving_loses_a_write() {
+fn the_mutant_that_keeps_replicating_after_promotion_loses_a_write() {
     let loses = |broken| {
         let world =
             bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });
@@ -323,7 +323,7 @@ fn a_promoted_host_that_keeps_receiving_loses_a_write() {
 
 /// Committing the tail loses no write, but requires a clone that truncating it avoids.
 #[test]
-fn committing_the_unacknowledged_tail_requires_a_clone() {
+fn the_mutant_that_commits_unacknowledged_writes_on_restart_needs_a_clone() {
     let clones = |broken| {
         let world =
             bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });
@@ -341,7 +341,7 @@ fn committing_the_unacknowledged_tail_requires_a_clone() {
 
 /// No write is lost, but no host can succeed an isolated primary that has removed its replica from the record.
 #[test]
-fn a_primary_that_acts_on_a_stale_view_prevents_failover() {
+fn the_mutant_that_trusts_a_stale_view_prevents_failover() {
     let missed = |broken| {
         let world =
             bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: broken });

@@ -324,7 +324,7 @@ fn a_forced_failover_promotes_a_stale_replica() {
 /// etcd is recovered from one member whose record may be outdated. The record is deleted, and the host with the longest
 /// log bootstraps the database again. It keeps all that it has received, and the others follow or clone it.
 #[test]
-fn the_database_recovers_after_etcd_loses_the_record() {
+fn the_database_can_be_bootstrapped_again_after_etcd_loses_its_data() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, mutation: None };
     let world = bootstrapped(setup);
     for seed in (0..30).map(|n| n * 3) {

@@ -101,7 +101,7 @@ fn a_mixed_version_cluster_fails_over_when_etcd_expires_the_lease() {
 }
 
 #[test]
-fn after_a_long_etcd_outage_only_expiry_ends_the_lease() {
+fn failover_after_a_long_etcd_outage_waits_for_lease_expiry() {
     for outcome in outcomes(&cluster(Timing::SAFE, None, &[]), &primary_and_etcd_leader_lost(8000)) {
         assert!(!outcome.deposed && outcome.failover.is_some());
     }

@@ -1,4 +1,4 @@
-//! Observed downtime, compared with the prediction of `survive`.
+//! Observed downtime, compared with the prediction of `quorate survive`.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -30,7 +30,7 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
     let ends: HashMap<_, _> = results.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
     let mut running: Vec<(usize, i64)> = Vec::new();
     let command = |(index, entry): (usize, &Entry)| {
-        // A verification reveals failures, but causes none.
+        // `db verify` reveals failures, but causes none.
         let verifies = entry.argument("command").is_some_and(|command| command.starts_with("db verify"));
         if entry.kind == Kind::ActionStarted && !verifies {
             let end_ms = ends.get(&entry.argument("action")).copied();
@@ -56,7 +56,8 @@ pub(super) fn mark_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) 
     }
 }
 
-/// Rewrites the notes of the entries that it can explain. `commands` is the result of [`running_commands`].
+/// Adds the cause to the notes of failovers and of members that a command stopped. `commands` is the result of
+/// [`running_commands`].
 pub(super) fn attach_causes(entries: &mut [Entry], commands: &[Option<usize>]) {
     // The index and end time of the latest failure of each host and of its database components.
     let mut failures: HashMap<(String, Option<String>), (usize, Option<i64>)> = HashMap::new();
@@ -122,7 +123,7 @@ pub(super) fn attach_causes(entries: &mut [Entry], commands: &[Option<usize>]) {
     }
 }
 
-/// A failover can complete before the former primary's agent records the failure.
+/// The former primary's failure, if its agent recorded that only after the failover.
 fn late_failure<'a>(failover: &Entry, later: &'a [Entry]) -> Option<&'a Entry> {
     let mut following = later.iter().take_while(|it| it.at_ms - failover.at_ms <= REPAIR_LAG_MS);
     following.find(|it| {

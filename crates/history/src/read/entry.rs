@@ -53,10 +53,10 @@ pub struct Entry {
     pub incident: Option<i64>,
     #[serde(flatten)]
     pub note: Note,
-    /// The index of its record, while the note still lacks its arguments.
+    /// The index of the source record. Set only until the note's arguments are filled in from it.
     #[serde(skip)]
     pub(super) deferred_record: Option<usize>,
-    /// Whether its host was in maintenance; for the loss of a host, until its return.
+    /// Whether its host was in maintenance. For a lost host, the maintenance must have lasted until the host returned.
     #[serde(skip)]
     pub(super) in_maintenance: bool,
 }
@@ -127,7 +127,7 @@ impl Filter {
         self
     }
 
-    /// Does not consider the limit.
+    /// Ignores `limit`.
     pub fn matches(&self, entry: &Entry) -> bool {
         let includes =
             |wanted: &BTreeSet<String>, value: Option<&str>| value.is_some_and(|value| wanted.contains(value));

@@ -6,7 +6,7 @@ use super::entry::{Entry, Kind};
 
 /// Changes are confirmed after a few seconds and backdated. Waiting this long keeps the output in order.
 const SETTLE_MS: i64 = 5000;
-/// The time of an entry derived from views can shift by this much when another recorder's view arrives.
+/// An entry's time can shift by this much when the observations of another host arrive.
 const SHIFT_MS: u64 = 3000;
 
 type Identity = (Kind, Option<String>, Option<String>, Option<String>);

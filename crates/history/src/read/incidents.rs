@@ -47,7 +47,7 @@ pub struct Outage {
     pub duration_ms: Option<i64>,
 }
 
-/// The kind of the entry that begins a condition, with its host and component.
+/// An ongoing problem, identified by the kind, host and component of the entry that begins it.
 pub(super) type Condition<'a> = (Kind, Option<&'a str>, Option<&'a str>);
 
 /// The condition that an entry begins (`true`) or ends.
@@ -80,12 +80,13 @@ impl Group {
         at_ms - self.latest_ms <= if self.unresolved > 0 { ACTIVE_WINDOW_MS } else { RESOLVED_WINDOW_MS }
     }
 
-    /// Whether the group was resolved and a later command is running, whose failures it then does not explain.
+    /// Whether the group is resolved and a later command is running. The group does not explain that command's
+    /// failures.
     fn is_superseded_by(&self, command: Option<usize>) -> bool {
         self.unresolved == 0 && self.resolved_ms != 0 && command > self.command
     }
 
-    /// Whether a command started after it began, and it has had no fault, lost host or new outage since.
+    /// Whether `command` started after the group began, and the group has had no fault, lost host or new outage since.
     fn is_unrelated_to(&self, entries: &[Entry], command: Option<usize>) -> bool {
         command.filter(|start| *start > self.entry_indices[0]).is_some_and(|start| {
             let mut since = self.entry_indices.iter().rev().take_while(|index| **index > start);
@@ -214,7 +215,7 @@ fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (Some(_), _) => (boot_group().or(accepting).or_else(flapping), true),
             (None, Kind::HostBooted) => (host_group().or(accepting.filter(is_related)), true),
             (None, Kind::Fault) => (accepting.filter(|group| groups[*group].unresolved > 0), true),
-            // The last heartbeat can precede the last view.
+            // An outage dates from the last heartbeat, so it can begin just before the recording stops.
             (None, Kind::NotRecorded) => {
                 (accepting.filter(|group| at_ms - entries[groups[*group].entry_indices[0]].at_ms <= DETECTION_MS), true)
             }

@@ -1,4 +1,4 @@
-//! Merges the views of several recorders into the state of the cluster over time.
+//! Merges the observations (views) of several recording agents (recorders) into the state of the cluster over time.
 //!
 //! A capability is up if any recorder sees it work, because it then serves clients. It is down if all recorders see it
 //! down. A recorder that is cut off therefore causes no false outage, and no quorum is needed to record a real one.
@@ -53,7 +53,7 @@ impl<'a> Views<'a> {
         self.spans.values().map(|span| span.view)
     }
 
-    /// Whether each observed capability or service works.
+    /// Whether each observed capability or service is up.
     pub fn subjects(&self) -> BTreeMap<&'a str, bool> {
         let down = self.all().flat_map(|view| &view.down).map(|subject| (subject.as_str(), false));
         let mut subjects: BTreeMap<_, _> = down.collect();

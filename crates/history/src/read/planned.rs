@@ -12,7 +12,7 @@ const BOOT_GRACE_MS: i64 = 10_000;
 const DEPENDENCIES: [&str; 4] =
     [Capability::Coordination.id(), Capability::Database.id(), Capability::Storage.id(), components::MOUNT];
 
-/// `events` is sorted by time.
+/// Sets `in_maintenance` on `events`, which must be sorted by time.
 pub(super) fn mark_maintenance(events: &mut [Entry], spans: &[Span<'_>]) {
     for span in spans.iter().filter(|span| !span.view.maintenance.is_empty()) {
         let first = events.partition_point(|entry| entry.at_ms < span.from_ms);

@@ -1,4 +1,4 @@
-//! The periods in which the recorders' views are valid.
+//! The periods in which each observation of the cluster (view) by a recording agent (recorder) is valid.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ pub(super) struct Span<'a> {
 pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
     let positions = records.observed_until_ms.values().copied();
     let latest_ms = positions.clone().max().unwrap_or_default();
-    // After this time, only some recorders have views, which must not decide alone.
+    // After this time, only some recorders have views, and those alone must not determine the state.
     let horizon_ms = positions.filter(|ms| latest_ms - ms <= POSITION_SPREAD_MS).min().unwrap_or(i64::MAX);
     let mut ends: BTreeMap<&str, Option<i64>> =
         records.observed_until_ms.iter().map(|(host, until_ms)| (host.as_str(), Some(*until_ms))).collect();

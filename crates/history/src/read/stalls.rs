@@ -1,4 +1,5 @@
-//! The periods in which no host committed a heartbeat. Views miss or shorten these outages of the database.
+//! The periods in which no host committed a heartbeat write to the database. The periodic observations (views) of the
+//! recording agents miss or shorten these outages.
 
 use std::ops::Range;
 
@@ -14,13 +15,14 @@ use super::spans::Span;
 use crate::{MIN_STALL_MS, NETWORK};
 
 /// Recorders detect a real stall within this time. If all saw the database work for longer, the record of its end is
-/// missing: the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
+/// missing: the next writer ran an earlier release, its history was not read, or a host was restored from a snapshot.
 const MAX_UNNOTICED_MS: i64 = 6000;
 /// A recorder with a bad link, or on an overloaded host, can rely on an old snapshot of the writer for this long.
 const MAX_STALE_MS: i64 = 15_000;
 /// An agent that has started can commit heartbeats for this long before its first view.
 const WARM_UP_MS: i64 = 10_000;
-/// A single heartbeat both starts and stops commits. Cluster time can shift by this much between the two records.
+/// An isolated heartbeat is recorded as both `CommitsStarted` and `CommitsStopped`. Cluster time can shift by this much
+/// between the two records.
 const JITTER_MS: i64 = 200;
 /// An MTU black hole is recorded after three probes, a second apart, and one exchange of reports.
 const BLACK_HOLE_DETECTION_MS: i64 = 4000;
@@ -69,7 +71,7 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
     stalls
 }
 
-/// A restarted agent can kill its server before the lease of the previous agent would have expired.
+/// When the host's server was killed within `period`. A restarted agent can kill it before the old lease expires.
 fn killed_ms(records: &Records<'_>, host: &str, period: Range<i64>) -> Option<i64> {
     let later = &records.sorted[records.sorted.partition_point(|record| record.at_ms < period.start)..];
     let is_kill = |event: &Event| matches!(event, Event::Notice { note, .. } if note.code == SERVER_KILLED);

@@ -1,4 +1,4 @@
-//! Simulated recorders write the records that these tests read.
+//! Tests of the timeline, incidents and availability, on records from simulated agents.
 
 mod writes;
 
@@ -240,7 +240,7 @@ fn a_host_loss_is_listed_before_its_outage_despite_a_later_timestamp() {
 }
 
 #[test]
-fn a_new_recorder_does_not_revive_a_removed_host() {
+fn a_new_recorder_does_not_report_a_removed_host_as_reachable() {
     let mut cluster = Simulation::starting_at(0);
     cluster.run(10, World { sides: [Some(0), Some(0), None], ..HEALTHY });
     cluster.run(280, World { sides: [None, Some(0), None], ..HEALTHY });
@@ -294,7 +294,7 @@ fn a_day_can_be_read_without_the_days_before() {
 }
 
 #[test]
-fn a_command_appears_once_and_explains_what_happens_during_it() {
+fn a_command_is_listed_once_and_its_switchover_is_no_incident() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db switchover".into() };
     let mut cluster = Simulation::starting_at(3_600_000);
     cluster.record(3_600_000, "a", Event::RoleHeld("writer".into()));
@@ -368,7 +368,7 @@ fn filters_select_by_time_host_and_component() {
 }
 
 #[test]
-fn a_follower_gets_each_entry_once_although_times_shift() {
+fn following_the_history_yields_each_entry_once_despite_time_shifts() {
     let (mut cluster, mut follower, mut seen) = (Simulation::starting_at(0), Follower::new(0), Vec::new());
     let down = World { serving: None, ..HEALTHY };
     let without_first = World { sides: [None, Some(0), Some(0)], ..HEALTHY };

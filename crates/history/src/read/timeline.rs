@@ -17,7 +17,7 @@ use crate::{AGENT_DETECTION_MS, WRITER};
 
 /// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
 const MIN_REPORTED_GAP_MS: i64 = 30_000;
-/// A host that records for this long after it became unreachable is running.
+/// A host that keeps recording for this long after it became unreachable is partitioned, not down.
 const STILL_RUNNING_MS: i64 = 2000;
 /// Polling can delay the recorded time of a host loss by this much.
 const POLLING_MS: i64 = 1500;
@@ -221,7 +221,7 @@ fn role_component(role: &str) -> String {
     }
 }
 
-/// The open conditions, each with its start time unless that precedes the records.
+/// The ongoing host failures, outages and healing, each with its start time unless that precedes the records.
 struct OpenConditions<'s, 'a> {
     spans: &'s [Span<'a>],
     entries: Vec<Entry>,
@@ -238,7 +238,7 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     let (hosts, outages, healing) = Default::default();
     let mut open =
         OpenConditions { spans, entries: vec![], now_ms: 0, predates_records: true, hosts, outages, healing };
-    // The recorders' daily views are not simultaneous, and the earliest alone must not decide.
+    // The recorders write their daily views at slightly different times, so wait for all of them, not just the first.
     let first = spans.first().filter(|span| span.view.origin == Origin::Daily);
     let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
     let mut observed_until_ms = None;
@@ -293,7 +293,7 @@ impl<'a> OpenConditions<'_, 'a> {
             let now_ms = self.now_ms;
             let entry = |kind, note: Note| Entry::new(now_ms, kind, note.with("host", host)).with_host(host);
             match (before, state) {
-                // The name is free again when the last recorder has the new configuration.
+                // Stop tracking a removed host once no recorder lists it, because its name may be reused.
                 (HostState::Removed, _) if !listed.contains(host) => drop(self.hosts.remove(host)),
                 (HostState::Removed, _) => {}
                 (_, HostState::Removed) => {
@@ -336,8 +336,8 @@ impl<'a> OpenConditions<'_, 'a> {
         }
     }
 
-    /// A recorder that is lost before it confirms a stopped agent votes against the others until its last view ends.
-    /// Returns the time since which the remaining recorders have agreed, if that is recent.
+    /// The time since which all remaining recorders have seen this host's agent as unresponsive, if that is recent. A
+    /// recorder that is lost before it confirms the stopped agent delays the vote until its last view ends.
     fn first_missed_poll_ms(&self, views: &Views<'a>, host: &str) -> Option<i64> {
         let earlier = &self.spans[..self.spans.partition_point(|span| span.from_ms <= self.now_ms)];
         let starts = views.spans.keys().filter_map(|recorder| {
@@ -392,7 +392,7 @@ impl<'a> OpenConditions<'_, 'a> {
         }
     }
 
-    /// Removes an entry like `end` that was added just now, so that its outage continues.
+    /// Removes a very recent entry with the same note as `end`, so that two close outages are merged.
     fn take_recent_end(&mut self, end: &Entry) -> Option<Entry> {
         let mut recent =
             self.entries.iter().enumerate().rev().take_while(|(_, it)| end.at_ms - it.at_ms < OUTAGE_MERGE_MS);
@@ -412,7 +412,7 @@ impl<'a> OpenConditions<'_, 'a> {
                     let since_ms = self.begin(entry(Kind::HealingStarted, Note::new("history-healing-started")));
                     self.healing.insert(member, since_ms);
                 }
-                // Nothing is reported about a copy on an unreachable host, which is not the end of its healing.
+                // An unreachable host reports nothing about its member, which does not mean that the healing has ended.
                 (false, Some(since_ms)) if !self.hosts.contains_key(host.as_str()) => {
                     self.healing.remove(member);
                     self.end(entry(Kind::HealingEnded, Note::new("history-healing-ended")), since_ms);

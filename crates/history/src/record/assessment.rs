@@ -1,4 +1,5 @@
-//! Passes the agents' snapshots to [`planner::serving`], and allows for changes that are still being applied.
+//! Assesses which capabilities and services work, from the agents' probe results. Wraps [`planner::serving`], and
+//! allows for changes that are still being applied.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -55,7 +56,8 @@ pub fn client_probes(cluster: &Cluster, recorder: &str) -> Vec<Probe> {
     components::published(cluster).into_iter().map(|port| port.probe).filter(|probe| allowed.contains(probe)).collect()
 }
 
-/// `previous` is the revision before an unfinished change. A capability or service that works under it is not down.
+/// Assesses each capability and service. During an unfinished change, those that work under the `previous` revision are
+/// not down.
 pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<'_>) -> Assessment {
     let mut assessment = assess_revision(cluster, evidence);
     if let Some(previous) = previous.filter(|_| assessment.subjects.values().any(|works| !works)) {
@@ -132,7 +134,8 @@ mod tests {
         down_subjects_in(model::preset(model::Preset::ThreeNode), hosts, writer, endpoints_answer)
     }
 
-    /// All probes pass on these hosts. The first holds the virtual IPs. Standbys of singletons name the writer's host.
+    /// The capabilities and services that are down if only `hosts` are up. The first holds the virtual IPs, and
+    /// `writer` runs the database writer and the singleton service.
     fn down_subjects_in(file: &str, hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
         let cluster = model::parse(file).unwrap();
         let report = |probe: Probe, ok: bool, holds: bool| {
@@ -200,7 +203,7 @@ mod tests {
     #[test]
     fn a_passing_etcd_member_proves_a_quorum() {
         let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-        // The member probes of the hosts that have a snapshot.
+        // The etcd member probe's result on each reachable host, and whether etcd works.
         for (results, works) in [(vec![false, false, true], true), (vec![false; 3], false), (vec![true], false)] {
             let snapshot = |(host, passes): (&model::Host, &bool)| {
                 let report = |probe: Probe| ProbeReport {
@@ -249,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_singleton_is_down_while_its_dead_host_holds_the_lease() {
+    fn a_singleton_is_down_while_a_failed_host_holds_its_lease() {
         let job = "  services:\n    - { name: job, role: control, run: { command: [/bin/job], once: true } }\n";
         let storage = "  storage: { glusterfs: { replicas: 3 }, mounts: [{ path: /shared }] }\n";
         let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + storage + job;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-/// All values are offsets from this host's uptime, which is never adjusted. The vote of an unreachable host therefore
-/// stays valid, and a wrong clock does not win when a partition isolates its host.
+/// Stores each host's clock (its vote) as an offset from the local uptime, which is never adjusted. The vote of an
+/// unreachable host therefore stays valid, and a wrong clock does not win when a partition isolates its host.
 #[derive(Debug)]
 pub struct ClusterClock {
     offset_ms: i64,
@@ -29,7 +29,7 @@ impl ClusterClock {
         self.offset_ms = time_ms.saturating_sub(uptime_ms);
     }
 
-    /// Sets the clock to the median, and returns whether there are enough votes for one.
+    /// Sets the clock to the median, and returns whether there were enough votes.
     ///
     /// `tiebreaker` is the first recorder's cluster time and the local uptime at which it was read, or `None` on that
     /// recorder. It selects one of two middle votes, so that all recorders choose the same.
@@ -54,7 +54,7 @@ mod tests {
     const HOUR: i64 = 3_600_000;
 
     #[test]
-    fn a_wrong_clock_is_outvoted_even_after_the_others_become_unreachable() {
+    fn a_skewed_clock_is_outvoted_even_after_other_hosts_become_unreachable() {
         let hosts = ["a", "b", "c"];
         let mut clock = ClusterClock::new(HOUR + 1000, 0);
         clock.vote("a", HOUR + 1000, 0);
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn two_hosts_agree_on_the_clock_of_the_first() {
+    fn two_hosts_use_the_first_hosts_clock_as_tiebreaker() {
         let mut clocks = [ClusterClock::new(0, 0), ClusterClock::new(HOUR, 0)];
         for (clock, tiebreaker) in clocks.iter_mut().zip([None, Some((0, 0))]) {
             clock.vote("a", 0, 0);

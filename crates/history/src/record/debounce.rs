@@ -18,7 +18,7 @@ impl<T: PartialEq> Debounced<T> {
         Self { confirmed, candidate: None }
     }
 
-    /// If `value` has differed from the confirmed one for `hold_ms`, confirms it and returns when it began.
+    /// If `value` has differed from the confirmed value for `hold_ms`, confirms it and returns its start time.
     /// `began_ms` is used only when a value is first seen.
     pub fn update(&mut self, value: T, began_ms: i64, now_ms: i64, hold_ms: i64) -> Option<i64> {
         let earlier = self.candidate.take().filter(|candidate| candidate.value == value);

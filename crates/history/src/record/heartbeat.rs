@@ -23,7 +23,7 @@ pub struct HeartbeatTracker {
 }
 
 impl HeartbeatTracker {
-    /// `commits` has the times of the heartbeats since the previous call.
+    /// Returns the start and stop events, given the times of the heartbeats since the previous call.
     pub fn observe(&mut self, commits: impl IntoIterator<Item = i64>, now_ms: i64) -> Vec<(i64, Event)> {
         let mut events = Vec::new();
         for at_ms in commits {
@@ -57,7 +57,8 @@ impl HeartbeatTracker {
         self.latest_ms
     }
 
-    /// False on a host that has never tried to commit a heartbeat, such as a standalone server.
+    /// Whether commits have stalled. False on a host that has never tried to commit a heartbeat, such as a standalone
+    /// server.
     pub fn is_stalled(&self) -> bool {
         self.stalled
     }
@@ -66,7 +67,8 @@ impl HeartbeatTracker {
 /// The event, in cluster time, that the previous agent could not record because it exited while its host was the
 /// writer.
 ///
-/// While failover is paused, clients need no agent, but one that stops just after the pause began leaves a heartbeat.
+/// While failover is paused, clients need no agent, so a heartbeat that was saved just before the pause is ignored
+/// unless the host has rebooted.
 pub fn missed_stop_event(saved: Heartbeat, rebooted: bool, paused: bool) -> Option<(i64, Event)> {
     let (reason, after_ms) =
         if rebooted { (StopReason::HostDown, HALF_INTERVAL_MS) } else { (StopReason::AgentDown, saved.grace_ms) };
@@ -94,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_that_was_stopped_during_a_pause_caused_no_outage() {
+    fn stopping_the_agent_while_failover_is_paused_is_not_an_outage() {
         let is_outage =
             |(rebooted, paused)| missed_stop_event(Heartbeat { at_ms: 0, grace_ms: 0 }, rebooted, paused).is_some();
         assert_eq!([(false, false), (false, true), (true, true)].map(is_outage), [true, false, true]);

@@ -1,4 +1,5 @@
-//! Changes on the agent's own host. Only this host records them, so each is recorded once.
+//! Tracks the roles and members (component instances) on the agent's own host. Only this host records their changes, so
+//! each is recorded once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -17,7 +18,8 @@ const ROLE_HOLD_MS: i64 = 1000;
 /// its recovery is recorded doubles with each flap, up to this limit. Otherwise it would flood the history.
 const FLAPPING_MS: i64 = 600_000;
 const TOLERATED_FLAPS: u32 = 8;
-/// A restarted agent discards an unconfirmed recovery of this age: the member may have failed again unobserved.
+/// A restarted agent discards an unconfirmed recovery that is at least this old: the member may have failed again
+/// unobserved.
 const RECOVERY_EXPIRY_MS: i64 = 15_000;
 
 /// The readings whose values the capability rules use. For other readings, only their presence matters.
@@ -32,7 +34,7 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// Changes with the state, but not with measurements such as free space or log positions.
+    /// A hash that changes with the state, but not with measurements such as free space or log positions.
     pub fn fingerprint(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.writer.hash(&mut hasher);
@@ -55,7 +57,6 @@ impl Snapshot {
         roles
     }
 
-    /// The failed probes of each component.
     fn failed_probes_by_member(&self) -> BTreeMap<&str, Vec<&ProbeReport>> {
         let mut members = BTreeMap::<_, Vec<_>>::new();
         // Probes of endpoints and of reachability say nothing about a member on this host.
@@ -84,7 +85,8 @@ pub struct LocalMemory {
     boot_id: String,
     /// The members that have ever worked, and the start time of each current failure.
     members: BTreeMap<String, Option<i64>>,
-    /// When each unconfirmed recovery began. A rolling change often restarts the agent right after a member.
+    /// When each unconfirmed recovery began. A rolling change often restarts the agent right after it restarts a
+    /// member.
     recovering: BTreeMap<String, i64>,
     roles: BTreeSet<String>,
     day: i64,

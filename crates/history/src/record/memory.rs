@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ObserverMemory {
+    /// Capabilities, and services as `CAPABILITY/NAME`.
     pub(super) subjects: BTreeSet<String>,
     pub(super) hosts: BTreeSet<String>,
 }

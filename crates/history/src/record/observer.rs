@@ -1,4 +1,5 @@
-//! A recorder's view of the cluster over time.
+//! Tracks the state of the whole cluster on a recorder, an agent that polls all hosts. A subject is a capability or a
+//! service.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +13,12 @@ use crate::AGENT_DETECTION_MS;
 
 /// A shorter change is not recorded.
 const HOLD_MS: i64 = 1000;
-/// Longer than `HOLD_MS`, because writes in flight make a replica lag briefly.
+/// Longer than `DEBOUNCE_MS`, because writes in flight make a replica lag briefly.
 const HEALING_HOLD_MS: i64 = 5000;
 /// An outage detected this soon after a host stopped responding is backdated to then: leases and timeouts delay it.
 const DETECTION_MS: i64 = 4000;
-/// Two rounds that are further apart mean that the recorder was suspended, or that cluster time was corrected.
+/// A longer interval between two polling rounds means that the recorder was suspended, or that cluster time was
+/// corrected.
 const MAX_STEP_MS: u64 = 5000;
 
 /// A recorder's contact with another host.
@@ -51,7 +53,7 @@ enum Change {
 
 pub struct Observer {
     pub memory: ObserverMemory,
-    /// The time of the latest round, which may be from an earlier process.
+    /// The time of the latest polling round, possibly from before a restart of the agent.
     pub until_ms: Option<i64>,
     /// The latest view with its time; `None` while not observing.
     recorded: Option<(i64, View)>,
@@ -135,8 +137,8 @@ impl Observer {
         views
     }
 
-    /// Later changes can be recorded before a stopped agent is confirmed. Returns the views since its first missed
-    /// poll with that agent added, unless they already list its host.
+    /// Marks `host` as unresponsive in the views since its first missed poll, and returns them. Later changes can be
+    /// recorded before a stopped agent is confirmed. `None` if these views already list the host.
     fn amend(&mut self, host: &str, since_ms: i64) -> Option<BTreeMap<i64, View>> {
         let (_, before) = self.recent.range(..=since_ms).next_back()?;
         let mut views = BTreeMap::from([(since_ms, View { origin: Origin::Change, ..before.clone() })]);
@@ -198,7 +200,8 @@ impl Observer {
         changes
     }
 
-    /// A failover can be over before the loss of its host is confirmed. Such a short interruption was real, not noise.
+    /// Finds interruptions that were too short to be confirmed, but followed a host loss and so were real. A failover
+    /// can be over before the loss of its host is confirmed.
     fn short_outages(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
         let Assessment { subjects, writers, .. } = round.assessment;
         let has_new_writer = !writers.is_subset(&std::mem::replace(&mut self.writers, writers.clone()));

@@ -29,7 +29,7 @@ pub(super) enum Target {
 }
 
 impl Target {
-    /// `last_directory` is the directory that this host used last.
+    /// Opens the configured target. If that is `last_directory`, which this host has used before, it must still exist.
     pub fn open(
         config: &BackupConfig,
         credentials: &Credentials,
@@ -49,7 +49,6 @@ impl Target {
         })
     }
 
-    /// The names of the objects with this prefix.
     pub fn list(&self, prefix: &str) -> Result<Vec<String>, Error> {
         match self {
             Self::Directory(d) => d.list(prefix),

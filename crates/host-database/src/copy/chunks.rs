@@ -11,7 +11,7 @@ use crate::mariadb::{Session, SessionError};
 /// A row count and a checksum.
 pub(super) type RowChecksum = (u64, u128);
 
-/// A key range. The default is the whole table.
+/// A primary key range. The default is the whole table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Range {
     after: Option<Key>,
@@ -41,7 +41,6 @@ pub(super) struct Chunk {
 pub(super) struct Cursor {
     after: Option<Key>,
     is_done: bool,
-    /// The number of chunks so far.
     count: usize,
 }
 
@@ -61,7 +60,8 @@ impl Cursor {
             let end = tables.source.chunk_end(worker.source, through.as_ref(), tables.chunk_rows());
             through = end.map_err(CopyError::source)?;
             let (Some(first), Some(last), false) = (&self.after, &through, tables.has_integer_key()) else { break };
-            // Otherwise the chunk grows: on the target, its successor would overlap an earlier chunk.
+            // Extend the chunk until its end follows its start on the target too. Otherwise the next chunk would
+            // overlap an earlier one there.
             if tables.target.is_ascending(&mut worker.target, first, last).map_err(|it| CopyError::target(id, it))? {
                 break;
             }

@@ -11,13 +11,13 @@ use crate::mariadb::{Session, SessionError};
 /// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row gets its own
 /// transaction.
 pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
-/// One changed row makes the cutover copy a whole chunk.
+/// Limits an import's cutover time, because one changed row causes its whole chunk to be copied.
 const MAX_CHUNK_ROWS: u64 = 10_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Table,
-    /// Has one row, which a load overwrites.
+    /// Has one row, which an insert overwrites.
     Sequence,
     /// A system-versioned table, whose history is copied too.
     Versioned,
@@ -61,7 +61,8 @@ impl Definition {
             self.source.key.truncate(position);
             self.target.key.truncate(position);
         }
-        // Comparisons run in UTC, so such a value would depend on whether the server reads it from an index.
+        // Comparisons run in UTC, so a zone-dependent virtual column's value would depend on whether the server reads
+        // it from an index.
         self.exclude(|column| column.origin == Origin::Virtual && zoned.is_zone_dependent(&column.name));
         self.zoned = Some(zoned);
     }
@@ -87,7 +88,8 @@ impl Definition {
         if source.columns.iter().any(|column| column.origin == Origin::RowEnd && column.is_integer()) {
             return Err(TableError::TransactionHistory);
         }
-        // Bytes are copied unchanged, so another character set would change their meaning. MySQL's JSON has none.
+        // Bytes are copied unchanged, so another character set would change their meaning. MySQL's JSON type has no
+        // character set.
         let counterpart = |column: &Column| {
             let has_charset = |other: &Column| column.charset.is_none() || column.charset == other.charset;
             target
@@ -99,7 +101,7 @@ impl Definition {
         let (mut compared, mut copied) = (Vec::new(), Vec::new());
         for column in &source.columns {
             let origin = counterpart(column)?.origin;
-            // The target might compute other values. Only MariaDB allows a virtual column that is not deterministic.
+            // Virtual columns are compared only for a MySQL source, because MariaDB allows nondeterministic ones.
             compared.extend((is_mysql || origin != Origin::Virtual).then(|| column.clone()));
             copied.extend((!matches!(origin, Origin::Virtual | Origin::Stored)).then(|| column.clone()));
         }
@@ -126,7 +128,7 @@ impl Definition {
     }
 }
 
-/// Also returns the average size of a row.
+/// Reads a table's columns and key, its kind, and its average row size.
 fn describe(session: &mut Session, schema: &str, name: &str) -> Result<(Table, Kind, u64), SessionError> {
     let mut table = Table::describe_all(session, schema, name)?;
     let query = format!("SELECT TABLE_TYPE, AVG_ROW_LENGTH FROM information_schema.TABLES WHERE {}", table.filter);
@@ -178,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn mismatched_columns_and_transaction_versioning_are_refused() {
+    fn mismatched_columns_and_transaction_id_versioning_are_rejected() {
         let text = |name, charset| vec![column(name, "text", Some(charset), Origin::Written)];
         let by_transaction = || vec![column("e", "bigint", None, Origin::RowEnd)];
         for (source, target, expected) in [

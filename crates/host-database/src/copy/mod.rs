@@ -29,7 +29,7 @@ use self::target::Target;
 use self::workers::{Shared, Worker, in_parallel};
 use crate::mariadb::Session;
 
-/// Text arrives as it is stored, and a key may be an invalid date.
+/// Text is read without conversion, and invalid dates are allowed because a key may contain them.
 const SOURCE_SETTINGS: &str =
     "SET character_set_results = binary, SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00'";
 const SOURCE_DEFAULTS: &str = "SET character_set_results = utf8mb4, SESSION sql_mode = ''";
@@ -55,7 +55,7 @@ pub struct TablePair {
     pub id: TableId,
     pub staging_schema: String,
     pub data_bytes: u64,
-    /// False if the source table changes underneath the snapshot. A mismatch after copying is then no error.
+    /// False if the source table can change despite the snapshot. A mismatch after copying is then not an error.
     pub is_stable: bool,
 }
 
@@ -70,7 +70,7 @@ pub struct Report {
     pub compare_time: BTreeMap<TableId, Duration>,
 }
 
-/// Uses one thread for each source session. All of them must see the same data.
+/// Copies the rows that differ, with one thread for each source session. All sessions must see the same data.
 pub fn synchronize(
     sources: &mut [Session],
     target: &Target,

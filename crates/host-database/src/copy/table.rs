@@ -17,7 +17,7 @@ use crate::mariadb::zoned::in_server_zone;
 pub(super) struct TableSync<'p> {
     pub pair: &'p TablePair,
     tables: Definition,
-    /// An empty table is filled while it is scanned.
+    /// Whether the target table was empty, in which case it is filled during the scan.
     was_empty: bool,
     cursor: Mutex<Cursor>,
     state: Mutex<State>,
@@ -33,7 +33,7 @@ struct State {
     /// Whether a chunk still differed after it was copied.
     has_mismatch: bool,
     is_recomputed: bool,
-    /// The first warning of a load. It may be harmless, or explain a mismatch.
+    /// The first warning of the inserts. It may be harmless, or explain a mismatch.
     warning: Option<String>,
 }
 
@@ -169,7 +169,8 @@ impl<'p> TableSync<'p> {
         report.compare_time.insert(self.pair.id.clone(), state.compare_time);
     }
 
-    /// If an index sorts a value differently than a comparison does, the value may belong to no chunk.
+    /// Checks that the chunks cover all rows. A row can be missed if the index sorts its key differently than a
+    /// comparison does.
     fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), CopyError> {
         let count = |table: &Table| format!("SELECT COUNT(*) FROM {}", table.name);
         let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(CopyError::source)?;

@@ -25,7 +25,7 @@ impl Throttle {
     pub fn for_host(host: &str) -> Self {
         let hosts = agent::replication().into_iter().flat_map(|replication| replication.addresses);
         let agents = hosts.filter(|(name, _)| name != host).map(|(_, ip)| SocketAddr::new(ip, wire::AGENT_PORT));
-        // A short run, such as that of a cutover, never waits.
+        // A short copy, such as an import's cutover, never waits.
         let first = Instant::now() + Duration::from_millis(MAX_LAG_MS);
         Self(Mutex::new(agents.map(|agent| (agent, first)).collect()))
     }

@@ -14,14 +14,14 @@ use super::workers::Worker;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::{Session, SessionError};
 
-/// Parameters are stored without a conversion.
+/// Makes the server store the parameters without a character set conversion.
 const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
 const TEXT: &str = "SET NAMES utf8mb4";
 const INSERT_HISTORY: &str = "SET SESSION system_versioning_insert_history = 1";
 const MAX_TIMESTAMP: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
 
-/// Returns the first warning. The target is not in strict mode, which would reject an ENUM's error value, so only the
-/// comparison shows whether a warning matters.
+/// Copies the range, and returns the first warning. The target is not in strict mode, which would reject an ENUM's
+/// error value, so only the comparison shows whether a warning matters.
 pub(super) fn transfer(
     worker: &mut Worker<'_>,
     id: &TableId,

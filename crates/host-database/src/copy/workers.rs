@@ -91,7 +91,7 @@ impl<'a> Worker<'a> {
     }
 }
 
-/// Starts the items in order, and returns their results in any order.
+/// Runs `work` on each item, with one thread per worker. Items start in order, but the results are unordered.
 pub(super) fn in_parallel<'a, T, R: Send>(
     workers: &mut [Worker<'a>],
     items: impl Iterator<Item = T> + Send,

@@ -18,7 +18,7 @@ const PATH: &str = "/run/quorate/galera-backoff.json";
 const SUSPECT_TIMEOUT: Duration = Duration::from_secs(4);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Runs before each start of the server.
+/// Waits for the backoff delay. Runs before each start of the server.
 pub(super) fn wait() -> Result<(), Error> {
     // A manual start resets the count.
     let restarts = command::run_checked(

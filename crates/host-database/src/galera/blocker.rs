@@ -18,9 +18,10 @@ pub struct Blocker {
 }
 
 impl Blocker {
-    /// Needs the `PROCESS` privilege.
+    /// Finds the blocking session. Needs the `PROCESS` privilege.
     pub fn find(session: &mut Session) -> Option<Self> {
-        // The writer role moves as soon as the heartbeat is overdue, which aborts that transaction.
+        // Check the writer table's row first: an overdue heartbeat moves the writer role, which aborts the locking
+        // transaction.
         if let Ok(Some(note)) = blocker::writer_row_holder(session) {
             return Some(Self { note, blocks_cluster: false });
         }
@@ -37,7 +38,7 @@ impl Blocker {
     }
 }
 
-/// Unless a write set is being sent, the oldest commit only waits, like all others.
+/// The oldest commit, if this member is sending a large write set. Otherwise that commit is only waiting too.
 fn large_commit(session: &mut Session) -> Option<Note> {
     let note = blocker::oldest_statement(session, blocker::IS_LONG_RUNNING).ok()??;
     let before = Status::read(session).ok()?;

@@ -24,13 +24,13 @@ pub(super) enum Outcome {
     Outvoted,
 }
 
-/// `members` includes those that were not compared: the reachable members alone could outvote the true majority.
+/// Whether `count` is a majority. `members` must include those that were not compared, or the reachable members alone
+/// could outvote the true majority.
 pub(super) fn is_majority(count: usize, members: usize) -> bool {
     2 * count > members
 }
 
-/// Evaluates the first checksum, which is this member's. `writer` is the index of the writer's checksum, if there is
-/// one.
+/// Evaluates the first checksum, which is this member's. `writer` is the index of the writer's checksum, if any.
 pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize, writer: Option<usize>) -> Outcome {
     let wins = |checksum: &T| is_majority(checksums.iter().filter(|other| *other == checksum).count(), members);
     match checksums.iter().position(wins) {
@@ -54,7 +54,8 @@ impl Divergence {
         json_file::read(path()).unwrap_or_default()
     }
 
-    /// Reads the record again for each change: a state transfer or a concurrent comparison may have replaced it.
+    /// Applies a change to the stored record, which is read again first: a state transfer or a concurrent comparison
+    /// may have replaced it.
     pub(super) fn update<T>(change: impl FnOnce(&mut Self) -> T) -> Result<T, Error> {
         let before = Self::read();
         let mut after = before.clone();
@@ -65,7 +66,7 @@ impl Divergence {
         Ok(result)
     }
 
-    /// Only agreement with a majority clears a recorded difference. A peer that stops voting does not clear it.
+    /// Records a table's outcome. Only agreement with a majority clears a difference; losing a peer's vote does not.
     ///
     /// Clients have seen the writer's rows, and all appliers can make the same mistake. A majority therefore only disputes
     /// those rows, even after a failover. Returns the outcome with that correction.

@@ -1,4 +1,4 @@
-//! Keeps a starting member from choosing a diverged donor. A full state transfer would copy their rows, and the two
+//! Keeps a starting member from choosing a diverged donor. A full state transfer would copy its rows, and the two
 //! copies could then outvote an intact member.
 
 use std::net::SocketAddr;
@@ -22,7 +22,7 @@ enum Drawback {
     Diverged,
 }
 
-/// Runs before each start of the member.
+/// Writes the preferred donors for the member's unit. Runs before each start.
 pub(super) fn choose_donors() -> Result<(), Error> {
     let (members, behind_maxscale) = (agent::galera_members(), agent::is_behind_maxscale());
     let node_name = |host| galera_node_name(host, members.iter().map(|member| member.name.as_str()));
@@ -39,7 +39,8 @@ pub(super) fn choose_donors() -> Result<(), Error> {
 }
 
 fn drawback(agent: SocketAddr, behind_maxscale: bool) -> Drawback {
-    // `quorate_galera_diverged` would include an intact member that cannot outvote its peer while this one is down.
+    // `quorate_galera_diverged` would also include an intact member that cannot outvote a diverged peer while the local
+    // member is down.
     match http::gauge(agent, "quorate_galera_avoided") {
         Some(1) => Drawback::Diverged,
         Some(_) if behind_maxscale && http::gauge(agent, "quorate_writer_here") == Some(1) => Drawback::MaxscaleWriter,
@@ -47,10 +48,10 @@ fn drawback(agent: SocketAddr, behind_maxscale: bool) -> Drawback {
     }
 }
 
-/// Prefers the best of the other members. The trailing comma allows any donor as a last resort. Without it, the server
-/// would abort whenever it rejoins without the listed members, even long after the repair.
+/// The server option that lists the preferred donors. The trailing comma allows any donor as a last resort. Without it,
+/// the server would abort whenever it rejoins without the listed members, even long after the repair.
 fn donor_option(peers: &[(impl AsRef<str>, Drawback)]) -> String {
-    // If the other intact members are down, the last resort could be a diverged one instead of the writer.
+    // If the other intact members are down, the last resort could be a diverged member instead of the writer.
     let has_diverged = peers.iter().any(|(_, drawback)| *drawback == Drawback::Diverged);
     let worst = if has_diverged { Drawback::MaxscaleWriter } else { Drawback::None };
     let preferred: Vec<_> =

@@ -1,7 +1,8 @@
 //! Fences a member whose binary log has failed.
 //!
 //! Galera takes its write sets from the binary log's cache. After an error, MariaDB stops logging until its next start.
-//! The member stays synced and keeps committing, but replicates none of its writes. No setting makes it fail instead.
+//! The member stays synced and keeps committing, but replicates none of its writes. No setting makes its commits fail
+//! instead.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -34,7 +35,7 @@ pub(super) fn has_binlog(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
 }
 
-/// `log_bin` stays on after the error. Root only.
+/// Whether the binary log has failed. `log_bin` alone does not show that, because it stays on. Root only.
 pub fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     Ok(has_binlog(session)? && session.named_rows("SHOW MASTER STATUS")?.is_empty())
 }
@@ -53,7 +54,7 @@ impl LogGuard {
         if !has_binlog(session)? {
             return Ok(());
         }
-        // A lock on the table must not delay the fence.
+        // A lock on the writer table must not delay the fencing.
         session.execute("SET SESSION lock_wait_timeout = 0, wsrep_sync_wait = 0")?;
         let row = writer::read(session).ok().flatten();
         let standby_epoch = row.zip(agent::host_name()).filter(|(row, me)| row.host != *me).map(|(row, _)| row.epoch);

@@ -11,7 +11,7 @@ use super::GROUP_PORT;
 use crate::mariadb::{Session, SessionError};
 
 const PATH: &str = "/run/quorate/galera-quarantine.json";
-/// An older report is from a stopped daemon, or one that waits for a hung server.
+/// An older report is from a stopped daemon, or from a daemon that is waiting for a hung server.
 const MAX_AGE: Duration = Duration::from_secs(3);
 /// A socket counts as failed after this many TCP retransmissions, which take about 1.5 s.
 const MAX_RETRANSMISSIONS: u32 = 3;
@@ -62,7 +62,8 @@ pub fn is_applier_locked(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first::<u64>(query)?.is_some())
 }
 
-/// The server keeps running, so it can be observed and keeps its buffer pool. A restart ends the isolation.
+/// Isolates or reconnects the member. The server keeps running, so it can be observed and keeps its buffer pool. A
+/// restart ends the isolation.
 pub fn set_isolated(session: &mut Session, isolated: bool) -> Result<(), SessionError> {
     session.execute(&format!("SET GLOBAL wsrep_provider_options = 'gmcast.isolate={}'", u8::from(isolated))).map(drop)
 }

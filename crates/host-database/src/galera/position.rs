@@ -1,4 +1,4 @@
-//! Finds the local Galera member's position, also while it is stopped.
+//! Finds the local Galera member's position (cluster UUID and sequence number), even while it is stopped.
 
 use std::fs;
 use std::path::Path;
@@ -22,8 +22,8 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The member's position: from the server if it responds, or else from its files. Root only.
 ///
-/// If the member exited without saving its position, a recovery run finds it. That run writes only what the next start
-/// would write too. It happens only if the unit is stopped and no server uses the data.
+/// If the member exited without saving its position, a recovery run (`mariadbd --wsrep-recover`) finds it. That run
+/// writes only what the next start would write too. It happens only if the unit is stopped and no server uses the data.
 pub fn position() -> GaleraPosition {
     if let Ok(status) = Session::open(PROBE_TIMEOUT).and_then(|mut session| Status::read(&mut session)) {
         return GaleraPosition {
@@ -84,8 +84,8 @@ fn held_position(held: Option<GaleraPosition>, saved_uuid: Option<&str>) -> Opti
     held.uuid.filter(|uuid| saved_uuid.is_none_or(|saved| saved == uuid)).zip(held.seqno)
 }
 
-/// A starting server has its data open, so no recovery run is possible. Its unit has already done one, and passed the
-/// result on the server's command line.
+/// The sequence number of a starting server. Its data is open, so no recovery run is possible, but its unit has already
+/// done one, and passed the result on the server's command line.
 fn start_seqno() -> Option<i64> {
     let pid = systemd::show(UNIT).remove("MainPID")?;
     start_position(&String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/cmdline")).ok()?))
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_held_member_needs_no_second_recovery_run() {
+    fn the_position_saved_for_recovery_is_reused_unless_the_uuid_differs() {
         let held = |seqno| Some(GaleraPosition { uuid: Some(UUID.to_owned()), seqno, ..GaleraPosition::default() });
         for (held, saved, expected) in [
             (held(Some(7)), Some(UUID), Some(7)),

@@ -15,7 +15,7 @@ impl PositionLock {
         Self(Path::new(wire::RUNTIME_DIR).join("galera-position.lock"))
     }
 
-    /// A lock that cannot be created must prevent neither a start nor a recovery.
+    /// `None` if the lock cannot be taken, which must prevent neither a start nor a recovery.
     fn acquire(&self) -> Option<File> {
         File::create(&self.0).and_then(|file| file.lock().map(|()| file)).ok()
     }

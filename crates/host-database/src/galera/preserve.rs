@@ -2,7 +2,7 @@
 //! has. Root only.
 //!
 //! Galera decides on an SST only after the server has started, and then deletes the files. Hard links that are created
-//! before the start outlive that. They take no time, and leave the data in place if no SST follows.
+//! before the start keep the contents. They take no time, and leave the data in place if no SST follows.
 
 use std::fs;
 use std::io;
@@ -34,7 +34,8 @@ const REUSED_FILES: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat",
 /// The share of the disk that must remain free after the SST.
 const RESERVE_PERCENT: u64 = 10;
 
-/// Records a lost inconsistency vote. The writer has acknowledged the transaction that the others could not apply.
+/// Records that this member lost an inconsistency vote. If it was the writer, it has acknowledged the transaction that
+/// the others could not apply.
 pub fn record_eviction(session: &mut Session) -> Result<(), Error> {
     let marker = Path::new(DATA_DIR).join(EVICTED_MARKER);
     if marker.exists() || !Status::read(session)?.is_inconsistent() {
@@ -51,8 +52,8 @@ pub fn record_eviction(session: &mut Session) -> Result<(), Error> {
     Ok(())
 }
 
-/// Makes the next start request an SST. The fork has the cluster's UUID, so Galera would otherwise apply an incremental
-/// transfer on top of it.
+/// Makes the next start request an SST after a split brain. The forked data has the cluster's UUID, so Galera would
+/// otherwise apply an incremental transfer on top of it.
 pub fn mark_forked() -> Result<(), Error> {
     json_file::publish(Path::new(DATA_DIR).join(FORKED_MARKER), &true)
 }
@@ -72,11 +73,11 @@ pub(super) fn sst_disk_full_note() -> Option<Note> {
         .then(|| Note::new("galera-transfer-no-room").with("path", kept.display()))
 }
 
-/// Runs before each start of the server.
+/// Hard-links the data if it may have to be preserved. Runs before each start of the server.
 pub(super) fn before_start() -> Result<(), Error> {
     let data = Path::new(DATA_DIR);
     if data.join(FORKED_MARKER).exists() {
-        // Clients may have written to it, as to an evicted writer.
+        // Clients may have written to the forked data, so treat it like an evicted writer's.
         json_file::publish(data.join(EVICTED_MARKER), &true)?;
         ["grastate.dat", "gvwstate.dat", FORKED_MARKER]
             .iter()
@@ -93,7 +94,7 @@ pub(super) fn before_start() -> Result<(), Error> {
     // Without enough space, a failed SST is better than the loss of acknowledged writes.
     let is_needed = has_position && may_have_only_copy();
     if is_needed || ((data.join(EVICTED_MARKER).exists() || may_differ()) && has_space_for_sst(data)) {
-        // The unit takes the directory as proof of a complete copy.
+        // Delete incomplete links: the systemd unit treats their directory as proof of a complete copy.
         let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR)));
         link_data(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }

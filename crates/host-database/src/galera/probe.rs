@@ -10,7 +10,7 @@ use super::{Blocker, Membership, QuarantineReport, Status, recovery, transfer, w
 use crate::mariadb::{DATA_DIR, Session, SessionError, UNIT, start_failure_note};
 
 impl Status {
-    /// The probe result. `members` is the expected cluster size.
+    /// Evaluates the member's health. `members` is the expected cluster size.
     pub fn probe_result(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
         let mut seen = if self.is_inconsistent() {

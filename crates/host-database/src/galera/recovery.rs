@@ -32,7 +32,7 @@ const VIEW: &str = "gvwstate.dat";
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(890);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
-/// Galera's threads that are in the middle of a statement, or of a transaction's rows.
+/// Selects Galera's applier threads that are executing a statement or row event.
 const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND (INFO IS NOT NULL OR STATE LIKE '%rows_log_event%')";
 
@@ -53,7 +53,7 @@ pub enum MemberActivity {
     /// the redo log.
     Leaving(SystemTime),
     Failed,
-    /// Stopped by [`hold`], at this position.
+    /// Stopped for a recovery by [`hold`], at this position.
     Held(GaleraPosition),
     /// Stopped by an operator or another process. The value is systemd's monotonic timestamp of the stop.
     Stopped(String),
@@ -119,13 +119,14 @@ pub fn facts() -> GaleraPosition {
     position
 }
 
-/// The cluster identity in the saved state, if any, for a member that is not stopped. It has no sequence number.
+/// A position with only the cluster UUID from `grastate.dat`, for a member that is not stopped.
 pub fn saved_identity() -> GaleraPosition {
     let SavedState { uuid, given_up, .. } = read_saved_state();
     GaleraPosition { uuid, given_up, formed: bootstrap::has_formed(), ..GaleraPosition::default() }
 }
 
-/// Kills the server and deletes its saved view, so that it can only join or be bootstrapped. Returns its position.
+/// Holds the member for a recovery: kills the server and deletes its saved view, so that it can only join or be
+/// bootstrapped. Returns its position.
 pub fn hold() -> Result<GaleraPosition, Error> {
     // Written first, so that a process that waits for the current start can tell why it ends.
     write_flag(Path::new(HELD_FILE), "")?;
@@ -174,7 +175,7 @@ pub fn rejoin() -> Result<(), Error> {
 pub fn force_stop() -> Result<(), Error> {
     command::run_checked("systemctl", &["kill", "--signal=KILL", UNIT], command::DEFAULT_TIMEOUT)?;
     Retry::new(command::DEFAULT_TIMEOUT, POLL_INTERVAL).until_true(|| systemd::unit(UNIT).active != "deactivating");
-    // The recovery would start a failed unit again.
+    // Otherwise the recovery daemon would restart the failed unit.
     command::run_checked("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
 
@@ -211,7 +212,7 @@ pub fn stop_without_peers() -> Result<bool, Error> {
     Ok(true)
 }
 
-/// Waits for the recovery to restart a member that it has stopped. Returns whether the member became active.
+/// Waits for the recovery daemon to restart a member that it has stopped. Returns whether the member became active.
 pub fn wait_for_restart() -> bool {
     let outcome = || match systemd::unit(UNIT).active.as_str() {
         "active" => Some(true),

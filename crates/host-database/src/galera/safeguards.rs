@@ -23,7 +23,7 @@ const VARIABLES: &[GuardedVariable<'_>] = &[
     // A member without quorum would serve stale rows.
     GuardedVariable { name: "wsrep_dirty_reads", value: "0" },
 ];
-/// With a binary log, its flush makes a commit durable.
+/// Guarded only if the binary log is on, because commits are then durable only once that log is synced.
 const BINLOG: &[GuardedVariable<'_>] = &[GuardedVariable { name: "sync_binlog", value: "1" }];
 /// With other values, a minority could accept writes.
 const PROVIDER_OPTIONS: [(&str, &str); 3] =

@@ -9,7 +9,7 @@ use host_system::disk;
 use super::QuarantineReport;
 use crate::mariadb::{DATA_DIR, Session, SessionError};
 
-/// An idle member also sends single messages, for example to report its position.
+/// The fewest messages that indicate a large write set. An idle member also sends some, such as its position.
 const MIN_FRAGMENTS: u64 = 3;
 
 /// The member's synchronization state (`wsrep_local_state`).
@@ -97,7 +97,7 @@ impl Status {
         self.incoming.split(',').filter(|_| is_member).map(|address| address.trim().to_owned()).collect()
     }
 
-    /// An arbitrator has an empty entry in the list of addresses.
+    /// The number of arbitrators. Each has an empty entry in the list of addresses.
     pub fn arbitrators(&self) -> usize {
         if self.incoming.is_empty() { 0 } else { self.incoming.split(',').filter(|e| e.trim().is_empty()).count() }
     }
@@ -147,7 +147,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn messages_without_a_complete_write_set_are_fragments() {
+    fn a_large_write_set_in_transit_is_detected_from_message_counts() {
         let at = |(messages, sets)| {
             status(&[
                 ("wsrep_evs_repl_latency", &format!("0.001/0.002/0.1/3e-05/{messages}")),

@@ -12,7 +12,7 @@ pub(super) fn wsrep_off_marker() -> PathBuf {
     Path::new(DATA_DIR).join("quorate-wsrep-off")
 }
 
-/// Whether this member may have rows that no other one has.
+/// Whether this member has run with `wsrep_on` off, and so may have rows that no other member has.
 pub fn was_wsrep_off() -> bool {
     wsrep_off_marker().exists()
 }

@@ -1,4 +1,4 @@
-//! Measures the state transfers of the local Galera member. The sizes are complete only for root.
+//! Measures the local Galera member's full (SST) and incremental (IST) state transfers. Only root sees the full sizes.
 
 use std::path::Path;
 use std::{fs, io};

@@ -26,7 +26,7 @@ use crate::agent;
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, SessionError, damage};
 
-/// Clients would wait for the lock about as long as the comparison without locks took.
+/// A chunk is not locked if comparing it without locks took longer, because clients would wait about as long.
 const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 
@@ -75,7 +75,7 @@ fn open(address: IpAddr) -> Result<Session, SessionError> {
         TIMEOUT,
     )?;
     checksum::prepare(&mut session)?;
-    // Fails without the SELECT privilege. The table list would merely be empty.
+    // This fails without the SELECT privilege, whereas listing the tables would silently return none.
     writer::wait_until_applied(&mut session)?;
     Ok(session)
 }
@@ -90,7 +90,7 @@ fn is_in_view(incoming: &str, address: IpAddr) -> bool {
 type TableName = (String, String);
 
 struct Comparison<'c> {
-    /// The synced members, starting with this one. The order is a ring, which spreads the reads evenly.
+    /// The synced members, starting with this one. Each host rotates the order, which spreads the reads evenly.
     members: Vec<Member>,
     /// The number of members in the cluster file.
     total: usize,
@@ -179,7 +179,7 @@ impl<'c> Comparison<'c> {
         for (&index, &rows) in holders {
             copies.push((Table::describe(&mut self.members[index].session, &name.0, &name.1)?, rows, index));
         }
-        // The copy with the most columns and rows defines the chunks. A smaller one would overlook a lost column, or
+        // The copy with the most columns and rows defines the chunks. A smaller copy would overlook a lost column, or
         // put all lost rows into one chunk.
         let largest = copies.into_iter().max_by_key(|(table, rows, _)| (table.column_count(), *rows));
         let Some((table, _, reference)) = largest else { return Ok(Outcome::Skipped) };

@@ -9,8 +9,8 @@ use super::suspect_data::{was_wsrep_off, wsrep_off_marker};
 use super::{Divergence, Status, failed_log, safeguards, writer};
 use crate::mariadb::{Session, allows_writes, blocker};
 
-/// The writer sends a heartbeat every second. A merely slow member also pauses the others, but still applies
-/// heartbeats.
+/// A member is stalled after this long without a heartbeat, which the writer sends every second. A merely slow member
+/// also pauses the others, but still applies heartbeats.
 const STALLED_MS: u64 = 5_000;
 const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
@@ -74,7 +74,8 @@ pub(super) fn is_heartbeat_overdue() -> bool {
     canary_age_ms().is_some_and(|age| age >= STALLED_MS / 2)
 }
 
-/// Reads the agent's metric, which the alerts use too. Only the agent observes the heartbeat continuously.
+/// The time since the last heartbeat, from the metric that the alerts use too. Only the agent observes the heartbeat
+/// continuously.
 fn canary_age_ms() -> Option<u64> {
     http::gauge(SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT)), "quorate_canary_age_milliseconds")
 }

@@ -27,7 +27,7 @@ pub fn read(session: &mut Session) -> Result<Option<WriterRow>, SessionError> {
 
 /// Whether clients write to another member of this server's group. Root only.
 pub fn is_another_member_writer(session: &mut Session) -> Result<bool, SessionError> {
-    // A node name is the host's name, possibly with a terminator.
+    // A node name is the host's name, possibly with a trailing underscore.
     let others = "SELECT TRIM(TRAILING '_' FROM node_name) FROM mysql.wsrep_cluster_members \
                   WHERE BINARY node_name <> @@wsrep_node_name";
     if session.first("SELECT @@GLOBAL.wsrep_on")? != Some(true) {

@@ -1,11 +1,12 @@
-//! Replicas and Galera members keep the time zone of the last replicated statement that used one, such as a `CREATE EVENT`.
-//! They then read TIMESTAMP defaults and compute virtual columns in that zone, and so diverge from the writer.
+//! Resets the appliers' time zone. Replicas and Galera members keep the time zone of the last replicated statement that
+//! used one, such as a `CREATE EVENT`. They then read TIMESTAMP defaults and compute virtual columns in that zone, and
+//! so diverge from the writer.
 
 use components::server::OWN_SCHEMA;
 
 use super::{Session, SessionError, qualified, quote};
 
-/// With `event_scheduler = DISABLED`, no event can have changed the zone either.
+/// The error for `event_scheduler = DISABLED`. It is ignored, because no event can have changed the zone then.
 const EVENTS_DISABLED: u16 = 1577;
 
 /// Replicates a harmless statement that uses the server's own zone.

@@ -5,11 +5,11 @@ use wire::Note;
 
 use super::{Session, SessionError};
 
-/// Needs the `metadata_lock_info` plugin. The holder of a global read lock is often idle.
+/// Matches a session that blocks all writes with a lock, even if it is idle. Needs the `metadata_lock_info` plugin.
 const HOLDS_LOCK: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
     WHERE LOCK_MODE IN ('MDL_BACKUP_FTWRL1', 'MDL_BACKUP_FTWRL2', 'MDL_BACKUP_WAIT_COMMIT') \
     OR (TABLE_SCHEMA = 'quorate' AND LOCK_MODE IN ('MDL_SHARED_READ_ONLY', 'MDL_SHARED_NO_READ_WRITE')))";
-/// An open transaction that has written the row, or selected it for update.
+/// Matches an open transaction that has written the row of `quorate.writer`, or selected it for update.
 const HOLDS_WRITER_ROW: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
     WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'writer' AND LOCK_MODE = 'MDL_SHARED_WRITE')";
 pub(crate) const IS_LONG_RUNNING: &str =
@@ -29,7 +29,7 @@ pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<No
     Ok(oldest_session(session, code, HOLDS_LOCK)?.map(|(note, _)| note))
 }
 
-/// The client that has locked the row of Galera's writer.
+/// The client that has locked the row of `quorate.writer`.
 pub(crate) fn writer_row_holder(session: &mut Session) -> Result<Option<Note>, SessionError> {
     let condition = format!("USER <> '{AGENT_ACCOUNT}' AND {HOLDS_WRITER_ROW}");
     Ok(oldest_session(session, "galera-heartbeat-locked-by", &condition)?.map(|(note, _)| note))

@@ -53,7 +53,7 @@ pub(crate) fn read(session: &mut Session, query: &str) -> Result<Checksum, Sessi
     }
 }
 
-/// For queries that run while a chunk is locked.
+/// Limits a query to one second, for use while a chunk is locked.
 pub(crate) fn with_time_limit(query: &str) -> String {
     format!("SET STATEMENT max_statement_time = 1 FOR {query}")
 }
@@ -76,14 +76,14 @@ pub struct Table {
 }
 
 impl Table {
-    /// Omits generated columns, which need not be deterministic.
+    /// Like [`Self::describe_all`], but omits generated columns, which need not be deterministic.
     pub(crate) fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, SessionError> {
         let mut table = Self::describe_all(session, schema, table)?;
         table.columns.retain(|column| column.origin == Origin::Written);
         Ok(table)
     }
 
-    /// A missing table has no columns.
+    /// Reads the table's columns and primary key. A missing table has no columns.
     pub fn describe_all(session: &mut Session, schema: &str, table: &str) -> Result<Self, SessionError> {
         let filter = format!("TABLE_SCHEMA = {} AND TABLE_NAME = {}", literal(schema), literal(table));
         let columns = Column::list(session, &filter)?;
@@ -103,7 +103,7 @@ impl Table {
         format!("EXISTS (SELECT 1 FROM information_schema.TABLES WHERE {} AND ENGINE = 'InnoDB')", self.filter)
     }
 
-    /// The table in a `FROM` clause. It includes the history if the period of the row versions is compared.
+    /// The table in a `FROM` clause. It includes a system-versioned table's history if its `row_end` is compared.
     pub fn all_rows(&self) -> String {
         let has_history = self.columns.iter().any(|column| column.origin == Origin::RowEnd);
         format!("{}{}", self.name, if has_history { " FOR SYSTEM_TIME ALL" } else { "" })
@@ -185,7 +185,8 @@ impl Table {
         through.map_or_else(|| lower.clone(), |key| format!("{lower} AND NOT {}", self.greater_than(key)))
     }
 
-    /// Expands the comparison, because MariaDB does not use an index for `(a, b) > (1, 2)`.
+    /// The condition for rows after `key`. It is expanded column by column, because MariaDB does not use an index for
+    /// `(a, b) > (1, 2)`.
     fn greater_than(&self, key: &Key) -> String {
         self.key.iter().zip(key).rev().fold(String::new(), |rest, (Column { name, .. }, value)| {
             if rest.is_empty() {

@@ -76,7 +76,7 @@ impl Column {
             }
             // A plain FLOAT is printed with six digits.
             "float" | "double" => format!("{name} + 0e0"),
-            // An ENUM's error value looks like an empty member.
+            // As text, an ENUM's error value is indistinguishable from an empty string.
             "bit" | "enum" | "set" => format!("CAST({name} AS UNSIGNED)"),
             _ => name.clone(),
         }
@@ -132,8 +132,9 @@ fn origin(extra: &str, expression: &[u8]) -> Origin {
     }
 }
 
-/// The mantissa and the exponent as integers, because MySQL 8 drops digits when it converts a DOUBLE to a string. The offset
-/// keeps the logarithm's rounding, which depends on the C library, from mattering near powers of two.
+/// An expression for a float's mantissa and exponent as integers, because MySQL 8 drops digits when it converts a
+/// DOUBLE to a string. The offset keeps the logarithm's rounding, which depends on the C library, from mattering near
+/// powers of two.
 fn float_digest(column: &str) -> String {
     let exponent = format!("CAST(LEAST(FLOOR(LOG2(ABS({column})) + 0.37e0), 1023) AS SIGNED)");
     let mantissa = format!("CAST({column} / POW(2, {exponent}) * POW(2, 53) AS SIGNED)");

@@ -49,7 +49,7 @@ pub fn check_generated(
     match zoned.wrong_indexes(session).and_then(|indexes| Ok((indexes, zoned.columns_from_other_zone(session)?))) {
         Ok((indexes, columns)) => {
             report(&mut result.damaged, Note::new("db-verify-index-zone"), &indexes);
-            // Clients whose sessions use another zone have the same effect.
+            // Only a warning, because clients whose sessions use another zone cause this too.
             report(&mut result.warnings, Note::new("db-verify-stored-zone"), &columns);
         }
         Err(SessionError::Refused(why)) if why.code == code::STATEMENT_TIMEOUT => {

@@ -44,10 +44,8 @@ pub enum SessionError {
     /// The account does not exist yet, or lacks a privilege.
     #[error("access denied: {0}")]
     Denied(String),
-    /// Clients have taken all connections.
     #[error("all server connections are in use")]
     TooMany,
-    /// The member has no quorum.
     #[error("the member is not in the primary component")]
     NotPrepared,
     /// The table or its schema does not exist.

@@ -38,11 +38,11 @@ static SERVERS_WITHOUT_TLS: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BT
 const TLS_RETRY_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Servers whose last TLS handshake failed. MySQL blocks a client host after 100 aborted handshakes in a row
-/// (`max_connect_errors`), and with it the platform on that host, so the agent must not try at every probe.
+/// (`max_connect_errors`), including the applications on that host, so the agent must not try at every probe.
 static FAILED_HANDSHAKES: Mutex<BTreeMap<Handshake, FailedHandshake>> = Mutex::new(BTreeMap::new());
 const MAX_HANDSHAKE_PAUSE: Duration = Duration::from_secs(4 * 3600);
 
-/// The address, the host name and the verification. A corrected name or CA is tried at once.
+/// The backoff key: address, host name and verification settings. A corrected name or CA is thus tried at once.
 type Handshake = (SocketAddr, String, Option<Verification>);
 
 struct FailedHandshake {
@@ -143,7 +143,7 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
     })
 }
 
-/// rustls prints the verifier's less common errors in their debug form.
+/// A readable message. rustls prints the less common certificate errors in their debug form.
 fn describe(error: &rustls::CertificateError) -> String {
     match error.to_string() {
         text if text.contains("CaUsedAsEndEntity") => "it is a CA certificate".to_owned(),
@@ -155,7 +155,7 @@ fn classify_io_error(error: &std::io::Error) -> ExternalError {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
         Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalError::Certificate {
             cause: TlsFailure(tls.clone()).cause().to_owned(),
-            // It quotes the names in the certificate, which the server chooses.
+            // Sanitized, because the message quotes the names in the certificate, which the server chooses.
             error: net::sanitize_line(&describe(why)),
         },
         Some(tls) => ExternalError::TlsHandshake(tls.to_string()),
@@ -208,7 +208,7 @@ fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<Extern
     let mut facts = ExternalFacts { version, comment, read_only, round_trip_us: u64::MAX, ..Default::default() };
     let started = Instant::now();
     for sample in 0.. {
-        // Slow samples are repeated for longer: a busy host is slow only at times, a distant one always.
+        // Slow samples are repeated for longer: a busy host is slow only at times, but a distant server always is.
         if sample >= SAMPLES && (facts.round_trip_us < 2000 || started.elapsed().as_millis() > 500) {
             break;
         }

@@ -1,5 +1,5 @@
-//! Detects other database servers on the host. A server with its own option file and data does not conflict. If one
-//! shares our option files, it would start with our settings, or our server would start on its data and replace that
+//! Detects other database servers on the host. A server with its own option file and data does not conflict. A server
+//! that shares our option files would start with our settings, or our server would start on its data and replace that
 //! with the cluster's.
 
 use std::fs;
@@ -113,8 +113,8 @@ pub fn is_foreign_server(process: &Path) -> bool {
     Server::from_proc_dir(process).is_some_and(|server| !server.in_our_unit)
 }
 
-/// Why our server cannot run on this host. With `from_image`, no package will be installed that includes our option
-/// files.
+/// Why our server cannot run on this host. `from_image` means that it runs from an image, so no package will add the
+/// include directive for our option files.
 pub fn find_conflict(from_image: bool) -> Option<Note> {
     let running = || {
         let server = Server::all().into_iter().find(Server::conflicts)?;
@@ -134,7 +134,8 @@ fn package_conflict() -> Option<Note> {
     (!displaced.is_empty()).then(|| Note::new("preflight-packages-displaced").with("packages", displaced.join(", ")))
 }
 
-/// `files` are the option file that all distributions read, and Debian's, which is read after it.
+/// Finds options that conflict with our server. `files` are the option file that all distributions read, and Debian's,
+/// which is read after it.
 fn option_file_conflict(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
     let (parsed, [common, debian]) = (OptionFiles::read(files), files);
     // A relative path begins at the data directory.

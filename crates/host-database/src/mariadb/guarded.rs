@@ -16,7 +16,8 @@ pub struct GuardedVariable<'v> {
 pub const COMMON: &[GuardedVariable<'_>] = &[
     // A committed transaction survives a power loss.
     GuardedVariable { name: "innodb_flush_log_at_trx_commit", value: "1" },
-    // Only new sessions inherit it, so the heartbeat would not notice. A replica would keep it after its promotion.
+    // Only new sessions inherit a change, so the agent's heartbeat would not notice it. A replica would keep it after
+    // its promotion.
     GuardedVariable { name: "tx_read_only", value: "0" },
 ];
 

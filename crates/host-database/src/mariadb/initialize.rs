@@ -31,7 +31,8 @@ pub fn initialize_if_empty() -> Result<(), Error> {
     activate(&staging, data).map_err(Error::file("cannot initialize", data))
 }
 
-/// Moves the system schema last, because its presence marks the directory as initialized.
+/// Moves the new files into the data directory. The system schema is last, because its presence marks the directory as
+/// initialized.
 fn activate(staging: &Path, data: &Path) -> io::Result<()> {
     // A start that failed for lack of system tables leaves tablespace and log files behind.
     let leftovers = data.join(".quorate-old").join(host_system::clock::now_ms().to_string());

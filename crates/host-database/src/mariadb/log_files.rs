@@ -28,7 +28,7 @@ fn is_missing(data: &Path, file: &str) -> bool {
     fs::exists(data.join(file)).is_ok_and(|exists| !exists)
 }
 
-/// Only a restart recreates a missing index.
+/// Whether the binary log's index is missing. Only a restart recreates it.
 pub fn lacks_index(data: &Path) -> bool {
     is_missing(data, INDEX)
 }
@@ -47,7 +47,8 @@ pub fn lacks_relay_log(data: &Path) -> bool {
     (0..2).all(|_| lacks_file())
 }
 
-/// Purges no file that still exists, because a backup may need it.
+/// Rotates a deleted current log, and purges deleted old logs from the index. Existing files are kept, because a backup
+/// may need them.
 pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Result<(), SessionError> {
     let lacks_current = || indexed_binlogs(data).last().is_some_and(|current| is_missing(data, current));
     if lacks_current() {

@@ -26,7 +26,7 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
         .tcp_connect_timeout(ATTEMPT_TIMEOUT)
         .read_timeout(ATTEMPT_TIMEOUT)
         .write_timeout(ATTEMPT_TIMEOUT);
-    // The second attempt is for servers with `require_secure_transport`. A proxy passes on the certificate of a member,
+    // TLS is the fallback for servers with `require_secure_transport`. A proxy passes on the certificate of a member,
     // which need not list the endpoint's name, so only the issuer is checked.
     let with_tls = |address: IpAddr| {
         let ca = fs::read_to_string(components::etcd_access_of_agent(&[]).ca)?;

@@ -45,7 +45,7 @@ pub fn close(session: &mut Session, component: &'static str) -> Result<(), Sessi
     Ok(())
 }
 
-/// The process list prints IPv6 addresses without brackets.
+/// Parses a client address. The process list prints IPv6 addresses without brackets.
 fn parse_peer(host: &str) -> Option<SocketAddr> {
     let (address, port) = host.rsplit_once(':')?;
     Some(SocketAddr::new(address.parse().ok()?, port.parse().ok()?))

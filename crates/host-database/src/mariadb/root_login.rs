@@ -27,7 +27,8 @@ pub(super) fn connect(options: OptsBuilder, socket: &str) -> mysql::Result<Conn>
     }
 }
 
-/// The server identifies the user of the connecting thread, so only a short-lived thread changes its user.
+/// Connects as the server's own OS user. The server checks the connecting thread's UID, so only a short-lived thread
+/// has to change its UID.
 fn connect_as_server(options: OptsBuilder, socket: &str) -> Option<Conn> {
     let owner = Uid::from_raw(fs::metadata(socket).ok()?.uid());
     let connect = move || {

@@ -12,7 +12,7 @@ use wire::Note;
 
 use super::{DATA_DIR, Session, time_zone};
 
-/// A scratch server has nothing to recover.
+/// Short, because a scratch server needs no crash recovery.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Unit properties that isolate the scratch server from the live one, and give it a lower priority.

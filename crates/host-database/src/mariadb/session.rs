@@ -64,7 +64,7 @@ impl Session {
             .prefer_socket(false)
             .read_timeout(Some(timeout))
             .write_timeout(Some(timeout))
-            // Otherwise the library would query the server for it, which might refuse.
+            // Otherwise the library would query this limit, and the server might refuse the query.
             .max_allowed_packet(Some(packet))
             // With another global value, heartbeats would never commit, and health checks would read an old snapshot.
             .init(vec!["SET SESSION autocommit = 1"]);
@@ -95,8 +95,8 @@ impl Session {
         Ok(session)
     }
 
-    /// Keeps this connection if the server refuses a new one. Fails if the server does not respond to the new
-    /// connection: it is then hung, even if it still serves existing sessions.
+    /// Replaces the connection, or keeps it if the server refuses a new one. Fails if the server does not respond to
+    /// the new connection: it is then hung, even if it still serves existing sessions.
     pub fn reconnect(&mut self, timeout: Duration) -> Result<(), SessionError> {
         match Self::open(timeout) {
             Ok(next) => *self = next,
@@ -174,7 +174,6 @@ impl Session {
         Ok(values.into_iter().map(|value| bytes(value).unwrap_or_default()).collect())
     }
 
-    /// All values of one column.
     pub fn column<T: FromValue>(&mut self, query: &str) -> Result<Vec<T>, SessionError> {
         Ok(self.rows(query)?.into_iter().map(|(value,)| value).collect())
     }
@@ -254,7 +253,7 @@ fn evaluate_writable(result: Result<bool, SessionError>) -> ProbeResult {
     }
 }
 
-/// The [`is_writable`] probe on an open session.
+/// Like [`probe_writable`], on an open session.
 pub fn probe_writable_with(session: &mut Session) -> Result<ProbeResult, SessionError> {
     session.is_writable().map(|w| evaluate_writable(Ok(w)))
 }

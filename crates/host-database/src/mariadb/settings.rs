@@ -70,7 +70,8 @@ pub fn validate(content: &str) -> Result<(), Error> {
     check_with(content, try_settings)
 }
 
-/// The server also reads the file that is being replaced, whose character set or collation may not match the new one.
+/// Validates with `server`, and retries with defaults after a collation mismatch: the server also reads the file that
+/// is being replaced, whose character set or collation may not match the new settings.
 fn check_with(content: &str, server: impl Fn(&str) -> Result<(), Error>) -> Result<(), Error> {
     const DEFAULTS: &str = "[mariadbd]\ncharacter_set_server = utf8mb4\ncollation_server = utf8mb4_general_ci\n";
     let mismatch = |result: &Result<(), Error>| match result {

@@ -322,7 +322,8 @@ pub fn apply_account(
     Ok(())
 }
 
-/// An application or a restore may not have created the table yet. The server then accepts a grant only with `CREATE`.
+/// Grants the privileges. If an application or a restore has not created the table yet, the server accepts the grant
+/// only with `CREATE`, which is then revoked.
 fn apply_grant(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
     if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::ALL_WITH_GRANT_OPTION) {
         return connection

@@ -19,7 +19,7 @@ const LOG_TAIL_BYTES: u64 = 256 << 10;
 const CANNOT_TRUNCATE: &str = "Cannot truncate the binary log";
 /// MariaDB 10.11 can leave a redo log that InnoDB rejects after a crash. Every later start fails in the same way.
 const MISSING_FILE_RECORD: &str = "Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before FILE_CHECKPOINT";
-/// In the first line of every start.
+/// Text in the first log line of every start.
 const START_MARKER: &str = " as process ";
 
 /// The error from the last start of the unit's server, if one is known.
@@ -57,7 +57,7 @@ pub fn start_failure_note() -> Option<Note> {
     Some(Note::new(code::DATABASE_NOT_STARTED).with("error", message))
 }
 
-/// Whether crash recovery failed in a way that only a clone repairs.
+/// Whether crash recovery failed in a way that only a new copy of the data (a clone) repairs.
 pub fn is_failed_recovery(error: &str) -> bool {
     [CANNOT_TRUNCATE, MISSING_FILE_RECORD].iter().any(|text| error.contains(text))
 }

@@ -83,7 +83,7 @@ fn instants() -> Vec<i64> {
     (0..years * 12).map(|month| month * MONTH_S + MONTH_S / 2).collect()
 }
 
-/// Like the C library, treats an unknown zone as UTC.
+/// The zone's UTC offsets at these instants. Like the C library, treats an unknown zone as UTC.
 fn offsets(name: &str, instants: &[i64]) -> Vec<i32> {
     let zone = TimeZone::from_posix_tz(name).unwrap_or_else(|_| TimeZone::utc());
     instants.iter().map(|at| zone.find_local_time_type(*at).map_or(0, |local| local.ut_offset())).collect()
@@ -105,7 +105,7 @@ fn identify<'n>(observed: &[i32], instants: &[i64], candidates: impl Iterator<It
     }
     let recent = &observed[observed.len().saturating_sub(12)..];
     let mut close = Vec::new();
-    // A path such as `:/etc/localtime` would follow the host.
+    // Skip paths such as `:/etc/localtime`, which would change with the host's zone.
     for name in candidates.filter(|name| !name.starts_with([':', '/'])) {
         let offsets = offsets(name, instants);
         if offsets == observed {
@@ -125,7 +125,7 @@ fn identify<'n>(observed: &[i32], instants: &[i64], candidates: impl Iterator<It
     )
 }
 
-/// Never fails: other probes report an unresponsive server.
+/// Reports the server's UTC offsets in January and July. Never fails: other probes report an unresponsive server.
 pub fn probe() -> ProbeResult {
     let year = OffsetDateTime::now_utc().year();
     let [january, july] = ["01", "07"].map(|month| {

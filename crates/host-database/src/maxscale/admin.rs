@@ -17,7 +17,7 @@ const DEFAULT_PASSWORD: &str = "mariadb";
 /// The response for a few servers is a few kilobytes.
 const MAX_BODY: u64 = 1 << 20;
 
-/// A member as MaxScale sees it.
+/// A database server in MaxScale's server list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Server {
     pub name: String,
@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn roles_are_read_from_the_state() {
+    fn writer_and_maintenance_flags_are_parsed_from_the_server_state() {
         for (state, is_writer, in_maintenance) in [
             ("Master, Synced, Running", true, false),
             ("Slave, Synced, Running", false, false),

@@ -14,7 +14,7 @@ use wire::database::maxscale::{MaxscaleMember, MaxscaleSettings};
 
 use self::admin::{Admin, AdminError, Server};
 
-/// Better than every priority in MaxScale's configuration file.
+/// Outranks every priority in MaxScale's configuration file.
 const WRITER_PRIORITY: u64 = 1;
 
 /// A member's role, as its agent reports it.
@@ -46,7 +46,7 @@ pub fn follow_election(settings: &MaxscaleSettings) -> Result<(), Note> {
     Ok(())
 }
 
-/// MaxScale accepts connections even if it can use no member, so only its own view shows whether it works.
+/// Checks MaxScale's server list, because MaxScale accepts connections even if it can use no member.
 pub fn probe(settings: &MaxscaleSettings) -> ProbeResult {
     match Admin::new(settings).and_then(|admin| admin.servers()) {
         Ok(servers) => check_writer(&servers, || roles(settings)).map_or_else(ProbeResult::passed, ProbeResult::failed),
@@ -56,7 +56,7 @@ pub fn probe(settings: &MaxscaleSettings) -> ProbeResult {
     }
 }
 
-/// If the members have no writer either, their probes report that, and another MaxScale would do no better.
+/// Reports a writer that MaxScale cannot use. If there is no writer at all, the members' probes report that.
 fn check_writer<'a>(servers: &[Server], roles: impl FnOnce() -> Vec<(&'a MaxscaleMember, Role)>) -> Option<Note> {
     let is_cut_off = !servers.iter().any(|it| it.is_writer) && roles().iter().any(|(_, role)| *role == Role::Writer);
     is_cut_off.then(|| Note::new("maxscale-no-writer"))
@@ -80,8 +80,8 @@ fn roles(settings: &MaxscaleSettings) -> Vec<(&MaxscaleMember, Role)> {
     })
 }
 
-/// The writer's changes come first, so that MaxScale never prefers a third member in between. During an election, and for
-/// a member whose agent does not answer, MaxScale keeps its previous state.
+/// The updates that MaxScale needs, the writer's first, so that MaxScale never prefers a third member in between.
+/// During an election, and for a member whose agent does not answer, MaxScale keeps its previous state.
 fn changes<'a>(roles: &[(&'a MaxscaleMember, Role)], servers: &[Server]) -> Vec<Change<'a>> {
     let (writers, others): (Vec<_>, Vec<_>) = roles.iter().copied().partition(|(_, role)| *role == Role::Writer);
     if writers.len() != 1 {

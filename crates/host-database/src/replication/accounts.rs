@@ -16,14 +16,15 @@ use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
 pub(super) const REPLICA_USER: &str = "quorate_replica";
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The agent's account for when clients have taken all other connections. It has root's privileges, is valid only from
-/// the host itself, and requires a cluster key that only the host's own services can read.
+/// Creates the agent's account for when clients have taken all other connections. It has root's privileges, is valid
+/// only from the host itself, and requires a cluster key that only the host's own services can read.
 const CREATE_AGENT_ACCOUNT: [&str; 2] = [
     "CREATE USER IF NOT EXISTS 'quorate_agent'@'127.0.0.1' REQUIRE X509",
     "GRANT ALL PRIVILEGES ON *.* TO 'quorate_agent'@'127.0.0.1' WITH GRANT OPTION",
 ];
 
-/// Whether this data has ever belonged to a primary. The schema alone proves nothing: backups have a table there too.
+/// Counts the heartbeat table, which exists once the data has belonged to a primary. The schema alone proves nothing:
+/// backups have a table there too.
 const COUNT_CANARY_TABLE: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
@@ -57,8 +58,8 @@ pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
     Ok(())
 }
 
-/// The first primary may have been a standalone server, with data that is not in its log. Its log therefore restarts
-/// after a transaction that it does not contain, which makes every replica clone the data.
+/// The first primary may have been a standalone server, with data that is not in its log. The log is therefore reset to
+/// start after a gap in the GTIDs, which makes every replica clone the data.
 fn initialize_binlog(session: &mut Session) -> Result<(), SessionError> {
     if session.first::<u64>(COUNT_CANARY_TABLE)? != Some(0) || foreign_schemas().is_empty() {
         return Ok(());

@@ -5,7 +5,7 @@ use host_system::{Error, json_file};
 
 use super::Gate;
 
-/// The previous agent's virtual IPs, if it had several because of an address change.
+/// Lists the virtual IPs of the previous agent process, if it had several during an address change.
 const VIP_CHANGE_FILE: &str = "/run/quorate/moving-addresses.json";
 
 /// Completes an address change when the agent starts with the `wanted` addresses. If the old address simply expired,
@@ -24,7 +24,7 @@ pub fn finish_vip_change(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     json_file::publish(VIP_CHANGE_FILE, &moving)
 }
 
-/// Releases the address, if this host holds it. The gate then rejects connections to it that still arrive here.
+/// Releases the address, if this host holds it. The firewall ([`Gate`]) then rejects late connections to it.
 pub fn release_address(vip: &Vip, gate: &Gate) -> Result<(), Error> {
     if !vip.is_held() {
         return Ok(());

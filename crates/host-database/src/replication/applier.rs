@@ -1,4 +1,4 @@
-//! Detects a manual restart of the applier.
+//! Detects a manual restart of the applier (the replication SQL thread).
 //!
 //! Such a restart discards the relay log, and `sql_slave_skip_counter` or a changed position can make it skip
 //! acknowledged writes. All of that can happen between two inspections, or while the agent is stopped during a pause.
@@ -17,7 +17,7 @@ const FILE: &str = "mariadb-applier.json";
 pub(super) struct Applier {
     /// Identifies the server process.
     pub process: PathBuf,
-    /// The agent renews the instance before it restarts the applier itself.
+    /// The ID from [`instance`]. The agent changes it before it restarts the applier itself.
     pub instance: String,
     /// The thread ID. `None` while the applier is stopped.
     pub thread: Option<u64>,
@@ -34,7 +34,8 @@ struct Checkpoint {
     stopped_manually: bool,
 }
 
-/// `current` is `None` on a primary, and while the binary log cannot show what was applied.
+/// Records which transactions a manual restart may have skipped. `current` is `None` on a primary, and while the binary
+/// log cannot show what was applied.
 pub(super) fn track(data: &Path, current: Option<&Applier>) -> Result<(), Error> {
     let path = Path::new(RUN).join(FILE);
     let before: Option<Checkpoint> = json_file::read(&path);
@@ -72,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_manual_restart_makes_transactions_suspect() {
+    fn only_a_manual_applier_restart_marks_transactions_as_possibly_skipped() {
         // Each step is the process, the instance, the thread (0 while stopped, -1 after an error) and the applied sequence number.
         for (case, steps, expected) in [
             ("running", &[("p", "a", 5_i64, 12)][..], None),

@@ -1,5 +1,5 @@
-//! Reads a replica's own binary log to decide whether it needs a clone: after an errant transaction, and after its applier
-//! has passed the point of an error or a manual restart.
+//! Reads a replica's own binary log to decide whether it needs a clone: after an errant transaction, and after its SQL
+//! thread may have skipped transactions at an error or a manual restart.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -63,7 +63,7 @@ fn discard_harmless(session: &mut Session, errant: &Position) -> Result<bool, Er
     let harmless = match Vec::from_iter(effects)[..] {
         _ if !complete => false,
         [] => true,
-        // Both together could replace an object with an empty one.
+        // A drop and a create together could replace an object with an empty one.
         [Effect::MayCreate | Effect::MayDrop] => has_same_objects_as_primary(session)?,
         _ => false,
     };
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_maintenance_statements_are_harmless() {
+    fn only_maintenance_statements_count_as_changing_no_data() {
         for statement in
             ["flush privileges", "use `a`; ANALYZE TABLE t", "/* cron */ optimize\ntable t", "FLUSH /*!40101 */ TABLES"]
         {

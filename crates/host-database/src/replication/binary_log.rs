@@ -11,7 +11,7 @@ use crate::mariadb::{Session, SessionError, literal};
 pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     // The error follows the column definitions, so only reading the rows shows it.
     match session.named_rows("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
-        // The repair restarts the server, so it needs a second check.
+        // Confirm the failure, because the repair restarts the server.
         Ok(_) => Ok(session.named_rows("SHOW MASTER STATUS")?.is_empty()),
         Err(SessionError::Refused(_)) => Ok(false),
         Err(error) => Err(error),

@@ -13,7 +13,7 @@ use wire::database::replication::{ERRANT, ROWS_DIFFER, SKIPPED};
 const ERRANT_MARKER: &str = "quorate-errant";
 /// Marks an errant transaction that an audit has found to change data.
 const AUDITED_MARKER: &str = "quorate-errant-audited";
-/// Stores the sequence numbers around an error or a manual restart of the applier.
+/// Stores the GTID sequence numbers around an error or a manual restart of the replication SQL thread.
 const SUSPECT_MARKER: &str = "quorate-apply-interrupted";
 const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
@@ -51,7 +51,7 @@ pub(super) fn resolve_errant(data: &Path, harmless: bool) -> Result<(), Error> {
     }
 }
 
-/// The sequence numbers that the applier may skip, and that have not been audited.
+/// The sequence numbers that the SQL thread may skip, and that have not been audited.
 pub(super) fn suspect_range(data: &Path) -> Option<RangeInclusive<u64>> {
     json_file::read(data.join(SUSPECT_MARKER))
 }
@@ -64,7 +64,7 @@ pub(super) fn record_suspect(data: &Path, range: RangeInclusive<u64>) -> Result<
     if previous.as_ref() == Some(&merged) { Ok(()) } else { json_file::publish(data.join(SUSPECT_MARKER), &merged) }
 }
 
-/// Records the result of an audit up to this sequence number.
+/// Records an audit of the binary log up to `through`. `is_complete`: no transaction was skipped.
 pub(super) fn resolve_suspect(data: &Path, through: u64, is_complete: bool) -> Result<(), Error> {
     if !is_complete {
         store::replace(&data.join(SKIPPED_MARKER), b"", 0o644)?;

@@ -21,7 +21,7 @@ const REPLICA_DISABLED: &str = "SLAVESIDE_DISABLED";
 /// Schema and name.
 type EventName = (String, String);
 
-/// In-memory state for one epoch as the primary.
+/// In-memory state for one epoch, which is one term of this server as the primary.
 #[derive(Debug, Default)]
 pub struct EventSyncState {
     /// The epoch in which the state tables were found or created.
@@ -138,7 +138,6 @@ fn read_events(session: &mut Session) -> Result<Vec<Event>, SessionError> {
     Ok(rows.into_iter().map(event).collect())
 }
 
-/// The stored states in `quorate.events`.
 fn stored_states(session: &mut Session) -> Result<BTreeMap<EventName, String>, SessionError> {
     let rows = session.rows::<(String, String, String)>("SELECT of_schema, name, status FROM quorate.events")?;
     Ok(rows.into_iter().map(|(schema, name, status)| ((schema, name), status)).collect())

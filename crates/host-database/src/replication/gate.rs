@@ -31,8 +31,8 @@ pub struct Gate {
 }
 
 impl Gate {
-    /// Installs the rules. Existing permissions are kept, so an agent that restarts within its lease disconnects no
-    /// clients. Otherwise the gate starts closed.
+    /// Installs the rules. The nftables sets keep their elements, so an agent that restarts within its lease
+    /// disconnects no clients. Otherwise the gate starts closed.
     pub fn prepare(&self) -> Result<(), Error> {
         run(&self.rules())?;
         if let Err(error) = run(&self.refusal_rules()) {
@@ -139,7 +139,7 @@ add rule inet {NFTABLES_TABLE} leaving tcp dport {replication_port} tcp flags sy
         )
     }
 
-    /// Rejects in prerouting, because the address is no longer local. Kernels before 5.9 cannot reject there.
+    /// The rules for a released virtual IP. It is no longer local, so they reject in prerouting, which needs Linux 5.9.
     fn refusal_rules(&self) -> String {
         let port = self.port;
         format!(
@@ -150,7 +150,8 @@ add rule inet {NFTABLES_TABLE} passing tcp dport {port} ip6 daddr @yielded6 reje
         )
     }
 
-    /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
+    /// The set changes that open the port. Adding an existing element keeps its old expiry, so it is deleted and added
+    /// again in one transaction.
     fn open_changes(&self, remaining: Duration) -> [SetChange<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
         let new = SetChange::Add { set: "open", key: key(), life: Some(remaining) };
@@ -165,7 +166,7 @@ fn admit_changes(replicas: &[IpAddr]) -> Vec<SetChange<'static>> {
     changes
 }
 
-/// The variant of this set for the address's family.
+/// The name of the nftables set for the address's IP version.
 fn set_of(name: &'static str, address: IpAddr) -> &'static str {
     match (name, address) {
         ("replicas", IpAddr::V6(_)) => "replicas6",
@@ -199,7 +200,7 @@ mod tests {
     const GATE: Gate = Gate { port: 3306, replication_port: 3307 };
 
     #[test]
-    fn installing_the_rules_is_atomic_and_keeps_the_sets() {
+    fn installing_the_nftables_rules_is_atomic_and_keeps_the_sets() {
         let rules = GATE.rules();
         assert!(rules.contains("flush chain") && !rules.contains("flush set") && !rules.contains("delete"), "{rules}");
         let reject = rules.find("tcp dport 3306 reject with tcp reset").unwrap();
@@ -208,14 +209,14 @@ mod tests {
     }
 
     #[test]
-    fn a_blocked_source_is_refused_new_connections_only() {
+    fn blocking_a_replication_source_rejects_only_new_connections() {
         let rules = GATE.rules();
         let mut leaving = rules.lines().filter(|rule| rule.contains("leaving tcp"));
         assert!(leaving.all(|rule| rule.contains("tcp flags syn / fin,syn,rst,ack")), "{rules}");
     }
 
     #[test]
-    fn opening_the_gate_replaces_the_previous_expiry() {
+    fn opening_the_client_port_replaces_the_previous_nftables_timeout() {
         let [first, deletion, last] = GATE.open_changes(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));

@@ -25,7 +25,7 @@ pub fn before_shutdown() -> Result<(), Error> {
     if stopping && status.coordinated && status.leader.is_some() && !is_pinned { release_roles() } else { Ok(()) }
 }
 
-/// Returns when the local server may be stopped.
+/// Hands this host's roles over, and returns when the local server may be stopped.
 pub(super) fn release_roles() -> Result<(), Error> {
     let mut started = Instant::now();
     let mut handed_over = false;

@@ -1,7 +1,7 @@
 //! The primary's heartbeat transaction.
 //!
 //! Each heartbeat also increments the primary key of the row in `quorate.log_chain`. A replica that has missed a
-//! heartbeat cannot find that row, so its applier stops instead of continuing after a gap.
+//! heartbeat cannot find that row, so its SQL thread stops instead of continuing after a gap.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use host_system::pause;
 use super::{COMPONENT, Site, accounts};
 use crate::mariadb::{Session, SessionError, blocker, code, literal, root_login};
 
-/// Long, because after an abandoned heartbeat the next one would wait for its row lock, and mistake it for a client's.
+/// Long, because a heartbeat that timed out keeps its row lock, which the next heartbeat would mistake for a client's.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Errors of files, storage engines and the binary log.
 const STORAGE_ERRORS: [u16; 9] = [3, 1021, 1026, 1030, 1036, 1114, 1180, 1534, 1598];

@@ -19,9 +19,9 @@ use crate::mariadb::{Session, SessionError, allows_writes, blocker, log_files};
 const QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// The error when the source's binary log lacks the position that this replica requests.
 const POSITION_NOT_IN_SOURCE: &str = "1236";
-/// `RESET MASTER` deletes the index of the binary log, and recreates it at once.
+/// How long the binary log's index may be missing. `RESET MASTER` deletes it, and recreates it at once.
 const INDEX_GRACE: Duration = Duration::from_secs(2);
-/// The relay log cannot be read, or cannot be written.
+/// The status fields and error codes for a relay log that cannot be read or written.
 const RELAY_ERRORS: [(&str, &str); 2] = [("last_sql_errno", "1594"), ("last_io_errno", "1595")];
 
 /// The result of one inspection.
@@ -55,7 +55,7 @@ impl Inspector {
         Self { site, settings, session: None, filtered: None, relay_failed: None, index_missing_since: None }
     }
 
-    /// With `reconnect`, the server must also accept a new connection.
+    /// Queries the server's state. With `reconnect`, the server must also accept a new connection.
     pub fn inspect(&mut self, reconnect: bool) -> Inspection {
         let mut found = Inspection::default();
         found.local.data_id = data_identity::identity(&self.site.data_dir);
@@ -126,8 +126,8 @@ impl Inspector {
         }
     }
 
-    /// Like the binary log, a failed relay log stays off until the server restarts. Attempts to restart replication
-    /// erase the error, or hang.
+    /// Whether the relay log ran out of space. It then stays off until the server restarts. The result is remembered,
+    /// because attempts to restart replication erase the error, or hang.
     fn has_relay_failed(&mut self, raw: &RawStatus, status: &ServerStatus) -> bool {
         let has_error =
             |(name, value): (&str, &str)| raw.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value);
@@ -162,7 +162,7 @@ impl Inspector {
 struct RawStatus {
     variables: BTreeMap<String, String>,
     status: BTreeMap<String, String>,
-    /// The connection to a source, if one is set.
+    /// The row of `SHOW ALL SLAVES STATUS`, if a source is set.
     source: Option<BTreeMap<String, String>>,
     applier: Option<u64>,
     foreign_replica: bool,
@@ -290,7 +290,7 @@ impl RawStatus {
         let is_on = |value: Option<&str>| value == Some("1") || value == Some("ON");
         // A clone's binary log is empty until it applies a transaction. Until then, `gtid_slave_pos` has its position.
         let written = position(variable("gtid_binlog_pos"))?.max_per_domain(&position(variable("gtid_slave_pos"))?);
-        // Commits then skip the wait, although the status can stay on.
+        // With `wait_no_slave` off and no replica, commits skip the semi-sync wait, although the status can stay on.
         let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
         Some(ServerStatus {
             instance,
@@ -327,7 +327,7 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
         // A delayed replica could not take over in time. Following the primary again removes the delay.
         sql_running: field("slave_sql_running") == "Yes" && !filters && matches!(field("sql_delay"), "" | "0"),
         received: field("gtid_io_pos").parse().ok()?,
-        // The clone waits until the filter is removed, because one in an option file would corrupt every new clone too.
+        // The clone waits until the filter is removed, because a filter in an option file would corrupt the clone too.
         diverged: field("last_io_errno") == POSITION_NOT_IN_SOURCE
             || (!filters && filter::is_marked(&site.data_dir))
             || may_have_skipped
@@ -467,7 +467,7 @@ mod tests {
     }
 
     #[test]
-    fn a_primary_is_synchronous_only_if_its_status_is_on() {
+    fn a_primary_is_semi_sync_only_if_the_semi_sync_status_is_on() {
         let mut raw = RawStatus { variables: variables("0-1-5", ""), ..RawStatus::default() };
         raw.variables.insert("semi_primary".into(), "1".into());
         raw.variables.insert("read_only".into(), "0".into());

@@ -1,5 +1,4 @@
-//! Identifies an instance (an incarnation) of the server as a replica. An instance still has every write that it has
-//! acknowledged.
+//! A replica's instance ID. While the ID is unchanged, the server still has every write that it has acknowledged.
 //!
 //! The ID is systemd's invocation ID, which identifies the process, and a random suffix. The suffix changes before any
 //! operation that may discard the relay log.

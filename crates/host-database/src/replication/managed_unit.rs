@@ -1,5 +1,5 @@
-//! The database unit that only the agent starts and stops. systemd does not start it at boot, because a start needs a
-//! role.
+//! The database's systemd unit, which only the agent starts and stops. systemd does not start it at boot, because each
+//! start needs a role: primary or replica.
 
 use std::fs;
 use std::path::Path;
@@ -54,8 +54,8 @@ pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     own_gate_and_address(store, cluster, address)
 }
 
-/// Records ownership of the resources that the agent has created outside any step: virtual IPs that were configured
-/// later without a change to the server, and a server that the agent started as soon as it ran.
+/// Records ownership of the resources that the agent has created outside any `apply` step: virtual IPs that were
+/// configured later without a change to the server, and a server that the agent started before its step ran.
 pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
     if !store.owns(&format!("unit:{}", components::AGENT_UNIT))? {
         return Ok(());
@@ -75,7 +75,7 @@ pub fn is_agent_managed(name: &str) -> bool {
     name == UNIT && Path::new(DATA_DIR).join(DATA_FILE).exists()
 }
 
-/// Records ownership of the gate and the virtual IP, which the agent creates.
+/// Records ownership of the nftables rules and the virtual IP, which the agent creates.
 fn own_gate_and_address(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), Error> {
     store.record_original(cluster, "gate:database", || Ok(OriginalState::Nothing))?;
     match address {

@@ -1,4 +1,4 @@
-//! Executes the failover protocol's actions on a host: the gate on the server's ports, the virtual IP, the server
+//! Executes the failover protocol's actions on a host: the firewall on the server's ports, the virtual IP, the server
 //! process, replication and clones. Root only.
 
 mod accounts;
@@ -51,7 +51,7 @@ pub use stale::{close_dead_connections, close_stale_connections};
 pub use tasks::Tasks;
 pub use verify::verify;
 
-/// The component of the events in the history.
+/// The component name under which this module records history events.
 pub const COMPONENT: &str = "replication";
 
 /// The directory for state that must not survive a reboot.
@@ -68,7 +68,7 @@ pub struct Site {
     pub port: u16,
     /// The port for replicas.
     pub replication_port: u16,
-    /// The server's unit.
+    /// The server's systemd unit.
     pub unit: String,
     pub data_dir: PathBuf,
 }

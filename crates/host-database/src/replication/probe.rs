@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn every_unhealthy_state_has_a_note() {
+    fn every_unhealthy_replication_state_reports_its_cause() {
         assert_eq!(evaluate_with(|s| s.leader = None), "false replication-no-primary");
         assert_eq!(evaluate_with(|s| s.record = None), "false replication-not-founded");
         assert_eq!(evaluate_with(|s| s.server.up = false), "false replication-server-down");

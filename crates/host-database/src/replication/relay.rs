@@ -16,13 +16,14 @@ use wire::Note;
 use super::{COMPONENT, binary_log, copy, filter};
 use crate::mariadb::{Session, SessionError, literal};
 
-/// In the data directory, so that it survives a power loss and disappears when the data is replaced.
+/// Marks a relay log that can hold acknowledged writes. It is in the data directory, so that it survives a power loss
+/// and disappears when the data is replaced.
 const MARKER: &str = "quorate-relay-acknowledged";
 /// MariaDB rarely flushes these files. After a power loss they can be empty or refer to deleted logs.
 const POSITION_FILES: [&str; 2] = ["master.info", "relay-log.info"];
 /// The source during a replay. No host has this address, so the agent never starts to receive from it.
 const NO_SOURCE: &str = "relay-log.invalid";
-/// The applier's error at an event that a power loss has truncated.
+/// The SQL thread's error code at an event that a power loss has truncated.
 const TRUNCATED_EVENT: &str = "1594";
 /// The offset of a log's first event.
 const FIRST_EVENT: u64 = 4;
@@ -35,7 +36,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const ENABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 1";
 /// MariaDB's default. An asynchronous replica that flushed every event could not catch up with a busy primary.
 pub(super) const DISABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 10000";
-/// Bounds the search for the first unapplied transaction.
+/// Limits the size of a relay log, which bounds the search for the first unapplied transaction.
 pub(super) const LIMIT_SIZE: &str = "SET GLOBAL max_relay_log_size = 67108864";
 
 /// File, offset, type, server ID, offset on the source, description.
@@ -73,7 +74,7 @@ pub(super) fn protect(session: &mut Session, data: &Path, synced: bool) -> Resul
     Ok(())
 }
 
-/// Ends [`protect`], before the relay log is discarded or after the replica has stopped acknowledging.
+/// Removes the marker of [`protect`], before the relay log is discarded or after the replica has stopped acknowledging.
 pub(super) fn unmark(data: &Path) -> Result<(), Error> {
     if !is_marked(data) {
         return Ok(());
@@ -102,7 +103,7 @@ pub(super) fn remove_position_files(data: &Path) -> Result<(), Error> {
 
 /// Applies the complete transactions of the relay log that the server has not committed, then deletes the log.
 ///
-/// Replication must not have resumed since the server started. The server must not have the server ID with which it writes.
+/// Replication must not have resumed since the server started. `server_id` must be the host's replica ID.
 pub(super) fn replay(data: &Path) -> Result<(), Error> {
     // Listed events include whole statements.
     let mut session = Session::open_for_large_rows(QUERY_TIMEOUT)?;
@@ -127,13 +128,13 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-/// Runs the applier to the end of the relay log. Returns its error number if it stopped earlier, as it does at an event
-/// that a power loss truncated.
+/// Runs the SQL thread to the end of the relay log. Returns its error number if it stopped earlier, as it does at an
+/// event that a power loss truncated.
 fn apply(session: &mut Session) -> Result<Option<String>, Error> {
     if let Some(filter) = filter::find(&replica_status(session)?) {
         return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
     }
-    // A parallel applier reports the end of the log before its workers have committed.
+    // Parallel replication reports the end of the log before its workers have committed.
     session.execute("SET GLOBAL slave_parallel_mode = 'none'")?;
     session.execute("START SLAVE SQL_THREAD")?;
     let stopped_by = loop {
@@ -166,7 +167,7 @@ fn first_unapplied<'f>(
         while page > 1 {
             let query = format!("SHOW RELAYLOG EVENTS IN {} FROM {from} LIMIT {page}", literal(file));
             let events: Vec<Event> = match session.rows(&query) {
-                // A damaged event fails its whole page, so smaller pages approach it.
+                // A damaged event fails its whole page, so retry with a smaller page to read the events before it.
                 Err(SessionError::Refused(_)) => {
                     page /= 2;
                     continue;
@@ -188,7 +189,7 @@ pub(super) fn gtid_of(description: &[u8]) -> Option<Position> {
     std::str::from_utf8(description).ok()?.split(' ').skip_while(|word| *word != "GTID").nth(1)?.parse().ok()
 }
 
-/// Positions the applier. Only a replica without GTID positioning keeps its relay log when it starts.
+/// Positions the SQL thread. Only a replica without GTID positioning keeps its relay log when it starts.
 fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), SessionError> {
     let statement = format!(
         "CHANGE MASTER TO MASTER_HOST = '{NO_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",

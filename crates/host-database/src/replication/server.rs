@@ -1,4 +1,4 @@
-//! Starts the server in a role.
+//! Starts the MariaDB server as a primary or a replica.
 
 use std::fs;
 use std::time::Duration;
@@ -25,7 +25,8 @@ const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
 /// keeps them. The role is valid for this start only, so nothing else can start the server.
 pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     wait_until_stopped(unit);
-    // An operator who stops both units with one command assumes that the server is down, and may then change its files.
+    // An operator who stops the agent and the server with one command assumes that the server is down, and may then
+    // change its files.
     if systemd::has_stop_job(components::AGENT_UNIT) {
         return Err(Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", "the agent is being stopped")));
     }
@@ -54,8 +55,8 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
         .map_err(Error::file("writing", ROLE_FILE))
 }
 
-/// Waits for systemd to finish stopping the unit. Its last action deletes the role file, which would be the next
-/// start's.
+/// Waits for systemd to finish stopping the unit. The stop ends by deleting the role file, and would otherwise delete
+/// the one for the next start.
 fn wait_until_stopped(unit: &str) {
     let is_up = || unit::active_state(unit).is_ok_and(|state| state == "active" || state == "deactivating");
     Retry::new(STOP_TIMEOUT, Duration::from_millis(20)).until_true(|| !is_up());

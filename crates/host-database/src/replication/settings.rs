@@ -1,4 +1,5 @@
-//! The variables that replication's guarantee depends on. The protocol itself manages `read_only` and the semi-sync switches.
+//! The server variables that lossless failover depends on. The failover protocol itself manages `read_only` and the
+//! semi-sync switches.
 
 use super::COMPONENT;
 use crate::mariadb::guarded::{self, COMMON, GuardedVariable};
@@ -37,10 +38,10 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// A replica silently skips events with its own server ID. But a primary that crashed has its unacknowledged tail
-    /// truncated, and must receive the acknowledged part of it from its successor: with 10.11.19 and an unchanged ID, a row
-    /// was missing on the former primary alone. (The server makes an exception while `rpl_semi_sync_slave_enabled` is on,
-    /// but would then acknowledge too.) Replication is never circular here, so a replica has an ID that no primary uses.
+    /// This host's server ID as a replica, which no primary uses. A replica silently skips events with its own ID, but
+    /// a crashed primary truncates its binary log and must fetch some of its own events again from its successor. With
+    /// an unchanged ID, 10.11.19 lost a row. (`rpl_semi_sync_slave_enabled` prevents the skip, but also enables
+    /// acknowledgements.) A second ID is safe because replication is never circular here.
     pub(super) fn replica_id(self) -> u32 {
         self.server_id ^ (1 << 31)
     }

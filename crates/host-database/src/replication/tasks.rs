@@ -1,5 +1,5 @@
-//! Executes the protocol's tasks on the server, one at a time. Each is idempotent: it checks the state, and makes only
-//! the missing changes.
+//! Executes the failover protocol's tasks on the server, one at a time. Each is idempotent: it checks the state, and
+//! makes only the missing changes.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -17,9 +17,9 @@ use super::{
 };
 use crate::mariadb::{Session, SessionError, blocker, guarded, literal, log_files, quote};
 
-/// For statements that wait for threads to end.
+/// Allows for statements that wait for threads to end.
 const STATEMENT_TIMEOUT: Duration = Duration::from_secs(20);
-/// For `read_only=1`, which waits for in-flight commits, and indefinitely if one of them waits for an acknowledgement.
+/// The timeout of `read_only=1`, which waits for in-flight commits, even those that are never acknowledged.
 const QUIESCE_TIMEOUT: Duration = Duration::from_secs(2);
 /// `slave_net_timeout`, after which a replica reconnects. The source sends a heartbeat twice a second.
 const NET_TIMEOUT_S: u32 = 2;
@@ -64,8 +64,8 @@ impl Tasks {
         }
     }
 
-    /// Applies the configured durability to a replica that was already synchronous when the agent started, and finishes
-    /// a relay log replay that the previous agent began.
+    /// Applies the `sync_relay_log` setting to a replica that was already synchronous when the agent started, and
+    /// finishes a relay log replay that the previous agent began.
     pub fn apply_durability(&self) -> Result<(), Error> {
         if !processes::has_processes(&self.site.unit) {
             return Ok(());
@@ -246,7 +246,7 @@ impl Tasks {
 
     fn detach(&self) -> Result<(), Error> {
         let mut session = open()?;
-        // The last chance before the relay log is deleted.
+        // Save or apply the relay log now, because `RESET SLAVE ALL` deletes it.
         if relay::has_failed_applier(&mut session, &self.site.data_dir)? {
             relay::preserve(&mut session, &self.site.data_dir);
         }
@@ -279,7 +279,7 @@ impl Tasks {
     fn rebuild(&self, host: &str) -> Result<(), Error> {
         let donor = Donor { host: host.to_owned(), address: (self.address(host)?, self.copy_port).into() };
         copy::repair(&self.site.data_dir)?;
-        // The primary refuses other clones while the connection is open, so no two copies are replaced at once.
+        // The donor refuses other clones while the connection is open, so only one replica is rebuilt at a time.
         let (new, _connection) = copy::receive(&donor, &self.trust, &self.site.data_dir)?;
         processes::stop(&self.site.unit);
         copy::replace(&new, &self.site.data_dir)
@@ -377,8 +377,8 @@ fn replica_status(session: &mut Session) -> Result<Option<BTreeMap<String, Strin
 
 /// Starts the I/O thread. With `reconnect`, stops it first.
 ///
-/// With GTIDs, starting the I/O thread while the SQL thread is stopped discards the relay log. The server therefore
-/// counts as a new instance until the SQL thread was seen running both before and after. Only the agent starts that
+/// With GTIDs, starting the I/O thread while the SQL thread is stopped discards the relay log. The [`instance`] ID is
+/// therefore changed, and restored only if the SQL thread runs both before and after. Only the agent starts that
 /// thread.
 fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     let before = instance::renew()?;

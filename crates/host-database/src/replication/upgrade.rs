@@ -1,4 +1,4 @@
-//! After its first start in a new version, Debian's unit upgrades the server's own tables in the background.
+//! After its first start in a new version, Debian's unit upgrades the server's system tables in the background.
 //!
 //! A promotion kills all sessions, including the upgrade's, and nothing would restart it. A replica therefore starts to
 //! replicate only after the upgrade.
@@ -23,7 +23,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_patch_release_needs_no_upgrade() {
+    fn a_patch_release_needs_no_system_table_upgrade() {
         let recorded = ["11.8.2-MariaDB\0", "10.11.19-MariaDB", "11.4.9-MariaDB", ""];
         assert_eq!(
             recorded.map(|recorded| same_series(recorded, "11.8.9-MariaDB-0+deb13u1")),

@@ -19,7 +19,7 @@ use crate::mariadb::{Session, SessionError, damage, literal};
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 const LOCKED_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(300);
 
-/// In order of severity.
+/// The result of comparing a table or a chunk, in order of severity.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Outcome {
     Identical,
@@ -88,7 +88,8 @@ impl Comparison {
         divergence::record_tables(data, &recorded)
     }
 
-    /// The primary runs no comparison of its own, so its generated columns are checked from here.
+    /// Checks defaults, sequences and generated columns. The primary runs no comparison itself, so its generated
+    /// columns are checked too.
     fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), SessionError> {
         damage::compare_defaults([&mut self.replica, &mut self.primary], schema, table, result)?;
         damage::check_sequences(&mut self.replica, schema, table, result)?;
@@ -107,7 +108,7 @@ impl Comparison {
                 return Ok(outcome);
             }
             after = through;
-            // Leaves the servers at least half of the time for clients.
+            // Throttle, so that the comparison loads the servers at most half of the time.
             sleep(started.elapsed());
         }
     }

@@ -1,4 +1,4 @@
-//! The triggers that reject writes to a new table until it is complete.
+//! Guards: triggers that reject writes to a swapped-in table until its own triggers, defaults and keys exist.
 
 use super::{Move, NEW_PREFIX, OLD_PREFIX, TableName, digest, existing_tables, triggers};
 use crate::mariadb::{Session, SessionError, code, qualified};
@@ -7,7 +7,8 @@ const PREFIX: &str = "quorate_guard_";
 const EVENTS: [&str; 3] = ["insert", "update", "delete"];
 const MESSAGE: &str = "Quorate is replacing this table. Try again; if this error persists, run: quorate status";
 
-/// Derived from the staged name, because a rollback guards another table with the same live name.
+/// The name prefix of a table's guards. It uses the staged name, because a rollback guards another table with the same
+/// live name.
 fn prefix(table: &Move) -> String {
     format!("{PREFIX}{}_", digest(&table.aside.sql()))
 }

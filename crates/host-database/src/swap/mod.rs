@@ -4,8 +4,9 @@
 //! table with triggers cannot leave its schema, and the names of triggers and foreign keys are unique in a schema. The
 //! steps are therefore:
 //!
-//! 1. [`Swap::prepare`] moves each table that will be incomplete into its schema under a hidden name, and gives it *guards*:
-//!    triggers that reject every write. No live table changes, and [`Swap::cancel`] undoes this step.
+//! 1. [`Swap::prepare`] moves each table that still lacks triggers, defaults or keys into its live schema under a
+//!    hidden name, and gives it *guards*: triggers that reject every write. No live table changes, and
+//!    [`Swap::cancel`] undoes this step.
 //! 2. [`Swap::commit`] renames the tables. An old table with triggers keeps them, and gets a hidden name.
 //! 3. [`Swap::remove_old_tables`] moves those old tables out of the schema, which frees their names.
 //! 4. The caller creates the triggers, and the other objects that writes depend on.
@@ -172,7 +173,7 @@ impl Swap {
         self.incoming.iter().filter(|table| self.guarded.contains(&table.live))
     }
 
-    /// A key of a staged table, with the final names of its tables.
+    /// A staged table's foreign key, with the live names of both tables.
     fn with_live_names(&self, key: &ForeignKey) -> ForeignKey {
         let live = |schema: &str, table: &str| {
             let staged = TableName::new(schema, table);
@@ -200,7 +201,7 @@ pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), S
     Ok(())
 }
 
-/// Runs a query once for the schema of each name. With a condition on one schema, the server opens no other.
+/// Runs a query once per schema in `names`, so that the server opens no other schema.
 fn in_schemas<'n>(
     session: &mut Session,
     names: impl Iterator<Item = &'n TableName>,

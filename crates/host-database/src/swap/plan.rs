@@ -1,4 +1,4 @@
-//! Decides which tables of a swap need guards, and which foreign keys are deferred.
+//! Decides which tables of a swap need guards (triggers that reject writes), and which foreign keys are deferred.
 
 use std::collections::BTreeSet;
 
@@ -12,12 +12,13 @@ use crate::mariadb::{Session, SessionError};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
     pub live: TableName,
-    /// In a schema that clients do not use.
+    /// The name in a staging or archive schema, which clients do not use.
     pub aside: TableName,
 }
 
 impl Swap {
-    /// `incomplete` has the live names of the incoming tables that get triggers, defaults or keys after the commit.
+    /// Plans a swap. `incomplete` has the live names of the incoming tables that get triggers, defaults or keys after
+    /// the commit.
     pub fn plan(
         session: &mut Session,
         incoming: Vec<Move>,
@@ -58,9 +59,9 @@ impl Swap {
         Ok(swap)
     }
 
-    /// Two keys with one name conflict if their tables are ever in the schema together: a guarded table arrives before the
-    /// commit, and an old one with triggers leaves after it. Both tables of a deferred key are guarded, which can cause
-    /// more conflicts.
+    /// Defers the staged foreign keys whose names are taken. Two keys with one name conflict if their tables are ever
+    /// in the schema together: a guarded table arrives before the commit, and an old one with triggers leaves after it.
+    /// Both tables of a deferred key are guarded, which can cause more conflicts.
     fn defer_conflicting(&mut self, mut staged_keys: Vec<ForeignKey>, old_keys: &[ForeignKey]) {
         loop {
             let conflicts = |staged: &ForeignKey| {

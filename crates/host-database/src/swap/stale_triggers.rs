@@ -13,7 +13,7 @@ use crate::mariadb::{Session, SessionError, code};
 
 pub const ATTEMPTS: u32 = 10;
 
-/// Every attempt makes the clients open the table again. The next one succeeds if they have finished that.
+/// Backs off: every attempt makes the clients reopen the table, and the next attempt succeeds once they have done so.
 pub fn pause_after(attempt: u32) {
     std::thread::sleep(Duration::from_millis(20) * attempt);
 }
@@ -37,8 +37,8 @@ pub fn create(session: &mut Session, statement: &str) -> Result<(), SessionError
     session.execute(statement).map(drop)
 }
 
-/// A failed `DROP TRIGGER` deletes the file by which the server finds the trigger's table. A rename writes it again, and
-/// quotes the table's name in the definitions of its triggers.
+/// Renames the table and back. A failed `DROP TRIGGER` deletes the file by which the server finds the trigger's table.
+/// A rename writes it again, and quotes the table's name in the definitions of its triggers.
 pub(super) fn make_droppable(session: &mut Session, table: &TableName) -> Result<(), SessionError> {
     let (live, hidden) = (table.sql(), table.hidden(NEW_PREFIX).sql());
     rename(session, &[(live.clone(), hidden.clone()), (hidden, live)])

@@ -53,7 +53,7 @@ pub(super) fn read(
         }
         let defaults = default_roles.iter().filter(|edge| user_and_host(edge, "") == id);
         account.default_roles.extend(defaults.map(|edge| user_and_host(edge, "role_")));
-        // The only password that is known in plain text.
+        // Only the import account's own password is known in plain text.
         let password = login.password.as_ref().map(Secret::expose).filter(|password| !password.is_empty());
         if let Some(password) = password.filter(|_| server.account == format!("{}@{}", id.0, id.1)) {
             account.authentication = Some(Secret::new(native_hash(password)));
@@ -73,7 +73,8 @@ pub(super) fn read(
     Ok(accounts)
 }
 
-/// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and has no grants for them.
+/// Runs the `SHOW GRANTS` statements. A server with `skip_name_resolve` lists the accounts with host names, but ignores
+/// them and has no grants for them.
 fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
     let is_ignored = |error: &SessionError| error.code() == Some(code::NO_SUCH_GRANT);
     match query_batch(session, statements) {

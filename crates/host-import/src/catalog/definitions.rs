@@ -20,8 +20,8 @@ const LIST_QUERIES: [&str; 4] = [
      FROM information_schema.EVENTS WHERE event_schema IN ({}) ORDER BY event_name",
 ];
 
-/// A kind in [`LIST_QUERIES`], its keyword in `SHOW CREATE`, the column with the definition, and its kind unless it
-/// holds rows.
+/// The type name from [`LIST_QUERIES`], the `SHOW CREATE` keyword, the result column with the definition, and the
+/// object kind (`None` for tables and sequences).
 type Kind = (&'static str, &'static str, &'static str, Option<ObjectKind>);
 const KINDS: [Kind; 8] = [
     ("BASE TABLE", "TABLE", "create table", None),
@@ -78,8 +78,8 @@ pub(super) fn read_contents(session: &mut Session, schemas: &mut [Schema]) -> Re
 fn add(session: &mut Session, schema: &mut Schema, entry: &Row, kind: Kind, mut create_row: Row) -> Result<(), Error> {
     let (_, _, column, kind) = kind;
     let name = field(entry, "name").to_owned();
-    // A replacement character in an object would silently change a literal. In a table definition, such literals are
-    // restored.
+    // U+FFFD in a view or stored program may be a corrupted literal, so reject it. For tables, `restore_literals`
+    // recovers the original.
     let is_intact = |create: &String| kind.is_none() || !create.contains(char::REPLACEMENT_CHARACTER);
     let Some(create) = create_row.remove(column).filter(|create| !create.is_empty() && is_intact(create)) else {
         return Err(Error::Noted(Note::new("import-check-unreadable").with("name", format!("{}.{name}", schema.name))));

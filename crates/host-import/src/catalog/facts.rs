@@ -1,4 +1,4 @@
-//! Reads the facts about the target that the check needs.
+//! Reads the facts about the target server that the pre-import check needs.
 
 use std::collections::BTreeSet;
 use std::path::Path;

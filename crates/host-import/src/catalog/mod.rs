@@ -25,7 +25,8 @@ const BATCH_SIZE: usize = 200;
 /// Values by the lower-case name of their column, without NULLs.
 type Row = BTreeMap<String, String>;
 
-/// Fails if the account cannot see everything, because an incomplete catalog would look like dropped objects.
+/// Reads the source's catalog. Fails if the account cannot see everything, because an incomplete catalog would look
+/// like dropped objects.
 pub(crate) fn read(source: &mut Session, login: &ExternalServer, options: &Options) -> Result<Catalog, Error> {
     let mut catalog = Catalog { server: server::identify(source).map_err(error)?, ..Catalog::default() };
     if !import::is_supported(&catalog.server) {
@@ -51,7 +52,7 @@ pub(crate) fn read(source: &mut Session, login: &ExternalServer, options: &Optio
     Ok(catalog)
 }
 
-/// `is_staged`: the data is already on the target's disk.
+/// Plans the import of `catalog` into the target. `is_staged`: the data is already on the target's disk.
 pub(crate) fn plan(target: &Target, catalog: &Catalog, options: &Options, is_staged: bool) -> Result<Plan, Error> {
     let facts = facts::read(&mut target.reader()?, catalog, options, is_staged)?;
     Ok(import::plan(catalog, &facts, options))

@@ -8,7 +8,7 @@ use wire::database::import::{Flavor, SourceServer, Upstream};
 
 use super::{Row, field, query_first_supported};
 
-/// A variable's name in some versions, and the name that the check uses.
+/// A variable's name in some versions, and the name that the pre-import check uses.
 const ALIASES: [(&str, &str); 2] =
     [("tx_isolation", "transaction_isolation"), ("log_replica_updates", "log_slave_updates")];
 

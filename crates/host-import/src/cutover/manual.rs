@@ -1,4 +1,4 @@
-//! The cutover of a source whose writes the operator stops, because the import's account may not.
+//! The cutover of a source whose writes the operator stops, because the import's account lacks the privileges.
 //!
 //! Nothing on the source changes, and nothing keeps its clients from writing. The worker therefore works from a snapshot,
 //! and publishes only if the log shows no later change to the imported schemas.
@@ -16,11 +16,11 @@ use crate::{catalog, freeze};
 
 /// The imported schemas must stay unchanged for at least this long.
 const MIN_IDLE_TIME: Duration = Duration::from_secs(5);
-/// Shorter transactions can be the provider's, or belong to other schemas.
+/// An open transaction of this age blocks the cutover. Younger ones can be the cloud provider's, or use other schemas.
 const OPEN_TRANSACTION_SECONDS: u64 = 3;
 
 impl Run<'_> {
-    /// Does the work that needs no pause, and finds blocking problems before the operator stops the applications.
+    /// Does the work that needs no write pause, and finds blocking problems before the operator stops the applications.
     pub fn prepare_manual_cutover(&mut self) -> Result<(), Error> {
         self.require_log()?;
         let mut session = source::open_short(self.source()?)?;
@@ -57,7 +57,7 @@ impl Run<'_> {
         if freeze::oldest_uncommitted_seconds(&mut session)? >= OPEN_TRANSACTION_SECONDS {
             return Err(Error::Noted(Note::new("import-job-open-transaction")));
         }
-        // The follower ignores tables and objects that the plan lacks.
+        // Binlog replay ignores tables and objects that the plan lacks.
         let is_redefined = self.source_definitions()? != definitions;
         self.unverified.clear();
         self.catch_up()?;
@@ -73,7 +73,7 @@ impl Run<'_> {
         if self.plan.check.follows { Ok(()) } else { Err(Error::Noted(Note::new("import-job-manual-needs-log"))) }
     }
 
-    /// Omits the estimated sizes, which change by themselves.
+    /// The source's definitions without the size estimates, which change even without writes.
     fn source_definitions(&self) -> Result<Vec<Schema>, Error> {
         let (server, options) = (self.source()?, Options { skip_accounts: true, ..self.job.options.clone() });
         let mut schemas = catalog::read(&mut source::open(server)?, server, &options)?.schemas;

@@ -11,7 +11,7 @@ use wire::database::import::OnDuplicate;
 /// identical.
 pub(super) const COUNTER: &str = "@repeated_rows";
 
-/// The clause that applies the rule to an `INSERT` into a staged table. `None` if the result could differ from the source's.
+/// The `ON DUPLICATE KEY UPDATE` clause that emulates `rule`. `None` if the result could differ from the source's.
 pub(super) fn clause(
     session: &mut Session,
     schema: &str,

@@ -12,7 +12,7 @@ use super::duplicates::{self, COUNTER};
 const ATTEMPTS: u32 = 10;
 const DATA_TRUNCATED: u16 = 1265;
 
-/// `schema` is the staging schema. Returns the number of rows that were skipped or replaced, as the dump demands.
+/// Inserts into the staging schema `schema`. Returns the number of duplicate rows that were skipped or replaced.
 pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable>, batch: Batch) -> Result<u64, Error> {
     let Batch { head, line, empty_enums, values, .. } = batch;
     let table = format!("{}.{}", quote(schema), quote(&head.table.table));
@@ -59,7 +59,7 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
     session.first::<Option<u64>>(&format!("SELECT {COUNTER}"))?.flatten().ok_or(error)
 }
 
-/// A strict mode would reject legitimate values, so the last statement's warnings are counted instead.
+/// One of the last statement's warnings, if it had more than `expected`. A strict SQL mode would reject valid values.
 fn unexpected_warning(
     session: &mut Session,
     expected: u64,
@@ -85,7 +85,7 @@ fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<Stri
     String::from_utf8(values).map_err(|error| error.utf8_error())
 }
 
-/// `reset` runs before each attempt, because a rollback does not restore variables.
+/// Retries after a deadlock. `reset` runs before each attempt, because a rollback does not restore variables.
 fn execute(session: &mut Session, statement: &str, reset: Option<&str>) -> Result<(), SessionError> {
     let mut attempt = || reset.into_iter().chain([statement]).try_for_each(|sql| session.execute(sql).map(drop));
     for _ in 1..ATTEMPTS {

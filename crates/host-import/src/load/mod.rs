@@ -28,7 +28,7 @@ const SETTINGS: &str = "SET SESSION foreign_key_checks = 0, unique_checks = 1, c
 /// MySQL rounds the fractional seconds that a column cannot hold, but MariaDB truncates them.
 const MYSQL_SETTINGS: &str = "SET SESSION sql_mode = CONCAT(@@sql_mode, ',TIME_ROUND_FRACTIONAL')";
 
-/// The load of this process's connection, which spans many requests.
+/// The dump load in progress, which spans many requests of the CLI.
 static LOAD: Mutex<Option<Arc<Load>>> = Mutex::new(None);
 
 pub(crate) fn handle_dump_request(
@@ -87,7 +87,7 @@ struct Load {
     /// The number of rows of each table that `INSERT IGNORE` has skipped or `REPLACE` has replaced.
     duplicates: Mutex<BTreeMap<TableId, u64>>,
     zoned: BTreeMap<TableId, ZonedTable>,
-    /// There are as many sessions as the CLI has had batches in progress.
+    /// The session pool. It grows to the number of batches that the CLI sends in parallel.
     idle: Mutex<Vec<Session>>,
     parts: Mutex<BTreeMap<u64, Vec<u8>>>,
     lease: Lease,
@@ -178,8 +178,8 @@ impl Load {
     }
 }
 
-/// Only the server's parser knows where a stored program ends. Sessions run every statement in a text, but `PREPARE`
-/// rejects a second one, and runs none.
+/// Rejects a definition that contains a second statement, which a session would run too. Only the server's parser knows
+/// where a stored program ends, and `PREPARE` parses without running anything.
 fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
     for schema in &plan.schemas {
         let Some(staged) = staging.schema(&schema.name) else { continue };
@@ -193,7 +193,7 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
                     let note = Note::new("import-dump-object-syntax").with("error", error);
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
                 }
-                // The rehearsal reports other errors in the definition.
+                // `Staging::rehearse` reports other errors in the definition.
                 Ok(_) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::Denied(_)) => {}
                 Err(error) => return Err(error.into()),
             }

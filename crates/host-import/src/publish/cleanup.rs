@@ -29,8 +29,8 @@ impl Record {
         if self.swap.is_none() { self.finish_legacy_publication(session, staging, plan) } else { Ok(()) }
     }
 
-    /// Completes a publication that version 5afc82c0 started. That version hid the old tables first, and renamed the
-    /// tables in several steps.
+    /// Completes a publication that an older Quorate (commit 5afc82c0) started. That version hid the old tables first,
+    /// and renamed the tables in several steps.
     fn finish_legacy_publication(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
         let mut moves = Vec::new();
         for schema in &self.schemas {

@@ -1,4 +1,5 @@
-//! Gives the staged tables their final names with [`host_database::swap`], and creates everything that belongs to them.
+//! Publication: gives the staged tables their final names with [`host_database::swap`], and creates the accounts, views
+//! and stored programs.
 //!
 //! Each step checks the current state and does only the remaining work, so any host can repeat an interrupted
 //! publication.
@@ -27,7 +28,8 @@ use crate::staging::{self, Staging, rewrite};
 /// How long the swap waits for transactions that use the replaced tables. The source's writes are stopped meanwhile.
 const LOCK_WAIT_SECONDS: u32 = 10;
 
-/// Returns notes for the operator. After the swap, a rejected object or grant causes a note, not an error.
+/// Makes the staged tables live, and returns notes for the operator. After the swap, a rejected object or grant causes
+/// a note, not an error.
 pub fn publish(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -> Result<Vec<Note>, Error> {
     let notes = without_key_checks(session, |session| {
         if !has_begun(session, staging)? {
@@ -46,7 +48,7 @@ pub fn publish(session: &mut Session, staging: &Staging, plan: &Plan, replace: b
     Ok(notes)
 }
 
-/// Until the publication has begun, no live table has changed, and the import can be aborted.
+/// Whether the swap has committed. Until then, no live table has changed, and the import can be aborted.
 pub fn has_begun(session: &mut Session, staging: &Staging) -> Result<bool, Error> {
     Ok(State::published(staging.id()).exists(session)?)
 }
@@ -121,7 +123,7 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
     for schema in &plan.schemas {
         staging::set_defaults(session, &schema.name, schema)?;
         let mut live = Contents::read(session, &schema.name)?;
-        // Created by an earlier writer, which may have failed before it recorded whether they are enabled.
+        // Recreate events from an earlier writer, which may have failed before it recorded whether they are enabled.
         for event in std::mem::take(&mut live.replicated_events) {
             if schema.objects.iter().any(|object| object.kind == ObjectKind::Event && object.name == event.name) {
                 event.drop_from(session, &schema.name)?;
@@ -143,7 +145,7 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
 /// The remaining tasks, in order.
 #[derive(Default)]
 struct Work<'p> {
-    /// A trigger needs its definer's grants, and may use any routine or view.
+    /// Tasks that precede client writes. A trigger needs its definer's grants, and may use any routine or view.
     for_writes: Vec<Task<'p>>,
     /// Scheduled events are created last, because they start to run at once.
     events: Vec<Task<'p>>,

@@ -1,5 +1,5 @@
-//! The state that a publication stores before it changes a live schema. Afterwards, old and new contents cannot be
-//! distinguished.
+//! The state that is stored before the staged tables are swapped into the live schemas (the publication). Afterwards,
+//! old and new contents cannot be distinguished.
 
 use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, quote};
@@ -16,7 +16,7 @@ const STATE_KEY: &str = "replaced";
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct Record {
-    /// `None` in a record of version 5afc82c0.
+    /// `None` if an older Quorate (commit 5afc82c0) wrote the record.
     pub(super) swap: Option<Swap>,
     /// The destination schemas that the publication creates.
     pub(super) created: Vec<String>,

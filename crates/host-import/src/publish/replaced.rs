@@ -20,6 +20,7 @@ const MAX_NAME_LENGTH: usize = 64;
 #[serde(rename_all = "camelCase")]
 pub(super) struct ReplacedSchema {
     pub name: String,
+    /// The archive schema.
     pub kept_in: String,
     pub objects: Vec<StoredObject>,
 }
@@ -98,7 +99,7 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
     Ok(())
 }
 
-/// The object's values for the table of definitions.
+/// The object's SQL values for its row in [`DEFINITIONS_TABLE`].
 fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, SessionError> {
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
     let create_row = match object.in_dialect(session, |session| session.named_rows(&query)) {
@@ -126,7 +127,7 @@ fn archive_prefix(id: &str) -> String {
     format!("quorate_kept_{id}_")
 }
 
-/// Ends with the schema's own name if that is safe on every server and file system.
+/// The archive schema's name. It ends with the original name if that is safe on every server and file system.
 fn archive_name(id: &str, schema: &str) -> String {
     let prefix = archive_prefix(id);
     let is_plain = schema.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));

@@ -1,4 +1,4 @@
-//! The statements of a publication whose rejection is reported without stopping it.
+//! The statements that run after the staged tables go live. A rejected one is reported, and does not stop the import.
 
 use host_database::mariadb::keys::ForeignKey;
 use host_database::mariadb::{Session, SessionError, quote};

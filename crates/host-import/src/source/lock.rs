@@ -153,7 +153,7 @@ impl Activity {
     }
 }
 
-/// The global lock waits for writes before it flushes, so a timeout during a write does not block later statements.
+/// Writes are harmless: the global lock waits for them before it flushes, so a timeout blocks no later statement.
 fn is_write(statement: &str) -> bool {
     let first = import::lexer::tokens(statement).find(import::lexer::Token::is_code);
     first.is_some_and(|first| ["insert", "update", "delete", "replace", "commit"].contains(&first.text))

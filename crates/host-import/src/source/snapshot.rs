@@ -79,7 +79,8 @@ fn begin_without_position(
 
 /// MariaDB reports each session's snapshot position. If they keep differing, only the largest matching group is kept.
 fn begin_on_mariadb(monitor: &mut Session, sessions: &mut Vec<Session>) -> Result<Option<Position>, Error> {
-    // The worker may already have applied a transaction that is logged but not yet committed.
+    // The snapshot must reach the current binlog position, because the import may already have applied a transaction
+    // that is logged but not yet committed.
     let Some(logged) = position(monitor)? else { return begin(sessions).map(|()| None) };
     let started = Instant::now();
     loop {
@@ -87,7 +88,7 @@ fn begin_on_mariadb(monitor: &mut Session, sessions: &mut Vec<Session>) -> Resul
         let positions = sessions.iter_mut().map(snapshot_position).collect::<Result<Vec<_>, _>>()?;
         let count = |position: &Position| positions.iter().filter(|other| *other == position).count();
         let Some(best) = positions.iter().max_by_key(|position| count(position)) else { return Ok(None) };
-        // Halve the required number of matching sessions after each `LOCK_FREE_TIMEOUT`.
+        // Halve the required number of matching sessions after each `TIMEOUT_WITHOUT_LOCK`.
         let needed = sessions.len() >> (started.elapsed().as_millis() / LOCK_FREE_TIMEOUT.as_millis()).min(8);
         if needed == 0 || (count(best) >= needed && best.has_reached(&logged)) {
             let mut agrees = positions.iter().map(|position| position == best);
@@ -146,7 +147,8 @@ fn begin_on_mysql(
     Err(Error::Noted(failure))
 }
 
-/// A transaction owns a GTID, or counts as anonymous, from before it is logged until it is committed.
+/// Whether a commit is in progress. A transaction owns a GTID, or counts as anonymous, from before it is logged until
+/// it is committed.
 fn is_committing(session: &mut Session) -> Result<bool, SessionError> {
     let owned: Option<String> = session.first("SELECT @@GLOBAL.gtid_owned")?;
     let anonymous: Option<(String, String)> =

@@ -39,7 +39,7 @@ impl StoredObject {
     }
 }
 
-/// Empty if the schema does not exist.
+/// The tables and objects of one schema. Empty if the schema does not exist.
 pub(crate) struct Contents {
     /// Base tables and sequences.
     pub tables: BTreeSet<String>,

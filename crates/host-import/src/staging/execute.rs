@@ -1,4 +1,4 @@
-//! Runs the DDL of staging and publication.
+//! Runs the import's DDL, in the staging schemas and in the live ones.
 
 pub(crate) use host_database::mariadb::qualified;
 use host_database::mariadb::{Session, SessionError, literal, quote};
@@ -19,7 +19,7 @@ pub(crate) fn rejection_reason(error: SessionError) -> Result<String, Error> {
     }
 }
 
-/// Lets tables be created and dropped in any order, and keys be added without reading rows.
+/// Runs `work` without foreign key checks, so that table order is irrelevant and adding a key reads no rows.
 pub(crate) fn without_key_checks<T>(
     session: &mut Session,
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn transient_errors_are_not_rejections() {
+    fn transient_errors_do_not_count_as_a_rejected_statement() {
         for (error, is_rejection) in [
             (SessionError::refused(1064, "syntax"), true),
             (SessionError::Missing("no table".into()), true),

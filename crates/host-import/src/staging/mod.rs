@@ -1,4 +1,4 @@
-//! The staging schemas, which hold the imported tables until publication. Clients do not use them.
+//! The staging schemas, which hold the imported tables until they go live (the publication). Clients do not use them.
 
 pub(crate) mod contents;
 pub(crate) mod execute;
@@ -58,8 +58,7 @@ impl Staging {
         without_key_checks(session, |session| {
             Record::discard(session, &self.id)?;
             let missing = self.missing(session, plan)?;
-            // Delete the fingerprints first, so that an interruption cannot leave one that describes another
-            // definition.
+            // Delete the stored definition digests first, so that an interruption cannot leave an outdated one.
             state.delete(session, missing.iter().map(fingerprint_key))?;
             self.prune(session, plan, &missing)?;
             let created: Vec<_> = plan.tables().filter(|(id, _)| missing.contains(id)).collect();
@@ -132,7 +131,7 @@ impl Staging {
                 continue;
             }
             let staged = Contents::read(session, &name)?;
-            // Leftovers of an interrupted rehearsal.
+            // Drop the objects that an interrupted `rehearse` has left.
             staged.objects.iter().try_for_each(|object| object.drop_from(session, &name))?;
             let is_current = |table: &&PlannedTable| {
                 !missing.contains(&TableId { schema: schema.name.clone(), table: table.name.clone() })
@@ -223,7 +222,7 @@ pub(crate) fn set_defaults(session: &mut Session, name: &str, planned: &PlannedS
     Ok(())
 }
 
-/// The name of the empty copy on which a table's triggers are rehearsed.
+/// The name of the empty copy on which a table's triggers are test-created.
 pub(crate) fn hidden_name(table: &str) -> String {
     format!("quorate_new_{}", digest(table))
 }
@@ -253,14 +252,14 @@ mod tests {
     }
 
     #[test]
-    fn a_staging_name_depends_only_on_the_import_and_the_schema() {
+    fn a_staging_schema_name_depends_only_on_the_import_id_and_source_schema() {
         let long = "库".repeat(64);
         let all = staging("20270102193000", &["a", "shop", "Shop", &long]);
         assert_eq!(all.schema("shop"), staging("20270102193000", &["shop"]).schema("shop"));
         assert_ne!(all.schema("shop"), all.schema("Shop"));
         assert_eq!(all.schema("other"), None);
         assert!(all.schema(&long).is_some_and(|name| name.is_ascii() && name.len() <= 64));
-        // Another build must find the schemas of a running import.
+        // The name must be stable: another Quorate version must find the schemas of a running import.
         assert_eq!(staging("7", &["a"]).schema("a").unwrap(), "quorate_import_7_ca978112ca1bbdca");
         assert!(!staging("71", &["a"]).name_of("a").starts_with(&prefix("7")));
     }

@@ -13,7 +13,7 @@ use super::contents::Contents;
 use super::execute::{create_object, drop_tables, qualified, rejection_reason, run_until_stable};
 use super::{Staging, TableError, hidden_name, rewrite, set_defaults};
 
-/// An unknown column, and a view or definer outside the import that is broken or missing.
+/// The error codes of a dangling view: an unknown column, a broken view outside the import, or a missing definer.
 const DANGLING: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
 
 /// The names of the tables, views and routines in each schema.
@@ -36,7 +36,7 @@ pub(crate) enum Cause {
     },
     /// A stored program needs a table that does not exist.
     Missing(String),
-    /// See [`is_dangling_view`].
+    /// A view refers to a missing or non-imported object.
     Dangling(String),
     /// A complete message with its own remedy.
     Explained(Note),

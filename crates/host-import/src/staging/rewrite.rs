@@ -50,7 +50,7 @@ pub(crate) fn split_sequence_defaults(create: &str) -> (String, Vec<SequenceDefa
     (apply(create, edits), defaults)
 }
 
-/// Inserts the option right after the columns, because none may follow `PARTITION BY`.
+/// Inserts `AUTO_INCREMENT` right after the columns, because no table option may follow `PARTITION BY`.
 pub(crate) fn with_auto_increment(create: &str, value: Option<u64>) -> String {
     let code = code(create);
     let close = code.iter().position(|token| token.is("(")).and_then(|open| closing_parenthesis(&code, open));
@@ -145,7 +145,8 @@ impl<'s> Header<'s> {
         }
     }
 
-    /// In `a.b`, `a` is a schema only if it has a `b`: a table or an alias may be named like a schema.
+    /// Replaces schema qualifiers with their staging schemas. A table or an alias may be named like a schema, so `a.b`
+    /// changes only if the schema `a` contains `b`.
     fn qualifier_edits(&self, staged: impl Fn(&str, &str) -> Option<String>) -> Vec<Edit> {
         let edit = |window: &[Token<'_>]| match window {
             [before, schema, dot, name] if !before.is(".") && dot.is(".") => {
@@ -246,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn sequence_defaults_are_separated() {
+    fn sequence_defaults_are_split_from_create_table() {
         let (create, defaults) = split_sequence_defaults(
             "CREATE TABLE t (`a` decimal(9,0) DEFAULT nextval(`s`.`q`), b int DEFAULT (nextval(q) + 1) NOT NULL, \
              c text DEFAULT 'nextval(q)', d datetime DEFAULT now())",

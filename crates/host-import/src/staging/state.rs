@@ -1,4 +1,5 @@
-//! The state of staging and publication, in a key-value table that is replicated with the data.
+//! The state of staging and of publication (the swap into the live schemas), in a key-value table that is replicated
+//! with the data.
 //!
 //! The statement that makes the first live change also renames this table, so its name shows whether publication has
 //! begun. It outlives the staging schemas, so that a completed publication can be repeated; the next import drops it.

@@ -1,5 +1,7 @@
 //! The node daemon's loop that acquires and releases volumes for this node's pods. While the API is unreachable it
 //! changes nothing, so running pods continue and can restart.
+//!
+//! A node uses a volume only while it holds the volume's lock and its link (a symlink to the shared storage) is open.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,7 +17,7 @@ use super::{claims, gate, is_terminating, node_pods_path};
 use crate::api::has_terminated;
 use crate::{api, stale_mounts};
 
-/// Lets a mount call that had already passed the gate appear in the mount table.
+/// Lets a mount call that had already resolved the volume's link appear in the mount table.
 const MOUNT_SETTLE_TIME: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
@@ -51,7 +53,7 @@ fn decide(demand: Demand, is_open: bool, is_locked: bool) -> Action {
 
 #[derive(Default)]
 pub(crate) struct Attacher {
-    /// Cache by pod UID and claim: a claim keeps its volume while a pod uses it. `None`: the volume has no gate.
+    /// Cache by pod UID and claim: a claim keeps its volume while a pod uses it. `None`: the volume is not fenced.
     volumes: BTreeMap<(String, String), Option<Volume>>,
     /// The last round found nothing to do, so this node holds no lock.
     idle: bool,
@@ -90,7 +92,7 @@ impl Attacher {
         outcome.and(release(&api, &unused))
     }
 
-    /// The gated volumes of these pods by ID. A claim that cannot be read does not block the others.
+    /// The fenced volumes of these pods by ID. A claim that cannot be read does not block the others.
     fn demands(&mut self, api: &Api, pods: &[Value]) -> (BTreeMap<String, (Demand, Volume)>, Result<(), Error>) {
         let mut known = std::mem::take(&mut self.volumes);
         let (mut wanted, mut outcome) = (BTreeMap::<String, (Demand, Volume)>::new(), Ok(()));
@@ -115,7 +117,7 @@ impl Attacher {
     }
 }
 
-/// The claim's volume: `None` if the claim is unbound, `Some(None)` if the volume has no gate.
+/// The claim's volume: `None` if the claim is unbound, `Some(None)` if the volume is not fenced.
 fn look_up_volume(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note> {
     let path = format!("/api/v1/namespaces/{}", claim.replacen('/', "/persistentvolumeclaims/", 1));
     let object = api.get(&path)?.unwrap_or_default();
@@ -129,7 +131,7 @@ fn look_up_volume(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note
 fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bool) -> Result<(), Error> {
     let claim = volume.map_or("", |volume| volume.claim.as_str());
     if lock::acquire(api, id, node, claim).map_err(Error::Noted)? {
-        // A snapshot restore stops the kubelet and closes the gates, and then replaces the lock that was just acquired.
+        // A snapshot restore stops the kubelet and closes the links, and then replaces the lock that was just acquired.
         if host_system::systemd::unit(KUBELET).active != "active" {
             return Ok(());
         }
@@ -139,7 +141,7 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
     if is_open {
         let kill =
             || stale_mounts::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
-        // Kill before closing, because only an open gate triggers a retry. The second kill catches restarted
+        // Kill before closing, because only an open link triggers a retry. The second kill catches restarted
         // containers.
         kill()?;
         gate::close(id)?;
@@ -148,7 +150,7 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
     Ok(())
 }
 
-/// The gates close first, so that no mount can appear after the check.
+/// Releases the locks of unmounted volumes. Their links close first, so that no mount can appear after the check.
 fn release(api: &Api, locks: &[&Lock]) -> Result<(), Error> {
     if locks.is_empty() {
         return Ok(());
@@ -170,7 +172,7 @@ mod tests {
     #[test]
     fn a_volume_is_acquired_for_active_pods_and_kept_until_they_are_gone() {
         use Action::{Acquire, Release, Wait};
-        // Gate and lock: neither, the lock alone (after a reboot), both, the gate alone.
+        // Open link and lock: neither, the lock alone (after a reboot), both, the link alone.
         let states = [(false, false), (false, true), (true, true), (true, false)];
         for (demand, expected) in [
             (Demand::Active, [Acquire, Acquire, Wait, Acquire]),

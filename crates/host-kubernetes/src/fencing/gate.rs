@@ -1,7 +1,7 @@
-//! A gate is a node's symlink from a volume's path to the shared storage. While it is closed, no container can mount
-//! the volume.
+//! A volume link is a node's symlink from a volume's path to the shared storage. While it is closed (it points to
+//! `/dev/null`), no container can mount the volume.
 //!
-//! The symlink is not the last path component, because containerd would resolve that in advance. Gates are in `/run`,
+//! The symlink is not the last path component, because containerd would resolve that in advance. Links are in `/run`,
 //! so all are closed after a boot.
 
 use std::collections::BTreeSet;
@@ -16,9 +16,9 @@ use wire::kubernetes::VOLUMES;
 use crate::api::items;
 
 pub(crate) const GATES: &str = "/run/quorate-volumes";
-/// The annotation of a gated volume that holds the mount point of the shared storage.
+/// The annotation of a fenced volume that holds the mount point of the shared storage.
 pub(crate) const STORAGE: &str = "quorate.dev/storage-mount";
-/// The target of a closed gate. If the link were removed, containerd would create the path, and pods would write to
+/// The target of a closed link. If the link were removed, containerd would create the path, and pods would write to
 /// RAM.
 const CLOSED: &str = "/dev/null";
 
@@ -27,12 +27,13 @@ pub(crate) fn is_exclusive(claim: &Value) -> bool {
     !items(&claim["spec"]["accessModes"]).any(|mode| mode == "ReadWriteMany" || mode == "ReadOnlyMany")
 }
 
-/// `id` identifies the gate and the lock. It is the UID of the first claim, and the suffix of the directory name.
+/// The volume's host path. `id` is the UID of the PVC for which it was created. It names the volume's link and fencing
+/// lock, and is the suffix of `directory`.
 pub(crate) fn volume_path(id: &str, directory: &str) -> PathBuf {
     [GATES, id, VOLUMES, directory].iter().collect()
 }
 
-/// The ID of a PersistentVolume's gate and its target, if it has one.
+/// The ID and the target of a PersistentVolume's link, if it has one.
 pub(crate) fn of_volume(volume: &Value) -> Option<(&str, &str)> {
     let path = volume["spec"]["hostPath"]["path"].as_str()?;
     let (id, _) = path.strip_prefix(GATES)?.strip_prefix('/')?.split_once('/')?;
@@ -65,13 +66,13 @@ fn list(has_target: fn(&Path) -> bool) -> Result<BTreeSet<String>, Error> {
     Ok(gates.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
 }
 
-/// FUSE shows the mounted directory as the root, and NFS as part of the source.
+/// Whether `mount` is of this volume. FUSE shows the mounted directory as the root, and NFS as part of the source.
 pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
     let suffix = format!("_{id}");
     mount.root.to_string_lossy().contains(&suffix) || mount.source.contains(&suffix)
 }
 
-/// The mounts of all processes. The kernel is queried, because a pod that was force-deleted can still be running.
+/// The volume mounts of all processes. The kernel is queried, because a force-deleted pod can still be running.
 pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
     let is_volume_mount =
         |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
@@ -90,7 +91,7 @@ mod tests {
     const ID: &str = "0b5f2c1e-7a44-4d0e-9c3a-5e6f7a8b9c0d";
 
     #[test]
-    fn only_a_volume_path_with_a_valid_gate_id_has_a_gate() {
+    fn only_a_volume_path_with_a_valid_uid_has_a_volume_link() {
         let volume = |path: PathBuf| json!({ "metadata": { "annotations": { STORAGE: "/shared" } }, "spec": { "hostPath": { "path": path } } });
         assert_eq!(of_volume(&volume(volume_path(ID, "a"))), Some((ID, "/shared")));
         assert_eq!(of_volume(&volume(volume_path("..", "a"))), None);

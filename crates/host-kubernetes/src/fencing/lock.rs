@@ -14,7 +14,7 @@ const HOLDER: &str = "quorate.dev/node";
 pub(super) struct Lock {
     pub id: String,
     pub node: String,
-    /// As `NAMESPACE/NAME`.
+    /// The PVC, as `NAMESPACE/NAME`.
     pub claim: String,
     version: String,
 }
@@ -29,7 +29,7 @@ impl Lock {
         })
     }
 
-    /// Has no effect if the lock was written after it was read.
+    /// Deletes the lock, unless it was written after it was read.
     pub fn release(&self, api: &Api) -> Result<(), Note> {
         let options = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "resourceVersion": self.version } });
         api.request("DELETE", &format!("{LOCKS}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)

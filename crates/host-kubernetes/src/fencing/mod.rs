@@ -1,8 +1,8 @@
 //! Keeps a `ReadWriteOnce` volume on one node at a time.
 //!
-//! The path of such a volume leads through a [`gate`], which a node opens only while it holds the volume's [`lock`].
-//! Locks do not expire, because a partitioned or paused node may not stop in time. The holder releases its lock
-//! ([`attach`]), or the operator confirms that the holder is powered off ([`node`]).
+//! The path of such a volume leads through a symlink ([`volume_link`]), which points to the storage only while the node
+//! holds the volume's [`lock`]. Locks do not expire, because a partitioned or paused node may not stop in time. The
+//! holder releases its lock ([`attach`]), or the operator confirms that the holder is powered off ([`node`]).
 
 pub(crate) mod attach;
 pub(crate) mod gate;

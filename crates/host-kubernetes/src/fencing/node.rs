@@ -23,7 +23,8 @@ const FENCE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Several rounds of the node daemon.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Runs on a control plane node, and is idempotent. `removed`: the node has just been removed from the cluster.
+/// Taints the node, deletes its pods and releases its volume locks. Runs on a control plane node, and is idempotent.
+/// `removed`: the node has just been removed from the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     let registered = retry_until(FENCE_TIMEOUT, || {
@@ -51,7 +52,7 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     })
 }
 
-/// A drained node may be powered off at once, so its daemon must first release the volumes of the evicted pods.
+/// Waits until a drained node has released the volumes of its evicted pods, because it may be powered off next.
 pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
     retry_until(RELEASE_TIMEOUT, || {
         let locks = lock::held_by(api, node)?;
@@ -84,7 +85,7 @@ fn patch(node: &Value, fenced: bool) -> Value {
     })
 }
 
-/// One round of the node daemon on a control plane node, because a kubelet may not change its own taints.
+/// Unfences nodes that are ready again. Runs on control plane nodes, because a kubelet may not change its own taints.
 pub(crate) fn unfence_ready_nodes() -> Result<(), Note> {
     if ControlPlaneRecord::load().is_none() {
         return Ok(());

@@ -1,4 +1,4 @@
-//! A snapshot restore also restores the locks, so no node may rely on one that it acquired before.
+//! Stops all use of fenced volumes before an etcd snapshot restore, which replaces the volume locks that nodes hold.
 
 use host_system::Error;
 use wire::Note;
@@ -7,9 +7,10 @@ use super::gate;
 use crate::ctr::POD_GRACE;
 use crate::{ctr, retry_until, stale_mounts};
 
-/// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.
+/// Disables all volume symlinks and stops the containers that use them. The kubelet must be stopped, so that no symlink
+/// is enabled again.
 pub(crate) fn stop_writers() -> Result<(), Error> {
-    // An interrupted attempt can leave containers behind closed gates.
+    // After an interrupted attempt, containers may still use volumes whose symlinks are disabled.
     let gates = gate::list_all()?;
     if gates.is_empty() {
         return Ok(());

@@ -20,7 +20,7 @@ use crate::eviction::{self, Untainted};
 /// Longer than a normal move of a volume between healthy nodes.
 const MAX_NORMAL_WAIT: Duration = Duration::seconds(60);
 
-/// Fails if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
+/// Fails if no API server responds. Warns if pods are waiting, or are not being evicted from a lost node.
 pub(crate) fn probe() -> ProbeResult {
     let found = api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| {
         let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;
@@ -44,7 +44,7 @@ pub(super) fn pending_pods(api: &Api) -> Result<Vec<Value>, Note> {
     api.list("/api/v1/pods?fieldSelector=status.phase%3DPending")
 }
 
-/// The lock of another node that a pending pod needs.
+/// The volume lock that a pending pod needs and another node holds.
 pub(super) fn blocking_lock<'l>(pod: &Value, locks: &'l [Lock]) -> Option<&'l Lock> {
     let (node, claims) = (pod["spec"]["nodeName"].as_str().filter(|_| !is_terminating(pod))?, claims(pod));
     locks.iter().find(|lock| lock.node != node && claims.contains(&lock.claim))

@@ -21,7 +21,7 @@ const DIGEST_HEX_LENGTH: usize = 64;
 /// The file with [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
 const COUNT_FILE: &str = "uploads-count";
 
-/// `None` if the list is damaged.
+/// Parses the list's file, which starts with a checksum. `None` if it is damaged.
 pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
     let (digest, list) = (file.get(..DIGEST_HEX_LENGTH)?, file.get(DIGEST_HEX_LENGTH + 1..)?);
     serde_json::from_slice(list)
@@ -43,7 +43,7 @@ impl BlobStore {
         self.root.join("held")
     }
 
-    /// `None`: the list is damaged.
+    /// `None` if the list is damaged.
     pub(crate) fn uploads(&self) -> Option<Uploads> {
         match fs::read(self.root.join(UPLOADS)) {
             Ok(file) => read(&file),
@@ -74,7 +74,7 @@ impl BlobStore {
         Revision { generation: self.current().map_or(0, |current| current.number), uploads: self.uploads_count() }
     }
 
-    /// Raises the count to the one that the peer reported before its list was merged.
+    /// Raises the upload counter to the value that the peer reported before its list was merged.
     pub(crate) fn adopt_uploads_count(&self, peer_count: u64) -> Result<(), Error> {
         let _lock = self.lock()?;
         if peer_count > self.uploads_count() { publish(self.root.join(COUNT_FILE), &peer_count) } else { Ok(()) }

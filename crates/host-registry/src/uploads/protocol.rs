@@ -124,8 +124,8 @@ impl Registry<'_> {
         }
     }
 
-    /// Ignores the repository, because an uploader may pull everything. Holds the blob, because the client will skip
-    /// it.
+    /// Reports whether a blob exists in any repository, because an uploader may pull everything. Protects the blob from
+    /// garbage collection, because the client will not upload it again.
     fn head_blob(&self, digest: &Digest) -> HttpResult {
         let size = || fs::metadata(self.store.blob(digest)).map(|file| file.len());
         let unknown = |_| Refusal::new(404, "BLOB_UNKNOWN", digest);

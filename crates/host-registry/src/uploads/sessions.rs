@@ -1,4 +1,4 @@
-//! Upload sessions for blobs. The client sends the digest last. Received bytes are kept, so that it can resume.
+//! Upload sessions for blobs. The client sends the digest last. Received bytes are kept, so that an upload can resume.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};

@@ -209,7 +209,7 @@ fn an_upload_cannot_overwrite_a_bundle_tag() {
 }
 
 #[test]
-fn a_damaged_list_loses_no_blob_and_is_restored_from_the_peer() {
+fn a_damaged_upload_list_loses_no_blob_and_is_restored_from_the_peer() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let [first, second] = &pair.stores;
@@ -284,7 +284,7 @@ fn every_acknowledged_change_raises_the_revision_of_both_hosts() {
 }
 
 #[test]
-fn at_the_name_limit_only_existing_tags_can_be_updated() {
+fn a_full_upload_list_rejects_new_tags_but_updates_existing_ones() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let one = pair.stores[0].uploads().unwrap().0.remove("a/b:1").unwrap();

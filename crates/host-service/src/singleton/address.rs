@@ -1,4 +1,5 @@
-//! The addresses of a singleton service's host: the service's virtual IP, and the source addresses that bricks see.
+//! The addresses of a singleton service's host: the service's virtual IP, and the source addresses that the GlusterFS
+//! bricks see.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
@@ -10,7 +11,7 @@ use host_system::vip::{Vip, announce};
 use host_system::{Error, clock};
 use ipnet::IpNet;
 
-/// Announcements repeat, because a former holder that resumes from a freeze answers ARP until its next round.
+/// ARP announcements repeat, because a former holder that resumes from a freeze answers ARP until its next round.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The host's own address, and any other source address that the kernel would use to reach a brick.

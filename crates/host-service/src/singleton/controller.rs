@@ -18,7 +18,7 @@ use super::server::Unit;
 use super::state::{self, State};
 use super::{EtcdConnection, ROUND_INTERVAL, address, impairment, records};
 
-/// The shorter interval after an action, because another one may follow.
+/// The pause after an action. It is short, because another action may follow.
 const FOLLOW_UP_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Driver<'a> {

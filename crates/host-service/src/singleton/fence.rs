@@ -1,4 +1,5 @@
-//! The fence on a brick host: the kernel rejects hosts that, according to etcd, may run a service without its lease.
+//! Fencing on a GlusterFS brick host: nftables rejects the hosts that, according to etcd, may run a singleton service
+//! without its lease.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -35,10 +36,11 @@ struct FenceFacts {
     /// The time of the last successful sync with etcd.
     at: Duration,
     error: Option<String>,
+    /// The addresses that are fenced.
     refused: FencedAddresses,
 }
 
-/// Stores the fenced hosts for the next boot, when the brick may be up before etcd.
+/// The file that stores the fenced hosts for the next boot, when the brick may be up before etcd.
 fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
@@ -104,7 +106,7 @@ pub fn watch() -> Result<(), Error> {
     Ok(())
 }
 
-/// The acknowledgement to the lease holder comes last, when the rules are loaded and would survive a power loss.
+/// Loads and saves the rules. Only then, when they would survive a power loss, confirms that to the lease holder.
 fn sync_rules(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
     let etcd_error = |error| Error::Damaged(format!("etcd: {error}"));
     let range = connection.range().map_err(etcd_error)?;

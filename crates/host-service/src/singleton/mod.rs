@@ -1,5 +1,5 @@
-//! Singleton services: the lease controller, which executes the decisions of [`failover::singleton`], and the bricks'
-//! fence.
+//! Singleton services: the lease controller, which executes the decisions of [`failover::singleton`], and fencing on
+//! the GlusterFS bricks.
 
 mod address;
 pub mod controller;
@@ -19,7 +19,7 @@ use host_system::Error;
 use host_system::json_file::{read, read_required};
 
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
-/// Timeout of one request: long enough to try three members.
+/// Timeout of one request: long enough to try three etcd members.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 
 /// The etcd connection of a daemon that outlives changes of members and certificates.

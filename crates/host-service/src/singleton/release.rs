@@ -1,5 +1,5 @@
-//! Deletes this host's keys, which lifts its fence. Normally the lease controller does that. If there is none, as on a
-//! reinstalled host, the fence daemon or the mount watcher does.
+//! Deletes this host's etcd keys for a singleton service, which unfences the host. Normally the lease controller does
+//! that. If there is none, as on a reinstalled host, the fence daemon or the mount watcher does.
 
 use failover::singleton::{Key, Records};
 use host_etcd::{Change, Compare, EtcdError, Range, Txn};

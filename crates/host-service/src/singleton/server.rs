@@ -34,7 +34,7 @@ impl<'a> Unit<'a> {
         self.start.as_ref().is_some_and(|start| !start.is_finished())
     }
 
-    /// `check`: whether there is time to run the health check.
+    /// The server's state. With `check` false, the health check is skipped, and a running server counts as unhealthy.
     pub fn observe(&self, check: bool) -> ServerState {
         if self.is_starting() {
             return ServerState::Starting;
@@ -67,7 +67,7 @@ impl<'a> Unit<'a> {
         Ok(())
     }
 
-    /// Also prevents a start that is already queued.
+    /// Removes the file that permits a start. This also blocks a start that is already queued.
     pub fn forbid_start(&self) {
         let _ = fs::remove_file(permit_file(self.service));
     }

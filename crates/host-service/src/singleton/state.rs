@@ -18,7 +18,7 @@ use super::server::Unit;
 use super::{address, release};
 use crate::instance::runtime_file;
 
-/// Longer than a round in which every request times out.
+/// The age at which a saved state is stale. It exceeds a controller round in which every request times out.
 const STALE_AGE: Duration = Duration::from_secs(8);
 /// How long the start hook waits for etcd, the storage or the bricks. The lease controller keeps waiting afterwards.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
@@ -26,7 +26,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct State {
+    /// The lease controller's PID.
     pub process: u32,
+    /// When the state was saved, as time since boot.
     pub at: Duration,
     pub term: Option<Term>,
     #[serde(rename = "standing")]

@@ -12,8 +12,8 @@ use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATIO
 /// The main process of the server's unit.
 pub fn serve() -> Result<(), Error> {
     prepare(&json_file::read_required(Path::new(CONFIGURATION))?, Path::new(CREATE_FLAG))?;
-    // This host may mount its own export. Without this flag, which the server inherits, a memory allocation in the
-    // server can deadlock on the writeback of pages that only the server can write.
+    // This host may mount its own export. Without `PR_SET_IO_FLUSHER`, which the server inherits, a memory allocation
+    // in the server can deadlock on the writeback of pages that only the server can write.
     if let Err(error) = rustix::process::configure_io_flusher_behavior(true) {
         tracing::warn!(%error, "cannot set PR_SET_IO_FLUSHER (Linux 5.6): a local mount can hang under memory pressure");
     }

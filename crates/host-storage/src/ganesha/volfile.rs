@@ -11,7 +11,7 @@ use wire::storage::VOLUME_ID;
 const HANDSHAKE: u32 = 14_398_633;
 const GET_SPEC: u32 = 2;
 const GET_VOLUME_INFO: u32 = 6;
-/// The server needs one connection, but any local user can connect.
+/// nfs-ganesha needs one connection, but any local user can connect.
 const MAX_CONNECTIONS: usize = 8;
 
 fn rpc_reply(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {

@@ -19,11 +19,12 @@ use super::peers::{self, Report};
 use super::{brick, changelog, isolation, refill, withdrawal};
 use crate::read_config;
 
-/// A brick that was restored from a snapshot is detected if the snapshot is at least about two intervals old.
+/// The interval of peer queries. A brick that was restored from a snapshot is detected if the snapshot is at least
+/// about two intervals old.
 const INTERVAL: Duration = Duration::from_millis(300);
 /// How long a quorum waits for the remaining hosts after a full outage.
 const GRACE_PERIOD: Duration = Duration::from_secs(30);
-/// The mount and the container runtimes wait for the first attempt at boot. systemd retries after that.
+/// Limits one start check, because the mount and the container runtimes wait for the first at boot. systemd retries.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Consecutive failed queries after which a peer counts as lost. Not a duration, because a resumed host's clock can
 /// jump.

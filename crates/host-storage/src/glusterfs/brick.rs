@@ -16,10 +16,11 @@ use super::ledger::{self, LedgerFile};
 use super::temporary_mount::TemporaryMount;
 
 const VOLUME_ID_ATTRIBUTE: &str = "trusted.glusterfs.volume-id";
-/// Followed by a subvolume, an attribute of the volume's root: the generation of the latest brick at that position.
+/// With a subvolume appended, the xattr on the volume's root that has the generation of that subvolume's latest brick.
 const GENERATION_ATTRIBUTE_PREFIX: &str = "trusted.quorate.";
-/// The file next to the brick with its generation. `LAST_CREATED` has that of the last brick created on this host.
+/// The file next to the brick with its generation.
 const GENERATION: &str = "generation";
+/// The file with the generation of the last brick created on this host.
 const LAST_CREATED: &str = "/var/lib/quorate/brick-generation";
 const JOIN_POINT: &str = "/run/quorate/brick-join";
 
@@ -88,7 +89,7 @@ pub(crate) fn require_startable(directory: &Path) -> Result<(), Error> {
     if !is_prepared(&directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
-    // An old disk that was replaced has been put back.
+    // A disk that had been replaced was reinstalled.
     if generation(directory) < read_number(Path::new(LAST_CREATED)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
@@ -130,8 +131,8 @@ pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
     fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))
 }
 
-/// Makes the source bricks record that this brick lacks all files. `counter` is stored on the volume's root, where a
-/// change restarts the self-heal daemons.
+/// Makes the source bricks record that this brick lacks all files. `counter` is stored as an xattr of the volume's
+/// root. A change of its value restarts the self-heal daemons.
 pub(super) fn mark_empty(
     point: &Path,
     subvolume: &str,

@@ -10,7 +10,7 @@ use wire::storage::subvolume;
 pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
 const ENTRY_INDEX: &str = ".glusterfs/indices/entry-changes";
 const MAX_DIRECTORIES: usize = 200;
-/// Counts the operations on a file that began and have an unknown result.
+/// The xattr that counts the operations on a file that began and have an unknown result.
 pub(super) const DIRTY: &str = "trusted.afr.dirty";
 
 /// Three big-endian counters: changes of data, of metadata and of directory entries.

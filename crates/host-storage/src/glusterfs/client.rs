@@ -19,13 +19,13 @@ pub fn prepare_mount(path: &Path) -> Result<(), Error> {
     if let Some(note) = shared_mount::hold_reason() {
         return Err(Error::Noted(note));
     }
-    // The watcher reports a failure, and retries.
+    // If this fails, the mount watcher reports it and retries.
     let _ = names::restore_entries();
     Ok(())
 }
 
-/// Unmounts the kubelet's `subPath` bind mounts. It creates them once per pod and cannot start a container on a stale
-/// one, but recreates a missing one.
+/// Unmounts the kubelet's `subPath` bind mounts. The kubelet cannot start a container on a stale bind mount, and
+/// recreates one only if it is missing.
 fn release_subpaths() {
     let is_subpath = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
     for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && is_subpath(mount)) {

@@ -10,7 +10,7 @@ use host_system::store;
 use rustix::fs::lgetxattr;
 use wire::storage::BRICK_UNIT;
 
-/// A marker that is not on the brick's disk, and survives a reboot.
+/// Exists if the brick's disk was full since the last repair. It is on another disk, and survives a reboot.
 const WAS_FULL: &str = "/var/lib/quorate/brick-was-full";
 /// GlusterFS may still be creating younger files.
 const MIN_FILE_AGE_S: i64 = 5;
@@ -26,8 +26,8 @@ pub(super) fn record_if_full(data: &Path) {
     }
 }
 
-/// Walks the whole brick after each start, and when a full disk has space again. `repaired` is the unit's invocation at
-/// the last repair.
+/// Walks the whole brick after each start, and when a full disk has space again. `repaired` is the brick unit's systemd
+/// invocation ID at the last repair.
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     let invocation = host_system::systemd::invocation(BRICK_UNIT);
     let started = invocation.is_some() && invocation != *repaired;

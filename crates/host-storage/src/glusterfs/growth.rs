@@ -13,13 +13,13 @@ use wire::storage::{DATA, MOUNT_HOLD_FILE, MOUNT_UNIT, PLACE, STOPPED, VolumeExp
 
 use super::INTERNAL_PREFIX;
 
-/// For the root: the whole hash range belongs to this set.
+/// The xattr of the volume's root that assigns the whole hash range to this replica set.
 const ROOT_LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
-/// For other directories: this set is the source of the owner and mode.
+/// The xattr of other directories that makes this replica set the source of their owner and mode.
 const METADATA_SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
 
-/// Sets the DHT attributes, which single-set clients do not write. Without them, multi-set clients find no source for a
-/// directory's owner and mode, and GlusterFS 10.3 sets them to zero on all bricks.
+/// Sets the DHT attributes, which clients of a volume with one replica set do not write. Without them, clients of the
+/// expanded volume find no source for a directory's owner and mode, and GlusterFS 10.3 sets them to zero on all bricks.
 fn set_dht_attributes(root: &Path) -> Result<(), Error> {
     let mut pending = vec![root.to_owned()];
     while let Some(directory) = pending.pop() {

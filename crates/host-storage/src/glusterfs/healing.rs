@@ -136,7 +136,7 @@ pub fn probe() -> ProbeResult {
     };
     let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), Summary::load());
     let split = watched.as_ref().map_or(0, |facts| facts.split);
-    // The quorum guard needs the current state, not that of a second ago.
+    // The quorum guard needs the current state, not the watcher's, which can be a second old.
     let facts = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
     let directory = &config.directory;
     let unit_result = unit::probe_active(BRICK_UNIT);

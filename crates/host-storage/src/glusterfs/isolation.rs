@@ -23,13 +23,15 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, WatcherConfig};
 use super::{changelog, local_state, peers};
 use crate::read_config;
 
-/// Contains the arbiter's incarnation at the time of the partition. It survives a reboot of the isolated host.
+/// Exists once the isolated brick was stopped, even across a reboot. Contains the arbiter's [`Incarnation`] at the
+/// time.
 const MARKER: &str = "/var/lib/quorate/brick-isolated.json";
 const INTERVAL: Duration = Duration::from_millis(200);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
-/// Longer than the pauses of a working ledger exchange, and shorter than the clients' ping timeout.
+/// Isolation is tested when the counter shared with the other data brick has not advanced for this long: longer than
+/// its normal pauses, and shorter than the clients' ping timeout.
 const SUSPICIOUS_SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
-/// An isolated write blames only the files in flight, so a longer index has another cause.
+/// An isolated write blames only the files in flight, so more pending heals than this have another cause.
 const MAX_FILES: usize = 200;
 
 pub(super) fn watch() {
@@ -54,7 +56,7 @@ pub(super) fn watch() {
 /// must stay: a client that has already lost the other data brick acknowledges writes before it records them.
 #[derive(Default)]
 struct IsolationDetector {
-    /// The ledger's count with the other data brick, which advances while both serve.
+    /// The ledger counter shared with the other data brick. It advances while both serve.
     count: Option<u64>,
     advanced_at: Option<Duration>,
     is_armed: bool,
@@ -87,7 +89,7 @@ fn arbiter_and_peer(watch: &WatcherConfig) -> Option<(usize, usize)> {
     arbiters.first().copied().zip(others.first().copied())
 }
 
-/// Tests the bricks' port, because stopped agents must not stop a brick.
+/// Whether all other bricks are unreachable. Tests their own port, because stopped agents must not stop a brick.
 fn is_isolated(watch: &WatcherConfig) -> bool {
     let is_unreachable = |position: usize| {
         let connect = |address| TcpStream::connect_timeout(&SocketAddr::new(address, PORT), CONNECT_TIMEOUT);
@@ -133,8 +135,8 @@ pub(super) fn rejoin(watch: &WatcherConfig, view: &SetView) -> Result<(), Error>
 
 /// Data and metadata stay dirty, so that self-heal compares the copies even if no client has changed them since.
 ///
-/// A dirty directory would be merged, which undoes the majority's deletions. Its blame is therefore cleared if the
-/// majority has changed it, and is harmless otherwise.
+/// A dirty directory would be merged, which undoes the majority's deletions. A directory's blame is therefore cleared
+/// if the majority has changed the directory. Otherwise the blame is harmless.
 fn clear_blame(file: &Path, position: usize, clears_entries: bool) -> rustix::io::Result<()> {
     let attribute = changelog::blame_attribute(position);
     let (mut dirty, mut blame) = (changelog::counters(file, changelog::DIRTY), changelog::counters(file, &attribute));
@@ -154,7 +156,7 @@ mod tests {
     /// One character per second: the count advances (`+`), both peers are unreachable (`i`) or only one is (`-`). `B`
     /// and `b` are like `i` and `-`, with blame.
     #[test]
-    fn only_blame_that_follows_a_sudden_isolation_stops_the_brick() {
+    fn only_pending_heals_recorded_after_a_sudden_partition_stop_the_brick() {
         for (case, seconds, expected) in [
             ("a partition", "++iiiiiB", true),
             ("the other brick fails", "++-----b", false),

@@ -1,4 +1,5 @@
-//! The file that stores a brick's [`Ledger`]. It is never cached, because the disk can be restored at any time.
+//! The file that stores a brick's [`Ledger`], whose counters reveal a rolled-back disk. It is never cached, because the
+//! disk can be restored at any time.
 
 use std::fs::File;
 use std::io::Read;

@@ -1,4 +1,4 @@
-//! The state of this host's brick: whether it runs or waits for admission, and its ledger.
+//! The state of this host's brick: whether it runs or waits for permission to start, and its ledger.
 
 use std::collections::BTreeMap;
 use std::path::Path;

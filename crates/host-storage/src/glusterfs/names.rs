@@ -36,8 +36,8 @@ pub(crate) fn restore_entries() -> Option<Note> {
         .map(|error| Note::new("mount-names").with_note("why", &error.note()))
 }
 
-/// Disconnects the client from replaced bricks. One that still runs would keep accepting writes, and no brick would
-/// record that its successor lacks them.
+/// Disconnects the client from replaced bricks. A replaced brick that still runs would keep accepting writes, and no
+/// brick would record that its successor lacks them.
 pub fn disconnect_replaced_bricks(client: i32) -> Result<(), Error> {
     let Some(client) = Pid::from_raw(client) else { return Ok(()) };
     let bricks: Vec<IpAddr> =

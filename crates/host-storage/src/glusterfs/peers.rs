@@ -21,7 +21,8 @@ use crate::read_config;
 
 pub const ROUTE: &str = "/brick";
 const PUBLISHED: &str = "/run/quorate-brick/report.json";
-/// Followed by a position. Exists once that peer has signed a report, after which its unsigned reports are rejected.
+/// With a brick position appended, the file that exists once that peer has signed a report. Its unsigned reports are
+/// then rejected.
 const HAS_SIGNED: &str = "/var/lib/quorate/brick-signed-";
 const MAX_AGE: Duration = Duration::from_secs(5);
 
@@ -33,6 +34,7 @@ pub struct Report {
     pub(super) brick: Option<Brick>,
     /// Why the brick may not start.
     pub(super) obstacle: Option<Note>,
+    /// The positions of the bricks whose disks were rolled back.
     pub(super) rolled_back: Vec<usize>,
     pub(super) unreachable: Vec<usize>,
     pub(super) in_sync: bool,

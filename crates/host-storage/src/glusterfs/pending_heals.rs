@@ -22,7 +22,9 @@ const MAX_FACTS_AGE: Duration = Duration::from_secs(5);
 pub(super) struct HealingFacts {
     pub at: Duration,
     pub unhealed: usize,
+    /// The hosts whose bricks lack changes.
     pub behind: BTreeSet<String>,
+    /// The number of files in split-brain.
     pub split: usize,
 }
 

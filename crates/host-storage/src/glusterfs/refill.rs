@@ -1,4 +1,5 @@
-//! Replaces an excluded brick with an empty one, which GlusterFS then fills. The old files are moved, not overwritten.
+//! Replaces a brick that was taken out of service with an empty one, which self-heal then fills. The old files are
+//! moved, not overwritten.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,8 +17,9 @@ use wire::storage::{BRICK_DIR, DATA, WatcherConfig, subvolume};
 use super::{brick, local_state, peers};
 use crate::read_config;
 
-/// Name prefixes in the brick's directory: data that only the operator deletes, and data that other bricks supersede.
+/// The name prefix of set-aside data that only the operator deletes.
 pub(super) const PRESERVED_PREFIX: &str = "quorate-kept-";
+/// The name prefix of set-aside data that other bricks supersede.
 const REDUNDANT_PREFIX: &str = "quorate-stale-";
 const FAILURE_FILE: &str = "/run/quorate-brick/refill-failure";
 const MOUNT_POINT: &str = "/run/quorate-brick/refill";

@@ -24,7 +24,7 @@ use super::temporary_mount::TemporaryMount;
 use crate::read_config;
 
 const MOUNT_POINTS: &str = "/run/quorate-brick/compared";
-/// A change in progress causes a brief difference, so only one that is seen twice in a row is blamed.
+/// A change in progress causes a brief difference, so only a difference that is seen twice in a row is blamed.
 const COMPARE_INTERVAL: Duration = Duration::from_secs(2);
 /// How far back the first comparison looks, because the watcher may restart during healing.
 const STARTUP_LOOKBACK_S: i64 = 600;
@@ -102,8 +102,8 @@ impl BrickRoots {
         found
     }
 
-    /// Whether the brick at `position` can be healed from any other in this directory without data loss. GlusterFS
-    /// removes its extra entries without checking them for pending heals.
+    /// Whether the brick at `position` can be healed from any other brick in this directory without data loss.
+    /// GlusterFS removes its extra entries without checking them for pending heals.
     fn may_be_blamed(&self, position: usize, directory: &Path, listed: &Listings) -> io::Result<bool> {
         let extra = listed[&position].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
         for name in extra {
@@ -179,7 +179,7 @@ pub(super) fn watch(data: &Path) {
     }
 }
 
-/// Directories that have not changed after `since` are already compared.
+/// Compares the bricks while heals are pending. Skips directories that are unchanged after `since`, and advances it.
 fn compare_while_due(since: &mut i64) -> Result<(), String> {
     let config = read_config(BRICK_DIR).map_err(|e| e.to_string())?;
     let positions: Vec<_> = config.peers().into_iter().chain(config.place()).collect();
@@ -239,7 +239,7 @@ mod tests {
 
     use super::*;
 
-    /// Name, which bricks have `p/d/e/file`, blame as (by, path, blamed), and the deviations that brick 0 finds.
+    /// (name, which bricks have `p/d/e/file`, blame as (by, path, blamed), the bricks that brick 0 finds deviating).
     type Case = (&'static str, &'static [bool], &'static [(usize, &'static str, usize)], &'static [usize]);
 
     const CASES: &[Case] = &[
@@ -281,7 +281,7 @@ mod tests {
     const ENTRY: [u8; 12] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
 
     #[test]
-    fn a_deviating_brick_is_blamed_only_if_it_has_no_unreplicated_data() {
+    fn a_deviating_brick_is_healed_only_if_it_has_no_unreplicated_data() {
         if !without_lab::is_privileged() {
             return;
         }
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unreplicated_entry_prevents_blame_for_its_parent_directory() {
+    fn an_unreplicated_entry_prevents_healing_of_its_parent_directory() {
         if !without_lab::is_privileged() {
             return;
         }
@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_with_a_pending_full_heal_is_not_blamed_again() {
+    fn a_directory_with_a_pending_full_heal_is_not_marked_again() {
         if !without_lab::is_privileged() {
             return;
         }

@@ -1,5 +1,5 @@
-//! Keeps a brick stopped while it stalls or its network is impaired. Every write waits for all connected bricks, so one
-//! that responds slowly, or reconnects repeatedly, stalls the clients on all hosts.
+//! Keeps a brick stopped while it stalls or its network is impaired. Every write waits for all connected bricks, so a
+//! brick that responds slowly, or reconnects repeatedly, stalls the clients on all hosts.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -17,9 +17,10 @@ use crate::read_config;
 
 const MARKER: &str = "/run/quorate-brick/withdrawn.json";
 const INTERVAL: Duration = Duration::from_secs(1);
-/// Outlasts a slow response from the agents, but expires so that a stopped agent or watcher cannot keep the brick down.
+/// The marker outlasts a slow response from the agents, but expires so that a stopped agent or watcher cannot keep the
+/// brick down.
 const MARKER_LIFETIME: Duration = Duration::from_secs(10);
-/// A stalling brick first reports that to its peers, so that two of them do not withdraw together.
+/// How long a stalling brick reports its state to its peers before it stops, so that two bricks do not stop together.
 const ANNOUNCEMENT_PERIOD: Duration = Duration::from_secs(6);
 
 #[derive(Serialize, Deserialize)]
@@ -74,7 +75,7 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
     Ok(())
 }
 
-/// Whether all other bricks of the set serve and have every write of this one, and at least two of them store data.
+/// Whether all other bricks of the set serve and have every write of this brick, and at least two of them store data.
 fn is_dispensable(watch: &WatcherConfig, serving: &BTreeSet<String>, blamed: &BTreeSet<usize>) -> bool {
     let peers = watch.peers();
     peers.iter().filter(|position| !watch.arbiters.contains(position)).count() >= 2
@@ -87,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_brick_is_withdrawn_only_if_two_complete_copies_remain() {
+    fn an_impaired_brick_is_stopped_only_if_two_complete_copies_remain() {
         for (case, bricks, arbiter, serving, blamed, expected) in [
             ("three replicas", "abc", None, "bc", None, true),
             ("another brick is down", "abc", None, "b", None, false),

@@ -25,12 +25,12 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(25);
 const MOUNT_POINT: &str = "/tmp";
 /// Fail within seconds, and disable caching so that the partner's writes are visible at once.
 const CHECK_OPTIONS: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
-/// Followed by the host's name.
+/// The prefix of the test file's name, followed by the host's name.
 const FILE_PREFIX: &str = ".quorate.check-";
 /// How long to wait for the partner: the other host that runs the lock check at the same time.
 const PARTNER_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Skips an export that is already configured: `status` reports a later failure, which must not block other work.
+/// Checks an export unless this host already uses it. Its failure must then not block other work; `status` reports it.
 pub fn check_unless_mounted(check: &ExportCheck) -> Option<ExportCheckResult> {
     if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&check.export) {
         return None;
@@ -69,7 +69,7 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
     let unwritable = |error: io::Error| {
         Note::new("export-unwritable").with("export", export.source()).with("error", sanitize_line(&error.to_string()))
     };
-    // An interrupted check may have left it.
+    // An interrupted check may have left the file.
     let _ = fs::remove_file(&own);
     let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
     // A partner that has already mounted the export does not run the check.

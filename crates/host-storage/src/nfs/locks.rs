@@ -22,7 +22,7 @@ struct LockState {
     /// Distinguishes one check from the next.
     run: i64,
     count: u64,
-    /// The host has its result.
+    /// The host has determined its result.
     done: bool,
 }
 
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn an_absent_partner_or_its_leftover_file_is_inconclusive() {
+    fn the_lock_test_is_inconclusive_without_a_running_second_host() {
         let directory = tempfile::tempdir().unwrap();
         let (own, other) = (tempfile::tempfile().unwrap(), directory.path().join("other"));
         assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), LockTestResult::Granted);

@@ -17,7 +17,7 @@ use nix::mount::MsFlags;
 use wire::storage::nfs::Export;
 use wire::{Note, code};
 
-/// The kernel would retry for minutes.
+/// Timeout of the test connection before a mount, which the kernel would retry for minutes.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The server's reachable address, and this host's source address for it.
@@ -107,9 +107,9 @@ mod tests {
     }
 
     #[test]
-    fn the_server_is_contacted_at_the_port_option() {
+    fn the_nfs_connection_test_uses_the_port_mount_option() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        // Only Quorate's resolver knows this name without an NSS module.
+        // Without an NSS module, only Quorate's resolver resolves `*.localhost`.
         let export = export("nas.localhost", &[&format!("port={}", listener.local_addr().unwrap().port())]);
         assert_eq!(connect_to_server(&export).unwrap().0.to_string(), "127.0.0.1");
         drop(listener);

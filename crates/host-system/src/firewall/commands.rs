@@ -8,7 +8,7 @@ use super::frontends::{
 use super::{docker, policies};
 
 impl Frontend {
-    /// The commands for nftables last only until its rules are reloaded.
+    /// The commands that allow this traffic. With nftables, their effect lasts only until the rules are reloaded.
     pub fn allow_commands(self, openings: &[FirewallRule], place: &RuleLocation) -> Vec<String> {
         match self {
             Self::Nftables => nft_insert_commands(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),

@@ -12,7 +12,7 @@ use super::packet::{Packet, TCP};
 use super::rules::Table;
 use super::{Blocked, uses_ipv6};
 
-/// Each source is evaluated against all rules. With more sources than this, the check is skipped.
+/// The check is skipped with more source addresses than this, because each is evaluated against all rules.
 const MAX_SOURCES: usize = 2000;
 
 pub(super) fn cluster_only_ports(

@@ -198,7 +198,7 @@ pub fn iptables_commands(openings: &[FirewallRule]) -> Vec<String> {
     lines
 }
 
-/// One line for each opening and source address; `None` means any source.
+/// One line for each required rule and source address; `None` means any source.
 fn lines_per_source(openings: &[FirewallRule], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {

@@ -17,7 +17,8 @@ pub(super) struct Ingress<'i> {
     pub(super) subnet: IpNet,
 }
 
-/// The interfaces whose own address is a source of an opening. The interface with the cluster address comes first.
+/// The interfaces whose own address is a source in one of the required rules (`openings`). The interface with the
+/// cluster address comes first.
 pub(super) fn ingress_interfaces<'i>(interfaces: &'i [Interface], openings: &[FirewallRule]) -> Vec<Ingress<'i>> {
     let locate = |source: &IpAddr| {
         interfaces.iter().find_map(|interface| {
@@ -29,12 +30,12 @@ pub(super) fn ingress_interfaces<'i>(interfaces: &'i [Interface], openings: &[Fi
     openings.iter().flat_map(|opening| &opening.from).filter_map(locate).filter(|it| seen.insert(it.subnet)).collect()
 }
 
-/// Whether an opening applies to the interface of a subnet. Clients may come from anywhere.
+/// Whether a required rule applies to the interface of a subnet. Clients may come from anywhere.
 pub(super) fn applies_to_subnet(opening: &FirewallRule, subnet: IpNet) -> bool {
     opening.from.is_empty() || opening.from.iter().any(|source| subnet.contains(source))
 }
 
-/// The openings that the tables block on any interface.
+/// The required traffic that the tables block on any interface.
 pub(super) fn evaluate_per_interface(
     tables: &[Table],
     interfaces: &[Interface],

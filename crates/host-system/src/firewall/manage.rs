@@ -1,7 +1,7 @@
 //! Adds persistent rules to a host's firewall if the cluster file requests it, and removes them again.
 //!
 //! The operator's own rules are not changed. ufw and firewalld persist rules themselves. nftables loads one file as one
-//! transaction, so the openings are appended to that file: every reload, by the unit or by hand, includes them, and
+//! transaction, so Quorate's rules are appended to that file: every reload, by the unit or by hand, includes them, and
 //! they are never missing in between.
 
 use std::fs;
@@ -84,7 +84,7 @@ pub fn ensure_manageable(openings: &[FirewallRule]) -> Result<(), Error> {
     unmanageable.map_or(Ok(()), |blocked| Err(blocked_error(code::FIREWALL_UNMANAGED, &blocked)))
 }
 
-/// Adds rules for all openings, because it is unknown which ones the operator has allowed and may block again.
+/// Adds rules for all required traffic, even if it passes now, because the operator may remove the rules that allow it.
 pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<(), Error> {
     ensure_manageable(openings)?;
     let mut blocked = find_actionable_blocked(openings);
@@ -210,8 +210,8 @@ fn add_nftables_rules(opened: &AddedRules) -> Result<(), Error> {
     let rules = &opened.rules_file();
     crate::validate::check_file(rules, with_block(rules, BLOCK_MARKER, &nftables_block(opened))?)?;
     put_block(rules, BLOCK_MARKER, &nftables_block(opened))?;
-    // A file that does not load would leave the host without a firewall after its next start. So it is checked
-    // in place too, for hosts on which the candidate could not be staged.
+    // A file that does not load would leave the host without a firewall after its next start. So it is checked in place
+    // too, for hosts on which a temporary copy could not be checked.
     if let Err(error) = command::run_checked("nft", &["--check", "--file", &rules.to_string_lossy()], DEFAULT_TIMEOUT) {
         remove_block(rules, BLOCK_MARKER)?;
         return Err(error);

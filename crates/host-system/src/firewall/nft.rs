@@ -187,7 +187,7 @@ fn parse_networks(value: &Value) -> Option<Vec<IpNet>> {
     value.as_str()?.parse::<IpAddr>().ok().map(|a| vec![IpNet::from(a)])
 }
 
-/// The protocol number. Only the names of protocols that openings use are recognised.
+/// The protocol number. Only the names of protocols that the cluster needs are recognised.
 fn parse_protocol(value: &Value) -> Option<u8> {
     match value.as_str() {
         Some("tcp") => Some(TCP),

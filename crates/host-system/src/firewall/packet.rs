@@ -82,7 +82,7 @@ pub enum Side {
     Out,
 }
 
-/// The first packets of the connections that an opening for pods allows; `None` for other openings.
+/// The first packets of the connections that a rule for pod traffic allows; `None` for other rules.
 pub fn pod_packets(opening: &FirewallRule, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
     let (Traffic::Pods(network) | Traffic::PodsToHost(network)) = &opening.what else { return None };
     let network = network.parse().ok()?;

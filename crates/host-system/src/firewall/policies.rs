@@ -69,14 +69,14 @@ fn settings(openings: &[FirewallRule], place: &RuleLocation) -> Vec<Settings> {
         .collect()
 }
 
-/// Whether these openings need policies, but this firewalld is too old to support them.
+/// Whether these rules need policies, but this firewalld is too old to support them.
 pub fn are_unsupported(openings: &[FirewallRule]) -> bool {
     let is_unknown_option = |output: command::Output| output.stderr.contains("unrecognized arguments");
     pod_rules::networks(openings).next().is_some()
         && command::run("firewall-cmd", &["--get-policies"], DEFAULT_TIMEOUT).is_ok_and(is_unknown_option)
 }
 
-/// The commands for an operator. They reload firewalld only to activate a new policy, which nothing else does.
+/// The commands for an operator. They reload firewalld only if a policy is new, because only a reload activates it.
 pub fn allow_commands(openings: &[FirewallRule], place: &RuleLocation) -> Vec<String> {
     let all = settings(openings, place);
     let mut lines = Vec::new();
@@ -97,7 +97,7 @@ pub fn allow_commands(openings: &[FirewallRule], place: &RuleLocation) -> Vec<St
     lines
 }
 
-/// The policies for these openings that are both active and permanent.
+/// The policies for these rules that are both active and permanent.
 pub fn loaded(openings: &[FirewallRule], place: &RuleLocation) -> BTreeSet<String> {
     let policies = settings(openings, place).into_iter().filter_map(|settings| settings.policy);
     policies.filter(|policy| is_active(*policy) && exists(policy.0)).map(|(name, _)| name.to_owned()).collect()

@@ -29,10 +29,11 @@ pub enum Condition {
     },
     /// Numbers of IP protocols.
     Protocol(Vec<u8>),
-    /// Names of incoming interfaces. Only the loopback interface can be decided.
+    /// Names of incoming interfaces. Only a match on the loopback interface can be evaluated.
     Interface(Vec<String>),
-    /// Names of outgoing interfaces, and IPv4 destinations. Both are known only for pod traffic.
+    /// Names of outgoing interfaces. Evaluated only for pod traffic.
     OutInterface(Vec<String>),
+    /// IPv4 destinations. Evaluated only for pod traffic.
     Destination(Vec<IpNet>),
     /// A connection state condition, stored as whether it matches the first packet of a connection.
     State(bool),

@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn only_damaged_lines_are_lost() {
+    fn a_corrupt_history_file_loses_only_its_damaged_lines() {
         let directory = tempfile::tempdir().unwrap();
         let log = Log::new(directory.path());
         let truncated = &line(3)[..30];

@@ -1,4 +1,4 @@
-//! The history on this host: records that root appends, and the helper's replies to history requests.
+//! The event history on this host: records that root appends, and the helper's replies to history requests.
 
 mod log;
 pub mod position;
@@ -75,7 +75,8 @@ fn cluster_time_ms() -> i64 {
     clock::now_ms().saturating_add(position::read(Path::new(DIRECTORY)).map_or(0, |position| position.correction_ms))
 }
 
-/// Needed before the first deployment. The agent's unit later lets the agent's group read the inbox.
+/// Creates the inbox, which is missing before the first deployment. The agent's unit later lets the agent's group read
+/// the inbox.
 fn create_inbox() -> io::Result<()> {
     // The parent is not created, so a host that was removed from the cluster stays clean.
     let created = fs::DirBuilder::new().mode(0o700).create(INBOX);
@@ -115,7 +116,7 @@ pub fn handle_request(store: &Store, request: HistoryRequest) -> Result<Option<H
 }
 
 fn index(logs: &[Log], first_day: i64) -> Index {
-    // Read first, so that every view up to this time is among the lines.
+    // Read first, so that the logs read below contain every record up to this time.
     let observed_until_ms = position::read(Path::new(DIRECTORY)).and_then(|position| position.observed_until_ms);
     let mut index = Index { observed_until_ms, now_ms: cluster_time_ms(), ..Index::default() };
     let days: BTreeSet<i64> = logs.iter().flat_map(|log| log.days().into_keys()).collect();

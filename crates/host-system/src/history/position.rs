@@ -23,8 +23,8 @@ pub fn read(directory: &Path) -> Option<Position> {
 }
 
 /// Overwrites the file in place, which is cheap enough to do every second and works on a full disk. It is synced only
-/// if it has a heartbeat, which gives the time of a power failure. Otherwise the file can be half a minute old after a
-/// power failure, and that time counts as unobserved.
+/// if it has the database writer's heartbeat, which then dates a power failure. Otherwise the file can be half a minute
+/// old after a power failure, and that time counts as unobserved.
 pub fn write(directory: &Path, position: &Position) -> io::Result<()> {
     let text = format!("{:<FILE_BYTES$}", serde_json::to_string(position)?);
     let file = open_regular_file(&directory.join(FILE_NAME), OpenOptions::new().write(true).create(true))?;

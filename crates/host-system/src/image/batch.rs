@@ -1,13 +1,13 @@
-//! Makes steps that start units wait for steps that set up packages of an image. systemd then reloads once instead of
-//! once for each engine, and the database's initialisation, which the whole run waits for, does not compete with it for
-//! CPU.
+//! Delays the steps that start units until the steps that set up an image's packages have finished. systemd then
+//! reloads once instead of once for each engine, and the database's initialisation, which the whole run waits for, does
+//! not compete with reloads for CPU.
 
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use wire::Resource;
 
-/// Affects only speed, not correctness.
+/// The longest delay of a step. It affects only speed, not correctness.
 const WAIT_LIMIT: Duration = Duration::from_secs(3);
 
 static SETUP_ENDED: Condvar = Condvar::new();
@@ -27,7 +27,7 @@ impl Drop for SetupGuard {
     }
 }
 
-/// Called before a step with these resources. Waits if it has a unit, or registers it if it sets up a package.
+/// Called before a step with these resources. Waits if the step has a unit, or returns a guard if it sets up a package.
 pub fn wait_or_register(resources: &[Resource]) -> Option<SetupGuard> {
     if resources.iter().any(Resource::is_unit) {
         drop(SETUP_ENDED.wait_timeout_while(active_setups(), WAIT_LIMIT, |steps| *steps > 0));

@@ -10,7 +10,7 @@ use wire::engines::{BIND_MOUNTS, ENGINES, HostLinks, SERVICES_ROOT};
 use super::{USR_SYMLINKS, image_roots, verity};
 use crate::mounts;
 
-/// Directories of `/etc` that engines or their libraries read. Links directly in `/etc` count too.
+/// Directories of `/etc` that engines or their libraries read. Links directly in `/etc` are searched too.
 const SEARCHED_DIRECTORIES: [&str; 13] = [
     "bind",
     "ca-certificates",

@@ -1,4 +1,4 @@
-//! Runs engines from Quorate's own image, on hosts that install no packages.
+//! Runs engines (MariaDB, etcd and the other servers) from Quorate's own image, on hosts that install no packages.
 //!
 //! Images are unpacked next to each other, each under its digest. The work of a package's scripts is done from the
 //! image's description of that package: accounts, directories and initial data. Its units run in the image, and
@@ -356,7 +356,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_image_files_are_removed() {
+    fn removing_images_keeps_unrelated_binaries() {
         let directory = std::env::temp_dir().join(format!("quorate-image-{}", std::process::id()));
         let (programs, engines) = (directory.join("bin"), directory.join("engines"));
         fs::create_dir_all(engines.join("0123").join(DESCRIPTION)).unwrap();

@@ -22,7 +22,7 @@ use crate::{Error, command, selinux};
 const FLUSH_BYTES: u64 = 8 << 20;
 const WRITE_BYTES: usize = 256 << 10;
 
-/// Image data received before this host may be changed, by digest. It is lost when this process exits.
+/// Image data by digest, buffered while this host may not be changed yet. It is lost when this process exits.
 fn early_chunks() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
     static EARLY_CHUNKS: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
     EARLY_CHUNKS.lock().unwrap_or_else(PoisonError::into_inner)
@@ -160,7 +160,8 @@ fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(),
     })
 }
 
-/// `throttle`: flushes regularly, so that writes do not outpace the disk of a running cluster.
+/// Extracts the image. With `throttle`, it flushes regularly, so that writes do not outpace the disk of a running
+/// cluster.
 fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
     let mut archive = tar::Archive::new(zstd::Decoder::new(packed)?);
     archive.set_preserve_mtime(false);

@@ -61,7 +61,7 @@ pub(super) fn is_removed_copy_open(root: &Path) -> bool {
     files.any(|file| file.trim_end().ends_with(&format!("{data} (deleted)")))
 }
 
-/// The program with which this host could open an image early in every boot.
+/// The path of `systemd-veritysetup`, if this host can open an image with it early in every boot.
 fn usable_veritysetup() -> Option<&'static str> {
     let opener = SYSTEMD_VERITYSETUP_PATHS.into_iter().find(|path| Path::new(path).exists())?;
     let succeeds = |program, args: &[&str]| command::run_checked(program, args, DEFAULT_TIMEOUT).ok();
@@ -100,7 +100,7 @@ fn count_inodes_and_blocks(path: &Path) -> io::Result<(u64, u64)> {
 fn build_verity_files(unpacked: &Path, files: &Path, free: u64, throttle: bool) -> Result<Option<String>, Error> {
     let tree = unpacked.join("usr");
     let (inodes, blocks) = count_inodes_and_blocks(&tree).map_err(Error::file("cannot read", &tree))?;
-    // A database may be on the same disk.
+    // Require twice the size, because a database may be on the same disk.
     if free < 2 * blocks * BLOCK_BYTES {
         return Ok(None);
     }

@@ -1,4 +1,4 @@
-//! The lock file, whose second format keeps earlier releases from changing a host.
+//! The lock file, whose `Restricted` format keeps earlier releases from changing a host.
 //!
 //! Those releases check no version and ignore unknown fields. However, they read this file before every change, and quote
 //! a value of the wrong type in their error.

@@ -13,7 +13,8 @@ pub fn has_address(held: IpAddr) -> bool {
     probe_address(held).readings.get(reading::HOLDS).is_some_and(|holds| holds == reading::yes_or_no(true))
 }
 
-/// Always passes. The caller that probes all hosts counts how many hold the address.
+/// Reports whether this host holds the address, and always passes. The caller that probes all hosts counts how many
+/// hold the address.
 pub fn probe_address(address: IpAddr) -> ProbeResult {
     match nix::ifaddrs::getifaddrs() {
         Ok(mut interfaces) => {

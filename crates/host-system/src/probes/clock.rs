@@ -99,7 +99,7 @@ mod tests {
         assert_eq!([code(3e7), code(0.1)], ["time-ahead", "time-no-source"]);
     }
 
-    /// A server that is `later` seconds ahead, and replies to one request.
+    /// A server that is `offset` seconds ahead, and replies to one request.
     fn server(offset: i64, leap: u8) -> SocketAddr {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let address = socket.local_addr().unwrap();

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use net::probes::ProbeResult;
 use wire::Note;
 
-/// Limits the missing names in a report: without Quorate's block, the name of every host is missing.
+/// Limits the missing names in a report: without Quorate's block in `/etc/hosts`, the name of every host is missing.
 const MAX_REPORTED_NAMES: usize = 3;
 
 pub fn probe_hosts_file(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
@@ -27,7 +27,7 @@ fn has_entry(text: &str, name: &str) -> bool {
     text.lines().any(|line| line.contains(name) && parse_hosts(line).contains_key(name))
 }
 
-/// Every line counts, not only the first with a name, because resolvers return all of its addresses.
+/// Finds a wrong or missing entry. Checks every line with a name, because resolvers return all of its addresses.
 fn find_mismatch(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
     let (known, mut missing) = (parse_hosts(text), Vec::new());
     for (name, wanted) in addresses {

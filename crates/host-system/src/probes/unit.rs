@@ -32,7 +32,8 @@ pub fn probe_active(unit: &str) -> ProbeResult {
     result
 }
 
-/// `kept_running`: whether the unit had processes of the same invocation before and after the query.
+/// Evaluates `systemctl`'s reply. Without one, passes if the unit `kept_running`: it had processes of the same
+/// invocation before and after the query.
 fn assess_state(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnOnce() -> bool) -> ProbeResult {
     match state {
         Ok(state) if state == "active" => ProbeResult::passed().with_reading("state", state),
@@ -103,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cached_result_is_valid_for_one_invocation() {
+    fn a_cached_unit_state_is_invalid_after_a_restart_or_the_ttl() {
         lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now()));
         assert!(is_cached("kept.service", Some("0a1b")));
         // Restarted, ended, or another unit.

@@ -50,7 +50,7 @@ pub fn observe_with_id(name: &str, id: AccountId) -> Difference {
     }
 }
 
-/// Creates an account or changes its UID and GID. The account itself changes last, so an interrupted run is repeated in
+/// Creates an account or changes its UID and GID. `/etc/passwd` changes last, so an interrupted run is repeated in
 /// full.
 pub fn apply_with_id(
     store: &Store,

@@ -1,4 +1,5 @@
-//! The secrets of a backup host. They are compared but never shown, and replaced ones are not kept.
+//! The secrets of a backup host. They are compared but never shown, and old secrets are not saved when they are
+//! replaced.
 
 use std::fs;
 use std::path::Path;

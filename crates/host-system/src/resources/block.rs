@@ -84,7 +84,7 @@ pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
     write(path, &rendered(path, marker, content)?)
 }
 
-/// The file's text with this block.
+/// Returns the text that [`put`] would write.
 pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<String, Error> {
     Ok(append_block(&read(path, marker)?.0, marker, content))
 }

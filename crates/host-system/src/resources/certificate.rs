@@ -1,4 +1,4 @@
-//! A private key with its certificate chain, and the root that its peers must chain to.
+//! A private key with its certificate chain, and the root CA certificate that verifies peers.
 
 use std::fs;
 
@@ -16,7 +16,7 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     let (Ok(text), Ok(secret)) = (fs::read_to_string(&chain), fs::read_to_string(&key).map(Secret::new)) else {
         return Ok(Difference::Missing);
     };
-    // A chain that was issued before the root was included stays without it until it is renewed.
+    // With `with_root`, the chain ends with the root certificate. An older chain lacks it until its renewal.
     let root_pem = pki::first_certificate(&wanted.root);
     let text = text.strip_suffix(root_pem).filter(|_| wanted.with_root && !root_pem.is_empty()).unwrap_or(&text);
     let mut changes = Vec::new();

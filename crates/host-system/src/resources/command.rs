@@ -47,7 +47,7 @@ pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Res
     }
     match observe(resource.get_command, resource.wanted)? {
         Difference::None => Ok(()),
-        // Without an error, every run would set it again.
+        // Fail, or every run would set the value again.
         _ => Err(failed(
             "changed nothing",
             &format!("{} does not print the expected value", resource.get_command.join(" ")),

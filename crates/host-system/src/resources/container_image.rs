@@ -1,4 +1,4 @@
-//! Container images in their runtime's store. They are never removed, so the previous one is available for rollback.
+//! Container images in their runtime's store. They are never removed, so that a rollback can use the previous image.
 
 use std::path::Path;
 use std::time::Duration;

@@ -56,7 +56,7 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
     Ok(from_changes(changes))
 }
 
-/// Compares a file that contains a secret. The diff reveals no more of either version than the cluster file does.
+/// Compares a file that contains a secret. The diff shows only text that is also in the cluster file.
 pub fn observe_secret(
     path: &Path,
     (secret, pieces): (Option<&Secret>, &[SecretPiece]),
@@ -77,7 +77,7 @@ pub fn observe_secret(
     Ok(from_changes(changes))
 }
 
-/// Both texts, masked for a diff. Lines that are no longer wanted are hidden, because they may contain an old secret.
+/// The current and the desired text, masked. Obsolete lines are hidden, because they may contain an old secret.
 fn mask_for_diff(present: &Secret, wanted: &Secret, pieces: &[SecretPiece]) -> Option<(String, String)> {
     let after: String =
         pieces.iter().map(|piece| if let SecretPiece::Text(text) = piece { text } else { "***" }).collect();

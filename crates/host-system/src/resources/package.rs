@@ -15,7 +15,7 @@ use crate::{Error, command, image, store};
 /// Allows for a download over a slow link.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(900);
 
-/// With `newest`, an available upgrade counts as a difference.
+/// Compares a package with the host. With `newest`, an available upgrade counts as a difference.
 pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Error> {
     if image::provides(store, name)? {
         return Ok(from_changes(vec![change("from", "image", "package")]));
@@ -140,7 +140,7 @@ fn install(name: &str) -> Result<(), Error> {
     ];
     // Installing a new package must not remove an existing one.
     let no_remove = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
-    // A hold keeps the host's own upgrades from restarting an engine. This installation clears it, so it is restored.
+    // `apt-mark hold` keeps system upgrades from restarting an engine. Installing clears the hold, so set it again.
     let held = command::run("apt-mark", &["showhold", name], command::DEFAULT_TIMEOUT)
         .is_ok_and(|o| !o.stdout.trim().is_empty());
     let allow_held = held.then_some("--allow-change-held-packages");
@@ -196,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_simulated_upgrade_is_parsed() {
+    fn the_upgrade_version_is_parsed_from_an_apt_simulation() {
         let stdout = "Inst libx [1] (2 Debian [amd64])\nInst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])\n\
                     Conf etcd-server (3.4.23-4+b5 Debian:12/stable [amd64])\n";
         assert_eq!(parse_upgrade_version(stdout, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
@@ -239,7 +239,7 @@ keepalived:
     }
 
     #[test]
-    fn only_our_own_policy_file_is_removed() {
+    fn a_policy_rc_d_file_is_removed_only_if_quorate_created_it() {
         let dir = std::env::temp_dir().join(format!("quorate-policy-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
         let path = dir.join("policy-rc.d");

@@ -10,8 +10,8 @@ use super::{change, from_changes};
 use crate::Error;
 use crate::store::{OriginalState, Store};
 
-/// The path of this helper. If another run has uploaded it again, the kernel reports the running file as deleted. Its
-/// name is its hash, so the new file is the same binary.
+/// The path of this helper. If another run has uploaded it again, the kernel reports the running file as deleted. The
+/// file is named after its hash, so the replacement is identical.
 pub fn running_binary() -> Result<PathBuf, Error> {
     let link = fs::read_link("/proc/self/exe").map_err(Error::file("cannot read", "/proc/self/exe"))?;
     let replaced = link.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);

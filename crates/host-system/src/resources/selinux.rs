@@ -1,9 +1,9 @@
 //! The SELinux labels of the directories with Quorate's binaries.
 //!
-//! systemd runs a binary of type `bin_t` in the domain that the policy has for third-party services. The engine image gets
-//! that type from the policy's rules for `/opt`. The other directories are declared equivalent to one that has it, in the
-//! file that `semanage fcontext --equal` writes. That needs neither `semanage` nor a rebuild of the policy, and both a
-//! relabel and a policy update respect it.
+//! systemd runs a binary of type `bin_t` in the domain that the policy has for third-party services. The engine image
+//! gets that type from the policy's rules for `/opt`. The other directories are declared equivalent to a `bin_t`
+//! directory, in the file that `semanage fcontext --equal` writes. That needs neither `semanage` nor a rebuild of the
+//! policy, and both a relabel and a policy update respect it.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -17,7 +17,7 @@ use crate::image::verity;
 use crate::selinux::{equivalence_file, is_enabled, label, relabel};
 use crate::store::{self, OriginalState, Store};
 
-/// A path that gets the label of another.
+/// Gives `path` the SELinux label of `original`.
 struct Equivalence {
     path: &'static str,
     original: &'static str,
@@ -36,7 +36,7 @@ impl Equivalence {
         format!("{} {}", self.path, self.original)
     }
 
-    /// The first file at or below the path that has another type, with its label.
+    /// The first file at or below the path whose type is not `expected_type`, with its label.
     fn mislabelled(&self) -> Option<(PathBuf, String)> {
         let mut pending = vec![PathBuf::from(self.path)];
         while let Some(path) = pending.pop() {

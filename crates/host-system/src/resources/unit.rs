@@ -15,8 +15,8 @@ use crate::{Error, command, systemd};
 /// A unit's properties, as printed by `systemctl show`.
 pub type UnitProperties = BTreeMap<String, String>;
 
-/// A database stays `activating` throughout a state transfer, and extends systemd's timeout. The step's own one-hour
-/// limit expires before this one.
+/// A database stays `activating` throughout a state transfer, and extends systemd's timeout. This limit is longer than
+/// the step's one-hour timeout, which therefore expires first.
 const START_TIMEOUT: Duration = Duration::from_secs(3700);
 
 pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, active: bool) -> Result<Difference, Error> {
@@ -70,7 +70,7 @@ pub fn is_stopped(name: &str) -> bool {
 }
 
 /// Reloads systemd if necessary, and records the unit's original state in the manifest. Returns the unit's properties
-/// and facts. `properties` passes those that the caller has already read.
+/// and facts. Pass `properties` if they were just read from systemd.
 pub fn prepare(
     store: &Store,
     cluster: &str,
@@ -88,7 +88,7 @@ pub fn prepare(
     Ok((properties, unit))
 }
 
-/// Makes systemd read a drop-in that restarts nothing, so that it applies when the unit next starts for any reason.
+/// Reloads systemd for a drop-in that triggers no restart, so that the drop-in applies at the unit's next start.
 pub fn reload_for_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
     let unit_in = |directory: &str| path.parent()?.strip_prefix(directory).ok()?.to_str()?.strip_suffix(".d");
     // Drop-ins in this directory are for units of other components or the system, whose steps would not notice them.
@@ -124,10 +124,10 @@ fn reload_if_needed(name: &str, properties: Option<UnitProperties>) -> Result<Un
         properties.get("NeedDaemonReload").is_some_and(|v| v == "yes")
             || properties.get("LoadState").is_none_or(|v| v == "not-found")
     };
-    // A unit with only the distribution's files ignores the marker; `NeedDaemonReload` covers changes by others.
+    // A unit with only the distribution's files ignores `RELOAD_PENDING_FILE`; `NeedDaemonReload` detects its changes.
     let directory = Path::new(DIRECTORY);
     let has_own_files = directory.join(name).exists() || directory.join(format!("{name}.d")).exists();
-    // A write during the reload creates a new marker. If the helper dies during it, the renamed marker remains.
+    // A write during the reload creates a new marker. If the helper dies, `RELOAD_IN_PROGRESS_FILE` remains.
     let is_marked = has_own_files
         && (fs::rename(RELOAD_PENDING, RELOAD_IN_PROGRESS).is_ok() || fs::exists(RELOAD_IN_PROGRESS).unwrap_or(false));
     // Another caller may have reloaded systemd since `properties` was read.
@@ -168,7 +168,7 @@ pub fn failure_note(verb: &str, name: &str, log: &str) -> wire::Note {
     wire::Note::new(code::UNIT_FAILED).with("unit", name).with("verb", verb).with("log", log)
 }
 
-/// The alerts among the last lines of the unit's journal, or else all of those lines.
+/// The `[ALERT]` and `[emerg]` lines at the end of the unit's journal, or else all of its last lines.
 pub fn journal_tail(name: &str) -> String {
     let read =
         command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::DEFAULT_TIMEOUT);

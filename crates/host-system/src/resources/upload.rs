@@ -86,7 +86,7 @@ fn put(store: &Store, digest: &Digest, size: u64, offset: u64, data: &[u8]) -> R
     fs::rename(&partial, &complete).map_err(Error::file("cannot replace", &complete))
 }
 
-/// Contents are never shown: they may be binary, or hold secrets.
+/// Compares an uploaded path with the host. Contents are never shown: they may be binary, or hold secrets.
 pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Difference, Error> {
     let Some(metadata) = file::metadata(path)? else {
         return Ok(if *entry == Entry::Removed { Difference::None } else { Difference::Missing });

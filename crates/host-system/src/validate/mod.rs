@@ -23,7 +23,7 @@ pub struct Candidate {
     pub mode: u32,
 }
 
-/// Checks a file that is not written as a resource. The caller checks it again in place.
+/// Validates new content for a file that no resource manages. The caller validates the file again after writing it.
 pub(crate) fn check_file(path: &Path, content: String) -> Result<(), Error> {
     let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
     validators::for_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
@@ -34,8 +34,8 @@ pub fn check_installed(validator: &Validator) -> Result<(), Error> {
     validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]).map(drop))
 }
 
-/// A validator that cannot run yields a warning and rejects nothing: the engine still checks the files when it loads
-/// them, and they are restored if it fails.
+/// Runs a validator with `files` staged at their paths. A validator that cannot run yields only a warning: the engine
+/// still checks the files when it loads them, and they are restored if it fails.
 pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<Option<Note>, Error> {
     let argv = validator.command_for(changed);
     let Some((program, arguments)) = argv.split_first() else { return Ok(None) };
@@ -78,7 +78,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }
 
-/// The validator's error lines, if it rejects the files. `current` runs it on the files that are on disk.
+/// The validator's error lines, if it rejects the files. `current` runs the validator on the files that are on disk.
 fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Option<Output>) -> Option<Vec<String>> {
     let mut errors = error_lines(new);
     errors.dedup();
@@ -121,8 +121,8 @@ fn error_lines(output: &Output) -> Vec<String> {
         .collect()
 }
 
-/// The last candidate in an error line: engines report the configuration first, then the certificate or included file
-/// that failed.
+/// The candidate file that an error line mentions last: engines report the configuration first, then the certificate or
+/// included file that failed.
 fn offending_file<'f>(errors: &[String], files: &'f [Candidate]) -> Option<&'f Path> {
     errors.iter().find_map(|line| {
         let mentioned = files.iter().filter_map(|file| Some((line.rfind(file.path.to_str()?)?, file.path.as_path())));
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn mariadb_may_ignore_a_new_loose_option() {
+    fn an_unknown_mariadb_option_is_accepted_only_with_the_loose_prefix() {
         let validator = validators::for_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
         let check = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
         assert_eq!(check("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);

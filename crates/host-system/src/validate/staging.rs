@@ -59,7 +59,7 @@ fn stage(files: &[Candidate]) -> io::Result<()> {
     Ok(())
 }
 
-/// Creates a directory with the same entries as another, except the one that `omitted` begins with.
+/// Fills `copy` with bind mounts of the entries of `directory`, except the first component of `omitted`.
 fn mirror(directory: &Path, copy: &Path, omitted: &Path) -> io::Result<()> {
     fs::create_dir(copy)?;
     fs::set_permissions(copy, fs::Permissions::from_mode(0o755))?;

@@ -28,8 +28,8 @@ pub fn set(variable: &str, value: u64) -> Result<(), Error> {
     Session::open(SESSION_TIMEOUT).and_then(|mut session| session.execute(&statement)).map(drop).map_err(session_error)
 }
 
-/// Restores the variable if it still has the injected value. That is reported as an error, which fails the drill; a
-/// retry succeeds.
+/// Restores the variable if it still has the injected value. Having to restore it is reported as an error, which fails
+/// the drill; a retry succeeds.
 pub fn restore(variable: &str, injected: u64, original: u64) -> Result<(), Error> {
     if injected == original || procfs::unit_processes(UNIT)?.is_empty() || read(variable)? != injected {
         return Ok(());

@@ -1,7 +1,7 @@
 //! Fills a filesystem.
 //!
-//! The filler file is at the root of the filesystem, where it can be found without a record and where no engine
-//! mistakes it for its own. It also uses the blocks that are reserved for root.
+//! The filler file is at the root of the filesystem, where it can be found without the fault's record and where no
+//! engine mistakes it for its own. It also uses the blocks that are reserved for root.
 
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
@@ -20,7 +20,7 @@ use super::{PREFIX, not_undone_error, object_name};
 /// The most free space that is filled. A drill is meant for a filesystem that holds little besides an engine's data;
 /// filling more is slow and probably unintended.
 const MAX_FILL_BYTES: u64 = 4 << 30;
-/// The number of inodes in an ext4 filesystem of that size.
+/// The number of inodes in an ext4 filesystem of `MAX_FILL_BYTES`.
 const MAX_INODES: u64 = 1 << 18;
 /// The first and the last allocation size, in bytes. The last is the smallest common block size.
 const ALLOCATION_BYTES: (u64, u64) = (1 << 30, 1 << 10);
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn only_local_filesystems_are_searched_for_fillers() {
+    fn only_local_filesystems_are_searched_for_filler_files() {
         let line = |point: &str, rest: &str| {
             fillable_mount_point(Mount::parse(&format!("35 24 8:3 / {point} rw,noatime shared:9 - {rest} rw")).unwrap())
         };

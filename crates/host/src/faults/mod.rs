@@ -81,7 +81,7 @@ pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     let locked = record::lock_record(store, id)?;
     match &locked {
         Some(LockedRecord { record, .. }) => undo_recorded(record)?,
-        // The record is lost, or the fault is already undone. Remove anything with its name regardless.
+        // The record is lost, or the fault is already undone. Remove its tables and filler files anyway.
         None => {
             network::remove_tables(id)?;
             fill::remove_fillers(id)?;
@@ -209,7 +209,8 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
     }
 }
 
-/// Each step runs under the record's lock, so none can follow the undo. The steps also end with the helper.
+/// Calls `step` at each interval until the fault is undone or the helper exits. Each call holds the record's lock, so
+/// no call can follow the undo.
 fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: impl FnMut() + Send + 'static) {
     let (store, id) = (store.clone(), id.to_owned());
     thread::spawn(move || {
@@ -226,7 +227,7 @@ fn undo_recorded(record: &Record) -> Result<(), Error> {
     if let Some(file) = &record.file {
         fill::remove_filler(file)?;
     }
-    // No other fault survives a reboot, and systemd is starting the enabled units anyway.
+    // Only a filler file survives a reboot, and systemd is starting the enabled units anyway.
     if record.boot_id != BootTime::now().boot_id {
         return Ok(());
     }

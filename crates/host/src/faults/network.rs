@@ -24,10 +24,10 @@ use super::{PREFIX, not_undone_error, object_name};
 /// How long to wait for the peers' MAC addresses.
 const ARP_TIMEOUT: Duration = Duration::from_millis(300);
 const SSH_PORT: u16 = 22;
-/// Before connection tracking, and before all other rules.
+/// The priority of the nftables hooks: before connection tracking and all other rules.
 const PRIORITY: i32 = -300;
 
-/// An SSH connection that is exempt from the cut.
+/// An SSH connection that is exempt from the network partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct SshPath {
     operator: IpAddr,
@@ -52,7 +52,7 @@ pub fn drop_packets(id: &str, cut: &Cut) -> Result<(), Error> {
     Ok(())
 }
 
-/// Drops the selected packets from the peers, except SSH: one of them may be the operator's bastion.
+/// Drops the selected packets from the peers, except SSH: a peer may be the operator's bastion.
 pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
     let ssh = format!("tcp dport {} accept", ssh_connection().map_or(SSH_PORT, |(_, _, port)| port));
     let rule = |peer: &IpAddr| format!("{} saddr {peer} {selector} drop", if peer.is_ipv4() { "ip" } else { "ip6" });
@@ -68,7 +68,7 @@ pub fn flap(id: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
     remove_tables(id)
 }
 
-/// The interface that has a service address, provided that cluster traffic uses another one.
+/// The interface that has a service address, provided that cluster traffic uses another interface.
 pub fn dedicated_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String, Error> {
     let own = interface_of(address).filter(|name| Some(name) != interface_of(cluster_address).as_ref());
     own.ok_or_else(|| Error::Noted(Note::new("fault-no-own-link").with("address", address)))
@@ -225,8 +225,8 @@ fn exclusive_macs(table: &[ArpEntry], peers: &BTreeSet<IpAddr>) -> (usize, Vec<S
     (peer_entries.len(), macs.cloned().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-/// The nftables script. Its table names are new, so it replaces no existing rules. A cut from all hosts can be limited
-/// to one `interface`.
+/// The nftables script. Its table names are new, so it replaces no existing rules. `interface` limits a full isolation
+/// to one interface.
 fn ruleset(table: &str, cut: &Cut, ssh_paths: &[SshPath], macs: &[String], interface: Option<&str>) -> String {
     let (v4, v6): (Vec<IpAddr>, Vec<IpAddr>) = cut.from.iter().copied().partition(|a| a.is_ipv4());
     let mut input = vec!["iifname \"lo\" accept".to_owned()];

@@ -18,20 +18,20 @@ const DIRECTORY: &str = "drill";
 #[serde(rename_all = "camelCase")]
 pub struct Record {
     pub injection: Injection,
-    /// The boot in which it was injected. Most faults end with a reboot.
+    /// The boot in which the fault was injected. Most faults end with a reboot.
     pub boot_id: String,
     /// Units that were running, and must run again after the undo.
     pub units: Vec<String>,
     /// The file that fills a filesystem.
     pub file: Option<PathBuf>,
-    /// The filled disk is that of a database server that was in a Galera primary component.
+    /// Whether the filled disk belongs to a database server that was in a Galera primary component.
     pub grouped: bool,
     /// The original value of a changed variable.
     pub setting: Option<u64>,
 }
 
 impl Record {
-    /// A short description of the fault. It uses the file format's keywords, so it needs no translation.
+    /// A short description of the fault. It uses the drill's fault keywords, so it needs no translation.
     pub fn describe(&self) -> String {
         describe(&self.injection.fault)
     }
@@ -54,7 +54,7 @@ fn describe(fault: &Fault) -> String {
     }
 }
 
-/// A record that is exclusively locked until this is dropped.
+/// A record that is exclusively locked until this value is dropped.
 pub struct LockedRecord {
     pub record: Record,
     _lock: File,
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_is_created_once_and_can_be_removed() {
+    fn a_fault_record_is_created_once_and_can_be_removed() {
         let root = std::env::temp_dir().join(format!("quorate-drill-record-{}", std::process::id()));
         let _ = fs::remove_dir_all(&root);
         let store = Store::new(&root);

@@ -2,7 +2,7 @@
 //!
 //! A transient timer starts it in this boot, and a link starts it at the next boot. The link is needed because a reset
 //! during a fault loses the timer, but not the file that fills the disk. At boot it runs before all ordinary services,
-//! so that a database finds its disk free again. Both are created and removed with the fault.
+//! so that a database finds its disk free again. The timer and the link are created and removed with the fault.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -19,7 +19,7 @@ use super::record::Record;
 use super::{PREFIX, object_name};
 
 const UNIT_DIR: &str = "/etc/systemd/system";
-/// Units wanted here start before all ordinary ones.
+/// Units linked here start before all ordinary units.
 const SYSINIT_WANTS_DIR: &str = "/etc/systemd/system/sysinit.target.wants";
 /// How long systemd may take to report an accepted timer as waiting.
 const ARM_TIMEOUT: Duration = Duration::from_secs(2);
@@ -120,14 +120,15 @@ fn unit_unless_inactive(line: &str) -> Option<String> {
     (active != "inactive").then(|| unit.to_owned())
 }
 
-/// Prefers the running binary, which can read the record that it wrote. The installed one may be of another release.
+/// The binary for the undo service. Prefers the running binary, which wrote the record; the installed binary may be of
+/// another release.
 fn program() -> Result<PathBuf, Error> {
     let own = host_system::resources::program::running_binary()?;
     let usable = [own, PathBuf::from(PROGRAM)].into_iter().find(|p| p.is_file());
     usable.ok_or_else(|| Error::Noted(Note::new("fault-no-program").with("path", PROGRAM)))
 }
 
-/// The service retries until it succeeds, because a unit may depend on others that come back later.
+/// The undo service's unit file. It retries until it succeeds, because a unit may depend on others that return later.
 fn service_text(record: &Record, program: &Path) -> String {
     let id = &record.injection.id;
     let mount = record.file.as_ref().and_then(|f| f.parent()).map(|m| format!("RequiresMountsFor={}\n", quoted(m)));
@@ -165,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_inactive_unit_is_not_a_leftover() {
+    fn an_inactive_undo_unit_is_not_reported_as_a_leftover() {
         assert_eq!(unit_unless_inactive("a.timer loaded active waiting Undo").as_deref(), Some("a.timer"));
         assert_eq!(unit_unless_inactive("a.service loaded failed failed Undo").as_deref(), Some("a.service"));
         assert_eq!(unit_unless_inactive("a.service loaded inactive dead Undo"), None);

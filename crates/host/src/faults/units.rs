@@ -19,13 +19,13 @@ use super::not_undone_error;
 /// How long processes may take to exit or stop. A process finishes its current disk write first.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
-/// After this long, a process that has not stopped is assumed to wait for one that has.
+/// After this long, a process that has not stopped is assumed to be waiting for a stopped process.
 const DEADLOCK_TIMEOUT: Duration = Duration::from_millis(250);
 /// Prefixes of the units that are needed to reach the host and to undo faults.
 const PROTECTED: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"];
 
-/// Refuses a unit that does not run or must not be broken. Returns the units that must run again afterwards: itself,
-/// and those that systemd stops along with it.
+/// Refuses a unit that is protected or not running. Returns the units to start again after the fault: this unit, and
+/// the units that systemd stops along with it.
 pub fn check(unit: &str) -> Result<Vec<String>, Error> {
     let is_valid_name =
         unit.ends_with(".service") && unit.bytes().all(|b| b.is_ascii_alphanumeric() || b"@._:-\\".contains(&b));
@@ -121,7 +121,7 @@ pub fn start_all(units: &[String]) -> Result<(), Error> {
         let state = systemd::unit(unit);
         if !is_running_state(&state.active) && state.exists {
             match start(unit) {
-                // systemd only waits for a start in progress, and one that began during the fault may still fail.
+                // systemd only waits for a start in progress, and a start that began during the fault may still fail.
                 Err(_) if state.active == "activating" => start(unit)?,
                 started => started?,
             }

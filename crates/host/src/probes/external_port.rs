@@ -9,7 +9,8 @@ use std::path::Path;
 use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::{AWAITED, Note, ProbeKind};
 
-/// Whether Quorate's HAProxy still holds the port of `page`: it is being removed, or it identifies itself.
+/// Whether Quorate's gateway (HAProxy) still listens on the port of the HTTP probe `page`: the gateway is being
+/// removed, or its health page answers.
 pub(super) fn is_gateway(page: &ProbeKind) -> bool {
     let ProbeKind::Http { address, contains, .. } = page else { return false };
     host_system::processes::has_processes(components::GATEWAY_UNIT)
@@ -23,7 +24,7 @@ pub(super) fn probe_port(
     writes_marker: bool,
     is_ours: impl Fn() -> bool,
 ) -> ProbeResult {
-    // A completed connection would add a line to that server's log each time.
+    // A completed connection would add a line to the external server's log each time.
     let open = || net::probe_ports(&[address].into(), PROBE_TIMEOUT).into_values().any(|open| open);
     let was_open = marker.exists();
     // Check again, because Quorate's own server may have exited between the first check and `is_ours`.

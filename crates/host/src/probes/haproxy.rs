@@ -53,7 +53,8 @@ pub(super) fn probe_empty_backends(socket: &Path) -> ProbeResult {
     ProbeResult::passed().with_reading(wire::EMPTY, empty.join(" "))
 }
 
-/// A drained server still serves through its backup entry. That entry has no port check, so it proves nothing alone.
+/// Whether a backend has a usable server. A drained server still serves through its backup entry, but that entry has no
+/// port check, so it does not count on its own.
 fn has_server(servers: &[Server<'_>]) -> bool {
     let is_last_resort = |server: &Server<'_>| {
         let is_its_backup =
@@ -182,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn exactly_one_server_must_be_up() {
+    fn the_writer_probe_passes_only_if_exactly_one_server_is_up() {
         let code = |states: &[(&str, &str)]| assess_writer("database", &table(states)).note.map(|n| n.code);
         assert_eq!(code(&[("node1", "UP"), ("node2", "DOWN")]), None);
         assert_eq!(code(&[("node1", "UP 1/2"), ("node2", "DOWN 1/2")]), None);

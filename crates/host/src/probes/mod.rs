@@ -1,7 +1,7 @@
 //! Runs probes on this host, both for the helper (as root) and for the agent (as its own user).
 //!
-//! Each probe is a function in a `host-*` crate that returns a [`ProbeResult`]. [`Rounds`] runs and times them and
-//! enforces their deadline, so no probe can delay a report.
+//! Each probe is a function in a `host-*` crate that returns a [`ProbeResult`]. [`ProbeScheduler`] runs and times them
+//! and enforces their deadline, so no probe can delay a report.
 
 mod director;
 mod external_port;
@@ -113,8 +113,8 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     }
 }
 
-/// The platform's login check, if this is its delegated probe. It has its own schedule, and a missing result is a
-/// failure.
+/// The platform's login check, if `kind` delegates one. Unlike other delegated probes, it has its own schedule, and a
+/// missing result is a failure.
 pub(crate) fn delegated_login(kind: &ProbeKind) -> Option<&wire::platform::Check> {
     let ProbeKind::Delegated { kind, .. } = kind else { return None };
     if let ProbeKind::Platform(check) = &**kind { Some(check) } else { None }

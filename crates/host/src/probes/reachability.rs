@@ -7,8 +7,8 @@ use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::reach::{Degradation, ReachReport};
 use wire::{Note, reading};
 
-/// Passes unless the agent reports that this host yields one of the virtual IP elections. Missing data or an
-/// unresponsive agent does not prove that a port is unreachable, and the agent has its own probe.
+/// Passes unless the agent reports that this host leaves one of these virtual IP elections to another host. Missing
+/// data or an unresponsive agent does not prove that a port is unreachable, and the agent has its own probe.
 pub(super) fn probe(
     agent: SocketAddr,
     elections: &[String],

@@ -1,7 +1,7 @@
 //! Distinguishes a hung daemon from a slow one by the scheduler's view of its threads, not by response times.
 //!
-//! On an overloaded host a thread is runnable or is switched in now and then. A hung one is neither. Time is counted in
-//! the watchdog's rounds, so a paused or starved host does not age its processes.
+//! On an overloaded host a thread is runnable or is scheduled now and then. A hung thread is neither. Time is counted
+//! in the watchdog's rounds, so the time during which the host is paused or starved does not count.
 
 use std::fs;
 
@@ -13,7 +13,7 @@ const STOPPED_ROUNDS: u32 = 3;
 const IDLE_ROUNDS: u32 = 4;
 /// Rounds without progress after which workers count as hung.
 const BLOCKED_ROUNDS: u32 = 12;
-/// The same limit for uninterruptible sleep, which a slow disk can cause.
+/// Replaces `BLOCKED_ROUNDS` in uninterruptible sleep, which a slow disk can cause.
 const DISK_ROUNDS: u32 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn keepalived_is_assessed_by_its_vrrp_process() {
+    fn keepalived_hang_detection_uses_its_vrrp_process() {
         const MASTER: u32 = 10;
         const CHECKER: u32 = 11;
         const VRRP: u32 = 12;

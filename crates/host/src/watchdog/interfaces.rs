@@ -1,7 +1,7 @@
 //! Moves keepalived's instances to the interfaces that have the host's own addresses now.
 //!
-//! On a port of a bridge keepalived receives no advertisements, and becomes a second master. The rewritten files are those
-//! that `apply` would write, so they are not drift.
+//! If its interface becomes a bridge port, keepalived receives no advertisements and becomes a second VRRP master. The
+//! rewritten files are those that `apply` would write, so they are not drift.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -14,7 +14,8 @@ use nix::unistd::Pid;
 const DUMP_TIMEOUT: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// All of keepalived's processes have the same name. In the engine image, the PID file is in a private `/run`.
+/// Uses the PID file, because all keepalived processes have the same name. In the engine image, the PID file is in a
+/// private `/run`.
 pub(super) fn is_vrrp_process(pid: u32) -> bool {
     fs::read_to_string(format!("/proc/{pid}/root/run/vrrp.pid")).is_ok_and(|text| text.trim().parse() == Ok(pid))
 }
@@ -45,7 +46,8 @@ pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
     held
 }
 
-/// `None` if the dump is incomplete or in an unknown format, so that a parse failure never removes a held address.
+/// Parses the held addresses from keepalived's state dump. `None` if the dump is incomplete or in an unknown format, so
+/// that a parse failure never removes a held address.
 fn parse_dump(dump: &str) -> Option<Vec<IpNet>> {
     let (topology, _) = dump.split_once("< VRRP Topology >")?.1.split_once("\n------<")?;
     let address = |line: &str| {

@@ -91,7 +91,7 @@ impl Watchdog {
             .and(crate::pause::ensure_pinned())
     }
 
-    /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.
+    /// Whether the unit is in the manifest. Until then, it may run with a configuration that is not the cluster's.
     fn manages(&self, name: &str) -> bool {
         self.store.owns(&format!("unit:{name}")).unwrap_or(false)
     }
@@ -160,8 +160,8 @@ impl Watchdog {
     }
 }
 
-/// Gives a worker work, and returns whether it is now pending. The kernel queues a connection even if no worker accepts
-/// it.
+/// Wakes an idle worker, for example by connecting to it, and returns whether work is now pending. The kernel queues a
+/// connection even if no worker accepts it.
 fn wake(wakeup: &Wakeup) -> bool {
     match wakeup {
         Wakeup::Timer => true,
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_unanswered_connection_counts_as_pending_work() {
+    fn a_tcp_wakeup_counts_as_pending_only_while_it_is_unanswered() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let answered = TcpStream::connect(address).unwrap();

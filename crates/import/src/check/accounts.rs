@@ -14,7 +14,7 @@ use super::privileges::{GLOBAL, Privileges};
 use crate::PlannedAccount;
 use crate::lexer::quote;
 
-/// Owns the objects whose definer is not imported. As their owner, root would let them write to a read-only replica.
+/// The definer of objects whose original definer is not imported. With root, they could write to a read-only replica.
 pub(super) const SUBSTITUTE_DEFINER: (&str, &str) = ("quorate_definer", "localhost");
 /// MariaDB's hash that no password matches. Unlike `ACCOUNT LOCK`, setting a password in any way enables the login.
 const NO_PASSWORD: &str = "*THISISNOTAVALIDPASSWORDTHATCANBEUSEDHERE";

@@ -17,7 +17,7 @@ const LANGUAGES: &str = "cs:czech da:danish de_pb:german2 eo:esperanto es:spanis
     hr:croatian hu:hungarian is:icelandic la:roman lt:lithuanian lv:latvian nb:danish nn:danish pl:polish ro:romanian \
     sk:slovak sl:slovenian sv:swedish tr:turkish vi:vietnamese gl:spanish bs:croatian sr_latn:croatian";
 
-/// In lower case, and with `utf8` spelled `utf8mb3`.
+/// The name of a character set or collation in lower case, with `utf8` spelled `utf8mb3`.
 pub(super) fn canonical(name: &str) -> String {
     let name = name.to_ascii_lowercase();
     match name.strip_prefix("utf8") {
@@ -34,7 +34,7 @@ pub(super) fn default_collation(charset: &str, version: &str) -> String {
     }
 }
 
-/// Substitutes with the same padding, best first. The last one is binary, so it cannot make unique keys collide.
+/// Replacement collations with the same padding, best first. The last is binary, so it cannot make unique keys collide.
 fn substitutes(collation: &str) -> Vec<String> {
     let (charset, rules) = collation.split_once('_').unwrap_or((collation, ""));
     let pad = if rules.contains("0900") || rules.contains("nopad") { "nopad_" } else { "" };
@@ -75,7 +75,7 @@ fn check_charset(context: &mut Context<'_>, charset: &str, subject: &str) {
     }
 }
 
-/// The collation that the source implies for a character set, if the target might imply another one.
+/// The source's default collation for a character set, converted, if the target's default might differ.
 pub(super) fn implied_collation(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
     if !UNICODE_CHARSETS.contains(&charset) {
         return None;

@@ -88,8 +88,9 @@ pub(super) fn convert(
     column
 }
 
-/// A top-level `json_valid` makes MariaDB treat the column as JSON. It skips documents with enough brackets to exceed the
-/// depth limit, so that every row that MySQL accepted can be stored and updated.
+/// The `CHECK` clause of a JSON column. A top-level `json_valid` makes MariaDB treat the column as JSON. The check
+/// skips documents with enough brackets to exceed the depth limit, so that every row that MySQL accepted can be stored
+/// and updated.
 fn json_check(column: &str) -> String {
     let brackets = format!("length({column}) - length(replace(replace({column},'[',''),'{{',''))");
     format!(" CHECK (json_valid(if({brackets} < {JSON_DEPTH_LIMIT},{column},NULL)))")

@@ -1,7 +1,8 @@
-//! Keeps the text that views and stored programs compute comparable with columns and with the strings of clients.
+//! Prevents "illegal mix of collations" errors in the strings that views and stored programs compute.
 //!
-//! Two collations of one character set conflict (error 1267) if they have the same coercibility. On the source, strings,
-//! conversions and columns share one default collation. On the target, the columns keep it, but the default is another.
+//! Two collations of one character set conflict (error 1267) if they have the same coercibility. On the source,
+//! strings, conversions and columns share one default collation. On the target, the columns keep it, but the server's
+//! default differs.
 
 use wire::Note;
 use wire::database::import::{Object, ObjectKind};
@@ -42,9 +43,10 @@ fn differing_default(context: &mut Context<'_>, subject: &str) -> Option<String>
     differs.then(|| collations::implied_collation(context, CHARSET, subject)).flatten()
 }
 
-/// A view's strings keep the collation of its creator, whereas functions such as `DATE_FORMAT` use that of the querying
-/// client. No `utf8mb4` collation suits all clients: MySQL 8's libraries get `collation_server` or `utf8mb4_0900_ai_ci`, and
-/// others get the default of the character set. A `utf8mb3` string is coerced to any of them, and to any column's.
+/// Chooses the collation with which a view is created. A view's strings keep the collation of its creator, whereas
+/// functions such as `DATE_FORMAT` use that of the querying client. No `utf8mb4` collation suits all clients: MySQL 8's
+/// libraries get `collation_server` or `utf8mb4_0900_ai_ci`, and others get the default of the character set. A
+/// `utf8mb3` string is coerced to any of them, and to any column's.
 fn view_collation(context: &mut Context<'_>, statement: &mut Statement<'_>, original: &str, subject: &str) -> String {
     let default = target_default(context, CHARSET);
     let was_default =
@@ -94,8 +96,8 @@ fn cast_end(statement: &Statement<'_>, index: usize) -> Option<usize> {
     (is_type && (end == index + 1 || statement.is(index - 1, "AS"))).then_some(end)
 }
 
-/// MariaDB stores a view without the `COLLATE` inside a `CAST`. A `COLLATE` after the `CAST` would override the
-/// collation of any column.
+/// Warns about conversions to `utf8mb4` in a view, which cannot be fixed. MariaDB stores a view without the `COLLATE`
+/// inside a `CAST`. A `COLLATE` after the `CAST` would override the collation of any column.
 fn check_conversions(context: &mut Context<'_>, statement: &Statement<'_>, subject: &str) {
     let ends = ["USING utf8mb4 )", "CHARSET utf8mb4 )", "CHARACTER SET utf8mb4 )"];
     let is_conversion = |index: usize| {

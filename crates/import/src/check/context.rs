@@ -22,13 +22,13 @@ const LOGIN_CODES: [&str; 6] = [
 /// The state of the server that receives the import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TargetFacts {
-    /// The global variables of [`super::variable_names`], and the derived ones.
+    /// The global variables of [`super::variable_names`], and the derived variables above.
     pub variables: BTreeMap<String, String>,
     /// Full names, such as `utf8mb3_general_ci`.
     pub collations: BTreeSet<String>,
     /// The selected schemas that have tables, views, routines or events.
     pub occupied_schemas: BTreeSet<String>,
-    /// Tables in other live schemas with foreign keys into the occupied ones.
+    /// Tables in other schemas with foreign keys into `occupied_schemas`.
     pub dependent_tables: Vec<TableId>,
     /// User and host. The host of a role is empty.
     pub accounts: BTreeSet<(String, String)>,
@@ -110,7 +110,7 @@ pub(super) fn abbreviate(names: &BTreeSet<String>) -> String {
     shown.chain((names.len() > SHOWN_NAMES).then_some("…")).collect::<Vec<_>>().join(", ")
 }
 
-/// Missing or unparsable parts are zero.
+/// The major and minor version. Missing or unparsable parts are zero.
 pub(super) fn major_minor(version: &str) -> (u32, u32) {
     let mut numbers = version.trim_start_matches("5.5.5-").split(['.', '-']).map(|part| part.parse().unwrap_or(0));
     (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0))

@@ -39,7 +39,8 @@ const MISSING_FUNCTIONS: [(&str, (u32, u32)); 17] = [
     ("vector_to_string (", NEVER),
 ];
 
-/// `is_program` is true for a stored program, whose functions the server resolves only at run time.
+/// Rewrites or reports each MySQL-only expression. In a stored program (`is_program`), a missing function causes only a
+/// warning, because the server resolves it at run time.
 pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, subject: &str, is_program: bool) {
     if !context.is_from_mysql() {
         return;
@@ -83,7 +84,7 @@ fn rewrite_call(statement: &mut Statement<'_>, index: usize) -> bool {
     true
 }
 
-/// `CAST(x AS JSON)`.
+/// Rewrites `CAST(x AS JSON)` as `json_extract(x,'$')`.
 fn rewrite_cast(statement: &mut Statement<'_>, index: usize) -> bool {
     if !statement.is(index, "CAST (") {
         return false;
@@ -95,7 +96,7 @@ fn rewrite_cast(statement: &mut Statement<'_>, index: usize) -> bool {
     true
 }
 
-/// `column->'path'` and `column->>'path'`, where `index` is the start of the possibly qualified column.
+/// Rewrites `column->'path'` and `column->>'path'`. `index` is the start of the possibly qualified column.
 fn rewrite_arrow(statement: &mut Statement<'_>, index: usize) -> bool {
     let mut arrow = index + 1;
     while statement.is(arrow, ".") {

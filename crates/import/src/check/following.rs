@@ -22,9 +22,9 @@ const LOG_SETTINGS: [(&str, &str); 5] = [
 const LOG_PRIVILEGES: [&[&str]; 2] = [&["REPLICATION SLAVE"], &["REPLICATION CLIENT", "BINLOG MONITOR"]];
 /// On a busy MySQL server, a snapshot with a binlog position needs a global lock or table locks.
 const GLOBAL_LOCK_PRIVILEGES: &[&str] = &["RELOAD", "FLUSH_TABLES"];
-/// The worker does not read the binary log while it copies or compares.
+/// The import worker does not read the binary log while it copies or compares.
 const MIN_RETENTION_HOURS: f64 = 24.0;
-/// Conservative rates for an estimate; the worker replaces it with a measured one.
+/// Conservative rates for the downtime estimate; the import worker later measures the real rate.
 const COMPARED_BYTES_PER_SECOND: u64 = 30 << 20;
 const OBJECTS_PER_SECOND: u64 = 50;
 const FIXED_SECONDS: u64 = 2;

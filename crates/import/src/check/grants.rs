@@ -16,7 +16,7 @@ pub(super) type AccountId = (String, String);
 #[derive(Debug, Default)]
 pub(super) struct Grants {
     pub global: Vec<String>,
-    /// By the pattern of the schema's name.
+    /// Schema privileges, by the `LIKE` pattern of the schema's name.
     pub schemas: Vec<(String, Vec<String>)>,
     pub objects: Vec<ObjectGrant>,
     /// MySQL's exceptions to global privileges, by schema.
@@ -30,7 +30,7 @@ pub(super) struct ObjectGrant {
     pub routine: Option<String>,
     pub schema: String,
     pub name: String,
-    /// Each with its columns, or with none for the whole object.
+    /// Each privilege with its columns. No columns means the whole object.
     pub privileges: Vec<(String, Vec<String>)>,
 }
 
@@ -140,7 +140,7 @@ pub(super) fn like_matches(pattern: &str, name: &str) -> bool {
     is_equal && like_matches(pattern.as_str(), rest.as_str())
 }
 
-/// The object of a grant on exactly this schema.
+/// The `ON` target of a grant on exactly this schema, with wildcards escaped.
 pub(super) fn schema_pattern(schema: &str) -> String {
     format!("{}.*", quote(&schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%")))
 }

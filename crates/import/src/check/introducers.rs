@@ -1,4 +1,5 @@
-//! Strings with a character set introducer, which MySQL 8 prints in every expression of a table.
+//! Converts strings with a character set introducer (`_utf8mb4'a'`), which MySQL 8 prints in every expression of a
+//! table.
 //!
 //! MariaDB stores such a string without its escapes, and non-ASCII bytes in the form `\xE8`. It then fails to parse the
 //! expression, or silently reads `xE8`.
@@ -35,7 +36,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
     }
 }
 
-/// The bytes of a string that still has its backslash escapes.
+/// Unescapes a string, and returns its bytes in hexadecimal.
 fn hex(escaped: &str) -> String {
     let (mut bytes, mut digits) = (escaped.bytes(), Vec::new());
     while let Some(byte) = bytes.next() {

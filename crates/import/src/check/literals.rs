@@ -7,8 +7,8 @@ use super::columns::suspect_literals;
 use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
-/// `table` is the quoted name. `query` runs a query on the source and returns its single value, if any. Literals that
-/// occur in no row cannot be recovered; the check reports them.
+/// Returns `create` with the original literals. `table` is the table's quoted name. `query` runs a query on the source
+/// and returns its single value, if any. Literals that occur in no row cannot be recovered; the check reports them.
 pub fn restore_literals<E>(
     create: String,
     table: &str,

@@ -15,7 +15,8 @@ pub fn login_warnings(check: &Check) -> Vec<Note> {
     check.findings.iter().map(|finding| &finding.note).filter(|note| is_login_warning(note)).cloned().collect()
 }
 
-/// `equivalents`: the hosts of all accounts with the same user, password and privileges, including `host`.
+/// Warns if clients could not log in from `host` or through `proxies`. `equivalents` are the hosts of all accounts with
+/// the same user, password and privileges, including `host`.
 pub(super) fn check_host(
     context: &mut Context<'_>,
     host: &str,

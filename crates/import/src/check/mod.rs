@@ -37,7 +37,7 @@ use wire::database::import::{Catalog, Check, Options, Schema, TableId};
 
 use crate::{Plan, PlannedSchema};
 
-/// The statements of the plan are usable only if its check has no errors.
+/// Checks and converts the source. The plan's statements are usable only if its check has no errors.
 pub fn plan(catalog: &Catalog, target: &TargetFacts, options: &Options) -> Plan {
     let mut context = Context::new(&catalog.server, target);
     if !settings::check_server(&mut context) {

@@ -17,7 +17,7 @@ const MONITORING: [&str; 5] = ["PROCESS", "SHOW DATABASES", "REPLICATION CLIENT"
 
 #[derive(Debug, Default)]
 pub(super) struct Privileges {
-    /// By the object of the `GRANT` statement.
+    /// The privileges to grant, by their `ON` target.
     pub kept: BTreeMap<String, BTreeSet<String>>,
     pub dropped: BTreeSet<String>,
     /// The source's grants also covered schemas that are not imported.
@@ -67,7 +67,8 @@ impl Privileges {
         }
     }
 
-    /// Servers keep the grants on dropped tables and columns, but refuse to create them.
+    /// Adds a grant on a table, view or routine. Skips dropped tables and columns: servers keep such grants, but refuse
+    /// to create them.
     fn add_object(&mut self, schema: &Schema, grant: &ObjectGrant) {
         let kind = match grant.routine.as_deref() {
             None => ObjectKind::View,

@@ -18,7 +18,8 @@ const OTHER_VARIABLES: &str = "activate_all_roles_on_login binlog_expire_logs_se
     binlog_storage_engine binlog_transaction_compression event_scheduler expire_logs_days group_replication_group_name \
     log_bin log_bin_compress log_replica_updates log_slave_updates lower_case_table_names mandatory_roles \
     max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation wsrep_cluster_address wsrep_on";
-/// MariaDB lacks the first. It rejects more queries than MySQL under the second, and changes its parser under the third.
+/// The MySQL modes that are dropped. MariaDB lacks `TIME_TRUNCATE_FRACTIONAL`, rejects more queries than MySQL under
+/// `ONLY_FULL_GROUP_BY`, and changes its parser under `ORACLE`.
 const MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
 const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
 
@@ -113,7 +114,7 @@ pub(super) fn compare(context: &mut Context<'_>) {
     }
 }
 
-/// MySQL rounds fractions of a second without having a mode for it.
+/// Whether the source rounds fractional seconds, as MySQL does by default.
 fn source_rounds(context: &Context<'_>) -> bool {
     context.is_from_mysql() && !context.source_variable("sql_mode").contains("TIME_TRUNCATE_FRACTIONAL")
 }
@@ -130,7 +131,7 @@ fn changed_modes<'a>(context: &Context<'a>) -> Option<Vec<&'a str>> {
     (context.source.is_live && client_visible_modes(&modes) != client_visible_modes(&target)).then_some(modes)
 }
 
-/// The one value that all findings recommend, so that applying it resolves them all.
+/// The `sql_mode` that all findings recommend, so that applying it resolves them all.
 pub(super) fn recommended_sql_mode(context: &Context<'_>) -> String {
     let current = || context.target_variable("sql_mode").split(',').filter(|mode| !mode.is_empty()).collect();
     let mut modes = changed_modes(context).unwrap_or_else(current);
@@ -140,7 +141,7 @@ pub(super) fn recommended_sql_mode(context: &Context<'_>) -> String {
     modes.join(",")
 }
 
-/// Without the modes that only affect administration.
+/// `modes` without those that affect only administration.
 fn client_visible_modes<'m>(modes: &[&'m str]) -> BTreeSet<&'m str> {
     modes.iter().copied().filter(|mode| !["", "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION"].contains(mode)).collect()
 }
@@ -151,7 +152,7 @@ fn parse_offsets(offsets: &str) -> Vec<i32> {
     minutes
 }
 
-/// Such as `UTC+08:00`, or `UTC+01:00/UTC+02:00` with daylight saving time.
+/// Formats offsets as `UTC+08:00`, or as `UTC+01:00/UTC+02:00` with daylight saving time.
 fn format_offsets(offsets: &str) -> String {
     let show = |offset: i32| {
         format!("UTC{}{:02}:{:02}", if offset < 0 { '-' } else { '+' }, offset.abs() / 60, offset.abs() % 60)

@@ -13,7 +13,7 @@ pub(super) struct Statement<'s> {
 }
 
 impl<'s> Statement<'s> {
-    /// Version comments become plain code, because MariaDB would skip those of MySQL 5.7 and later.
+    /// Version comments (`/*!50700 … */`) become plain code, because MariaDB skips those of MySQL 5.7 and later.
     pub fn new(sql: &'s str, sql_mode: &str) -> Self {
         let (mut code, mut output, mut gap) = (Vec::new(), Vec::new(), String::new());
         for token in tokens(sql).in_mode(sql_mode) {

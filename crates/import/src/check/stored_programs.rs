@@ -80,7 +80,8 @@ pub(super) fn convert(
     }
 }
 
-/// The writer creates the event, so the agent records its state as the writer's own and restores it after a failover.
+/// Converts an event's status, and checks that the target can run it. The event is created on the writer, so the agent
+/// records its status and restores it after a failover.
 fn convert_event(context: &mut Context<'_>, statement: &mut Statement<'_>, object: &Object, subject: &str) {
     let header = 0..statement.find(statement.all(), "DO").unwrap_or(0);
     match statement.find(header, "DISABLE") {

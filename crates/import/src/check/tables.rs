@@ -98,7 +98,8 @@ pub(super) fn convert(context: &mut Context<'_>, id: &TableId, table: &Table) ->
 }
 
 impl Converter<'_, '_, '_> {
-    /// Only InnoDB is crash-safe and replicated by Galera, and a single server can become a cluster later.
+    /// Converts the table to InnoDB: only InnoDB is crash-safe and replicated by Galera, and a single server can become
+    /// a cluster later.
     fn convert_engine(&mut self, options: Range<usize>) {
         for index in options {
             let at = self.statement.value_index(index + 1);
@@ -116,7 +117,7 @@ impl Converter<'_, '_, '_> {
         }
     }
 
-    /// The options of the table and of its partitions.
+    /// Removes the table and partition options that the target cannot use, and extracts `AUTO_INCREMENT`.
     fn convert_options(&mut self, options: Range<usize>) {
         for index in options {
             let statement = &self.statement;
@@ -165,7 +166,7 @@ impl Converter<'_, '_, '_> {
         if !self.has_row_identity {
             self.context.warn(Note::new("import-check-no-primary-key"), &self.subject);
         }
-        // MyISAM counts per group if the column is not the first of its key. InnoDB needs an index that starts with it.
+        // MyISAM allows `AUTO_INCREMENT` on a later column of a key. InnoDB needs an index that starts with the column.
         let counter = self.columns.iter().find(|column| column.is_auto_increment && self.changes_engine);
         if let Some(column) = counter.filter(|column| !self.indexed.contains(&column.name)) {
             self.statement.replace(body.end, &format!(", KEY ({}))", quote(&column.name)));

@@ -1,4 +1,4 @@
-//! Rewrites `INSERT … SET a = 1` as `INSERT … (a) VALUES (1)`, so that all rows take the same path.
+//! Rewrites `INSERT … SET a = 1` as `INSERT … (a) VALUES (1)`, so that one parser reads all rows.
 
 use memchr::memchr_iter;
 
@@ -8,8 +8,8 @@ use super::syntax::{Syntax, is_word, quoted_length};
 use super::table::ValueKind;
 use super::values::{not_literal, parse_literal, skip_gap};
 
-/// `bytes` starts with the statement, and `set` is the offset of its `SET`. Returns the statement's length and the new
-/// text, which has the same number of lines.
+/// Rewrites the statement at the start of `bytes`; `set` is the offset of its `SET`. Returns the statement's length and
+/// the new text, which has the same number of lines.
 pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usize, Vec<u8>), ParseError> {
     let (mut names, mut values, mut index) = (Vec::new(), Vec::new(), set + "SET".len());
     loop {

@@ -10,7 +10,7 @@ pub(super) enum Charset {
     Gbk,
     Gb2312,
     Big5,
-    /// Only its ASCII characters are understood.
+    /// Any other character set. Only ASCII text can be read in it.
     Other,
 }
 

@@ -140,7 +140,8 @@ impl<'s> Contents<'s> {
         })
     }
 
-    /// `original` is the former name of the default schema, which qualifies the sequences in column defaults.
+    /// The schemas for the catalog. `original` is the default schema's name on the source; column defaults that qualify
+    /// a sequence with it get the new name.
     pub fn catalog_schemas(&self, original: Option<&str>) -> Vec<Schema> {
         let schema = |(name, dumped): (&String, &DumpedSchema)| {
             let is_renamed = self.selection.default_schema.as_ref() == Some(name);

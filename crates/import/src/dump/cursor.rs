@@ -8,7 +8,7 @@ pub(super) struct Name {
     pub name: String,
 }
 
-/// The code tokens that have not been read yet.
+/// The unread tokens of a statement, without white space and comments.
 #[derive(Clone, Copy)]
 pub(super) struct Cursor<'t, 's>(pub &'t [Token<'s>]);
 

@@ -21,7 +21,7 @@ pub(super) struct SuspectTables {
     /// Their text was converted to `lossy_charset`.
     converted: BTreeSet<TableId>,
     lossy_charset: String,
-    /// A server that ran the file would have fired a trigger for their rows.
+    /// Their rows follow an `INSERT` trigger, which would have fired if a server had run the dump.
     pub triggered: BTreeSet<TableId>,
 }
 

@@ -1,16 +1,16 @@
 //! The function calls that export tools and installation scripts write in rows.
 //!
-//! The rows are inserted as root. A call is therefore rebuilt from the names in this file and from checked literals,
-//! and each function depends only on its arguments and the clock.
+//! The rows are inserted as root. A call is therefore rebuilt from an allowlist of names and from checked literals, and
+//! each function depends only on its arguments and the clock.
 
 use super::input::{ParseError, skip};
 use super::syntax::{Syntax, is_word};
 use super::table::ValueKind;
 use super::values::{not_literal, parse_literal, skip_gap};
 
-/// These are also valid without parentheses.
+/// Date and time functions that are also valid without parentheses.
 const CLOCK_KEYWORDS: &str = "CURRENT_TIMESTAMP CURRENT_DATE CURRENT_TIME LOCALTIMESTAMP LOCALTIME";
-/// Names, with the lowest and the highest number of arguments that MariaDB accepts.
+/// The allowed functions, with the lowest and the highest number of arguments that MariaDB accepts.
 const FUNCTIONS: [(&str, usize, usize); 7] = [
     (CLOCK_KEYWORDS, 0, 1),
     ("NOW SYSDATE CURTIME UTC_TIMESTAMP UNIX_TIMESTAMP", 0, 1),
@@ -20,7 +20,7 @@ const FUNCTIONS: [(&str, usize, usize); 7] = [
     ("CONV", 3, 3),
     ("CONCAT", 1, usize::MAX),
 ];
-/// With or without the prefix `ST_`.
+/// The allowed geometry functions, with or without the prefix `ST_`.
 const GEOMETRY_FUNCTIONS: &str = "GeomFromText GeometryFromText PointFromText LineStringFromText PolygonFromText \
      GeomFromWKB";
 const INTERVAL_UNITS: &str = "SECOND MINUTE HOUR DAY WEEK MONTH YEAR";
@@ -77,7 +77,7 @@ impl<'p> Parser<'p> {
         self.function(name, depth + 1)?;
         let Some(sign) = self.accept("+ -")? else { return Ok(()) };
         if sign == "+" && name.eq_ignore_ascii_case(b"CONV") {
-            // Adminer's BIT value. The addition would round it to 53 bits.
+            // Adminer writes a BIT value as `CONV(…) + 0`. The addition would round it to 53 bits.
             self.expect("0")?;
             self.wrap(start, "CAST(", " AS UNSIGNED)");
             return Ok(());
@@ -138,7 +138,7 @@ impl<'p> Parser<'p> {
             }
         }
         self.copy(")")?;
-        // MariaDB returns NULL, without a warning, for a geometry that it cannot parse. The column rejects this text.
+        // MariaDB silently returns NULL for a geometry that it cannot parse. 'invalid' makes the insert fail instead.
         if !argument.eq_ignore_ascii_case(b"NULL") {
             self.wrap(start, "IFNULL(", ",'invalid')");
         }

@@ -40,7 +40,7 @@ pub(super) fn skip(bytes: &[u8], start: usize, test: impl Fn(u8) -> bool) -> Res
     Ok(start + rest.iter().position(|byte| !test(*byte)).ok_or(ParseError::Incomplete)?)
 }
 
-/// A line feed is appended to the text, so that parsers can look ahead without a special case for its end.
+/// The buffered dump. A line feed is appended, so that parsers can look ahead without a special case at the end.
 pub(super) struct Input<'r> {
     source: &'r mut dyn Read,
     buffer: Vec<u8>,

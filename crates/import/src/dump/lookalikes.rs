@@ -30,7 +30,7 @@ impl Lookalikes {
         let tokens = lexer::tokens(&sql).in_mode(settings.sql_mode.as_deref().unwrap_or_default());
         let is_end = |token: &Token<'_>| token.is(";") && settings.syntax.delimiter == b";";
         let code: Vec<_> = tokens.filter(Token::is_code).take_while(|token| !is_end(token)).collect();
-        // A server has printed this definition, so it is valid.
+        // A definition with `DEFINER=` was printed by a server, so it is valid.
         if code.windows(2).any(|pair| pair[0].is("DEFINER") && pair[1].is("=")) {
             return None;
         }

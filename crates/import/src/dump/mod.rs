@@ -77,7 +77,7 @@ impl From<Note> for DumpError {
     }
 }
 
-/// Quotes only the first words of the statement, because a string in it may be a password.
+/// The error for an unsupported statement. It quotes only the first words, because a string may be a password.
 fn unsupported(statement: &str) -> Note {
     let words = statement.trim_start().chars().take_while(|c| !matches!(c, '\'' | '"' | '\n')).take(60);
     Note::new("import-dump-unsupported").with("statement", printable(words).trim_end())

@@ -88,7 +88,7 @@ fn skip_attributes(rest: &mut Cursor<'_, '_>) -> Option<()> {
     Some(())
 }
 
-/// The body without a final semicolon. Only a compound statement, which closes with `END`, may contain others.
+/// The body without a final semicolon. Only a compound statement, which closes with `END`, may contain semicolons.
 fn single_statement<'t, 's>(kind: ObjectKind, mut body: &'t [Token<'s>]) -> Option<&'t [Token<'s>]> {
     while let [rest @ .., last] = body
         && last.is(";")

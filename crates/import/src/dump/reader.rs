@@ -22,7 +22,7 @@ use super::{DumpError, Selection, Summary, compression, sequence, unsupported};
 use crate::lexer;
 
 const WINDOW: usize = 1 << 20;
-/// A batch is one transaction. Parsing it takes the server far more memory than its size.
+/// The size limit of a batch, which is one transaction. The server needs far more memory than this to parse it.
 const BATCH_BYTES: usize = 2 << 20;
 const BATCH_ROWS: u64 = 20_000;
 const STATEMENT_LIMIT: usize = 16 << 20;
@@ -73,7 +73,7 @@ fn read_input<'r>(
     Ok(reader.finish(is_complete)?)
 }
 
-/// Consecutive `INSERT` statements with the same head, whose rows are merged into batches.
+/// Consecutive `INSERT` statements with the same head (the text up to `VALUES`), whose rows are merged into batches.
 #[derive(Default)]
 struct Insertion {
     text: Vec<u8>,
@@ -83,8 +83,8 @@ struct Insertion {
     batch: Batch,
     /// The table's `AUTO_INCREMENT` column.
     id_column: Option<String>,
-    /// Whether each row of the batch would consume one ID on MySQL even if it were skipped, as it does in this reader.
-    /// This is true for single-row statements without an ID.
+    /// Whether MySQL, like this reader, would consume one ID for each row of the batch, even for a skipped duplicate.
+    /// True for single-row statements without an ID.
     always_uses_ids: bool,
 }
 
@@ -159,7 +159,7 @@ impl Reader<'_> {
         self.read_rows(insertion.insert(Insertion { text, ..opened }))
     }
 
-    /// `None` if the table is not imported.
+    /// Resolves the table and columns of an `INSERT`. `None` if the table is not imported.
     fn resolve_head(&mut self, text: &[u8]) -> Result<Option<Insertion>, Note> {
         let settings = &self.state.settings;
         let (sql, is_exact) = settings.syntax.charset.decode(text);
@@ -289,7 +289,7 @@ impl Reader<'_> {
     }
 }
 
-/// The table, the column list, and the rule for duplicates without its keys.
+/// Parses the table, the column list, and the `REPLACE` or `IGNORE` rule, whose `keys` are left empty.
 fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>, Option<OnDuplicate>)> {
     let code = lexer::code(sql);
     let mut rest = Cursor(&code);

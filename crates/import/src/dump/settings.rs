@@ -11,7 +11,7 @@ const SAVED_CHARSET_VARIABLE: &str = "old_character_set_client";
 /// Modes that include `ANSI_QUOTES`.
 const ANSI_MODES: [&str; 7] = ["ANSI_QUOTES", "ANSI", "ORACLE", "POSTGRESQL", "MSSQL", "DB2", "MAXDB"];
 
-/// A variable is `None` while it has the server's default value.
+/// The dump's session variables. A variable is `None` while it has the server's default value.
 #[derive(Debug, Default)]
 pub(super) struct Settings {
     pub syntax: Syntax,

@@ -47,7 +47,8 @@ const ACCOUNT_STATEMENTS: [&str; 11] = [
 ];
 const INDEX_STATEMENTS: [&str; 4] =
     ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLTEXT INDEX", "CREATE SPATIAL INDEX"];
-/// Percona's mysqldump tests for MyRocks, and `mariadb-dump --system` saves the current role.
+/// User variables whose statements are ignored. Percona's mysqldump tests for MyRocks, and `mariadb-dump --system`
+/// saves the current role.
 const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
 
 /// The state built from the statements read so far.
@@ -205,7 +206,7 @@ impl State<'_> {
         Ok(Some(()))
     }
 
-    /// Dumps drop everything before they create it, and drop the placeholders of views.
+    /// Applies a `DROP`. Dumps drop each object before they create it, and drop the placeholder tables of views.
     fn apply_drop(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
         if rest.eat_any(&["DATABASE", "SCHEMA"]) {
             rest.eat("IF EXISTS");

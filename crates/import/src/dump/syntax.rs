@@ -97,7 +97,7 @@ pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, ParseError> 
     })
 }
 
-/// `None` for a version comment, whose contents are code.
+/// The length of the `/* */` comment that `bytes` starts with. `None` for a version comment, whose contents are code.
 pub(super) fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, ParseError> {
     if !has_prefix(bytes, b"/*")? {
         return Ok(None);

@@ -27,7 +27,7 @@ const SPATIAL_TYPES: [&str; 5] = ["geometry", "point", "linestring", "polygon", 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     Plain,
-    /// The server calculates the value, and would warn about the given one.
+    /// The server calculates the value, and would warn about an explicit value.
     Generated,
     /// An `ENUM` without an empty member. The server stores its empty error value with a warning.
     Enum,
@@ -83,7 +83,7 @@ pub(super) fn sanitize(sql: &str, has_ansi_quotes: bool) -> Result<String, Note>
 }
 
 impl Definition {
-    /// `rest` follows the table's name in the sanitized statement `sql`.
+    /// Parses a sanitized `CREATE TABLE`. `rest` is the tokens of `sql` after the table's name.
     pub fn parse(sql: &str, mut rest: Cursor<'_, '_>) -> Option<Self> {
         let open = rest.0.first()?;
         let tokens = rest.0;

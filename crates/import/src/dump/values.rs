@@ -20,8 +20,8 @@ pub(super) struct Layout {
     pub columns: Vec<Column>,
     /// Whether the table's `AUTO_INCREMENT` column is not among them. Its value is then appended to each row.
     pub omits_id: bool,
-    /// Scripts rely on consecutive IDs in the order of the file. A server would not generate those, because batches
-    /// load in parallel and Galera uses a larger increment.
+    /// The next `AUTO_INCREMENT` value. Scripts rely on consecutive IDs in the order of the file. The server would not
+    /// generate such IDs, because batches load in parallel and Galera uses a larger increment.
     pub next_id: u64,
 }
 
@@ -125,7 +125,7 @@ pub(super) fn skip_gap(bytes: &[u8], mut index: usize, syntax: &Syntax) -> Resul
     }
 }
 
-/// The returned index is within `bytes`.
+/// Skips white space. The returned index is within `bytes`.
 #[inline]
 fn skip_space(bytes: &[u8], start: usize) -> Result<usize, ParseError> {
     skip(bytes, start, |byte| byte.is_ascii_whitespace())

@@ -43,6 +43,7 @@ const SERVER_PRIVILEGES: [&str; 7] = [
 ];
 /// The schema privileges that may also be granted globally.
 const GLOBAL_READ_PRIVILEGES: [&str; 5] = ["SELECT", "SHOW VIEW", "LOCK TABLES", "EVENT", "TRIGGER"];
+/// The spellings of the `ALL` privilege.
 const ALL: [&str; 2] = ["ALL", "ALL PRIVILEGES"];
 /// Administrative privileges, which are reserved for Quorate.
 ///

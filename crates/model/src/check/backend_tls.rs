@@ -6,12 +6,12 @@ use crate::service::{BackendTls, BackendTrust};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// The CAs are part of the health check's settings, which the agent reads twice a second.
+/// Limited because the CAs are part of the health check's settings, which the agent reads twice a second.
 const MAX_CA_BYTES: usize = 64 << 10;
 const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 const END: &str = "-----END CERTIFICATE-----";
 
-/// `hosts` are the route's host names.
+/// Validates `backendTls`. The server name defaults to the first plain DNS name in the route's `hosts`.
 pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Findings) -> BackendTls {
     let raw = &at.value;
     let verify = raw.verify.as_ref().is_none_or(|at| at.value);
@@ -32,7 +32,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
             BackendTrust::Any
         }
         Some(ca) => BackendTrust::Ca(certificates(&ca.value).unwrap_or_else(|| {
-            // The value is not quoted, because it may be a private key.
+            // The message omits the value, because it may be a private key.
             found.add(codes::BAD_VALUE.at(ca.span.start()).arg("what", "ca").arg("value", "ca"));
             String::new()
         })),

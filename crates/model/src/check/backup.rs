@@ -123,7 +123,7 @@ fn directory(
             return None;
         }
         Some(at) => at.value.clone(),
-        // If there is no member, the check of the database mode reports it.
+        // If no host has the role, another check reports it.
         None => (*members.last()?).to_owned(),
     };
     is_valid.then(|| BackupDestination::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
@@ -156,7 +156,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
     })
 }
 
-/// A name or an address, with an optional port.
+/// Whether the text is a DNS name or an address, with an optional port.
 fn is_server(text: &str) -> bool {
     let (name, port) = match text.rsplit_once(':') {
         Some((name, port)) if !port.contains(']') => (name, Some(port)),

@@ -43,7 +43,7 @@ fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {
     Some(&vip.candidates)
 }
 
-/// The candidates that would hold the virtual IP without serving the console.
+/// The candidate hosts that could hold the virtual IP but do not serve the console.
 fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
     let lacks_console = |name: &&str| {
         hosts.iter().any(|host| host.name() == *name && !host.has_any_role(&[Role::Control]) && !host.has_invalid_roles)
@@ -51,7 +51,7 @@ fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) ->
     candidates.iter().map(HostName::as_str).filter(lacks_console).collect()
 }
 
-/// Prefers the virtual IP that stays up in the most failures.
+/// Chooses the console's endpoint, preferring the virtual IP that tolerates the most failures.
 fn default_endpoint<'e>(
     spec: &raw::Spec,
     hosts: &[CheckedHost<'_>],

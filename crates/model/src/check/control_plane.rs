@@ -21,7 +21,7 @@ const DEFAULT_OIDC_PREFIX: &str = "oidc:";
 /// Mounts in or above these paths would hide files that the pods need.
 const MANAGED_PATHS: [&str; 3] = ["/etc/kubernetes", "/etc/quorate", "/var/log/kubernetes"];
 
-/// The flags that Quorate owns, by reason. A trailing `*` matches any suffix.
+/// The flags that Quorate sets itself, by the keyword of their error message. A trailing `*` matches any suffix.
 const RESERVED_FLAGS: [(&str, &[&str]); 8] = [
     ("audit", &["audit-policy-file"]),
     ("address", &["advertise-address", "secure-port"]),
@@ -104,8 +104,8 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
     }
 }
 
-/// To suspend eviction, Kubernetes installs a rate limiter that reports a rate of 1, and replaces it only if the
-/// configured rate differs. It compares 32-bit floats, and also accepts hexadecimal ones, which are refused here.
+/// Refuses a rate of 1. To suspend eviction, Kubernetes installs a rate limiter that reports that rate, and replaces it
+/// only if the configured rate differs as a 32-bit float. Hexadecimal floats are also refused.
 fn is_safe_eviction_rate(value: &str) -> bool {
     value.parse::<f32>().is_ok_and(|rate| rate.to_bits() != 1.0_f32.to_bits())
 }

@@ -1,4 +1,5 @@
-//! Merges different spellings of a failure domain. Two names for one rack would overstate the failure tolerance.
+//! Merges different spellings of a failure domain, which is a kind and a name, such as `rack: a`. Two names for one
+//! rack would overstate the failure tolerance.
 
 use std::collections::BTreeMap;
 

@@ -179,7 +179,7 @@ fn check_fixed_host(
     }
 }
 
-/// The primary of a replicated database holds the address itself, so every database host must be a candidate.
+/// Requires every database host to be a candidate for the virtual IP, because the primary holds that address itself.
 fn check_primary_candidates(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], found: &mut Findings) {
     if raw.vip.is_some() {
         check_direct_port(raw, found);
@@ -210,8 +210,8 @@ fn is_balanced(raw: &raw::Endpoint, through: Option<BalancerKind>, spec: &raw::S
     vips::is_replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(BalancerKind::Haproxy)))
 }
 
-/// A replicated database server listens on all addresses of its host, because its virtual IP moves between hosts.
-/// HAProxy on the same host therefore needs other ports.
+/// Refuses the database server's ports for HAProxy on a database host. A replicated server listens on all addresses of
+/// its host, because its virtual IP moves between hosts.
 fn check_server_port_conflicts(
     raw: &raw::Endpoint,
     candidates: &[HostName],
@@ -230,7 +230,7 @@ fn check_server_port_conflicts(
     }
 }
 
-/// The database serves this endpoint directly, so only its own port is allowed.
+/// Allows only the database port, for an endpoint that the database server serves without a proxy.
 fn check_direct_port(raw: &raw::Endpoint, found: &mut Findings) {
     for port in raw.ports.iter().flat_map(|p| &p.value) {
         let _: Option<u16> = found.number("port", port, i64::from(DATABASE_PORT), i64::from(DATABASE_PORT));

@@ -1,4 +1,4 @@
-//! Validation of the shared storage's NFS export, a singleton service, and of its clients (RA16-22).
+//! Validation of the shared storage's NFS export, a singleton service, and of its clients (requirement RA16-22).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;

@@ -20,7 +20,7 @@ pub(super) fn split_entries(run: &mut raw::Run, found: &Findings) {
         std::mem::take(&mut run.file_entries)
     {
         let written = found.source_text(defined);
-        // The parser also turns `12e4567` and `.Inf` into the text `.inf`.
+        // The parser turns `12e4567` and `.Inf` into the string `.inf`, so use the original text for those.
         let is_normalized_float =
             |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && is_alphanumeric_or(written, "+-._");
         match value {
@@ -45,7 +45,7 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
         // An uploaded directory could contain files for a reserved path below it.
         let avoids_reserved = run.image.is_some() || !RESERVED_DIRS.into_iter().any(contains);
         check_format("file", target, *span, is_allowed(run, target) && avoids_reserved, found);
-        // A runtime cannot create a mount point inside a read-only mount.
+        // A container runtime cannot create a mount point inside a read-only mount.
         let others = run.files.keys().chain(run.sources.keys()).filter(|path| run.image.is_some() && *path != target);
         for path in others.filter(|path| contains(path)) {
             check_format("nested", path, *span, false, found);

@@ -39,14 +39,14 @@ const RESERVED_FIELDS: [&str; 27] = [
     "tlsPrivateKeyFile",
 ];
 
-/// Accepted and ignored, so that a whole configuration file can be pasted.
+/// Header fields that are accepted and ignored, so that a whole configuration file can be pasted.
 const HEADER: [(&str, &str); 2] = [("apiVersion", "kubelet.config.k8s.io/v1beta1"), ("kind", "KubeletConfiguration")];
 
 struct Field {
     name: &'static str,
     since_minor: u32,
     kind: &'static str,
-    /// Empty if any key is permitted.
+    /// The permitted keys of a mapping; empty if any key is permitted.
     keys: Vec<&'static str>,
 }
 
@@ -59,7 +59,7 @@ fn fields() -> Vec<Field> {
     include_str!("kubelet_fields.txt").lines().filter(|line| !line.starts_with('#')).filter_map(parse).collect()
 }
 
-/// The kubelet rejects `cpu: 1` where it expects a string, although the meaning is clear.
+/// Converts a scalar to a string, because the kubelet rejects `cpu: 1` where it expects a string.
 fn as_text(value: &Value) -> Option<Value> {
     match value {
         Value::String(_) => Some(value.clone()),

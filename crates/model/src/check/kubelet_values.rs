@@ -9,7 +9,7 @@ const DURATION_WORDS: [&str; 5] = ["Age", "Frequency", "Interval", "Period", "Ti
 /// Fields in which a negative number has a meaning.
 const SIGNED_FIELDS: [&str; 4] = ["evictionMaxPodGracePeriod", "nodeStatusMaxImages", "oomScoreAdj", "podPidsLimit"];
 
-/// In the notation of Go's `time.ParseDuration`.
+/// Whether Go's `time.ParseDuration` accepts the text.
 fn is_duration(text: &str) -> bool {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
     let is_unit = |unit: &str| ["", "ns", "us", "µs", "ms", "s", "m", "h"].contains(&unit);

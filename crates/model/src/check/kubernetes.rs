@@ -1,7 +1,7 @@
 //! Validation of the Kubernetes keys and of the requirements for deploying Kubernetes.
 //!
-//! A file that only names the platform is valid for `survive` even if it does not meet the requirements. A file that
-//! sets any Kubernetes key is meant for `apply`, and must meet them.
+//! A file that only names the platform is valid for `quorate survive` (the failure analysis) even if it does not meet
+//! the requirements. A file that sets any Kubernetes key is meant for `quorate apply`, and must meet them.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +34,8 @@ pub(super) struct Context<'h, 'a> {
     pub storage: Option<&'h Storage>,
 }
 
-/// `None` for platforms without Kubernetes. The error is a keyword for the unmet requirement.
+/// Returns the Kubernetes settings, or the message keyword of an unmet requirement. `None` if Quorate deploys no
+/// Kubernetes for the platform.
 pub(super) fn check(
     at: &At<raw::Platform>,
     platform: Platform,
@@ -227,7 +228,8 @@ fn is_reserved_port(port: u16) -> bool {
         || (KUBELET_HEALTH_PORT..=Kubernetes::SCHEDULER_PORT).contains(&port)
 }
 
-/// A volume needs the same path on all nodes. The node daemon, which creates volumes, cannot see home directories.
+/// Whether all nodes mount the storage at the same path, as volumes require. The path must be outside home directories,
+/// which the daemon that creates volumes cannot see.
 fn has_uniform_mount(context: Context<'_, '_>, roles: &[Role]) -> bool {
     let nodes = context.hosts.iter().filter(|host| host.has_any_role(roles));
     let paths: BTreeSet<_> = nodes.map(|host| context.storage?.mount_on(&host.name().into())).collect();
@@ -269,7 +271,7 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
     reasons.into_iter().find_map(|(why, applies)| applies.then_some(why))
 }
 
-/// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.
+/// Refuses labels and taints on hosts that are not Kubernetes nodes. `platform` is `None` without Kubernetes.
 pub(super) fn require_nodes(hosts: &[CheckedHost<'_>], platform: Option<Platform>, found: &mut Findings) {
     let is_node = |host: &&CheckedHost<'_>| platform.is_some() && host.has_any_role(&Kubernetes::node_roles(platform));
     for host in hosts.iter().filter(|host| !host.has_invalid_roles && !is_node(host)) {

@@ -58,9 +58,9 @@ use crate::{codes, raw, suggest};
 
 const API_VERSION: &str = "quorate.dev/v1alpha1";
 const KIND: &str = "Cluster";
-/// Debian 12's own version.
+/// The default version, which Debian 12 packages.
 const ETCD_VERSION: &str = "3.4";
-/// The versions that Debian packages. Others would need packages from a bundle.
+/// The versions that Debian packages. Others would need packages from another source.
 const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 
 /// The problems and warnings collected so far.
@@ -213,7 +213,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let files_backup =
         requested.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
     let offline = platform::offline(spec, &mut found);
-    // The gateway of Rainbond 6 listens on 12379, where the cluster's etcd would move to, and leaves 2379 free.
+    // With Rainbond 6, etcd keeps port 2379, because Rainbond's gateway uses the alternative port 12379.
     let platform_has_etcd =
         platform.is_some_and(|p| p.kind.uses_etcd() && !(p.is_rainbond_6() && kubernetes.is_some()));
     let avoid_default_ports = platform_has_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
@@ -286,7 +286,7 @@ fn engines(at: &At<raw::Engines>, found: &mut Findings) -> Engines {
     }
 }
 
-/// `avoid_default_ports`: the platform's installer needs the default ports for its own etcd.
+/// Validates the etcd settings. `avoid_default_ports` is set if the platform's own etcd needs the default ports.
 fn etcd(raw: Option<&raw::Etcd>, by: Owner, avoid_default_ports: bool, found: &mut Findings) -> Etcd {
     let version = match raw.and_then(|e| e.version.as_ref()) {
         Some(at) if !ETCD_VERSIONS.contains(&at.value.as_str()) => {

@@ -86,8 +86,7 @@ pub fn is_database_name(name: &str, max: usize) -> bool {
         && !name.starts_with("#mysql50#")
 }
 
-/// Whether a character is invisible or looks like an ordinary space. A quoted name keeps it, and so differs from the
-/// name that a person sees.
+/// Whether a character is invisible or looks like an ordinary space, so that a name differs from how it looks.
 fn is_deceptive(c: char) -> bool {
     is_invisible(c) || (c.is_whitespace() && c != ' ')
 }

@@ -23,7 +23,7 @@ fn is_key(key: &str) -> bool {
     prefix.is_none_or(is_prefix) && !name.is_empty() && is_label_value(name)
 }
 
-/// In the notation of `kubectl taint`.
+/// Parses `KEY=VALUE:EFFECT` or `KEY:EFFECT`, as `kubectl taint` does.
 fn parse_taint(text: &str) -> Option<Taint> {
     let (pair, effect) = text.rsplit_once(':')?;
     let (key, value) = pair.split_once('=').unwrap_or((pair, ""));

@@ -8,8 +8,8 @@ use crate::upstream::{RuntimeVersions, Upstream, Version};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Each key with its oldest and newest series. Older releases lack a static build or a binary that Quorate uses, and
-/// etcd 3.7 has other settings for its corruption checks.
+/// The oldest and newest supported (major, minor) version for each key. Older releases lack a static build or a binary
+/// that Quorate uses, and etcd 3.7 has other settings for its corruption checks.
 const SUPPORTED_SERIES: [(&str, [(u32, u32); 2]); 4] = [
     ("etcd", [(3, 5), (3, 6)]),
     ("containerd", [(1, 7), (2, u32::MAX)]),

@@ -36,7 +36,7 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
     (address, ports)
 }
 
-/// The owner of etcd. Quorate can omit its own etcd only if none of its components stores a lease or a record there.
+/// The owner of etcd. Quorate can omit its own etcd only if none of its components stores a lease or other state there.
 pub(super) fn etcd_owner(
     spec: &raw::Spec,
     hosts: &[CheckedHost<'_>],

@@ -44,7 +44,7 @@ pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
     }
 }
 
-/// An absolute path without special characters, which is safe in unit files and Podman's options.
+/// An absolute path without special characters, which is safe in systemd unit files and Podman's options.
 pub(super) fn is_safe_path(path: &str) -> bool {
     let name = |name: &str| is_alphanumeric_or(name, "._-+@") && name != "." && name != "..";
     path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))

@@ -65,7 +65,7 @@ fn is_database(service: &raw::Service) -> bool {
     service.capability.as_ref().is_some_and(|at| at.value == Capability::Database.id())
 }
 
-/// Major and minor version.
+/// Parses the major and minor version, and reports an unsupported one.
 fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<(u32, u32)> {
     let mut numbers = at.value.trim_start_matches('v').split('.').map(str::parse::<u32>);
     let version = match (numbers.next(), numbers.next(), numbers.all(|n| n.is_ok())) {

@@ -1,4 +1,4 @@
-//! Validation of the bootstrap pair: one or two hosts, a dedicated endpoint and a well-formed signer key.
+//! Validation of the bootstrap pair, which serves images and packages: its hosts, endpoint and bundle signer key.
 
 use super::hosts::CheckedHost;
 use super::{Findings, names, ssh};

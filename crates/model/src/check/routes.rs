@@ -11,7 +11,7 @@ use crate::types::{Endpoint, PLATFORM};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// The value from Rancher's guide: its agents' connections are idle for minutes.
+/// The idle timeout from Rancher's guide, whose agents' connections are idle for minutes.
 const DEFAULT_TIMEOUT_S: u32 = 900;
 /// A stream such as a watch can be idle for hours, and HTTP/2 pings do not reset HAProxy's timers.
 const GRPC_TIMEOUT_S: u32 = 86_400;

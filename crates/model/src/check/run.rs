@@ -14,7 +14,7 @@ use crate::types::{DATABASE, DatabaseMode};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// With the prefix `svc-`, this is the maximum length of an account name.
+/// The longest service name whose system account, `svc-NAME`, fits in 32 characters.
 const MAX_NAME_LEN: usize = 28;
 
 /// The variables that one service's templates may use.
@@ -58,7 +58,7 @@ pub(super) fn check(
     });
     let mut env = BTreeMap::new();
     for (key, at) in &raw.variables {
-        // Container runtimes pass these names on. systemd drops them from an environment file.
+        // Containers accept `.` and `-` in variable names, but systemd drops such names from an environment file.
         let extra_chars = if raw.image.is_some() { "_.-" } else { "_" };
         let is_valid =
             is_alphanumeric_or(key, extra_chars) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');

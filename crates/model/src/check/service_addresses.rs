@@ -1,4 +1,4 @@
-//! The hosts' service addresses, and the rules for virtual IPs on service networks.
+//! Validation of addresses on service networks, which carry virtual IPs separately from cluster traffic.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -12,7 +12,7 @@ use crate::problem::Span;
 use crate::types::{BalancerKind, Owner, Role};
 use crate::{codes, raw};
 
-/// Service addresses are unique, and outside the networks that carry cluster traffic.
+/// Checks that service addresses are unique, and outside the networks that carry cluster traffic.
 pub(super) fn check(hosts: &[CheckedHost<'_>], networks: &[CheckedNetwork<'_>], found: &mut Findings) {
     let mut seen: BTreeMap<IpAddr, (&str, Span)> = BTreeMap::new();
     for host in hosts {
@@ -56,7 +56,7 @@ pub(super) fn are_all_parsed(host: &CheckedHost<'_>) -> bool {
     host.service_addresses.len() == host.raw.service_addresses.len()
 }
 
-/// The additional requirements of an endpoint whose virtual IP, at `span`, is on a service network.
+/// Checks the additional requirements of an endpoint whose virtual IP, at `span`, is on a service network.
 pub(super) fn check_endpoint(
     (raw, span): (&raw::Endpoint, Span),
     (network, cidr): (&CheckedNetwork<'_>, IpNet),

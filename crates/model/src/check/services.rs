@@ -100,7 +100,7 @@ fn capability(raw: &raw::Service, is_optional: bool, found: &mut Findings) -> Op
     capability
 }
 
-/// `published`: the file lists a port, although it may be invalid.
+/// Validates a health check. `published` is set if the service lists any port, even an invalid one.
 fn health(at: &At<raw::Health>, first_port: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
     let raw = &at.value;
     if raw.grpc.is_some() && (raw.http.is_some() || raw.command.is_some()) {

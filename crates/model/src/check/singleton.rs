@@ -1,4 +1,4 @@
-//! Validation of singleton services: the requirements for a safe failover, and their virtual IPs.
+//! Validation of singleton (active-passive) services: the requirements for a safe failover, and their virtual IPs.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -47,7 +47,7 @@ impl<'a> SingletonChecker<'a> {
         }
     }
 
-    /// `span` is the position of the key that makes the service a singleton.
+    /// Checks one singleton and sets its virtual IP. `span` is the key that makes the service a singleton.
     pub(super) fn check(&mut self, service: &mut Service, span: Span, vip: Option<&At<String>>, found: &mut Findings) {
         if let Some(why) = self.refusal_reason(service) {
             found.add(codes::NOT_ONCE.at(Span { len: 0, ..span }).arg("service", &service.name).arg("why", why));

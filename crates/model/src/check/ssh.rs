@@ -33,7 +33,7 @@ struct BastionLayer {
 }
 
 impl Layer {
-    /// Reads one mapping; its findings are reported once, however many hosts inherit from it.
+    /// Validates one mapping. Its problems are reported once, however many hosts inherit from it.
     pub(super) fn read(raw: &raw::Ssh, found: &mut Findings) -> Self {
         refuse_password(raw.password.as_ref(), found);
         refuse_passphrase(raw.passphrase.as_ref(), found);

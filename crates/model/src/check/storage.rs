@@ -16,7 +16,7 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw, reserved};
 
-/// More replicas would slow down every write without adding safety.
+/// More GlusterFS replicas would slow down every write without adding safety.
 const MAX_REPLICAS: i64 = 9;
 const DEFAULT_BRICK_DIR: &str = "/srv/glusterfs";
 const DEFAULT_NFS_DIR: &str = "/srv/nfs";
@@ -40,7 +40,7 @@ const RESERVED_DIRS: [&str; 14] = [
 /// Maximum number of hosts that are considered for each arbiter.
 const MAX_ARBITER_CANDIDATES: usize = 64;
 
-/// `for_pods`: the Kubernetes nodes need the storage.
+/// Validates the `storage` section. With `for_pods`, the default mount also covers the Kubernetes nodes.
 pub(super) fn check(
     at: &At<raw::Storage>,
     hosts: &[CheckedHost<'_>],
@@ -182,8 +182,8 @@ fn names_of<'h>(hosts: impl Iterator<Item = &'h CheckedHost<'h>>) -> Vec<HostNam
     hosts.map(|host| host.name().into()).collect()
 }
 
-/// Chooses a host without a brick for each pair. Prefers the fewest failure domains shared with the pair, then control
-/// hosts, which are least likely to leave, then file order. Empty if there are too few hosts.
+/// Chooses a non-storage host as the arbiter of each replica pair. Prefers the fewest failure domains shared with the
+/// pair, then control hosts, which are least likely to be removed, then file order. Empty if there are too few hosts.
 fn choose_arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<HostName> {
     let mut free: Vec<_> = hosts.iter().filter(|host| !host.roles.contains(&Role::Storage)).collect();
     free.sort_by_key(|host| !host.roles.contains(&Role::Control));

@@ -14,7 +14,7 @@ pub(super) fn redact_credentials(value: &str) -> String {
     value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
 }
 
-/// A proxy URL must not contain a password, because every user on a node can read it.
+/// Whether the text is `http://HOST:PORT`. A password is refused, because every user on a node can read the URL.
 pub(super) fn is_proxy(text: &str) -> bool {
     let host_and_port = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
     host_and_port.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())

@@ -1,4 +1,4 @@
-//! Virtual IPs: the address, its network, its VRID, and the hosts that may hold it.
+//! Validation of virtual IPs: the address, network, VRRP router ID (VRID) and candidates (hosts that may hold it).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -26,8 +26,8 @@ pub(super) fn check(
     for (index, raw) in spec.endpoints.iter().enumerate() {
         let Some(at) = &raw.vip else { continue };
         // Check the endpoint first, because those findings do not depend on the address. If its database is missing or
-        // unsuitable, skip the default candidates: no host has a reason to have the role. Explicit candidates are still
-        // checked.
+        // unsuitable, skip the default candidates, because no host would have the `database` role. Explicit candidates
+        // are still checked.
         let check_candidates = raw.candidates.is_some()
             | match raw.name.value.as_str() {
                 DATABASE => require_managed_database(at.span, spec, found),

@@ -186,7 +186,7 @@ pub(super) fn services<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec
     })
 }
 
-/// Routes, each of which may be `PORT` or `AT:PORT` as in `docker run --publish`.
+/// Routes, each of which may be `PORT` or `ENDPOINT_PORT:PORT` as in `docker run --publish`.
 pub(super) fn routes<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<At<Route>>, D::Error> {
     let route = |At { value, span }| match value {
         OrText::Full(value) => Ok(At { value, span }),

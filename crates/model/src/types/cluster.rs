@@ -24,7 +24,7 @@ pub struct Cluster {
     /// The cluster's name: the operator types it to confirm a `destroy`.
     pub name: String,
     pub networks: Vec<Network>,
-    /// In the order of the file; the order breaks ties (bootstrap owner, VRRP priority), nothing else.
+    /// In the order of the file; the order breaks ties (the first member, VRRP priority), nothing else.
     pub hosts: Vec<Host>,
     pub endpoints: Vec<Endpoint>,
     pub etcd: Etcd,
@@ -50,12 +50,12 @@ pub struct Cluster {
     pub bootstrap: Option<Bootstrap>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<crate::Console>,
-    /// The installation media of the platform's installer.
+    /// The media for an air-gapped installation of the platform.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<InstallationMedia>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes: Option<crate::Kubernetes>,
-    /// A keyword for the reason, if the file describes a Kubernetes cluster that cannot be deployed.
+    /// The message keyword of the unmet requirement, if the file's Kubernetes cluster cannot be deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_lacks: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -82,12 +82,13 @@ pub enum FileWarning {
 #[serde(rename_all = "camelCase")]
 pub struct LookalikeDomain {
     pub host: HostName,
-    /// As `kind: name`.
+    /// The spelling in the file, as `kind: name`.
     pub written: String,
+    /// The canonical spelling, in the same form.
     pub taken_for: String,
 }
 
-/// The source from which hosts install the engines.
+/// The source from which hosts install the engines (MariaDB, etcd and so on).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Engines {
@@ -128,6 +129,7 @@ pub struct Network {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Etcd {
+    /// The tool that deploys etcd.
     #[serde(default, skip_serializing_if = "Owner::is_quorate")]
     pub by: Owner,
     /// Major and minor version, such as "3.4".
@@ -204,8 +206,8 @@ impl Cluster {
         self.hosts.iter().find(|other| other.replaces.as_ref() == Some(host))
     }
 
-    /// Whether external clients are served certificates from the cluster CA. Programs may then verify them with its
-    /// root. Browsers must not trust that root, because it has no name constraints.
+    /// Whether external clients are served certificates from the cluster CA. Non-browser clients may then trust its
+    /// root certificate. Browsers must not, because it has no name constraints.
     pub fn has_external_ca_clients(&self) -> bool {
         self.bootstrap.is_some()
             || self.console.as_ref().is_some_and(|console| console.tls.is_none())

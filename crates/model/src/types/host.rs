@@ -96,7 +96,8 @@ pub struct Host {
     pub address: IpAddr,
     /// The address that the operator and external clients use, if it differs.
     pub external_address: Option<IpAddr>,
-    /// Its addresses on service networks: at most one on each, and none in a network that has any host's `address`.
+    /// The host's addresses on service networks: at most one on each, and none in a network that has any host's
+    /// `address`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub service_addresses: Vec<IpAddr>,
     pub roles: BTreeSet<Role>,

@@ -29,7 +29,7 @@ pub struct Ssh {
 pub struct OmittedLogin {
     pub user: bool,
     pub port: bool,
-    /// For an account other than root that the SSH configuration supplies.
+    /// The sudo password, used if `~/.ssh/config` supplies a user other than root.
     pub sudo_password: Option<SecretSource>,
 }
 

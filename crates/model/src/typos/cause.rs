@@ -12,7 +12,7 @@ const STRUCTURAL_ERROR_CODES: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown
 /// The prefixes of unexpanded template placeholders.
 const PLACEHOLDERS: [&str; 2] = ["${", "{{"];
 
-/// A text, indexed once for all its problems.
+/// Finds root causes in one file's text, which is indexed once for all problems.
 pub(crate) struct RootCauseFinder<'a> {
     text: &'a str,
     lines: Lines<'a>,

@@ -4,7 +4,7 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
 
 /// Characters that are invisible and never intended in a cluster file: zero-width characters, direction marks, fillers
-/// and pasted byte order marks. Unicode calls them "default ignorable"; their skeleton is empty.
+/// and pasted byte order marks. Unicode calls them "default ignorable"; their confusable skeleton (UTS #39) is empty.
 pub(crate) fn is_invisible(c: char) -> bool {
     !c.is_ascii() && skeleton(c.encode_utf8(&mut [0; 4])).next().is_none()
 }
@@ -17,7 +17,7 @@ pub(crate) fn is_variation_selector(c: char) -> bool {
 /// Whether the text was saved or read in an encoding that lacks some of its characters. Different names can then become
 /// identical.
 pub(crate) fn has_lost_characters(text: &str) -> bool {
-    // The third is U+FFFD in UTF-8, read as GBK; the fourth, as Latin-1.
+    // The last two are the UTF-8 bytes of U+FFFD, decoded as GBK and as Latin-1.
     ["??", "\u{fffd}", "锟斤拷", "ï¿½"].iter().any(|rest| text.contains(rest)) || text.starts_with('?')
 }
 

@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn the_most_frequent_spelling_wins() {
+    fn the_most_frequent_spelling_is_canonical() {
         let spellings = canonical_spellings(["Rack1", "rack1", "rack2", "rack1"]);
         assert_eq!((spellings["Rack1"], spellings["rack1"], spellings["rack2"]), ("rack1", "rack1", "rack2"));
     }

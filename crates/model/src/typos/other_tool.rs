@@ -89,7 +89,7 @@ fn is_section(line: &str) -> bool {
     name.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_:.".contains(&b)))
 }
 
-/// `name = "demo"`.
+/// Whether the line is an assignment such as `name = "demo"`.
 fn is_setting(line: &str) -> bool {
     let is_key = |key: &str| !key.is_empty() && key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     line.split_once('=').is_some_and(|(key, _)| is_key(key.trim()))

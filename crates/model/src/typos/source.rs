@@ -85,7 +85,7 @@ fn without_fences(text: &str) -> Cow<'_, str> {
     Cow::Owned(without_empty_documents(&text).into_owned())
 }
 
-/// A file that begins or ends with a line `---` still has one document; the line becomes a comment of the same length.
+/// Turns `---` lines into comments of the same length if the file has only one non-empty document.
 fn without_empty_documents(text: &str) -> Cow<'_, str> {
     let is_marker = |line: &str| line.trim_end() == "---";
     if !text.lines().any(is_marker) {
@@ -200,7 +200,8 @@ impl Normalizer {
         (self.key, self.at_value_start) = (Some(self.text.len()), true);
     }
 
-    /// A full-width space is two columns wide, so its indentation is ambiguous. It is kept, and reported later.
+    /// Replaces a non-ASCII space in the indentation. A full-width space has an ambiguous width, so it is kept and
+    /// reported later.
     fn indent_replacement(&self, c: char) -> Option<char> {
         (is_non_ascii_space(c) && c != '\u{3000}').then_some(' ')
     }
@@ -279,7 +280,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unambiguous_input_is_normalized() {
+    fn unambiguous_full_width_and_invisible_characters_are_normalized() {
         for (typed, expected) in [
             ("name: node1\u{200b}\n", "name: node1\n"),
             ("address: \u{200e}10.88.0.11\n", "address: 10.88.0.11\n"),
@@ -308,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn ambiguous_input_is_unchanged() {
+    fn ambiguous_or_intended_non_ascii_text_is_not_normalized() {
         for text in [
             "prompt: 请输入密码：\n",
             "prompt: Password：\n",

@@ -289,7 +289,7 @@ fn the_platform_owns_etcd_only_if_quorate_needs_none() {
 }
 
 #[test]
-fn a_mistyped_address_gets_a_warning_and_a_name_may_end_in_a_number() {
+fn a_mistyped_ip_gets_a_warning_but_a_hostname_ending_in_digits_does_not() {
     let example = include_str!("../../../../examples/dce-5.yaml");
     let warnings = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().warnings;
     for address in ["10.88.0.300", "10.88.0"] {

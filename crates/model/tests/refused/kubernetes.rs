@@ -166,7 +166,7 @@ fn node_labels_and_taints_are_checked() {
 }
 
 #[test]
-fn rainbond_takes_a_kubernetes_version_and_its_gateways_and_builders_are_workers() {
+fn rainbond_on_kubernetes_is_validated_and_gateways_and_builders_are_workers() {
     let text = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
     let more = "    - { name: in, address: 10.88.0.14, roles: [gateway] }\n    - { name: ci, address: 10.88.0.15, roles: [build] }\n";
     let cluster = model::parse(
@@ -187,7 +187,7 @@ fn rainbond_takes_a_kubernetes_version_and_its_gateways_and_builders_are_workers
 }
 
 #[test]
-fn rainbond_6_and_rancher_2_have_their_own_requirements() {
+fn rainbond_6_and_rancher_2_require_kubernetes_and_compatible_settings() {
     let rainbond = include_str!("../../../../examples/rainbond-6.yaml");
     assert_eq!(model::parse(rainbond).unwrap().etcd.client_port, 2379, "its gateway listens on 12379");
     assert_eq!(problems(rainbond, "etcdProxy: true"), "kubernetes-lacks why=secret");
@@ -205,7 +205,7 @@ fn rainbond_6_and_rancher_2_have_their_own_requirements() {
 }
 
 #[test]
-fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
+fn an_unsupported_kubernetes_layout_is_refused_only_with_kubernetes_settings() {
     let dedicated_etcd = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
     let two_networks = EXAMPLE
         .replace("10.88.0.15", "10.89.0.15")

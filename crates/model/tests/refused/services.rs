@@ -59,7 +59,7 @@ fn run_settings_are_checked() {
 }
 
 #[test]
-fn replicas_are_the_first_hosts_of_the_role() {
+fn replicas_selects_the_first_n_hosts_of_the_role() {
     let file = format!("{BASE}  services: [{{ name: a, role: control, replicas: 2, {COMMAND} }}]\n");
     assert_eq!(model::parse(&file).unwrap().services[0].hosts(), ["node1", "node2"].map(model::HostName::from));
     assert!(problems("", &[&format!("role: control, replicas: 4, {COMMAND}")]).contains("key=replicas"));

@@ -57,7 +57,7 @@ fn conflict_markers_placeholders_and_misplaced_keys_are_reported() {
 }
 
 #[test]
-fn scanner_errors_map_to_keywords() {
+fn yaml_syntax_errors_get_specific_detail_codes() {
     let syntax = |written: &str| findings(&BASE.replacen("user: root }", written, 1)).join("\n");
     let missed: Vec<String> = [
         ("user: 'root }", "quote-open"),
@@ -197,7 +197,7 @@ fn lookalike_failure_domains_are_merged() {
 
 /// One host has both kinds, so neither is a typo.
 #[test]
-fn similar_kinds_on_one_host_stay_distinct() {
+fn similar_failure_domain_kinds_stay_distinct_if_one_host_has_both() {
     let on = |text: &str, number: usize, domains: &str| {
         let host = format!("address: 10.88.0.1{number},");
         text.replace(&host, &format!("{host} failureDomain: {{ {domains} }},"))

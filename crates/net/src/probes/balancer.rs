@@ -135,7 +135,7 @@ impl PageProbe<'_> {
     /// The gateway that serves a new connection; `None` if the balancer redirects or requires authentication.
     fn query_gateway(&self, tls: bool, timeout: Duration) -> Result<Option<String>, Note> {
         let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
-        // Only the URL is sent, so the certificate is not verified.
+        // The request has no secrets, so the certificate is not verified.
         let unverified = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
         let config = crate::http::direct_config(timeout).tls_config(unverified).build();
         let client = crate::http::client_at(self.socket_address, config);

@@ -83,7 +83,7 @@ async fn with_connection<T>(
         tokio::select! {
             biased;
             result = &mut call => {
-                // A connection without clients queues its `GOAWAY` when it is polled.
+                // Once all client handles are dropped, polling the connection queues its `GOAWAY`.
                 drop(client);
                 let _ = connection.now_or_never();
                 result

@@ -7,7 +7,7 @@ use wire::{Probe, ProbeKind, ProbeReport};
 
 use super::ProbeResult;
 
-/// The deadline for a probe that exceeds its own timeout, because it is blocked in a call that has none.
+/// The time after which a probe counts as hung. It catches blocking calls that have no timeout of their own.
 const HANG_TIMEOUT: Duration = Duration::from_millis(1500);
 
 /// The functions that run probes on one kind of machine.

@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_check_runs_on_a_blocking_thread_of_a_runtime() {
+    async fn check_session_works_inside_spawn_blocking() {
         let tls = Tls { server_name: None, trust: Trust::Any };
         let check = move || check_session(server().0, Some(&tls), &Exchange::Handshake);
         assert_eq!(tokio::task::spawn_blocking(check).await.unwrap(), Ok(()));

@@ -44,7 +44,7 @@ pub struct Downloader {
 }
 
 impl Downloader {
-    /// `timeout` limits the wait for the beginning of a response.
+    /// `timeout` limits the wait for the connection and for the response headers, but not for the body.
     pub fn new(timeout: Duration, trust: TrustStore, proxies: ProxyRules) -> Self {
         let config = ureq::Agent::config_builder()
             .proxy(None)
@@ -56,7 +56,8 @@ impl Downloader {
         Self { agent: ureq::Agent::with_parts(config.build(), transport::connector(trust), SystemResolver), proxies }
     }
 
-    /// An `authorization` header is not repeated after a redirect: the object stores behind registries reject it.
+    /// Sends a request and follows redirects. An `authorization` entry in `headers` is not sent after a redirect,
+    /// because the object stores behind registries reject it.
     pub fn request(
         &self,
         method: &Method,

@@ -99,7 +99,7 @@ pub(crate) fn tls_config_with_roots(pem: &[u8]) -> TlsConfig {
 }
 
 /// Returns a page's status and the start of its body. The certificate is not verified: platforms use self-signed ones,
-/// and only the URL is sent.
+/// and the request has no secrets.
 pub fn fetch_page_unverified(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let config = crate::http::direct_config(PAGE_TIMEOUT).tls_config(tls).build();

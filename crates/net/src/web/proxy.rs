@@ -16,7 +16,7 @@ pub struct ProxyRules {
 
 #[derive(Clone)]
 struct Setting {
-    /// The variable or key. Errors show it instead of the URL, which may contain a password.
+    /// The environment variable or configuration key. Errors show it instead of the URL, which may contain a password.
     name: String,
     url: String,
 }
@@ -48,7 +48,7 @@ impl ProxyRules {
         }
     }
 
-    /// An invalid setting is an error: the request must not bypass the proxy.
+    /// The proxy for `url`, if any. An invalid setting is an error, because the request must not bypass the proxy.
     pub(super) fn select(&self, url: &Url) -> io::Result<Option<ureq::Proxy>> {
         let setting = if url.scheme() == "https" { &self.https } else { &self.http };
         let setting = setting.as_ref().filter(|_| !self.exemptions.iter().any(|entry| exempts(entry, url)));

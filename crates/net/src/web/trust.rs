@@ -23,7 +23,7 @@ const SYSTEM_BUNDLES: [&str; 2] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/p
 #[derive(Debug)]
 pub struct TrustStore {
     additional: Vec<u8>,
-    /// Loaded on first use, because plain HTTP does not need them.
+    /// Loaded on first use, because plain HTTP needs no certificates.
     certificates: OnceLock<Vec<CertificateDer<'static>>>,
     provider: Arc<CryptoProvider>,
     accepts_any: bool,
@@ -31,7 +31,7 @@ pub struct TrustStore {
 }
 
 impl TrustStore {
-    /// `additional` is PEM.
+    /// Trusts the system's certificates and the PEM certificates in `additional`.
     pub fn new(additional: &[u8]) -> Self {
         let provider = crate::crypto::provider();
         let (additional, certificates) = (additional.to_vec(), OnceLock::new());
@@ -113,7 +113,7 @@ impl ServerCertVerifier for TrustStore {
         if self.accepts_any {
             return Ok(ServerCertVerified::assertion());
         }
-        // Report an unparsable (X.509 v1) certificate as malformed, not as untrusted: installing it would not help.
+        // Report an unparsable (X.509 v1) certificate as malformed, not as untrusted: trusting it would not help.
         let parsed = ParsedCertificate::try_from(leaf).map_err(|_| CertificateError::BadEncoding)?;
         if self.certificates().iter().any(|trusted| trusted[..] == leaf[..]) {
             check_validity(leaf, now)?;
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn an_installed_version_1_certificate_is_not_reported_as_untrusted() {
+    fn an_x509_v1_certificate_is_reported_as_malformed_not_untrusted() {
         // From `openssl x509 -req` without extensions.
         const PEM: &[u8] = b"-----BEGIN CERTIFICATE-----
 MIIBJjCBzQIUUKLnnFSVMIJBODKA8/CtvtY5LH0wCgYIKoZIzj0EAwIwFTETMBEG

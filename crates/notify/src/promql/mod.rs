@@ -59,7 +59,7 @@ impl Metrics {
         self.latest.get(metric).into_iter().flatten().filter(|(own, _)| matches(own)).map(|(_, v)| *v).collect()
     }
 
-    /// An alert fires for each series of the result.
+    /// Evaluates an expression. An alert fires for each series of the result.
     pub fn query(&self, expr: &Expr) -> Vector {
         match self.evaluate(expr) {
             Value::Scalar(value) => [(Labels::new(), value)].into(),
@@ -132,7 +132,7 @@ fn aggregate(function: Aggregation, by: &[String], vector: &Vector) -> Vector {
     groups
 }
 
-/// A comparison is a filter: it yields `kept` or nothing.
+/// Applies a binary operator. A comparison is a filter: it yields `kept` or nothing.
 fn apply(operator: Operator, a: f64, b: f64, kept: f64) -> Option<f64> {
     let order = a.partial_cmp(&b)?;
     let holds = match operator {

@@ -64,7 +64,7 @@ const OPERATORS: [&[(&str, Operator)]; 5] = {
     ]
 };
 
-/// `None` if the text is outside the subset.
+/// Parses an expression. `None` if it uses unsupported syntax.
 pub fn expression(text: &str) -> Option<Expr> {
     let mut parser = Parser { rest: text };
     parser.binary(0).filter(|_| parser.rest.trim().is_empty())

@@ -1,4 +1,4 @@
-//! Restores on a Galera member, which may need the writer to swap the tables that it has loaded.
+//! Restores on a Galera member. The member loads the tables, and may need the writer to swap them into place.
 
 use std::future::pending;
 use std::time::Duration;
@@ -42,8 +42,8 @@ pub(super) async fn restore_on_member(
     Ok((host.clone(), client.session.phase(Phase::Backup { host: host.clone() }, restore_and_publish).await?))
 }
 
-/// Sends `Publish` repeatedly, because only the writer acts on it and that role can move. The restoring member reports
-/// the result, or that no writer has acted.
+/// Requests the table swap repeatedly, because only the writer performs it and that role can move. The restoring member
+/// reports the result, or that no writer has acted.
 async fn keep_publishing(link: &Link, mut awaits_writer: watch::Receiver<bool>) {
     while awaits_writer.wait_for(|awaits_writer| *awaits_writer).await.is_ok() {
         drop(runner::actions::backup::request_with_progress(link, BackupRequest::Publish, |_, _, _| ()).await);

@@ -1,5 +1,5 @@
-//! Temporarily promotes the host whose directory has the backups: only a primary accepts a load, and only that host can
-//! read them.
+//! Temporarily promotes the host that stores the backups in a local directory. Only that host can read the backups, and
+//! only a primary can load data.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ fn cannot_promote(client: &BackupClient<'_>, why: Note) -> Failure {
     Failure::failed(why)
 }
 
-/// Restores on `host`, promotes it when it requests that, and switches back afterwards.
+/// Restores on `host`, promotes it once the restore is ready to load, and switches back afterwards.
 pub(super) async fn restore_as_primary(
     client: &BackupClient<'_>,
     host: &HostName,
@@ -74,14 +74,14 @@ pub(super) async fn restore_as_primary(
     client.session.phase(Phase::RestoreAsPrimary { host: host.clone() }, phase).await
 }
 
-/// Returns the former primary.
+/// Switches over to `host`, and returns the former primary.
 async fn switch_to(BackupClient { file, fleet, .. }: &BackupClient<'_>, host: &HostName) -> Result<HostName, Note> {
     let (from, to) = request_switchover(&file.cluster, fleet, Some(host.as_str())).await?;
     await_primary(&file.cluster, fleet, &to, SWITCHOVER_TIMEOUT).await.map(|_| from)
 }
 
-/// Switches back once the former primary is eligible again. Otherwise the database still works, and the promoted host
-/// is reported as the primary, unless it is unreachable.
+/// Switches back once the former primary is eligible again. If that fails, the database still works, and a message says
+/// that `promoted` stays the primary, unless that host is unreachable.
 async fn switch_back(client: &BackupClient<'_>, promoted: &HostName, former: &HostName) {
     let BackupClient { session, file, fleet } = client;
     let retry = Retry::new(SWITCHOVER_TIMEOUT, RETRY_INTERVAL);

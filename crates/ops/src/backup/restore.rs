@@ -97,7 +97,7 @@ impl RestoreSource {
         }
     }
 
-    /// `promoted` is the result of [`Self::check`].
+    /// Restores and loads into the live database. `promoted` is the result of [`Self::check`].
     pub async fn load(
         &self,
         client: &mut BackupClient<'_>,
@@ -131,7 +131,8 @@ fn parse_restore_reply(
     }
 }
 
-/// Tables reject writes during an interrupted swap, so the swap is finished even if the backups are unreachable.
+/// Completes or rolls back an interrupted swap of live and restored tables. They reject writes until then, so this runs
+/// even if the backups are unreachable.
 async fn finish_interrupted_swap(client: &BackupClient<'_>) {
     for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
         match runner::actions::backup::request_with_progress(link, BackupRequest::Settle, |_, _, _| ())
@@ -165,7 +166,7 @@ fn preview(backup: &str, until: &RecoveryTarget, load: &Load, promoted: Option<&
     preview
 }
 
-/// A time, a GTID or `latest`. The default is the time of the backup.
+/// Parses a time, a GTID or `latest`. The default is the time of the backup.
 pub fn parse_recovery_target(text: Option<&str>) -> Result<RecoveryTarget, Failure> {
     let Some(text) = text else { return Ok(RecoveryTarget::Backup) };
     backup::parse_until(text).ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))

@@ -21,7 +21,7 @@ pub struct LoadSelection {
 }
 
 impl LoadSelection {
-    /// Validates the selection, as a restore does first.
+    /// Runs the validation with which a restore starts.
     pub fn check(&self) -> Result<(), Note> {
         validate(self).map(drop)
     }

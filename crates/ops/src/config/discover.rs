@@ -58,7 +58,7 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     if states.is_empty() {
         (fleet, states) = search.find_control_host(&peers).await?;
     }
-    // The file of a newer release can still be shown.
+    // A file from a newer Quorate release may not parse, but can still be shown.
     let Some(cluster) = newest(&states).and_then(|state| model::parse(&state.file).ok()) else {
         return collect(&mut fleet, &states).await;
     };
@@ -103,8 +103,9 @@ impl Drop for StagingDirectory {
     }
 }
 
-/// Returns the connection, and the directory whose keys it was checked against. If any cluster has a key for the address,
-/// the host must present one of those: the missing cluster file is no reason to accept a changed key.
+/// Connects to the first host, and returns the directory whose pinned keys it was checked against. If any cluster has a
+/// key for the address, the host must present one of those: the missing cluster file is no reason to accept a changed
+/// key.
 async fn first_contact(
     session: &Session,
     entry: &Target,
@@ -172,7 +173,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Ignores a host whose address now belongs to another cluster.
+    /// Each host's cluster state. Ignores a host whose address now belongs to another cluster.
     async fn states(&self, fleet: &mut Fleet) -> States {
         let mut states = states(fleet).await;
         states.retain(|_, state| state.cluster == self.cluster);
@@ -197,7 +198,8 @@ impl Search<'_> {
         Err(failed.explain(Note::new("config-no-control-host").with("host", &self.entry.host)).into())
     }
 
-    /// Unusable hosts are recorded as absent. If none is directly reachable, the first host serves as their bastion.
+    /// Connects to `targets`, and records failures as absent hosts. If no target is directly reachable, the first host
+    /// serves as their bastion.
     async fn connect(&self, targets: Vec<Target>) -> Result<Fleet, Failure> {
         let direct = self.attempt(&targets).await?;
         let unroutable =

@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hint_is_replaced_at_any_depth() {
+    fn cli_hints_replace_cluster_file_hints_in_nested_errors() {
         for (original, replacement) in replacements() {
             let nested = Note::new("ssh-bastion").with_note("error", &original);
             let cause = Failure::failed(Note::new("config-entry-unreachable").caused_by("a", &nested));

@@ -1,7 +1,7 @@
 //! The applied cluster file and its earlier revisions, read from the control hosts.
 //!
-//! Reading never records a revision as the base of the operator's next edit. Their file may be older than the revision
-//! that they have only viewed, and `apply` must still refuse it.
+//! Reading never records a revision as the base of the operator's next edit. The local file may be older than the
+//! viewed revision, and `apply` must still refuse it.
 
 mod discover;
 mod hints;
@@ -95,7 +95,7 @@ fn newest(states: &BTreeMap<HostName, ClusterState>) -> Option<&ClusterState> {
     states.values().max_by_key(|state| state.version())
 }
 
-/// Combines the archives of all hosts that have a state: one that was offline, or joined later, lacks some revisions.
+/// Merges the stored revisions of all hosts in `states`, because a host that was offline or joined later lacks some.
 pub(crate) async fn collect(
     fleet: &mut Fleet,
     states: &BTreeMap<HostName, ClusterState>,
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn the_archives_of_all_hosts_are_combined() {
+    fn revisions_from_all_hosts_are_deduplicated_by_generation() {
         let found = vec![
             revision(1, None, "released"),
             revision(3, Some(5), "reached a minority"),

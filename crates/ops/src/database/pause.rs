@@ -1,7 +1,7 @@
 //! Pauses and resumes automatic failover.
 //!
-//! Each database host and load balancer stores a marker. Galera's agents obey it directly. With replication, the agents
-//! obey their record in etcd, and the marker serves HAProxy and `status` while they are stopped.
+//! Each database host and load balancer stores a pause marker. Galera's agents obey it directly. With replication, the
+//! agents obey the replication record in etcd; HAProxy and `status` use the marker while the agents are stopped.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -27,7 +27,7 @@ const METRICS_TIMEOUT: Duration = Duration::from_secs(20);
 /// The time that a newly started agent may need to respond.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Returns the host that stays the writer. From then on, the agents can be stopped.
+/// Pauses failover, and returns the host that stays the writer. From then on, the agents can be stopped.
 pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     // A running `apply` or drill relies on failover.
@@ -78,13 +78,13 @@ async fn pin_writer(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Resu
             .await
             .ok_or_else(unconfirmed)?;
     }
-    // The role may have moved before all hosts had the marker.
+    // The writer may have changed before all hosts had the marker.
     let agents = Agents::poll_until(cluster, fleet, |it| it.writer().is_some()).await;
     if agents.writer() == Some(writer) { Ok(()) } else { Err(unconfirmed()) }
 }
 
-/// Returns the hosts that keep their marker until the next `resume`. Without `force`, it fails if an agent is stopped,
-/// because clients depend on the agents again afterwards.
+/// Resumes failover, and returns the hosts whose marker stays until the next `resume`. Without `force`, it fails if an
+/// agent is stopped, because clients depend on the agents again afterwards.
 pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Result<Vec<HostName>, Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     if !cluster.database_members().iter().any(|host| fleet.links.contains_key(&host.name)) {
@@ -156,7 +156,7 @@ fn participants(cluster: &Cluster) -> BTreeSet<HostName> {
     cluster.database_members().into_iter().chain(cluster.balancers()).map(|host| host.name.clone()).collect()
 }
 
-/// Every participant must store the marker, so waiting for the agents would not help.
+/// Fails if a database host or load balancer is unreachable, because each must store the marker.
 fn require_participants(cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> Result<(), Note> {
     let hosts: Vec<_> = participants(cluster).into_iter().filter(|host| absent.contains_key(host)).collect();
     if hosts.is_empty() { Ok(()) } else { Err(Note::new("pause-needs-hosts").with("hosts", comma_separated(&hosts))) }
@@ -174,7 +174,7 @@ async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Flee
     Ok((cluster, fleet))
 }
 
-/// The metrics of the reachable database hosts, which cover both modes. `None` for an agent that does not answer.
+/// The agent metrics of each reachable database host, for Galera or replication. `None` if the agent does not answer.
 struct Agents(BTreeMap<HostName, Option<String>>);
 
 impl Agents {

@@ -58,6 +58,7 @@ pub enum Topology {
 #[derive(Debug, Serialize)]
 pub struct ReplicationStatus {
     pub primary: Option<HostName>,
+    /// The primary and the synchronous replicas, as stored in etcd.
     pub record: Option<RecordSummary>,
     pub hosts: BTreeMap<HostName, Replica>,
     /// The setting in the cluster file.
@@ -72,7 +73,9 @@ pub struct ReplicationStatus {
 #[serde(rename_all = "camelCase")]
 pub struct Replica {
     pub status: Option<Status>,
+    /// Why the host did not answer.
     pub silent: Option<Note>,
+    /// The effect on the database if this host fails.
     pub if_lost: Note,
 }
 
@@ -115,7 +118,7 @@ pub enum ServerState {
     Crashed,
     /// Galera has invalidated the data, which a state transfer must replace.
     Invalidated,
-    /// The data directory has no data of a cluster.
+    /// The data directory has never belonged to a Galera cluster.
     Empty,
     Unreachable,
 }
@@ -132,7 +135,8 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
     }
 }
 
-/// Whether the problems are stale: a replica became synchronous after the probes, but before the record was read.
+/// Whether the problems are stale: a replica became synchronous after the probes, but before the replication record was
+/// read from etcd.
 fn problems_predate_record(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
     let lacks_replica = |note: &Note| {
         [wire::code::REPLICATION_ASYNCHRONOUS, wire::code::REPLICATION_NOT_SYNCHRONOUS].contains(&&*note.code)
@@ -165,7 +169,8 @@ async fn observe(session: &Session, cluster: &Cluster, fleet: &mut Fleet) -> Res
     Ok(DatabaseStatus { topology, state, margin, notes, unserved, problems, transfers, import, unreachable })
 }
 
-/// Several probes of a host can fail for one reason. A joiner that accepts no connections yet needs no repair.
+/// Removes duplicates, because several probes of a host can fail for one reason. A Galera joiner that accepts no
+/// connections yet is reported as joining, not as down.
 fn distinct_problems(
     faults: impl IntoIterator<Item = (HostName, Note)>,
     is_joining: impl Fn(&HostName) -> bool,
@@ -261,8 +266,8 @@ async fn server_topology(
     (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery })), unreachable)
 }
 
-/// A joiner may accept no connections during its state transfer, so only its donor can show the transfer. A backup also
-/// desyncs a member, so the donor's component must be large enough to include the starting members.
+/// A joiner may accept no connections during its state transfer, so the transfer is inferred from a donor. A backup
+/// also puts a member into the donor state, so the donor's cluster size must include the starting members.
 fn starting_members_are_joining(positions: &[&GaleraPosition]) -> bool {
     let members = positions.iter().filter(|it| it.primary || state_of(it, true) == ServerState::Starting).count();
     positions.iter().any(|it| state_of(it, true) == ServerState::Donor && it.cluster_size >= members)
@@ -296,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn problems_that_contradict_the_record_are_probed_again() {
+    fn a_not_synchronous_problem_is_stale_if_etcd_lists_a_sync_replica() {
         let problems = [("b".into(), Note::new("replication-not-synchronous"))];
         let record = |sync| RecordSummary { paused: false, epoch: 1, primary: "a".into(), sync };
         assert!(
@@ -335,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn a_starting_member_is_joining_if_a_donor_has_it_in_its_component() {
+    fn a_starting_member_is_joining_if_a_donors_cluster_size_includes_it() {
         let starting = GaleraPosition { unit_active: true, ..GaleraPosition::default() };
         for (peer, cluster_size, expected) in
             [("Donor/Desynced", 3, true), ("Donor/Desynced", 2, false), ("Synced", 3, false)]

@@ -94,7 +94,7 @@ impl Comparison {
     }
 }
 
-/// Runs while the database serves clients, and changes no rows.
+/// Compares the tables while the database serves clients. Changes no rows.
 pub async fn verify(session: &Session, file: &ClusterFile) -> Result<Comparison, Failure> {
     let (cluster, fleet) = boxed(|| super::connect(session, file)).await?;
     match cluster.database.as_ref().map(|database| &database.mode) {

@@ -20,7 +20,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 const DEFAULT_PERIOD_MS: i64 = 30 * DAY_MS;
-/// About this many records yield one entry, because each recorder writes its own views.
+/// About this many records yield one entry, because each recording host writes its own observations.
 const RECORDS_PER_ENTRY: u64 = 10;
 const FOLLOW_INTERVAL: Duration = Duration::from_secs(1);
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(10);
@@ -82,8 +82,8 @@ async fn select(session: &Session, reader: &mut Reader, filter: &Filter) -> Resu
     Ok(timeline)
 }
 
-/// Called only for an empty result, because the history may contain names that the cluster file lacks, such as removed
-/// hosts.
+/// Rejects unknown hosts and components in the filter. Called only for an empty result, because the history may contain
+/// names that the cluster file lacks, such as removed hosts.
 fn require_known_names(reader: &Reader, filter: &Filter) -> Result<(), Failure> {
     let cluster = reader.cluster();
     if let Some(host) = filter.hosts.iter().find(|host| cluster.host(&host.as_str().into()).is_none()) {
@@ -102,7 +102,7 @@ fn require_known_names(reader: &Reader, filter: &Filter) -> Result<(), Failure> 
     Err(Failure::input(Note::new("history-unknown-component").with("name", name).with("names", names)))
 }
 
-/// The period ends now and lasts thirty days, unless the filter overrides that.
+/// The availability of each capability during the filter's period, by default the last 30 days.
 pub async fn availability(session: &Session, file: &ClusterFile, filter: &Filter) -> Result<Report<Period>, Failure> {
     let mut reader = Reader::connect(session, file).await?;
     reader.fetch_indexes(session, 0).await?;

@@ -35,7 +35,7 @@ pub(super) struct Reader {
     fleet: Fleet,
     indexes: BTreeMap<HostName, Index>,
     loaded: BTreeMap<DayVersion, Vec<(u64, Record)>>,
-    /// Cluster time at the latest index.
+    /// The median of the hosts' clocks when the indexes were last fetched.
     pub now_ms: i64,
 }
 
@@ -49,7 +49,7 @@ impl Reader {
         Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 }
     }
 
-    /// Keeps the current connections on failure.
+    /// If reconnecting fails, the current connections are kept.
     pub async fn reconnect(&mut self, session: &Session, file: &ClusterFile) {
         if let Ok(connected) = crate::status::connect_quietly(session, file).await {
             (self.applied, self.fleet) = connected;

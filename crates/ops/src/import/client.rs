@@ -196,7 +196,8 @@ impl<'a> Client<'a> {
         call(&self.fleet, host, request).await.map(drop)
     }
 
-    /// Starts a worker on every member, so that the import continues after a failover. Only the writer's must start.
+    /// Starts a worker on every member, so that the import continues after a failover. Fails only if the writer's
+    /// worker does not start.
     pub async fn start_workers(&self, id: &str) -> Result<(), Failure> {
         let members = members(&self.file.cluster);
         let results = join_all(members.iter().map(|host| self.start_worker(host, id))).await;

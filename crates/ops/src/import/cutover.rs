@@ -1,4 +1,4 @@
-//! Stops writes on the source of an import, and publishes its data.
+//! Stops writes on the source of an import, and publishes the staged data as the live schemas.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -99,7 +99,7 @@ async fn begin(client: &mut Client<'_>, status: Status, options: CutoverOptions)
         boxed(|| prepare_manual_stop(client, &status)).await?;
     }
     let is_protected = await_replica(client).await;
-    // The lag has changed meanwhile.
+    // Read the status again, because the lag has changed during the wait.
     let status =
         client.find_writer().await?.1.filter(|current| current.id == status.id).ok_or_else(nothing_to_cut_over)?;
     let mut preview = preview(&status, options);
@@ -193,7 +193,7 @@ async fn await_replica(client: &Client<'_>) -> bool {
     }
 }
 
-/// `None` without a synchronous replica that follows the primary.
+/// The lowest lag among the synchronous replicas that follow the primary, if there are any.
 fn synchronous_lag_ms(cluster: &Cluster, members: &BTreeMap<HostName, replication::Status>) -> Option<u64> {
     let replicas = Replicas::new(cluster, members);
     let synchronous = &replicas.record()?.sync;

@@ -130,7 +130,7 @@ struct FileStamp {
 }
 
 impl FileStamp {
-    /// Fails for anything that cannot be read twice. Opening a pipe could also block.
+    /// Fails unless `path` is a regular file, because it is read twice. Opening a pipe could also block.
     fn of(path: &Path) -> Result<Self, Note> {
         let metadata = fs::metadata(path).map_err(|error| unreadable(&error))?;
         if metadata.is_dir() {

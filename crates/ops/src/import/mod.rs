@@ -61,7 +61,7 @@ impl Imported {
     }
 }
 
-/// The current or the last import. Without a writer, this is another member's copy of the record.
+/// The current or the last import. Without a writer, the status comes from another database member.
 pub async fn status(session: &Session, file: &ClusterFile) -> Result<Option<Status>, Failure> {
     Client::connect_to_read(session, file).await?.read_status().await
 }

@@ -42,7 +42,7 @@ pub(super) enum Verdict {
     NoWorker,
 }
 
-/// All times are relative to the start of the wait.
+/// Tracks the heartbeat, errors and progress of an import. All times are relative to the start of the wait.
 pub(super) struct Monitor {
     goal: Goal,
     last_heartbeat: Duration,
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn the_verdict_depends_on_the_goal_and_the_phase() {
+    fn the_import_wait_ends_according_to_its_goal_and_the_phase() {
         let following = || in_phase(Phase::Following);
         let with_command = || Status { has_order: true, ..following() };
         let with_error = || Status { error: Some(Note::new("error")), ..following() };

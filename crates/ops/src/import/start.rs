@@ -169,7 +169,7 @@ async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<
         start_workers(client, &status).await?;
         Ok::<_, Failure>(status)
     };
-    // Run this as a phase, so that Ctrl-C cannot leave a record without a worker.
+    // Run this as a phase, so that Ctrl-C cannot leave a recorded import without a worker.
     let status = session.phase(frontend::Phase::WatchImport, starting).await?;
     match &job.dump {
         Some(scanned) => load(client, status, scanned).await,

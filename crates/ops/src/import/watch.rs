@@ -1,4 +1,4 @@
-//! Waits for the worker and reports its progress, across failovers and lost connections.
+//! Waits for the import worker and reports its progress, across failovers and lost connections.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -19,7 +19,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// The heartbeat age at which a worker is started on the writer, which may have been offline when the import began.
 const WORKER_RESTART_DELAY: Duration = Duration::from_secs(10);
 
-/// Waits for `goal`, starting from the `last_status` status. Cancellation only ends the wait.
+/// Waits for `goal`, starting from `last_status`. Cancellation only ends the wait.
 pub(super) async fn watch(client: &mut Client<'_>, last_status: Status, goal: Goal) -> Result<Status, Failure> {
     let session = client.session;
     let detached = Note::new("import-detached").with_note("remedy", &remedy(&last_status, goal));
@@ -64,7 +64,7 @@ async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) ->
         if let Some(note) = stop_reason {
             return Err(with_cause(failure(note, &status, goal), &status));
         }
-        // Otherwise the error is about to be reported as the result.
+        // Warn only about errors that are retried. Any other error is about to be reported as the result.
         let is_retrying = !monitor.has_given_up(&status) && (status.phase != Phase::Following || status.has_order);
         if let Some(error) = &status.error
             && is_retrying

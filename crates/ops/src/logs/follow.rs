@@ -43,8 +43,8 @@ pub enum Update {
     Resumed(HostName),
 }
 
-/// Passes the newest entries to `sink`, and then each new one, until it breaks or the session is cancelled. The
-/// filter's end time does not apply.
+/// Passes the newest entries to `sink`, and then each new one, until `sink` returns `Break` or the session is
+/// cancelled. The filter's end time does not apply.
 pub async fn follow(
     session: &Session,
     file: &ClusterFile,
@@ -188,7 +188,7 @@ impl Reader<'_> {
         let _ = self.updates.send(report).await;
     }
 
-    /// An error includes the delay before the next attempt.
+    /// Returns the connection, or the error and the delay before the next attempt.
     async fn ensure_connected(&mut self) -> Result<Link, (Note, Duration)> {
         if let Some(link) = &self.link {
             return Ok(link.clone());

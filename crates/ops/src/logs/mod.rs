@@ -54,7 +54,7 @@ pub struct Logs {
     pub entries: Vec<LogLine>,
     /// The selected hosts whose journal could not be read completely.
     pub unreachable: BTreeMap<HostName, Note>,
-    /// Whether older entries were omitted because of a built-in limit, not one of the filter.
+    /// Whether older entries were omitted because of a built-in limit rather than the filter.
     pub truncated: bool,
 }
 
@@ -80,7 +80,7 @@ async fn connect(
     filter: &LogFilter,
 ) -> Result<(ClusterFile, Fleet, Units), Failure> {
     check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
-    // The names are checked afterwards: the applied file may have a host or a service that this one lacks.
+    // Check the filter's names after connecting: the applied file may have a host or a service that `file` lacks.
     let (applied, fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let units = select_units(&applied, filter)?;
     Ok((applied, fleet, units))

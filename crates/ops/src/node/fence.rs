@@ -15,7 +15,8 @@ use crate::session::Session;
 
 const REPLY_TIMEOUT: Duration = Duration::from_secs(330);
 
-/// The operator confirms that the host is powered off. It may be a former node that still holds volumes.
+/// Fences a node after the operator confirms that it is powered off. `host` may be a former node that still holds
+/// volumes.
 pub async fn fence(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
     let (applied, fleet) = maintenance::connect(session, file).await?;
     // The name becomes part of API paths.

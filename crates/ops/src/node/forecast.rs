@@ -16,7 +16,7 @@ pub(super) fn can_check_ahead(removal: &Removal<'_>) -> bool {
         || removal.facts.iter().any(|(host, facts)| !removal.hosts.contains(host) && facts.state.is_some())
 }
 
-/// Returns the plan that applies the next file to the remaining and the new hosts, if it can be known yet.
+/// Returns the plan that applies the edited cluster file to the remaining and the new hosts, if it can be known yet.
 pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure> {
     let RemovalRequest { original: saved, next, options, .. } = &removal.request;
     if let Some(note) = run::undeployable_reason(&next.cluster) {
@@ -54,7 +54,7 @@ async fn plan_after_removal(removal: &Removal<'_>, leaving: &[Host], rotation: R
     runner::execution::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
 }
 
-/// Checks the next file against the leaving hosts' state, as far as that is possible before their successors join.
+/// Checks the edited cluster file against the leaving hosts' state, as far as possible before their successors join.
 async fn check_before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let Some(state) = runner::state::revision::newest(&removal.facts) else { return Ok(()) };

@@ -101,7 +101,7 @@ pub async fn replace(
         return Err(Failure::input(Note::new("node-replaced-already").with("host", host).with("successor", name)));
     }
     if let Err(unknown) = file.require_hosts(hosts) {
-        // It may be the successor in another replacement.
+        // `host` may be the successor in an unfinished replacement.
         let applied = session.connect_applied_quietly(file, RequiredHosts::AnyHost).await.ok();
         return Err(applied
             .and_then(|(applied, _)| unfinished_replacement(applied.cluster.host(host)?))
@@ -183,7 +183,8 @@ pub(crate) async fn remove_dropped(
     boxed(|| removal::run(removal)).await.map(Some)
 }
 
-/// Returns `None` if the missing members were never in an applied file, so that only their engine knows them.
+/// Checks the removal of the hosts that `file` no longer lists. Returns `None` if the applied file lacks them too, so
+/// that they exist only in a member list such as etcd's.
 async fn check_dropped<'a>(
     session: &'a Session,
     file: &'a ClusterFile,
@@ -199,7 +200,7 @@ async fn check_dropped<'a>(
     Removal::check(request, applied, fleet, hosts).await.map(Some)
 }
 
-/// Fails unless these hosts of the next file are reachable and pass preflight.
+/// Fails unless these hosts of the edited cluster file are reachable and pass preflight.
 async fn check_new_hosts(
     request: &RemovalRequest<'_>,
     hosts: &[HostName],

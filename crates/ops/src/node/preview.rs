@@ -1,4 +1,4 @@
-//! The preview of a removal.
+//! The preview that the operator confirms before hosts are removed.
 
 use planner::leave::{joining, missing_groups, stateful_components};
 use runner::credentials::external_ca;

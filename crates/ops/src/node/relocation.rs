@@ -24,14 +24,14 @@ use crate::settings::{Settings, UnknownHostKeys};
 
 #[derive(Clone, Debug, Default)]
 pub struct RelocateOptions {
-    /// Hosts that are skipped if they are unreachable or blank.
+    /// Hosts that are skipped if they are unreachable or have no Quorate installation.
     pub without: Vec<HostName>,
     /// Stop hosts that still serve, even if that causes an outage.
     pub force: bool,
     pub run: RunOptions,
 }
 
-/// Applies the names and addresses in the file, or completes an interrupted move.
+/// Applies the names and addresses in the file, or completes an interrupted change of them.
 pub async fn readdress(session: &Session, file: &ClusterFile, options: &RelocateOptions) -> Result<Report, Failure> {
     boxed(|| relocate(session, file, file, options)).await
 }
@@ -56,8 +56,8 @@ pub async fn rename(
         (None, None) => file.require_hosts(std::slice::from_ref(host)).map(|()| file.clone())?,
     };
     let report = boxed(|| relocate(session, file, &next, options)).await?;
-    // If another machine prepared the host, the local host key pin still has the old name, and a later move would miss
-    // it.
+    // If another machine prepared the host, the local host key pin still has the old name, and a later address change
+    // would not find it.
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
         pinned_host_keys(&next)?.relabel_pin(target, host.as_str())?;
     }
@@ -67,7 +67,7 @@ pub async fn rename(
     Ok(report)
 }
 
-/// The new name is stored before the final run, whose steps can fail for unrelated reasons.
+/// A notice that the rename took effect although steps of the final run are unfinished, possibly for unrelated reasons.
 fn unfinished_rename(name: &HostName, outcomes: &BTreeMap<String, StepOutcome>) -> Option<Note> {
     let unfinished = outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
     let hosts: BTreeSet<_> = unfinished.filter_map(|(step, _)| step.split('/').nth(1)).collect();
@@ -185,7 +185,7 @@ async fn verify_host_keys(session: &Session, file: &ClusterFile) -> Result<(), F
     Err(Failure::failed(Note::new("relocation-other-key").with("keys", keys).with("path", path.display())))
 }
 
-/// Labels the pins with the new names, and frees the former addresses for other machines.
+/// Labels the pinned host keys with the new names, and frees the former addresses for other machines.
 fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
     let trust = pinned_host_keys(file)?;
     for target in file.targets.get().into_iter().flatten() {

@@ -1,4 +1,5 @@
-//! The phases of a removal: successors join, the hosts leave, the others are reconfigured, and the CAs are rotated.
+//! The phases of a host removal: successors (replacement hosts) join, the hosts leave, the others are reconfigured, and
+//! the CAs are rotated.
 
 use model::HostName;
 use planner::leave::{NOT_JOINED, joining};
@@ -32,7 +33,7 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
         return Err(saved.concurrent_edit_error("nothing"));
     }
     let checked_ahead = forecast::can_check_ahead(&removal);
-    // Without a forecast, other edits of the file have not been shown and need their own confirmation.
+    // Without the advance check, other edits of the file have not been shown and need their own confirmation.
     let approval =
         if checked_ahead || saved.cluster == removal.applied.cluster { Approval::Given } else { Approval::Ask };
     let backups_move = removal.backup_target_warning(&removal.applied.cluster);

@@ -1,4 +1,4 @@
-//! A removal of hosts before and after its first checks.
+//! A request to remove hosts ([`RemovalRequest`]), and its form after the first checks ([`CheckedRemoval`]).
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ pub struct RemoveOptions {
 pub(super) struct RemovalRequest<'a> {
     pub session: &'a Session,
     pub original: &'a ClusterFile,
-    /// The file without the hosts, and with their successors.
+    /// The edited cluster file: without the removed hosts, and with their successors (replacement hosts).
     pub next: ClusterFile,
     pub options: RemoveOptions,
 }
@@ -94,7 +94,7 @@ impl<'a> Removal<'a> {
         let has_started =
             facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
         let transition = if request.options.lost || has_started { None } else { request.transition(&applied, &hosts) };
-        // If successors take over everything, that can be checked only after they have joined.
+        // If successors take over everything, the outage check is deferred until they have joined.
         let is_fully_replaced = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
             covers_capabilities(cluster, &request.next.cluster)
                 && hosts.iter().all(|host| missing_groups(cluster, host).is_empty())

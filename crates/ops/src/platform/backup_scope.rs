@@ -1,4 +1,4 @@
-//! Decides which data belongs to the platform's backup set.
+//! Decides which data belongs to the platform's backup set: an etcd snapshot with matching database and file backups.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub(super) struct BackupScope {
 }
 
 impl BackupScope {
-    /// Fails if a required part cannot be backed up.
+    /// The parts that the platform uses. Fails if one of them cannot be backed up.
     pub fn of(cluster: &Cluster) -> Result<Self, Note> {
         let database = platform_database(cluster);
         let files = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.storage_class.is_some());
@@ -115,7 +115,7 @@ pub(super) fn untouched_schemas(cluster: &Cluster, saved: &SetDatabase, mut live
     UntouchedSchemas { others, added, added_accounts: accounts }
 }
 
-/// See [`wire::backup::BackupSet::credentials`].
+/// A digest of the cluster's passwords that the platform stores, for [`wire::backup::BackupSet::credentials`].
 pub(super) fn credentials_digest(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<String> {
     let users = platform_database(cluster).into_iter().flat_map(|database| {
         let owners = database.schemas.iter().filter(|schema| owns_schema(cluster, &schema.name));
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_set_needs_a_backup_of_every_part_that_the_platform_uses() {
+    fn a_backup_set_requires_backups_of_every_part_that_the_platform_uses() {
         let without_backup = cloudpods(|_| ());
         let with_backup =
             cloudpods(|spec| spec["database"]["backup"] = json!({ "to": { "directory": { "path": "/mnt/b" } } }));

@@ -1,4 +1,4 @@
-//! Reads the release's local files, and checks its version against the installed one.
+//! Reads the local values files and chart of the platform's Helm release, and checks the version change.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! The platform that `apply` installs.
+//! Workflows for the platform that `apply` installs as a Helm release, such as Rancher or Rainbond.
 
 mod backup_scope;
 pub mod inputs;
@@ -36,7 +36,8 @@ pub(crate) fn has_release_step(plan: &Plan) -> bool {
     plan.steps.iter().any(|step| is_release_step(&step.id))
 }
 
-/// Fails while a release is running: a backup or a restore would mix the states before and after it.
+/// Fails while the platform is being installed or upgraded: a backup or a restore would mix the states before and after
+/// it.
 fn require_idle(installed: &Installed) -> Result<(), Note> {
     installed.running_on.as_ref().map_or(Ok(()), |host| Err(Note::new("platform-release-running").with("host", host)))
 }

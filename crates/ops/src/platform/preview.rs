@@ -41,7 +41,8 @@ pub(super) fn restore_preview(
     preview
 }
 
-/// Cloudpods' operator does not reset the password of an existing account, so a repeated upgrade could not use it.
+/// Warns about schemas and accounts that the backup set lacks. Cloudpods' operator does not reset the password of an
+/// existing account, so a repeated upgrade could not log in with it.
 pub(super) fn added_accounts_warning(untouched: &UntouchedSchemas) -> Option<Note> {
     let accounts =
         if untouched.added_accounts.is_empty() { "-".to_owned() } else { untouched.added_accounts.join(", ") };

@@ -65,8 +65,8 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let set = select_set(&sets::list_sets(&mut client).await?, name.as_deref(), definition.profile().id)
         .map_err(Failure::input)?;
 
-    // The snapshot contains the passwords from the time of the backup. Only a release of the set's version can replace
-    // them.
+    // The snapshot contains the passwords from the time of the backup. Only a Helm release of the set's platform
+    // version can update them.
     let passwords = runner::observe::health::stored_secrets(&mut client.fleet).await?.passwords;
     let needs_release =
         set.credentials.is_none() || set.credentials != backup_scope::credentials_digest(cluster, &passwords);
@@ -113,7 +113,8 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     Ok(restored)
 }
 
-/// The restore's runs do not change the release, so the file may specify either version, with its chart and values.
+/// Whether the files differ only in the platform's version, chart and values. That is allowed, because the restore's
+/// runs do not change the Helm release.
 fn differs_only_in_release(file: &Cluster, applied: &Cluster) -> bool {
     let without_release = |cluster: &Cluster| {
         let mut cluster = cluster.clone();
@@ -136,7 +137,7 @@ fn select_set(sets: &[BackupSet], name: Option<&str>, platform: &str) -> Result<
     .cloned()
 }
 
-/// A run that is reported only if it fails, because the platform is still down when it ends.
+/// The mode of a run that is reported only if it fails, because the platform is still down when it ends.
 fn quiet_mode() -> Mode {
     Mode { approval: Approval::Given, defers_kubernetes: true, explains_resumption: true, ..Mode::default() }
 }
@@ -222,15 +223,15 @@ impl DataRestore<'_> {
             preview.add_cautions(cautions);
             return session.confirm_workflow(&preview).await;
         }
-        // Without the API no job can run, because it could not renew its lock.
+        // If the Kubernetes API is down, no release job can be running, because it could not renew its lock.
         if let Ok(installed) = super::release_state(&file.cluster, &self.client.fleet).await {
             super::require_idle(&installed)?;
         }
         let preview = self.check(cautions).await?;
         session.confirm_workflow(&preview).await?;
         self.verify().await?;
-        // If all nodes are suspended, an interrupted restore has taken the safety set, and the data may be half
-        // restored.
+        // If all nodes are suspended, an interrupted restore has already taken the safety backup, and the data may be
+        // half restored.
         if nodes.iter().any(Option::is_none) {
             match session.phase(Phase::SafetyBackup, sets::take_for(session, file, SetReason::Restore)).await {
                 Ok(safety) => self.restored.safety_set = Some(safety.name),
@@ -333,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_set_of_the_same_platform_is_chosen() {
+    fn only_a_backup_set_of_the_same_platform_is_selected() {
         let set = |name: &str, taken_s: i64, platform: &str, reason: &str| -> BackupSet {
             let record = serde_json::json!({
                 "name": name, "takenS": taken_s, "platform": platform, "version": "1.0.0", "complete": true,

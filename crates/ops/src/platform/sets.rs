@@ -1,4 +1,4 @@
-//! Takes and lists the platform's backup sets.
+//! Takes and lists the platform's backup sets: an etcd snapshot with matching database and file backups.
 //!
 //! The platform keeps running, so the parts are taken at different times. Their order follows the references: etcd
 //! refers to schemas, accounts and volumes, and rows refer to files. Each part is older than those that it refers to.
@@ -46,7 +46,8 @@ fn incomplete_set_error(why: Note) -> Failure {
     Failure::input(Note::new("platform-set-lacks").with_note("why", &why))
 }
 
-/// The caller holds the run lock. The hosts back up according to the applied file, which may not be `file` yet.
+/// Takes a set. The caller holds the run lock. The hosts back up according to the applied file, which may not be `file`
+/// yet.
 pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetReason) -> Result<BackupSet, Failure> {
     let profile = super::require_managed(&file.cluster)?.0.profile();
     let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, RequiredHosts::AllHosts)).await?;
@@ -93,7 +94,7 @@ async fn take_snapshot(client: &mut BackupClient<'_>) -> Result<ListedSnapshot, 
     let before = own_snapshots(client).await?;
     client.session.checkpoint()?;
     let (host, _) = client.request(HostPurpose::Snapshots, BackupRequest::TakeSnapshots).await?;
-    // A scheduled snapshot of another host may lack the CAs.
+    // Accept only this host's snapshot, because a scheduled snapshot of another host may lack the CAs.
     let is_new = |it: &ListedSnapshot| !before.contains(it) && it.name.ends_with(&format!("Z-{host}"));
     own_snapshots(client).await?.into_iter().rfind(is_new).ok_or_else(|| unexpected_reply(&host))
 }

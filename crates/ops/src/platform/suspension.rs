@@ -20,7 +20,7 @@ fn nodes(cluster: &Cluster) -> Vec<&HostName> {
     cluster.nodes().into_iter().map(|node| &node.name).collect()
 }
 
-/// The pods of an unreachable node could continue writing to the database and the volumes.
+/// Fails if a node is unreachable, because its pods could continue writing to the database and the volumes.
 pub(super) fn require_all_nodes(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let absent = comma_separated(nodes(cluster).into_iter().filter(|node| !fleet.links.contains_key(*node)));
     if absent.is_empty() {
@@ -46,7 +46,8 @@ pub(super) fn is_data_restored(nodes: &[Option<Suspension>], set: &str) -> bool 
     !nodes.is_empty() && nodes.iter().all(|node| node.as_ref().is_some_and(|it| it.data_restored && it.set == set))
 }
 
-/// `lock` is the token and the name of the run that holds the run lock.
+/// Stops the pods on all nodes, and stores `suspension` there. `lock` is the token and the name of the run that holds
+/// the run lock.
 pub(super) async fn suspend(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -79,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn data_counts_as_restored_only_if_every_node_reports_the_same_set() {
+    fn data_is_restored_only_if_every_node_reports_the_same_backup_set() {
         let node = |set: &str, data_restored| Some(Suspension { set: set.to_owned(), data_restored });
         for (nodes, expected) in [
             (vec![node("a", true), node("a", true)], true),

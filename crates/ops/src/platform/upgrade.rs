@@ -11,12 +11,12 @@ pub(crate) struct Upgrade {
 }
 
 impl Upgrade {
-    /// `cluster` must have its run inputs loaded.
+    /// The pending upgrade, if any. `cluster` must have been loaded by [`crate::inputs::load`].
     pub fn of(cluster: &Cluster) -> Option<Self> {
         Some(Self { from: cluster.install()?.inputs.as_ref()?.upgrade_from.clone()? })
     }
 
-    /// Announces the set, or explains why `cluster` cannot take one.
+    /// Announces the backup set, or explains why `cluster` cannot take one.
     pub fn announcement(&self, cluster: &Cluster) -> Result<Note, Note> {
         let parts =
             BackupScope::of(cluster).map_err(|why| Note::new("platform-upgrade-no-set").with_note("why", &why))?;

@@ -21,7 +21,7 @@ use crate::status;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Cause {
-    /// Hosts were removed. CAs whose keys they never had can stay.
+    /// Hosts were removed. CAs whose keys they never had are not rotated.
     Removal,
     Request {
         keep_outside: bool,
@@ -49,7 +49,7 @@ pub(crate) struct CaRotation<'a> {
 }
 
 impl<'a> CaRotation<'a> {
-    /// A pending rotation keeps the scope with which it was announced.
+    /// Determines the phase and scope from the cluster state. A pending rotation keeps its original scope.
     pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
         let state = runner::observe::health::stored_state(&mut session.connect(file).await?).await?;
@@ -174,8 +174,8 @@ impl<'a> CaRotation<'a> {
     }
 }
 
-/// Fails if a foreign member is running, such as a lost host that was powered on again. It would drop out of its group
-/// just when another member restarts.
+/// Fails if a member that the cluster file does not list is running, such as a lost host that was powered on again. It
+/// would drop out of its cluster just when another member restarts.
 pub(super) async fn refuse_foreign_members(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let health = status::health(session, file).await?;
     let notes = || health.components.iter().flat_map(|component| &component.notes).map(|(_, note)| note);

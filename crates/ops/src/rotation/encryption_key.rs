@@ -44,7 +44,7 @@ pub(super) async fn check(session: &Session, file: &ClusterFile) -> Result<bool,
     Ok(state.is_some_and(|state| encryption::is_rotating(view, &state.secrets)))
 }
 
-/// A rotation that `resumes` keeps the key that the interrupted one generated.
+/// The rotation for the first run. A resumed rotation keeps the key that the interrupted one generated.
 pub(super) fn first_run(resumes: bool) -> Rotation {
     if resumes { Rotation::Nothing } else { Rotation::EncryptionKey }
 }
@@ -52,7 +52,7 @@ pub(super) fn first_run(resumes: bool) -> Rotation {
 pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool) -> Result<(), Failure> {
     apply(session, file, first_run(resumes)).await?;
     let mut key = stable_key(session, file).await?;
-    // The first run may have used up its passes if a step was retried.
+    // If a step was retried, the first run may have reached its limit of passes before rewriting all Secrets.
     if key.is_none() {
         apply(session, file, Rotation::Nothing).await?;
         key = stable_key(session, file).await?;

@@ -114,7 +114,7 @@ async fn confirm(
     let (mut preview, mut has_steps, has_several_runs) = (Preview::default(), false, runs.len() > 1);
     for (title, run_rotation) in runs {
         let mode = run_mode(file, run_rotation);
-        // Without its files, the platform would keep a password that no longer works.
+        // Without its local values files and chart, the platform would keep a password that no longer works.
         if mode.includes_release
             && let Some(missing) = crate::platform::inputs::read(session, &file.path, &mut file.cluster.clone())?
         {
@@ -145,7 +145,7 @@ async fn confirm(
     Ok(())
 }
 
-/// The platform gets its new passwords in the same run.
+/// Includes the platform's release if it uses a rotated password, so that it is updated in the same run.
 fn run_mode(file: &ClusterFile, rotation: Rotation) -> Mode {
     let is_used = |name: &String| release::uses_secret(&file.cluster, name);
     Mode {

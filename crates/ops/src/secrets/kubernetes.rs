@@ -16,7 +16,7 @@ pub struct FileProblems {
     pub unreadable: Vec<Note>,
 }
 
-/// Variables and prompts are skipped: they are often supplied only for `apply`.
+/// Checks only files. Environment variables and prompts are often supplied only for `apply`.
 pub fn check_kubernetes_files(session: &Session, cluster: &Cluster) -> FileProblems {
     let is_checked = |reference: &Reference<'_>| {
         cluster.kubernetes.is_some()

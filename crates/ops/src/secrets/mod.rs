@@ -147,7 +147,7 @@ impl Reference<'_> {
         Ok(self.names.iter().cloned().zip(values).collect())
     }
 
-    /// All steps of a command use the value that was checked before the first, and a prompt appears only once.
+    /// Caches the value, so that all steps of a command use the one that was checked, and a prompt appears only once.
     fn read_once(&self, session: &Session, source: &SecretSource) -> Result<Secret, Note> {
         let (mut cache, id) =
             (session.secrets.lock().unwrap_or_else(PoisonError::into_inner), (self.key.clone(), source.clone()));
@@ -435,7 +435,7 @@ spec:
     }
 
     #[test]
-    fn a_new_or_edited_reference_must_be_readable() {
+    fn a_new_or_edited_secret_reference_has_no_deployed_fallback() {
         let generated = applied_state(&FILE.replace(", passwordFrom: { file: /nonexistent/shop }", ""));
         let moved = applied_state(&FILE.replace("/nonexistent/shop", "/nonexistent/former"));
         for state in [None, Some(&generated), Some(&moved)] {

@@ -44,7 +44,7 @@ struct SshCredentials {
     prompted: Vec<SecretSource>,
 }
 
-/// The SSH settings that use this source. They share one answer.
+/// The cluster file keys of the SSH settings that use this source. One prompt serves all of them.
 fn ssh_setting_names(hosts: &[Host], source: &SecretSource) -> String {
     let is_password = |auth: &SshAuth| matches!(auth, SshAuth::Password(password) if password == source);
     let keys = hosts.iter().flat_map(|host| {
@@ -74,7 +74,7 @@ impl Operator for SshCredentials {
         if failed_attempts == ATTEMPTS {
             return Ok(None);
         }
-        // Without an answer, the error about the key explains the remedy.
+        // If the prompt fails, the error about the encrypted key explains the fix.
         let answer = self.session.frontend.secret(SecretPrompt::Passphrase { key, retry: failed_attempts > 0 });
         Ok(answer.ok().filter(|secret| !secret.expose().is_empty()))
     }

@@ -22,7 +22,7 @@ pub(super) fn with_keys(pki: &Secret, keys: &Keyring) -> Secret {
     Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default())
 }
 
-/// Empty if the file is missing or was written before encryption was enabled.
+/// The keys in a `.pki` file. Empty if the file is missing or was written before encryption was enabled.
 fn saved_keys(path: &Path) -> Keyring {
     let text = fs::read(path).ok().and_then(|bytes| textfile::decode(&bytes).ok()).unwrap_or_default();
     pki_files(&Secret::new(text)).get(KEYRING).map(|keys| Keyring::parse(keys.expose())).unwrap_or_default()
@@ -39,7 +39,7 @@ fn used_keys(snapshot: &Path) -> std::io::Result<BTreeSet<String>> {
     Ok(names)
 }
 
-/// The keys that the cluster needs in addition to its `current`. Fails if the `.pki` file lacks one of them.
+/// The keys that the snapshot uses and the cluster's `current` keyring lacks. Fails if the `.pki` file lacks one too.
 pub(super) fn keys_to_import(snapshot: &Path, current: &Keyring) -> Result<Option<Keyring>, Failure> {
     let unreadable = |error: std::io::Error| {
         Failure::input(Note::new("snapshot-unreadable").with("path", snapshot.display()).with("error", error))
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restore_imports_exactly_the_keys_that_the_cluster_lacks() {
+    fn a_restore_imports_only_the_encryption_keys_that_the_cluster_lacks() {
         let directory = tempfile::tempdir().unwrap();
         let snapshot = directory.path().join("snapshot");
         let import = |own: Keyring| keys_to_import(&snapshot, &own).ok();

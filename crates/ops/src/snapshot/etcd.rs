@@ -10,7 +10,7 @@ use crate::failure::Failure;
 #[derive(Clone, Copy)]
 pub(super) struct EtcdTarget {
     pub instance: EtcdInstance,
-    /// Whether Kubernetes stores its data in this etcd, which is its own or shared with the cluster.
+    /// Whether Kubernetes stores its data in this etcd, which may be dedicated or shared.
     pub has_kubernetes: bool,
 }
 

@@ -57,7 +57,7 @@ pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
     path.into()
 }
 
-/// The cluster's CAs with the marks that identify its former ones, and its encryption keys.
+/// The cluster's CAs, the fingerprints of its former CAs, and its encryption keys.
 pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::observe::health::stored_secrets(fleet).await?;
     let authorities = Authorities::from_secrets(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;

@@ -1,4 +1,4 @@
-//! Saves and restores etcd snapshots. With `kubernetes`, each function works on the etcd of Kubernetes.
+//! Saves and restores etcd snapshots. The `kubernetes` flag selects the etcd that Kubernetes uses.
 
 mod checksum;
 mod encryption;

@@ -26,7 +26,7 @@ pub struct RestoreOptions {
     pub replace: bool,
 }
 
-/// Returns the run in which the other members join.
+/// Restores the snapshot, and returns the report of the run in which the other members join.
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Report, Failure> {
     let etcd = check_snapshot(file, options)?;
     session.require_applied(file).await?;
@@ -104,7 +104,7 @@ impl PreparedRestore {
             .flatten()
     }
 
-    /// `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
+    /// Performs the restore. `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
     pub async fn execute(self, session: &Session, file: &ClusterFile, extra_steps: Steps) -> Result<Report, Failure> {
         let (cluster, Self { options, etcd, mut fleet, members, mode, .. }) = (&file.cluster, self);
         let replaces_cas = mode.authorities.is_some();

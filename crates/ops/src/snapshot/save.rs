@@ -162,7 +162,7 @@ impl Drop for PartialFile<'_> {
     }
 }
 
-/// Stores a snapshot of every etcd with the backups. `kubernetes` only requires that the cluster has it.
+/// Stores a snapshot of every etcd at the backup target. With `kubernetes`, fails if the cluster has no Kubernetes.
 pub async fn take(session: &Session, file: &ClusterFile, kubernetes: bool) -> Result<(), Failure> {
     if kubernetes {
         EtcdTarget::select(&file.cluster, true)?;

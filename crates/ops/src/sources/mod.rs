@@ -52,7 +52,7 @@ impl LocalSources {
         let (directory, mut missing) = (file.parent().unwrap_or(Path::new("")), Vec::new());
         for Service { name, run, .. } in &mut cluster.services {
             let Some(run) = run else { continue };
-            // Only root can enter the directory with a container's files.
+            // A key in a container's files needs no warning, because only root can enter their directory.
             let (on_host, mut usage) = (run.runtime().is_none(), scan::Usage::default());
             for (target, source) in &mut run.sources {
                 let root =

@@ -66,7 +66,7 @@ impl<'a> Archive<'a> {
         Self { name, manifest, contents: vec![], capacity: MAX_BYTES, redactor, describe }
     }
 
-    /// Control characters are escaped, so that `cat` is safe.
+    /// Adds a text file. Control characters are escaped, so that it is safe to print in a terminal.
     pub fn add_text(&mut self, path: &str, text: &str) {
         let redacted = self.redactor.redact(text);
         self.store(path, redacted.lines().map(|line| format!("{}\n", printable(line))).collect());
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn no_file_or_link_is_overwritten() {
+    fn a_support_bundle_overwrites_no_file_or_symlink() {
         let directory = tempfile::tempdir().unwrap();
         let [file, link, free] = ["file", "link", "free"].map(|name| directory.path().join(name));
         std::fs::write(&file, "mine").unwrap();

@@ -61,8 +61,8 @@ pub(super) fn split_secrets(text: &str) -> Option<(Value, Vec<RedactedValue>)> {
                 fields.filter(|(key, value)| SENSITIVE_KEYS.contains(&key.as_str()) && !value.is_string())
             {
                 match opaque.as_object_mut().filter(|_| key == "files") {
-                    // A source has only a path. As a secret, a name such as `server` would be redacted all over the
-                    // logs.
+                    // Keep `source` entries, which hold only a path. If it counted as a secret, a name such as `server`
+                    // would be redacted all over the logs.
                     Some(files) => {
                         for content in files.values_mut().filter(|file| file.get("source").is_none()) {
                             redact_scalars(content, &mut |text| removed.push(RedactedValue::File(text)));
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn every_example_is_converted_and_keeps_its_hosts() {
+    fn redacting_an_example_cluster_file_keeps_its_host_addresses() {
         let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
         for path in examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
             let (document, _) = split_secrets(&std::fs::read_to_string(&path).unwrap()).unwrap();

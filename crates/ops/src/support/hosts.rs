@@ -151,7 +151,8 @@ fn absence_reason(fleet: &Fleet, host: &HostName) -> Note {
     fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("host-absent").with("host", host))
 }
 
-/// `window.bytes` is for one host. Without the cluster state or the host's own secret files, its logs are withheld.
+/// Adds up to `window.bytes` of each host's logs. They are withheld if the secrets to redact are unknown, because
+/// neither the cluster state nor the host's secret files could be read.
 pub(super) async fn add_logs(
     archive: &mut Archive<'_>,
     cluster: &Cluster,
@@ -231,7 +232,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_entries_that_fit_are_kept_and_each_line_has_a_prefix() {
+    fn log_truncation_keeps_the_newest_entries_and_every_line_has_a_timestamp() {
         let entry =
             LogEntry { at_ms: 1007, unit: "a.service".into(), pid: Some(7), priority: None, message: "x\ny".into() };
         let (size, entries) = (entry.size(), vec![entry; 3]);

@@ -13,7 +13,7 @@ use super::hosts::Inspections;
 use crate::cluster_file::ClusterFile;
 use crate::session::Session;
 
-/// The hosts' copies are used as well as the operator's, who may lack a variable or have a newer value.
+/// Collects secrets from the hosts and from the operator's machine, which may lack a value or have a newer one.
 pub(super) fn gather(
     session: &Session,
     files: [&ClusterFile; 2],

@@ -43,7 +43,7 @@ struct Attempt {
 }
 
 impl Connections {
-    /// Starts the connections that are due, and waits only if nothing is known about a host. A host without a pinned
+    /// Starts the connections that are due, and waits only for hosts without an earlier result. A host without a pinned
     /// key is contacted only if `file` was applied: the addresses in a draft may belong to anyone.
     pub async fn maintain(
         &mut self,

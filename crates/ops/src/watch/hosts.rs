@@ -1,4 +1,4 @@
-//! Reads over a watcher's connections, so that no read causes a login.
+//! Reads metrics, history, logs and backups over a watcher's open connections, without new SSH logins.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -49,7 +49,7 @@ pub struct Status {
     pub health: Health,
     /// The probe reports of the reachable hosts.
     pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
-    /// Cluster time.
+    /// The time of this status, by the cluster's clock.
     pub at_ms: i64,
 }
 

@@ -19,7 +19,7 @@ const MAX_AHEAD_OF_OPERATOR_MS: i64 = 7 * 86_400_000;
 /// The largest skew between time sources that chrony can correct, in ms.
 const MAX_SOURCE_SKEW_MS: i64 = 900_000;
 
-/// `ahead`: by how many milliseconds each host's clock is ahead of the operator's.
+/// Reports clock skew. `ahead` has each host's offset from the operator's clock, in milliseconds.
 pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
     let cluster = check.cluster;
     let clocks = check.hosts().filter_map(|(h, _)| ahead.get(&h.name).map(|ms| (h, *ms)));

@@ -30,7 +30,7 @@ pub fn project_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>,
     }
 }
 
-/// Why this file will be refused, given [projected](project_removal) facts.
+/// Predicts the preflight errors after `leaving` are removed. The facts come from [`simulate_removal`].
 pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leaving: &[Host]) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     if !super::conflict_queries(cluster, facts).is_empty() {
@@ -39,7 +39,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     refusals::check_without_groups(&mut check, &Selection::default());
     let view = ClusterFacts { cluster, facts, recover_with: None };
     for (host, former) in renamed(cluster, leaving) {
-        // The removal frees its processes, ports and mounts. Only its data can conflict.
+        // The removal frees the host's processes, ports and mounts. Only its data can conflict.
         check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
         for component in
             crate::leave::stateful_components(cluster, host).filter(|c| c.descriptor().refusals_are_per_host)
@@ -54,8 +54,8 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     check.findings
 }
 
-/// Why this file will be refused after a snapshot restore. Components that build on a restorable group are skipped,
-/// because their refusals may depend on the data that the restore replaces.
+/// Predicts the preflight errors after a snapshot restore. Skips components that depend on a restorable one, because
+/// their checks may depend on the replaced data.
 pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let except = components::all().iter().map(|component| component.id()).filter(|id| builds_on_snapshot(id));
     let selection = Selection { except: except.map(str::to_owned).collect(), ..Selection::default() };

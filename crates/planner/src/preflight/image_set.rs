@@ -68,7 +68,7 @@ mod tests {
         Image { architecture, packages: packages.into(), signer: Some("ours".to_owned()), ..Image::default() }
     }
 
-    /// `hosts` are the reachable ones of three.
+    /// The selected images, or the error code, for a three-node cluster whose reachable hosts have these architectures.
     fn select(hosts: &[Architecture], stored: &[&Image], given: &[&Image]) -> String {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let facts = hosts.iter().map(|architecture| Facts { architecture: *architecture, ..Facts::default() });

@@ -1,4 +1,4 @@
-//! Checks of hosts whose name or address changes.
+//! Preflight checks for moves: changes of a host's name or address.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -1,5 +1,5 @@
-//! Refuses a file that cannot be applied completely, before any step runs. A partial run would leave a cluster that
-//! matches neither the old file nor the new one.
+//! Refuses a cluster file that cannot be applied completely, before any step runs. A partial run would leave a cluster
+//! that matches neither the old file nor the new one.
 
 use std::collections::BTreeSet;
 

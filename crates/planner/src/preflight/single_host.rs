@@ -10,7 +10,7 @@ use super::{Check, Severity};
 const DISK_MIB: (u64, u64) = (2 * 1024, 10 * 1024);
 const MEMORY_MIB: (u64, u64) = (512, 2 * 1024);
 
-/// The systems that tests deploy on. For other systems, the package versions decide whether they can work.
+/// The operating systems that Quorate is tested on. On others, the package versions decide.
 const TESTED_SYSTEMS: [(&str, &str); 2] = [("debian", "12"), ("debian", "13")];
 const TESTED_WITH_IMAGE: (&str, &str) = ("debian", "11");
 
@@ -52,7 +52,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-/// A server reserves its buffer pool at startup, and is killed when an oversized pool fills up.
+/// A database server reserves its buffer pool at startup, and is killed when an oversized pool fills up.
 fn check_buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let pool =
         components::components_on_host(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));

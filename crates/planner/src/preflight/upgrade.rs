@@ -9,7 +9,7 @@ use wire::{Facts, Note, query};
 
 use crate::plan::Plan;
 
-/// The version of a package, by its name.
+/// Looks up a package's version by its name.
 pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Checks an upgrade from the `old` to the `new` versions. Returns warnings for the operator, or the refusal.

@@ -1,4 +1,4 @@
-//! The fields of a cluster file that a move may change.
+//! The fields of a cluster file that may change when hosts get new addresses.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;

@@ -1,4 +1,5 @@
-//! Finds edits other than names and addresses. The plan of a move cannot show their effect, so they are refused.
+//! Finds edits of the cluster file other than host names and addresses. They are refused, because the plan that renames
+//! or readdresses hosts cannot show their effect.
 
 use model::Cluster;
 use serde_json::Value;

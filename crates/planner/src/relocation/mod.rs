@@ -1,4 +1,4 @@
-//! Hosts that get another name or address and keep their data: which hosts move, and the steps that prepare them.
+//! Plans moves, in which a host gets another name or address and keeps its data.
 
 mod addresses;
 mod difference;

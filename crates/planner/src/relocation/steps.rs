@@ -1,4 +1,4 @@
-//! The steps of a move: stop the moved hosts' units, write their new files, and update the engines' records.
+//! The steps that rename or readdress (move) hosts: stop their units, write new files, and update the engines' records.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +15,8 @@ use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 /// Long enough for a database to flush its buffer pool, or for etcd to replay its log.
 const STEP_TIMEOUT_S: u64 = 900;
 
-/// `full` is the ordinary plan for the new file. Only its configure steps are used; the next run starts the units.
+/// Plans the moves. Of `full`, the ordinary plan for the new cluster file, only the configure steps are used; the next
+/// run starts the units.
 pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: EngineSource<'_>, full: Plan) -> Result<Plan, Note> {
     let mut relocations = BTreeMap::new();
     for component in components::all() {

@@ -25,7 +25,7 @@ fn a_failed_backup_is_reported_but_not_waited_for() {
 /// The leftovers of an interrupted restore are reported once, however many hosts see them, and the cluster stays
 /// healthy.
 #[test]
-fn an_interrupted_restore_is_a_remark() {
+fn an_interrupted_restore_is_reported_and_the_cluster_stays_healthy() {
     let mut probed = Probed::healthy(Preset::ThreeNode);
     for report in probed.reports.values_mut().flatten().filter(|r| r.component == "galera") {
         report.readings.insert(wire::backup::RESTORE_INTERRUPTED.to_owned(), "shop".to_owned());

@@ -4,7 +4,7 @@ use super::*;
 
 /// The operator's machine counts as a client, but if only its probe fails, its own network may be the cause.
 #[test]
-fn the_operators_machine_counts_as_a_client() {
+fn probes_from_the_operators_machine_count_towards_endpoint_health() {
     let line = |probed: Probed, ok: bool| {
         let probes = components::published(&probed.cluster).into_iter().map(|p| p.probe);
         let report = |p: wire::Probe| ProbeReport {
@@ -81,7 +81,7 @@ fn a_service_is_lost_if_the_active_gateway_reaches_no_backend() {
 
 /// A run was interrupted while the database's address changed: clients are served at the old address.
 #[test]
-fn a_changing_vip_is_lost_only_if_the_old_address_fails_too() {
+fn an_endpoint_is_lost_during_a_vip_change_only_if_the_old_vip_fails_too() {
     let before = cluster(Preset::ThreeNode);
     let text = model::preset(Preset::ThreeNode).replace("10.88.0.101", "10.88.0.111");
     let after = model::parse(&text).unwrap();
@@ -160,7 +160,7 @@ fn a_firewall_is_reported_only_if_no_other_cause_is_known() {
 }
 
 #[test]
-fn a_skipped_firewall_check_is_a_remark() {
+fn a_skipped_firewall_check_is_reported_and_the_cluster_stays_healthy() {
     let mut probed = Probed::healthy(Preset::ThreeNode);
     assert!(probed.health().remarks.iter().all(|note| note.code != "firewall-unchecked"));
     for report in probed.reports.values_mut().skip(1).flatten().filter(|report| report.component == "firewall") {

@@ -96,7 +96,7 @@ fn a_standby_reports_that_no_instance_is_active() {
 }
 
 #[test]
-fn restart_plans_put_unhealthy_first_warn_of_outages_and_obey_the_guard() {
+fn restart_plans_put_unhealthy_instances_first_and_check_for_outages() {
     let failing = |service: &str, host| healthy().failing(&format!("service/{service}"), host);
     for (probed, service, selected, in_maintenance, expected) in [
         (healthy(), "web", "", "", "node1 node2 node3"),

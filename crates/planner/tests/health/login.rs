@@ -106,7 +106,7 @@ fn the_login_needs_kubernetes_but_no_service() {
 }
 
 #[test]
-fn only_an_installed_platform_has_the_capability_and_its_alerts() {
+fn the_platform_capability_and_its_alerts_require_the_install_key() {
     for (file, is_installed) in [(RANCHER.to_owned(), true), (RANCHER.replace("    install: {}\n", ""), false)] {
         let cluster = model::parse(&file).unwrap();
         assert_eq!(components::capabilities(&cluster).iter().any(|(it, _)| *it == Capability::Platform), is_installed);

@@ -74,7 +74,7 @@ fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
 }
 
 #[test]
-fn an_outage_strands_only_the_roles_of_the_lost_capabilities() {
+fn only_the_roles_of_lost_capabilities_have_no_failover_target() {
     let roles = ["etcd", "writer", "vip-database", "service-solo"];
     let (three, single) = (with_solo_service(), Probed::healthy(Preset::Single));
     let partial = outage(&three, "node3");
@@ -108,7 +108,7 @@ fn confirmed_decision(rounds: &[(Duration, Probed)]) -> Option<bool> {
 }
 
 #[test]
-fn a_probe_that_times_out_does_not_allow_a_stop() {
+fn a_stop_decision_waits_until_timeouts_and_failures_are_confirmed() {
     let (start, later) = (Duration::ZERO, Duration::from_secs(3));
     let healthy = || Probed::healthy(Preset::ThreeNode);
     let slow_service = || timing_out(with_solo_service(), "service/solo", "node3");

@@ -72,7 +72,7 @@ fn galera_size(mut probed: Probed, size: usize) -> Probed {
 }
 
 #[test]
-fn the_last_galera_member_serves_and_is_guarded() {
+fn the_last_galera_member_serves_and_may_not_be_stopped() {
     let alone =
         galera_size(Probed::healthy(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
     assert!(alone.summary().contains("database Degraded 0/1"), "{}", alone.summary());
@@ -128,7 +128,7 @@ fn a_stopped_watchdog_degrades_its_host_and_nothing_else() {
 }
 
 #[test]
-fn a_watchdog_that_an_older_release_did_not_install_is_a_remark() {
+fn a_watchdog_that_is_not_installed_is_reported_and_the_cluster_stays_healthy() {
     let mut old = Probed::healthy(Preset::ThreeNode);
     for report in old.reports.values_mut().flatten().filter(|report| report.component == "watchdog") {
         report.readings.insert(wire::NOT_INSTALLED.to_owned(), "yes".to_owned());

@@ -22,7 +22,7 @@ fn paused(file: &str) -> Probed {
 }
 
 #[test]
-fn a_paused_database_needs_its_writer_but_no_agents() {
+fn paused_failover_refuses_stops_and_the_database_depends_on_its_writer() {
     let replication = include_str!("../../../../examples/replication.yaml");
     for (file, component) in [(model::preset(Preset::ThreeNode), "galera"), (replication, "replication")] {
         let mut probed = paused(file);

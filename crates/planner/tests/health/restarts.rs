@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_guard_protects_every_working_capability() {
+fn the_guard_refuses_restarts_that_would_break_a_working_capability() {
     let three = || Probed::healthy(Preset::ThreeNode);
     let two_balancers = || three().failing("balancer", "node2").failing("balancer", "node3");
     let cases: &[(&str, Probed, (&str, &str), &str)] = &[
@@ -68,7 +68,7 @@ fn the_guard_protects_every_working_capability() {
 }
 
 #[test]
-fn probing_only_the_relevant_hosts_gives_the_same_decision() {
+fn probing_only_the_relevant_hosts_gives_the_same_guard_decision() {
     let examples = [
         model::preset(Preset::FiveNode),
         model::preset(Preset::Kubernetes),
@@ -156,7 +156,7 @@ fn no_restart_relies_on_a_host_in_maintenance() {
 }
 
 #[test]
-fn one_missed_probe_does_not_prove_a_quorum_lost() {
+fn a_probe_timeout_is_inconclusive_about_quorum_loss() {
     for component in ["etcd", "galera"] {
         let two = || Probed::healthy(Preset::ThreeNode).without("node3");
         let is_inconclusive =

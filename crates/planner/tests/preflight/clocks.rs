@@ -25,7 +25,7 @@ fn clock_skew_is_reported_by_severity() {
 const YEAR_MS: i64 = 365 * 86_400_000;
 
 #[test]
-fn managed_clocks_are_corrected_except_for_the_time_sources() {
+fn with_managed_time_clock_skew_is_corrected_unless_the_sources_disagree() {
     let mut cluster = cluster();
     cluster.time = Some(model::Time { servers: vec![] });
     cluster.hosts[2].roles.remove(&model::Role::Control);

@@ -178,7 +178,7 @@ fn removal_faults(hosts: usize) -> impl Iterator<Item = Fault> {
 }
 
 #[test]
-fn a_successor_joins_before_its_host_leaves_despite_any_single_fault() {
+fn a_replacement_joins_before_the_old_host_leaves_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, after) = (three_node_site(kind, STATEFUL_COMPONENTS), file(kind, AFTER_REPLACEMENT));
         let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();

@@ -157,7 +157,7 @@ pub(super) fn with_host(url: &str, host: &str) -> String {
     }
 }
 
-/// The client addresses of the control hosts and of the gateways.
+/// The addresses at which clients reach the control hosts and the gateways.
 pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
     let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
     (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))

@@ -85,7 +85,7 @@ fn console_marker() -> String {
     format!("{}/{RAINBOND_CONSOLE_PORT}", wire::SEEN_DIR)
 }
 
-/// Reads the Service of a console that kube-proxy serves, so that no host has a listener on its port.
+/// Reads the console's Service. kube-proxy serves it, so no host has a listener that would reveal the console.
 fn web_service_query(cluster: &Cluster) -> Option<Query<Output>> {
     let (namespace, name) = match platform(cluster)?.kind {
         PlatformKind::Cloudpods => (NAMESPACE, WEB_SERVICE),

@@ -1,4 +1,5 @@
-//! Checks Rainbond's region records, to which the installer writes the first manager's address (R51-18).
+//! Checks the `region_info` table of Rainbond's console, to which the installer writes the first control host's address
+//! (R51-18).
 
 use std::collections::BTreeMap;
 

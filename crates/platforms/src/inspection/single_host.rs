@@ -129,7 +129,7 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
-    // With a single manager there is no alternative address.
+    // With a single control host there is no alternative address.
     view.cluster.hosts.iter().filter(|host| is_control_host(host)).nth(1)?;
     let problems = |host: &Host| {
         let name = host.name.clone();

@@ -147,7 +147,7 @@ impl Workload {
         self.ready.iter().filter(|(host, _)| !hosts.contains(&host.as_str())).map(|(_, pods)| pods).sum()
     }
 
-    /// `None` if it keeps the level of service that it has now.
+    /// The effect of stopping these hosts; `None` if the workload keeps its current level of service.
     pub fn effect_of(&self, stopped: &[&str]) -> Option<Effect> {
         let (now, remaining) = (self.ready_without(&[]), self.ready_without(stopped));
         let levels = self.quorum.map_or([1, 1], |quorum| [quorum.needs, quorum.needs_for_reads]);
@@ -206,7 +206,7 @@ fn by_load(pods: &BTreeMap<String, usize>) -> Vec<&str> {
     hosts.into_iter().map(|(host, _)| host.as_str()).collect()
 }
 
-/// In the worst case the fullest hosts fail, so the quorum must be reached with the emptiest ones.
+/// How many hosts can fail while `needs` pods remain. In the worst case, the hosts with the most pods fail first.
 fn margin(pods: &BTreeMap<String, usize>, needs: usize) -> Option<usize> {
     let mut counts: Vec<usize> = pods.values().copied().collect();
     counts.sort_unstable();

@@ -60,7 +60,7 @@ struct Group {
     rule: Option<QuorumRule>,
 }
 
-/// Add the nodes first, then volumes and budgets, and the pods last.
+/// Builds an [`Inventory`]. Add the nodes first, then volumes and PodDisruptionBudgets, and the pods last.
 pub struct Collector {
     nodes: Vec<Node>,
     volumes: Volumes,
@@ -197,7 +197,7 @@ fn workload_of(pod: &Value) -> Option<(&str, &str)> {
     }
 }
 
-/// The API server does not validate the names in owner references.
+/// Sanitises a name, because the API server does not validate the names in owner references.
 fn printable(name: &str) -> String {
     name.chars().filter(char::is_ascii_graphic).take(253).collect()
 }

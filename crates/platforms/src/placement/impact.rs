@@ -15,7 +15,7 @@ const MAX_LISTED_BRIEFLY: usize = 2;
 pub struct Impact {
     /// The most severe first, followed by errors from reading the API.
     pub notes: Vec<Note>,
-    /// Set if a protected quorum set would lose its quorum.
+    /// Set if a [protected](Workload::is_protected) workload would lose its quorum.
     pub refusal: Option<Note>,
 }
 
@@ -37,7 +37,8 @@ fn quorum_loss(workload: &Workload, stopped: &[&str]) -> Option<Note> {
 }
 
 impl Placement {
-    /// The hosts `in_maintenance` count as stopped too, but effects that they alone cause are not reported.
+    /// The impact of stopping `hosts`. The hosts `in_maintenance` count as stopped too, but effects that they alone
+    /// cause are not reported.
     pub fn impact(&self, hosts: &[HostName], in_maintenance: &[HostName]) -> Impact {
         let stopped: Vec<_> = hosts.iter().chain(in_maintenance).map(HostName::as_str).collect();
         let with_effect = |effect| -> Vec<&Workload> {
@@ -59,7 +60,7 @@ impl Placement {
         Impact { notes, refusal: listing(refusal, &sets, MAX_LISTED) }
     }
 
-    /// The protected quorum sets that have no quorum now.
+    /// A note on the protected workloads that have no quorum now.
     pub fn lost_quorums(&self) -> Option<Note> {
         let lost: Vec<_> = self.workloads.iter().filter(|it| it.is_protected() && it.margin.is_none()).collect();
         listing(Note::new("placement-no-quorum"), &lost, MAX_LISTED)

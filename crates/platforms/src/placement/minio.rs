@@ -45,7 +45,7 @@ fn expansions(pattern: &str) -> Option<usize> {
     })
 }
 
-/// `None` unless the container is a MinIO server with peers.
+/// The quorum of a container's MinIO cluster; `None` unless the container is a MinIO server with peers.
 pub(super) fn quorum(container: &Value) -> Option<Quorum> {
     let variable = |name: &str| items(&container["env"]).find(|it| it["name"] == name).map(|it| text(&it["value"]));
     let arguments = items(&container["command"]).chain(items(&container["args"])).map(text);
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn quorums_follow_the_erasure_sets() {
+    fn minio_read_and_write_quorums_are_derived_from_erasure_sets() {
         for (drives, expected) in [
             ("http://minio-{0...3}.svc/export", Some([4, 3, 2])),
             ("http://minio-{0...1}.svc/export", Some([2, 2, 1])),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn the_storage_class_sets_the_parity_and_other_servers_are_ignored() {
+    fn minio_storage_class_sets_the_parity_and_other_images_are_ignored() {
         let mut container = json!({
             "image": "quay.io/minio/minio", "args": ["server", "http://minio-{0...3}.svc/export"],
             "env": [{ "name": "MINIO_STORAGE_CLASS_STANDARD", "value": "EC:1" }],

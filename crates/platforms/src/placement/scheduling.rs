@@ -50,7 +50,7 @@ fn tolerates(toleration: &Value, taint: &Value) -> bool {
 
 /// Whether no node other than its own is eligible for a pod.
 pub(super) fn is_pinned(pod: &Value, nodes: &[Node]) -> bool {
-    // The scheduler's binding owns no field, so an owner of `nodeName` has set it in the pod's template.
+    // The scheduler adds no `managedFields` entry, so an entry for `nodeName` means that the pod's template sets it.
     let sets_node_name = |manager: &Value| !manager["fieldsV1"]["f:spec"]["f:nodeName"].is_null();
     let spec = &pod["spec"];
     items(&pod["metadata"]["managedFields"]).any(sets_node_name)

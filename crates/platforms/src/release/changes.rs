@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::job::{MONITOR_SECRET, confirmed_data_values, placeholders, release};
 
-/// Whether the platform needs a release after this secret has changed.
+/// Whether the platform's Helm release must be updated after this secret has changed.
 pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
     let mut changed = placeholders(cluster);
     changed.insert(name.to_owned(), Secret::new("changed".to_owned()));
@@ -20,10 +20,10 @@ pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
     super::definition_of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
 }
 
-/// Refuses to point the platform to another database or storage class as a side effect of another key.
+/// Refuses to point the platform to another database or storage class as a side effect of another setting.
 ///
-/// It compares only Quorate's generated values. A value that the previous file set may never have been released, so the
-/// job checks those.
+/// Compares only the Helm values that Quorate generates. A value that the previous cluster file set explicitly may
+/// never have been deployed, so the release job checks those.
 pub(super) fn data_move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let (profile, confirmed) = (super::definition_of(after)?.0.profile(), confirmed_data_values(after));
     let mut before = before.clone();
@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn only_changes_to_platform_passwords_need_a_release() {
+    fn only_platform_password_changes_update_the_helm_release() {
         let cluster = cloudpods(&[]);
         let names = [crate::installer_account(&cluster).unwrap(), MONITOR_SECRET, "console/password"];
         assert_eq!(names.map(|name| uses_secret(&cluster, name)), [true, true, false]);

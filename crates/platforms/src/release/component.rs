@@ -1,4 +1,4 @@
-//! The component of the release: Helm on the control hosts, and the step that follows all others.
+//! The component that installs Helm on the control hosts, and installs the platform in the last step of `apply`.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::shared::{addresses, secret_resource};
 pub struct Release;
 declare_component!(Release, DESCRIPTOR, [Preflight, FailureModel, Monitoring]);
 
-/// The monitoring account's password, which the login probe reads.
+/// The file with the monitoring account's password, which the login probe reads.
 pub(super) const PASSWORD_FILE: &str = "/etc/quorate/platform-monitor-password";
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -29,7 +29,7 @@ fn password_file() -> Resource {
     secret_resource(PASSWORD_FILE, "root", 0o600, MONITOR_SECRET, vec![], vec![])
 }
 
-/// The Helm release that the control hosts download.
+/// The version and source of the Helm binary that the control hosts download.
 pub fn helm_install(cluster: &Cluster) -> Option<Install> {
     let install = cluster.install()?;
     let from = install.helm_from.clone().or_else(|| bundle_url(cluster)).unwrap_or_else(|| HELM_ORIGIN.to_owned());
@@ -37,7 +37,7 @@ pub fn helm_install(cluster: &Cluster) -> Option<Install> {
     Some(Install { project: Project::Helm, version: install.helm.to_string(), from, proxy })
 }
 
-/// Adds the job to the platform's resource before it is sent to a host.
+/// Adds the installation job, which contains passwords, to a platform resource before the resource is sent to a host.
 pub fn attach_job(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Resource {
     if let Resource::Platform(update) = &mut resource {
         update.job = job(cluster, passwords).ok().and_then(|job| serde_json::to_string(&job).ok()).map(Secret::new);

@@ -1,4 +1,4 @@
-//! The interface of one platform.
+//! The trait that each platform implements, so that `apply` can install, upgrade and probe it with shared code.
 
 use std::collections::BTreeSet;
 
@@ -18,12 +18,15 @@ pub struct Profile {
     pub id: &'static str,
     /// The product's name.
     pub title: &'static str,
-    /// The name and namespace of the Helm release. They match `handover`, so that its release can be adopted.
+    /// The name and namespace of the Helm release. They match the output of `quorate handover`, so that `apply` can
+    /// adopt a manually installed release.
     pub release: &'static str,
     pub namespace: &'static str,
-    /// Kinds that the chart creates as hooks although they hold state. Quorate updates them in place, outside Helm.
+    /// Kubernetes kinds that the chart creates as Helm hooks although they hold state. Quorate updates them in place,
+    /// outside Helm.
     pub stateful_hooks: &'static [&'static str],
-    /// JSON pointers to the values that select where data is stored. A release is adopted only if they stay the same.
+    /// JSON pointers to the values that select where data is stored. An existing release is adopted only if they stay
+    /// the same.
     pub data_values: &'static [&'static str],
     /// The first administrator's user name, and the name of its password among the cluster's secrets.
     pub administrator: &'static str,
@@ -43,7 +46,7 @@ pub struct Configuration {
 /// Sends a request without following redirects. It fails only if there is no response.
 pub type Http<'a> = &'a dyn Fn(&HttpRequest) -> Result<HttpResponse, Note>;
 
-/// The Kubernetes API, with all rights.
+/// A Kubernetes API client with cluster-admin rights.
 pub trait Kubernetes {
     /// `None` if the object or collection at this API path does not exist.
     fn get(&self, path: &str) -> Result<Option<Value>, Note>;
@@ -66,8 +69,8 @@ pub struct Session {
     pub user_id: String,
 }
 
-/// One platform. Methods that take [`Kubernetes`] or [`Http`] have no other effects, and must be idempotent: an
-/// interrupted release starts again from the beginning, possibly on another host.
+/// The behaviour that is specific to one platform. Methods that take [`Kubernetes`] or [`Http`] have no other effects,
+/// and must be idempotent: an interrupted release starts again from the beginning, possibly on another host.
 pub trait Definition: Sync {
     fn profile(&self) -> &'static Profile;
 
@@ -79,14 +82,14 @@ pub trait Definition: Sync {
     /// Where users log in, without a trailing slash. Hosts must be able to resolve it.
     fn url(&self, cluster: &Cluster) -> Result<String, Note>;
 
-    /// Highly available settings. Fails if the cluster file lacks a required key. `site` has no facts, and its
-    /// passwords may be placeholders.
+    /// Builds the chart settings for high availability. Fails if the cluster file lacks a required key. `site` has no
+    /// facts, and its passwords may be placeholders.
     fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note>;
 
     /// The images that the platform starts but that no container in the chart's `objects` references.
     fn hidden_images(&self, release: &Release, objects: &[&Value]) -> BTreeSet<String>;
 
-    /// The parts that cannot be replicated in this cluster, by their workloads' names.
+    /// The names of the workloads that cannot be replicated in this cluster.
     fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str>;
 
     /// Whether logins fail without this workload, in `version` or by default the latest. Drills expect logins to work
@@ -102,7 +105,7 @@ pub trait Definition: Sync {
         if is_next { Ok(()) } else { Err(Note::new("platform-upgrade-skips").with("from", from).with("to", to)) }
     }
 
-    /// Runs before Helm, once the namespace exists. It creates objects that are generated only once.
+    /// Runs before Helm, once the namespace exists. Creates the objects that must be generated only once.
     fn prepare(&self, _release: &Release, _kubernetes: &dyn Kubernetes) -> Result<(), Note> {
         Ok(())
     }
@@ -112,7 +115,7 @@ pub trait Definition: Sync {
     /// workloads.
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
 
-    /// The Deployments whose pods the node daemons move back to a node that has none, in this order.
+    /// The Deployments that the node daemons rebalance to one pod per node, in this order.
     fn replicas(&self) -> Vec<Replicas> {
         Vec::new()
     }
@@ -122,8 +125,8 @@ pub trait Definition: Sync {
         Ok(Vec::new())
     }
 
-    /// Retried until it succeeds. It creates the administrator if the platform has none, replaces default passwords,
-    /// and sets the monitoring account's password. It keeps a password that a user has chosen.
+    /// Creates the administrator if the platform has none, replaces default passwords, and sets the monitoring
+    /// account's password. Keeps a password that a user has chosen. Retried until it succeeds.
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, http: Http<'_>) -> Result<(), Note>;
 
     /// Logs in as a browser does, and fails unless the session is usable.
@@ -131,15 +134,15 @@ pub trait Definition: Sync {
 
     fn log_out(&self, http: Http<'_>, url: &str, session: &Session) -> Result<(), Note>;
 
-    /// Stores a short alphanumeric text that belongs to the user, in place of the previous one.
+    /// Stores a short alphanumeric text in the user's account, replacing the previous text. Used to test writes.
     fn write(&self, http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note>;
 
-    /// The text that was written last.
+    /// Returns the text last stored by [`Self::write`].
     fn read(&self, http: Http<'_>, url: &str, session: &Session) -> Result<Option<String>, Note>;
 }
 
 impl dyn Definition + '_ {
-    /// All images of a release, with their full names. `objects` are the patched ones that the chart renders.
+    /// All images of a release, with their full names. `objects` are the chart's rendered objects, after patching.
     pub fn images(&self, release: &Release, objects: &[Object]) -> BTreeSet<String> {
         let installed = objects.iter().filter(|object| object.is_installed()).map(|object| &object.value);
         let objects: Vec<_> = installed.chain(&release.objects).collect();

@@ -8,7 +8,7 @@ use serde_json::Value;
 use wire::Change;
 use wire::platform::{Release, Source, VERSION};
 
-/// A release, and its [public form](wire::platform::Job::public).
+/// A release, and its [copy without secrets](wire::platform::Job::public).
 #[derive(Clone, Copy)]
 pub struct ReleaseView<'a> {
     pub release: &'a Release,
@@ -59,7 +59,7 @@ fn chart(release: &Release) -> String {
     release.chart.sha256.iter().fold(source, |source, sha256| format!("{source} sha256:{sha256}"))
 }
 
-/// Empty if the second release would change nothing.
+/// The changes from `before` to `after`, with secrets redacted.
 pub fn changes(before: ReleaseView<'_>, after: ReleaseView<'_>) -> Vec<Change> {
     let (old, new) = (before.settings(), after.settings());
     let (mut removed, mut added) = (Vec::new(), Vec::new());
@@ -68,7 +68,7 @@ pub fn changes(before: ReleaseView<'_>, after: ReleaseView<'_>) -> Vec<Change> {
         if old.map(|(value, _)| value) == new.map(|(value, _)| value) {
             continue;
         }
-        // Two equal lines would vanish from the diff.
+        // A changed secret needs the suffix "(new)", or the diff would drop its two identical redacted lines.
         let line = |(value, is_public): &(Value, bool), hidden: &str| match is_public {
             true => format!("{path}: {value}\n"),
             false => format!("{path}: {REDACTED}{hidden}\n"),

@@ -12,7 +12,7 @@ use crate::component::*;
 use crate::shared::ids::RELEASE as ID;
 use crate::shared::{addresses, probe};
 
-/// Where the node daemon publishes the result of its logins.
+/// The file in which the node daemon publishes the result of its logins.
 pub const LOGIN_RESULT: &str = "/run/quorate-platform-login.json";
 
 /// The host name or address in a URL.
@@ -34,7 +34,7 @@ pub fn login_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
 
 fn login_probe_kind(cluster: &Cluster) -> Option<ProbeKind> {
     let (definition, _) = super::definition_of(cluster)?;
-    // A file without a URL fails preflight. The probe must still exist, or the member would count as healthy.
+    // A cluster file without a URL fails preflight. The probe must still exist, or the member would count as healthy.
     let (platform, url) = (definition.profile().id.to_owned(), definition.url(cluster).unwrap_or_default());
     Some(ProbeKind::Platform(Check::Login { platform, url, password_file: PASSWORD_FILE.into() }))
 }
@@ -44,7 +44,7 @@ impl Monitoring for Release {
         login_probe_kind(cluster).map(|kind| probe(ID, "login", kind)).into_iter().collect()
     }
 
-    /// The job ends with a login of its own. This probe only reports the job's stage while the step waits.
+    /// The installation job verifies the login itself. This probe only reports the job's stage while the step waits.
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![probe(ID, "job", ProbeKind::Platform(Check::Idle))]
     }

@@ -50,7 +50,7 @@ fn chart(cluster: &Cluster, install: &Install, definition: &dyn Definition, vers
             Source::Local { sha256: helm::archive::sha256(archive) }
         }
     };
-    // The vendor's digests do not apply to a chart that the operator supplies.
+    // The vendor's digests do not apply to a chart that the user supplies.
     let pinned = |digest: Option<String>| digest.filter(|_| install.chart.is_none());
     let (sha256, contents) = (install.sha256.clone().or(pinned(vendor.sha256)), pinned(vendor.contents));
     Chart { source, directory: vendor.directory, sha256, contents, version: vendor.version }
@@ -109,7 +109,7 @@ pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
     release(cluster, &placeholders(cluster), inputs.map_or(&[], |inputs| &inputs.values))
 }
 
-/// The pointers of [`Profile::data_values`](super::Profile::data_values) that the cluster file sets explicitly.
+/// The [`super::Profile::data_value_pointers`] whose values the cluster file sets explicitly.
 pub(super) fn confirmed_data_values(cluster: &Cluster) -> Vec<String> {
     let explicit = json!(cluster.install().map(|install| &install.values));
     let pointers =

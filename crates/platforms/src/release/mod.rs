@@ -1,7 +1,7 @@
 //! The platforms that `apply` installs with Helm. Each has one [`Definition`]; everything else is shared.
 //!
-//! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with
-//! its record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
+//! The CLI turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with its record of
+//! the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
 
 mod changes;
 mod cloudpods;

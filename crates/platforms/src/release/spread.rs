@@ -11,7 +11,7 @@ use wire::Note;
 use super::workload::is_rolled_out;
 use super::{Kubernetes, items};
 
-/// Set on a Deployment until its pods are spread: its revision and the names of the pods to evict, separated by spaces.
+/// The annotation on a Deployment that is being rebalanced: its revision and the pods to evict, separated by spaces.
 const ANNOTATION: &str = "quorate.dev/spread";
 
 /// A stateless Deployment with pod anti-affinity.
@@ -147,7 +147,7 @@ mod tests {
     }
 
     impl Api {
-        /// The arguments are the nodes of three running pods, of a terminating pod and of a taint.
+        /// Each character names a node: of the three running pods, of a terminating pod, and with a taint.
         fn new(running: &str, terminating: &str, tainted: &str) -> Self {
             let pods = running.chars().chain(terminating.chars()).enumerate().map(|(index, node)| {
                 let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });

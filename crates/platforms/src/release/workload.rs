@@ -45,7 +45,8 @@ impl WorkloadKind {
     }
 }
 
-/// False during a scale-down: the controller may then delete one pod while an eviction removes another.
+/// Whether the rollout is complete. False during a scale-down: the controller may then delete one pod while an eviction
+/// removes another.
 pub(super) fn is_rolled_out(deployment: &Value) -> bool {
     let is_shrinking = deployment["status"]["replicas"].as_u64() > deployment["spec"]["replicas"].as_u64();
     !is_shrinking && WorkloadKind::DEPLOYMENT.pending_rollout(deployment).is_none()

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap_complete::engine::CompletionCandidate;
 use model::Cluster;
 
-/// The cluster file on the command line, or else the default one.
+/// The cluster file on the command line, or else `cluster.yaml`.
 pub fn cluster() -> Option<Cluster> {
     let is_file = |p: &PathBuf| p.extension().is_some_and(|e| e == "yaml" || e == "yml") && p.is_file();
     let path = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);

@@ -69,7 +69,7 @@ fn duration(text: &str) -> Option<i64> {
     }
 }
 
-/// A decimal number of units, in milliseconds.
+/// Multiplies a decimal number by `unit_ms`.
 fn scaled(number: &str, unit_ms: i64) -> Option<i64> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
     if ![whole, fraction].iter().all(|part| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit())) {

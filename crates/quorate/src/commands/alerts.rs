@@ -107,7 +107,7 @@ mod tests {
     /// Two clusters share a Prometheus that scrapes once a minute. The healthy one does not mask the other's outage,
     /// and flow control is detected.
     #[test]
-    fn each_cluster_has_its_own_alerts() {
+    fn alerts_are_scoped_by_cluster_in_a_shared_prometheus() {
         let texts = Texts::choose(Some("en"));
         let preset = model::preset(model::Preset::ThreeNode);
         let rules = |name: &str| {

@@ -125,7 +125,7 @@ pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Also returns whether a cluster file trusts the bundle's signer.
+/// Creates the bundle. Also returns whether a cluster file trusts the bundle's signer.
 fn create(
     path: &Path,
     architectures: &[Architecture],

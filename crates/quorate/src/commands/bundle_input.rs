@@ -1,4 +1,4 @@
-//! Reads the input of `bundle create`: a recipe, a cluster file, or a recipe that names one.
+//! Reads the input of `bundle create`: a recipe, a cluster file, or a recipe that refers to a cluster file.
 
 use std::path::Path;
 
@@ -52,7 +52,7 @@ fn parse_recipe(path: &Path, text: String, texts: &Texts) -> Result<Recipe, Fail
     Ok(recipe)
 }
 
-/// Writes the key's signer to a file that has none yet, and refuses a file that trusts another key.
+/// Writes `signer` to a cluster file that has no signer yet. Refuses a cluster file that trusts another key.
 pub fn resolve_signer(file: &ClusterFile, signer: &str, key_file: &Path, texts: &Texts) -> Result<(), Failure> {
     let Some(pair) = file.cluster.bootstrap.as_ref().filter(|pair| pair.signer != signer) else { return Ok(()) };
     let note = |code| Note::new(code).with("path", file.path.display());

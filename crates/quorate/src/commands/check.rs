@@ -29,7 +29,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if args.hosts {
         return terminal::block_on(check_hosts(args, &session, &file, texts));
     }
-    // Also reads the engine image that the file names. It may be missing locally and still be on the hosts.
+    // Also reads the engine image that the cluster file names. The image may exist only on the hosts.
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     let (missing_values, release_notes) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;

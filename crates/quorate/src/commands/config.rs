@@ -26,9 +26,10 @@ pub async fn run(action: &ConfigAction, texts: &Texts) -> Result<ExitCode, Failu
     Ok(ExitCode::SUCCESS)
 }
 
-/// Also returns the text of the cluster file if it was read, because standard input can be read only once.
+/// Reads the revisions. Also returns the text of the cluster file if it was read, because standard input can be read
+/// only once.
 async fn read(source: &ConfigSource, texts: &Texts) -> Result<(Session, Revisions, Option<String>), Failure> {
-    // Standard output may be the operator's next cluster file, so messages go to standard error as with `--json`.
+    // Standard output may be redirected to a cluster file, so messages go to standard error as with `--json`.
     let view = View::json(true);
     let (session, revisions, text) = match &source.ssh {
         Some(destination) => {

@@ -99,7 +99,7 @@ fn ignores_hangup() -> bool {
     mask.is_some_and(|mask| mask & 1 == 1)
 }
 
-/// Reads on a thread of its own, because the runtime would wait for a blocked read when it shuts down.
+/// Signals each line of standard input. It uses its own thread, because a blocked read would delay runtime shutdown.
 fn entered_lines() -> mpsc::Receiver<()> {
     let (sender, receiver) = mpsc::channel(1);
     // A background job that reads from its terminal would be stopped.

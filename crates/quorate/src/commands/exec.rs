@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_name_of_the_program_is_recorded() {
+    fn the_history_records_only_the_program_name_without_arguments() {
         for (line, name) in [("mariadb -phunter2", "mariadb"), ("PASSWORD=hunter2 ./run", "sh"), ("/bin/ls", "/bin/ls")]
         {
             assert_eq!(program_name(&[line.to_owned()]), name);

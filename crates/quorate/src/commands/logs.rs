@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_single_argument_is_a_file_or_a_component() {
+    fn cluster_file_arguments_are_distinguished_from_component_names() {
         for file in ["shop.yaml", "service/a.yml", "-", "./etcd", "/dev/fd/63", "sites/shop"] {
             assert!(is_cluster_file(file), "{file}");
         }

@@ -29,7 +29,7 @@ pub async fn run(args: PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 return Err(refusal);
             };
             render::preview::show(&preview, false, args.details, texts);
-            // The refusal stands unless the operator confirms the removal with `--remove-hosts`.
+            // The command still fails unless the operator confirms the removal with `--remove-hosts`.
             return if args.remove_hosts { Ok(ExitCode::SUCCESS) } else { Err(refusal) };
         }
         other => other?,

@@ -83,7 +83,7 @@ fn trees(cluster: &Cluster, without: &[HostName]) -> Result<Vec<(components::Cap
         .into_iter()
         .map(|(capability, rule)| {
             let is_up = |_: &str, host: &HostName| !without.contains(host);
-            // As in the survey, a group that has lost its quorum cannot shrink its membership.
+            // As in `survey`, a group that has lost its quorum cannot shrink its membership.
             let rule = if rule.holds(Losses::AtOnce, &is_up) { rule.as_settled(&is_up) } else { rule };
             let (losses, granularity) = (Losses::AtOnce, Granularity::Everything);
             let tree =
@@ -100,7 +100,7 @@ struct TopReport {
     fault_tree: String,
     gate: String,
     coherent: bool,
-    /// Counts by order, from 0. They are strings, because they may exceed a JSON number.
+    /// The number of cut sets of each order, from 0. They are strings, because they may exceed a JSON number.
     cut_sets: Vec<String>,
     /// Whether cut sets above the requested order may exist.
     limited: bool,

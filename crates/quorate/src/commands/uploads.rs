@@ -24,7 +24,7 @@ struct UploadedImage<'u> {
     uploaded_ms: i64,
 }
 
-/// Omits the per-platform manifests of an index, unless they are tagged.
+/// Lists the images. The per-platform manifests of an OCI index are omitted, unless they are tagged.
 fn uploaded_images(uploads: &Uploads) -> Vec<UploadedImage<'_>> {
     let (mut tags, mut platform_manifests) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
     for (name, upload) in uploads.live() {

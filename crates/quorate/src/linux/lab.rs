@@ -294,7 +294,7 @@ fn public_keys(cluster: &Cluster) -> Vec<String> {
     keys
 }
 
-/// With one side, isolates each of its hosts. With two, partitions them from each other.
+/// The partitions to create: between `side` and `from`, or without `from`, one that isolates each host of `side`.
 fn cuts(side: &str, from: Option<&str>) -> Vec<Cut> {
     let names = |side: &str| side.split(',').map(str::to_owned).collect::<Vec<_>>();
     match from {

@@ -40,14 +40,14 @@ pub fn from_cluster(cluster: &Cluster) -> Result<Vec<NetworkSpec>, Error> {
     Ok(specs)
 }
 
-/// The cuts of these hosts' links to a network, once for each value of `unplugged`.
+/// The link failures between these hosts and a network, once for each value of `unplugged`.
 pub fn cuts(lab: &Lab, hosts: &str, network: &str, unplugged: &[bool]) -> Result<Vec<Cut>, Error> {
     let network = lab.network_number(network)?;
     let cut = |host: &str, unplugged: bool| Cut::Link { host: host.to_owned(), network, unplugged };
     Ok(hosts.split(',').flat_map(|host| unplugged.iter().map(move |it| cut(host, *it))).collect())
 }
 
-/// One line for each additional network, with the hosts' addresses.
+/// Prints one line for each additional network, with the hosts' addresses.
 pub fn print(lab: &Lab) {
     for (network, number) in lab.networks().iter().zip(1_usize..) {
         let attached = |host: &lab::HostState| Some(format!("{} {}", host.name, host.links.get(&number)?));

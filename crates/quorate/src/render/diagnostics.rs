@@ -48,7 +48,7 @@ pub fn update(update: &Update, json: bool, texts: &Texts) {
     }
 }
 
-/// Each line of a message has the prefix, so that no message can imitate another host's.
+/// Prefixes each line of a message with its time and host, so that no message can imitate another host's.
 fn entry_text(LogLine { host, entry }: &LogLine) -> String {
     let style = match entry.priority {
         Some(0..=3) => BAD,

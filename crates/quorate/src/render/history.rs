@@ -1,4 +1,4 @@
-//! The timeline and its incidents. All text comes from hosts, so it is escaped.
+//! The output of `quorate history`: events and incidents. All text comes from hosts, so it is escaped.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -51,7 +51,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
     for (severity, heading, style, mark) in [
         (Severity::Conversion, "import-heading-conversions", DIM, '-'),
         (Severity::Warning, "import-heading-warnings", WARN, '!'),
-        // Last, so that a long report does not scroll them away.
+        // Errors come last, so that they stay on screen after a long report.
         (Severity::Error, "import-heading-errors", BAD, '✘'),
     ] {
         let found: Vec<_> = check.findings.iter().filter(|finding| finding.severity == severity).collect();
@@ -66,7 +66,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
     lines
 }
 
-/// Each finding also has its text, as `message`.
+/// Prints the check as JSON, and adds each finding's translated text as `message`.
 pub fn check_json(checked: &ImportCheck, texts: &Texts) {
     let mut json = serde_json::json!(checked);
     let findings = checked.check.findings.iter().map(|finding| {

@@ -52,7 +52,7 @@ pub fn valid_file(cluster: &Cluster, texts: &Texts) {
     println!("{GOOD}✔{GOOD:#} {}", texts.get("file-right", &arguments));
 }
 
-/// Prints "No changes were made" if that is true. Only this function may: a single step cannot know it.
+/// Prints "No changes were made" if that is true. No other code may print it, because a single step cannot know it.
 pub fn report_if_unchanged(texts: &Texts) {
     if !crate::terminal::audit::attempted_change() {
         eprintln!("{}", texts.plain("no-changes"));

@@ -13,7 +13,7 @@ use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table, with_symbol};
 
 /// A plan with at most this many lines of details is shown in full, because a summary would be as long.
 const MAX_SHORT_PLAN_LINES: usize = 30;
-/// With more hosts than this, a component shows only their number.
+/// Above this limit, a component's row shows the number of hosts instead of their names.
 const MAX_NAMED_HOSTS: usize = 5;
 
 /// Prints the plan for a cluster of `hosts` hosts; with `details`, in the pager. Returns whether everything was shown.
@@ -117,7 +117,8 @@ fn write_table(out: &mut String, rows: &[Vec<String>]) {
 pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
     let mut out = String::new();
     let mut number = 0;
-    // Sorted by component, as `-j` numbers them. The execution order is a graph, which a list cannot show.
+    // Sorted by the component numbers that `apply -j` selects. The execution order is a graph, which a list cannot
+    // show.
     let mut steps: Vec<_> = plan.steps.iter().collect();
     steps.sort_by_key(|s| s.number);
     for step in steps {
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_value_is_explained_instead_of_shown_as_a_diff() {
+    fn a_changed_secret_is_described_instead_of_shown_as_a_diff() {
         let texts = Texts::choose(Some("zh-CN"));
         let hidden = |aspect: &str| texts.get("change-hidden", &[("aspect", aspect.to_owned())]);
         for (key, aspect, before, expected) in [

@@ -5,7 +5,8 @@ use ops::{Level, Message, Preview, Section, Tolerance};
 
 use super::{BOLD, WARN, drill, import, plan, registry, survive};
 
-/// With `json`, standard output is reserved for the result. Returns `false` if the details of a plan were left out.
+/// Prints the preview. With `json`, standard output is reserved for the result. Returns `false` if the details of a
+/// plan were left out.
 pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool {
     let mut complete = true;
     for section in &preview.sections {

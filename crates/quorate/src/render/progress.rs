@@ -7,7 +7,7 @@ use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use ops::run::{StepEvent as Event, StepOutcome};
 
-/// Limits the progress lines in a log, where they cannot replace each other.
+/// Rate-limits progress lines when the output is not a terminal, and so cannot be redrawn.
 pub struct LineTimer(Option<Instant>);
 
 impl LineTimer {
@@ -150,7 +150,7 @@ impl Progress {
         self.total.set_position(steps);
     }
 
-    /// Steps that were not started because of another problem are left to the final report, which lists them once.
+    /// Prints a step's outcome. Steps that never started because of another problem appear only in the final report.
     fn ended(&mut self, step: &str, outcome: &StepOutcome, texts: &Texts) {
         if let Some(bar) = self.active.remove(step) {
             bar.finish_and_clear();

@@ -1,4 +1,4 @@
-//! The bootstrap pair, and the difference between two bundles.
+//! The status of the bootstrap pair, and the difference between two bundles.
 
 use bundle::Difference;
 use messages::{Texts, format_utc};

@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn each_cause_is_reported_once() {
+    fn the_root_cause_of_skipped_steps_is_reported_once() {
         let failed = StepOutcome::Failed(Note::new("host-absent").with("host", "a"));
         let outcomes = [
             ("etcd/a/configure", failed),

@@ -140,8 +140,8 @@ fn platform(health: &Health, texts: &Texts) {
     println!();
 }
 
-/// The status at the end of a run: the capabilities, and the unhealthy components with their causes. Those in
-/// `explained` were already reported.
+/// The status at the end of a run: the capabilities, and the unhealthy components with their causes. Components in
+/// `explained` were already reported, and are omitted.
 pub fn brief(health: &Health, explained: &BTreeSet<&str>, texts: &Texts) {
     capability_table(health, texts);
     let unhealthy = health.components.iter().filter(|c| component_state(c) != State::Healthy);

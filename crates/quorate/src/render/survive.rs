@@ -12,7 +12,7 @@ use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 
-/// The limit for each capability. The JSON lists more.
+/// The limit applies to each capability. The JSON lists more.
 const MAX_SHOWN_CUT_SETS: usize = 4;
 
 pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
@@ -74,7 +74,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
     }
 }
 
-/// Prints one line for each capability whose failure tolerance differs between two files.
+/// Prints one line for each capability whose failure tolerance differs between two cluster files.
 pub fn margin_changes(before: &Survey, after: &Survey, texts: &Texts) {
     for change in tolerance::compare(before, after, texts).into_iter().filter(|it| it.trend.is_ne()) {
         let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));

@@ -15,10 +15,10 @@ use crate::exit;
 static COMMAND: OnceLock<String> = OnceLock::new();
 /// Created with the first session, which the daemons and the helper never open.
 static ACTION: OnceLock<Action> = OnceLock::new();
-/// Shared, because a command may open several sessions.
+/// Tracks whether a change was attempted. It is global, because a command may open several sessions.
 static CHANGES: LazyLock<Changes> = LazyLock::new(Changes::default);
 
-/// No option takes a secret as its value, so the arguments need no redaction.
+/// Stores the command line. No option takes a secret as its value, so the arguments need no redaction.
 pub fn begin(args: &[OsString]) {
     let quoted = |arg: Cow<'_, str>| if arg.contains(' ') { format!("'{arg}'") } else { arg.into_owned() };
     let args: Vec<_> = args.iter().skip(1).map(|arg| arg.to_string_lossy()).map(quoted).collect();

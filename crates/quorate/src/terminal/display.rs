@@ -135,8 +135,8 @@ impl Display {
         self.state().needs_graceful_stop
     }
 
-    /// The terminal echoes `^C` after the indicator's last line, which is full, and so scrolls by one line. This moves
-    /// the cursor back before anything else is drawn.
+    /// Moves the cursor back up after Ctrl-C. The progress indicator fills its last line, so the echoed `^C` wraps onto
+    /// a new line.
     pub fn after_ctrl_c(&self) {
         let state = self.state();
         let drawn =

@@ -1,5 +1,6 @@
 //! Handles Ctrl-C during a workflow. It cancels the workflow at a prompt, or once a phase that needs a graceful stop
-//! has begun. Otherwise, or on a second Ctrl-C, the process exits and the next run resumes. The pager handles its own.
+//! has begun. Otherwise, or on a second Ctrl-C, the process exits and the next run resumes. While the pager is open, it
+//! handles Ctrl-C itself.
 
 use std::sync::{Arc, Mutex, Once, PoisonError, mpsc};
 use std::time::{Duration, Instant};

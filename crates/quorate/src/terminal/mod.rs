@@ -83,7 +83,8 @@ struct Terminal {
 }
 
 impl Terminal {
-    /// Blocks the workflow, which runs on the main thread. The runtime's workers keep renewing its lock.
+    /// Shows the preview and asks for confirmation. This blocks the main thread, while the runtime's workers keep
+    /// renewing the run lock.
     fn ask(&self, preview: &Preview, question: &Question) -> bool {
         let texts = &self.display.texts;
         let complete = render::preview::show(preview, self.display.json, self.display.details, texts);

@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn the_language_is_read_before_parsing() {
+    fn the_lang_option_is_read_before_clap_parses_the_arguments() {
         for (line, expected) in [
             ("quorate plan", None),
             ("quorate --lang zh plan", Some("zh")),

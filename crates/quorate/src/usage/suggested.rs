@@ -21,7 +21,7 @@ pub fn with_cluster_file(texts: Texts, file: Option<&Path>) -> Texts {
     }
 }
 
-/// The text with ` file` at the end of every command that takes a cluster file there and names none.
+/// Appends `file` to each command in the text that accepts a cluster file as its last argument and has none.
 fn append_file(text: &str, file: &str) -> String {
     let mut pieces = text.split(COMMAND_PREFIX);
     let mut result = pieces.next().unwrap_or_default().to_owned();

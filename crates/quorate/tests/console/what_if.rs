@@ -46,7 +46,7 @@ fn assert_same(shown: &Value, printed: &Value, case: &str) {
 }
 
 #[test]
-fn what_if_equals_survive_for_every_example() {
+fn the_what_if_api_matches_the_survive_command_for_every_example() {
     let (console, home) = (Console::start(), tempfile::tempdir().unwrap());
     let examples = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
     let examples: Vec<_> = examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()).collect();

@@ -188,7 +188,7 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
 }
 
 #[test]
-fn the_chart_of_another_version_is_not_bundled() {
+fn a_chart_whose_version_differs_from_the_cluster_file_is_refused() {
     let site = Site::new();
     site.recipe("2.15.0", 1);
     site.assert_output(1, "bundle create", &[msg!("note-chart-version", actual = "2.15.0", expected = "2.14.4")]);

@@ -139,7 +139,7 @@ fn a_self_signed_registry_is_accepted_once_its_certificate_is_trusted() {
 }
 
 #[test]
-fn a_recipe_larger_than_the_quota_completes_over_several_runs() {
+fn a_bundle_that_exceeds_the_registry_rate_limit_completes_in_several_runs() {
     static QUOTA: AtomicI32 = AtomicI32::new(3);
     let place = TestDir::new();
     let images = registry(&place);

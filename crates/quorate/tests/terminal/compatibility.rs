@@ -25,7 +25,7 @@ fn every_command_keeps_its_released_flags() {
 }
 
 #[test]
-fn json_keys_and_alert_names_are_kept() {
+fn released_json_keys_and_alert_names_still_exist() {
     let place = TestDir::new();
     let lines: [(&str, &[&str]); 3] = [
         ("check", &["check", "--json"]),

@@ -29,7 +29,7 @@ fn json_lists_every_problem_with_its_position() {
 }
 
 #[test]
-fn text_shows_the_first_problems_of_a_kind_and_counts_the_rest() {
+fn check_prints_five_problems_of_a_kind_and_counts_the_rest() {
     let place = TestDir::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     let ended = place.run(&["check"]);

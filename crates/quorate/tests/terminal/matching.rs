@@ -3,7 +3,7 @@
 use crate::messages::{Says, msg};
 
 #[test]
-fn arguments_subjects_and_variants_must_match() {
+fn a_message_matches_only_with_the_same_arguments_subject_and_plural_form() {
     let output = "ok\nnode1: kubelet v1.30.3 runs on node1, node2\n3 hosts\n";
     assert!(output.says(msg!("note-kubernetes-kubelets", version = "v1.30.*").on("node1")));
     assert!(!output.says(msg!("note-kubernetes-kubelets", version = "v1.29.*")));

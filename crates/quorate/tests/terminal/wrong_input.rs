@@ -151,7 +151,7 @@ fn invalid_arguments_are_refused_and_errors_are_translated() {
 }
 
 #[test]
-fn a_vip_without_a_server_is_refused_before_any_change() {
+fn a_vip_without_a_backing_service_is_refused_before_any_change() {
     let directory = tempfile::tempdir().unwrap();
     let file = include_str!("../../../../examples/rainbond-5.1-split.yaml");
     let file = file.replace("      portsBy: platform\n", "      portsBy: quorate\n");

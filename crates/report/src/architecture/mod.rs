@@ -78,7 +78,7 @@ fn domain_kind(cluster: &Cluster) -> Option<&str> {
     kinds.into_iter().max_by_key(|(_, stats)| rank(stats)).map(|(kind, _)| kind)
 }
 
-/// The hosts by the name of their domain, in file order; `None`: those without one.
+/// The hosts by the name of their domain, in file order; `None` groups the hosts that have no domain.
 fn by_domain<'c>(cluster: &'c Cluster, kind: Option<&str>) -> Vec<(Option<&'c str>, Vec<&'c Host>)> {
     let mut found: Vec<(Option<&str>, Vec<&Host>)> = Vec::new();
     let mut indexes: BTreeMap<Option<&str>, usize> = BTreeMap::new();

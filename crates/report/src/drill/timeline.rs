@@ -1,4 +1,4 @@
-//! The availability timeline of a trial: one lane per capability, with the drill's actions and the longest gap.
+//! The availability timeline of a trial: one lane per capability, with the drill's actions and the longest outage.
 
 use components::Capability;
 use drill::{Span, Timeline, TrialReport};
@@ -83,7 +83,7 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
             (text(0.0, middle - 3.0, "title", &name))
             (text(0.0, middle + 13.0, "dim", &ellipsize(&description, LEFT_MARGIN - 10.0, 11.0)))
             rect x=(coord(LEFT_MARGIN)) y=(coord(middle - 3.0)) width=(coord(PLOT_WIDTH)) height="6" class="lane" {}
-            // Draw the good spans first, so that they do not cover a short failure.
+            // Draw the available spans first, so that they do not cover a short outage.
             @for span in visible_spans(spans, true) { (bar(timeline, &span, middle, 10.0)) }
             @for span in visible_spans(spans, false) { (bar(timeline, &span, middle, 24.0)) }
             @if let Some(gap) = longest_gap(spans) {
@@ -110,7 +110,7 @@ fn bar(timeline: &Timeline, span: &Span, middle: f64, bar_height: f64) -> Markup
     }
 }
 
-/// The good or the bad spans, limited to the longest ones.
+/// The longest [`MAX_SPANS`] spans of availability (`good`) or of downtime.
 fn visible_spans(spans: &[Span], good: bool) -> Vec<Span> {
     let mut matching: Vec<Span> = spans.iter().filter(|s| s.good == good).copied().collect();
     if matching.len() > MAX_SPANS {

@@ -10,7 +10,7 @@ pub use super::prediction::{describe_observation, describe_prediction, predicted
 use super::timeline;
 use crate::{Column, Tone, badge, columns, numbers, phrases, table};
 
-/// The maximum number of offending values that are listed.
+/// The maximum number of values that are listed for one anomaly or deviation.
 const MAX_VALUES: usize = 12;
 
 /// The table of predictions and observations, with one row per trial.

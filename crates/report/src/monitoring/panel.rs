@@ -26,7 +26,7 @@ pub(super) struct Panel {
 }
 
 impl Panel {
-    /// The message `id` has the title, and its attribute `about` has the description.
+    /// The title is the message `id`, and the description is the message `ID.about`.
     fn new(kind: &'static str, id: &str, texts: &Texts, options: Value) -> Self {
         Self {
             kind,
@@ -92,7 +92,7 @@ impl Panel {
             .with("custom", json!({ "spanNulls": false, "fillOpacity": 80, "lineWidth": 0 }))
     }
 
-    /// One row for each series, and one column for each of the labels. The attribute `empty` replaces an empty table.
+    /// One row for each series, and one column for each of the labels. The message `ID.empty` replaces an empty table.
     pub fn table(id: &str, labels: &[&str], texts: &Texts) -> Self {
         let heading = |label: &&str| ((*label).to_owned(), json!(texts.plain(&format!("dashboard-label-{label}"))));
         let order: Map<_, _> = labels.iter().zip(0..).map(|(label, n)| ((*label).to_owned(), json!(n))).collect();

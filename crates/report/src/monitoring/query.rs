@@ -98,8 +98,8 @@ impl<'c> Queries<'c> {
         format!("({})", terms.join(" or "))
     }
 
-    /// Excludes the hosts that lack an externally installed server once any host has it. The probe passes on a host
-    /// until the server is installed there.
+    /// Excludes the hosts where an externally installed server is missing, once any host has it. This is needed because
+    /// a host's probe passes until the server is installed there.
     fn unless_not_installed(&self, component: &str) -> String {
         let may_await_install =
             |kind: &ProbeKind| matches!(kind, ProbeKind::Expected { .. } | ProbeKind::Service { .. });

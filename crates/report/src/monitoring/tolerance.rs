@@ -1,7 +1,8 @@
 //! Translates the rule of a capability into a PromQL expression for its remaining failure tolerance.
 //!
 //! A rule is a conjunction of groups, each of which needs some number of members on different hosts. The tolerance of a
-//! conjunction is the lowest tolerance of its groups. That of a group depends only on its number of working members.
+//! conjunction is the lowest tolerance of its groups. The tolerance of a group depends only on its number of working
+//! members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +11,7 @@ use model::{Cluster, HostName, Owner};
 
 use super::query::{Queries, count};
 
-/// The value of a capability that does not work.
+/// The tolerance value of a capability that does not work.
 pub(super) const DOWN: i64 = -1;
 /// The highest tolerance that `status` reports.
 pub(super) const MAX_TOLERANCE: usize = 4;
@@ -72,7 +73,7 @@ fn expression(queries: &Queries<'_>, rule: &Rule, conditions: &Conditions) -> Op
 }
 
 /// Adds the tolerance of each group, which is negative if the group does not work. The formulas are those of
-/// [`Rule::as_settled`] and [`Rule::needs`]: a group that recounts consists of its working members.
+/// [`Rule::as_settled`] and [`Rule::needs`]: a dynamic quorum (`recounts`) shrinks to its working members.
 fn add_groups(queries: &Queries<'_>, rule: &Rule, terms: &mut BTreeSet<String>) -> Option<()> {
     let term = match rule {
         Rule::Outside(_) => return Some(()),
@@ -97,7 +98,7 @@ fn add_groups(queries: &Queries<'_>, rule: &Rule, terms: &mut BTreeSet<String>) 
     Some(())
 }
 
-/// The number of working members, if each is a set of components on a host of its own.
+/// PromQL for the number of working members. `None` unless each member is a set of components on a distinct host.
 fn working_members(queries: &Queries<'_>, members: &[Rule]) -> Option<String> {
     let mut kinds: BTreeMap<BTreeSet<&str>, Vec<HostName>> = BTreeMap::new();
     let mut seen = BTreeSet::new();
@@ -131,7 +132,8 @@ struct Conditions {
     no_failover: Vec<String>,
 }
 
-/// `scope` is the cluster without the services and endpoints that the capability does not use.
+/// Builds a capability's conditions. `scope` is the cluster without the services and endpoints that the capability does
+/// not use. `foundation` is the capability with its dependencies.
 fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &BTreeSet<Capability>) -> Conditions {
     let mut found = Conditions::default();
     let is_required = |endpoint: &model::Endpoint| foundation.contains(&components::capability_of(endpoint));
@@ -159,7 +161,7 @@ fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &
         }
     }
     if storage && scope.glusterfs().is_some() {
-        // A brick that misses writes cannot stand in for another one.
+        // A GlusterFS brick with unhealed writes cannot replace a failed brick.
         found.no_failover.push("quorate_storage_unhealed_files > 0 or quorate_storage_stale_bricks > 0".to_owned());
     }
     let leaves = rule.leaves();

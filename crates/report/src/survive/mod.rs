@@ -13,7 +13,8 @@ use survival::survey::Survey;
 
 use super::{architecture, document, phrases, section, tree};
 
-/// Renders a survey. `trees` are drawn in order; a capability without one appears only in the tables.
+/// Renders the failure tolerance analysis. `trees` are drawn in order; a capability without one appears only in the
+/// tables.
 pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, CapabilityTree)], texts: &Texts) -> String {
     let title = texts.get("page-survive-title", &[("cluster", survey.cluster.clone())]);
     let tree_drawings = html! {

@@ -82,7 +82,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
     }
 }
 
-/// Describes the cut sets, smallest first. Those with only hosts precede their variants with a domain or a partition.
+/// Describes the cut sets, smallest first. Within one size, sets of host failures come first.
 fn describe_cut_sets(c: &CapabilitySurvey, texts: &Texts) -> Vec<String> {
     let mut sets: Vec<&Vec<Loss>> = c.smallest.iter().collect();
     let others = |set: &Vec<Loss>| set.iter().filter(|l| !matches!(l, Loss::Host(_) | Loss::Outside(_))).count();

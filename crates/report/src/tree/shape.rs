@@ -9,11 +9,11 @@ use survival::{CapabilityTree, Loss};
 
 use crate::phrases;
 
-/// A larger drawing is unreadable.
+/// A drawing with more nodes is unreadable.
 const MAX_NODES: usize = 80;
 /// The maximum number of inputs that are drawn for a gate. The others are counted.
 const MAX_INPUTS: usize = 9;
-/// Deeper than any rule is nested.
+/// This limit exceeds the nesting depth of any rule.
 const MAX_DEPTH: usize = 12;
 
 /// The ID of the synthetic gate for a top event that is not a gate.

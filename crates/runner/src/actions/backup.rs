@@ -13,9 +13,9 @@ use crate::connection::call;
 use crate::connection::fleet::{Fleet, comma_separated};
 use crate::connection::link::Link;
 
-/// For requests that only read state.
+/// The timeout for requests that only read state.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
-/// For work on a whole database.
+/// The timeout for work on a whole database.
 const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -52,7 +52,7 @@ pub enum HostPurpose {
     Writing,
     /// A host that has the shared files.
     Files,
-    /// A Kubernetes control plane node, if those take snapshots.
+    /// A Kubernetes control plane node, if those nodes take etcd snapshots.
     Snapshots,
 }
 

@@ -19,18 +19,18 @@ use crate::connection::fleet::{self, Fleet};
 use crate::observe::{health, transfers};
 use crate::state::maintenance_list;
 
-/// An agent answers from memory.
+/// Short, because an agent answers from memory.
 const AGENT_TIMEOUT: Duration = Duration::from_secs(2);
 const POLL_INTERVAL: Duration = Duration::from_millis(150);
-/// For a comparison of all tables.
+/// The timeout for a comparison of all tables.
 const VERIFY_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// A crashed server replays its redo log to find its position, for which the host allows two minutes.
 const CRASH_RECOVERY_TIMEOUT: Duration = Duration::from_secs(130);
-/// For replicas to follow a new primary.
+/// The time allowed for replicas to follow a new primary.
 const REPLICA_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A stopped agent refuses the connection at once. A query that fails after this long has timed out.
 const LATE_THRESHOLD: Duration = Duration::from_millis(850);
-/// For an agent whose queries time out.
+/// How long to keep retrying an agent whose queries time out.
 const SLOW_AGENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The status of each database host's agent, and the error for each host that did not answer.
@@ -117,7 +117,7 @@ pub(crate) async fn hosts_with_vip_link_down(cluster: &Cluster, fleet: &Fleet) -
     reports.into_iter().filter(|(_, reports)| reports.iter().any(|report| !report.ok)).map(|(host, _)| host).collect()
 }
 
-/// The primary and the host that it can hand over to, also right after another switchover.
+/// Returns the primary and its switchover target. Waits for the replicas to settle after a recent switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
     crate::actions::pause::require_failover(cluster, fleet).await?;
     let in_maintenance = maintenance_list::peek(fleet).await;

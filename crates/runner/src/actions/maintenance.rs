@@ -1,4 +1,4 @@
-//! Host maintenance. It is announced to all hosts, and the agents of the affected hosts give up their active roles.
+//! Host maintenance. All hosts receive the maintenance list, and the listed hosts hand over their active roles.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -38,7 +38,7 @@ pub async fn require_stoppable_with(
     check_stop_with(cluster, hosts, others, fleet).await.map_err(|refusal| refusal.note.into())
 }
 
-/// Like [`require_stoppable`], with the cause of a refusal.
+/// Like [`require_stoppable`], but returns the structured [`Refusal`].
 pub async fn check_stop(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Box<Refusal>> {
     let others = stoppable_hosts(entries(fleet).await);
     check_stop_with(cluster, hosts, others, fleet).await
@@ -64,7 +64,7 @@ async fn check_stop_with(
     })
 }
 
-/// Refuses a plan whose restarts rely on a host in maintenance. Each step's guard covers hosts that are already off.
+/// Refuses a plan whose restarts rely on a host in maintenance. The quorum guard covers hosts that are already off.
 pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
     let mut in_maintenance = stoppable_hosts(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
     in_maintenance.retain(|host| facts.contains_key(host));
@@ -115,7 +115,8 @@ pub async fn last_resort_notes(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None }, hosts, &drained)
 }
 
-/// `drained` has all hosts that are drained or in maintenance, including `hosts`.
+/// A note for each published service that `hosts` must keep serving, because all its healthy instances are on `drained`
+/// hosts. `drained` includes `hosts` and the hosts in maintenance.
 fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostName]) -> Vec<Note> {
     let published =
         seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.is_singleton());
@@ -178,7 +179,7 @@ async fn resend_list(fleet: &mut Fleet, remaining: &ActiveRoles) {
     fleet.call_all(REQUEST_TIMEOUT, request).await;
 }
 
-/// Whether none of these hosts still has a task that another host is about to take over.
+/// Whether these hosts have finished handing over their tasks.
 async fn has_no_pending_handover(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> bool {
     // Just after a switchover, one of these hosts may be about to become the synchronous replica.
     if database::primary_lacks_sync_replica(cluster, fleet).await {

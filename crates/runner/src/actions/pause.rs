@@ -1,4 +1,4 @@
-//! Refuses operations that need database failover while it is paused.
+//! Refuses operations that need database failover while failover is paused.
 
 use std::collections::BTreeMap;
 
@@ -25,8 +25,8 @@ pub async fn require_failover(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
     if is_paused(cluster, fleet).await { Err(refusal()) } else { Ok(()) }
 }
 
-/// Refuses any step for a component that the database needs. Even a start would undo the operator's work, and a new
-/// member would not know of the pause.
+/// While failover is paused, refuses any step for a component that the database needs. Even a start would undo the
+/// operator's work, and a new member would not know of the pause.
 pub(crate) async fn check_plan(plan: &Plan, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
     let applied = plan.steps.first().and_then(|_| planner::preflight::applied(facts.values()));
     let Some(applied) = applied else { return Ok(()) };

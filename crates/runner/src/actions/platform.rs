@@ -1,4 +1,4 @@
-//! Inspects a platform that another installer has deployed, and updates its records.
+//! Inspects a platform that another installer has deployed on the cluster, and updates Rainbond's region records.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ use crate::connection::fleet::Fleet;
 use crate::observe::facts;
 use crate::observe::health::stored_secrets;
 
-/// The platform's commands have a limit of three seconds, and so does each wait for its database.
+/// Allows for the three-second timeouts of the platform's commands and of each wait for its database.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The components' checks, followed by those of the platform if one is installed.

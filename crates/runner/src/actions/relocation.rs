@@ -1,7 +1,7 @@
 //! Prepares hosts for their new names and addresses, after which an ordinary run can start them.
 //!
-//! The new file is committed first, together with the hosts' former identities. These stay in the cluster state until
-//! the steps are done, so any machine can repeat the steps, and other runs are refused meanwhile.
+//! The new cluster file is committed first, together with the hosts' former names and addresses. These stay in the
+//! cluster state until the steps are done, so any machine can repeat the steps, and other runs are refused meanwhile.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -40,7 +40,7 @@ pub struct Request<'a> {
     pub force: bool,
 }
 
-/// A checked move under the run lock. No host has been changed yet.
+/// A validated move (a change of host names or addresses) that holds the run lock. No host has been changed yet.
 pub struct Relocation {
     options: ApplyOptions,
     fleet: Fleet,
@@ -145,7 +145,7 @@ fn with_former_names(fleet: &Fleet, moves: &[HostMove]) -> Fleet {
     former
 }
 
-/// The guard's refusal to stop the hosts that still serve.
+/// The quorum guard's refusal to stop the hosts that still serve.
 async fn outage_refusal(
     before: &Cluster,
     fleet: &Fleet,
@@ -240,7 +240,7 @@ async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, host
     }
 }
 
-/// The maintenance list has the former names, and would keep the next run from restarting the other hosts.
+/// Removes the former names from the maintenance list, where they would block the next run's restarts of other hosts.
 async fn end_maintenance(fleet: &mut Fleet, moves: &[HostMove], postponed: &[HostMove]) -> Result<(), Error> {
     let mut listed = maintenance_list::entries(fleet).await;
     let count = listed.len();

@@ -29,11 +29,11 @@ use crate::state::revision::{newest, state_hosts};
 
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const MEMBER_REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
-/// For pods to leave a node. The limit in the cluster file expires first.
+/// Time for pods to leave a node. The drain timeout in the cluster file expires first.
 pub(crate) const DRAIN_TIMEOUT: Duration = Duration::from_secs(1200);
-/// For a host to stop all units, which includes a database flushing its memory to disk.
+/// Time for a host to stop all units, which includes a database flushing its memory to disk.
 const STOP_TIMEOUT: Duration = Duration::from_secs(600);
-/// For a slow successor to pass its probes.
+/// Time for a slow successor (replacement host) to pass its probes.
 const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(45);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(4);
 
@@ -44,11 +44,11 @@ pub struct Removal<'a> {
     /// The cluster without these hosts.
     pub after: &'a Cluster,
     pub hosts: &'a [HostName],
-    /// The unreachable ones among the hosts are permanently lost.
+    /// Whether the unreachable `hosts` are permanently lost.
     pub lost: bool,
     /// The CAs must be rotated afterwards, even if this command does not get that far.
     pub distrusted: bool,
-    /// Whether their etcd data is deleted too.
+    /// Whether the removed hosts' etcd data is deleted too.
     pub delete_data: bool,
 }
 
@@ -99,7 +99,7 @@ pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Resul
         check_successors_joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after))
     };
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
-    // As in `confirmed_verdict`, a refusal needs two rounds.
+    // As in `confirmed_verdict`, a second probe round must confirm a refusal.
     let mut is_first = true;
     loop {
         let seen = reports(removal.before, fleet).await;
@@ -155,7 +155,7 @@ pub async fn require_stoppable(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     .await?)
 }
 
-/// Refuses if moving the active roles off these hosts would interrupt a restore, or needs the paused failover.
+/// Refuses if moving the active roles off these hosts would interrupt a restore, or needs failover while it is paused.
 pub async fn require_drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     if cluster.database_members().iter().any(|member| hosts.contains(&member.name)) {
         crate::actions::pause::require_failover(cluster, fleet).await?;
@@ -282,7 +282,7 @@ pub(crate) async fn hand_over(
     }
 }
 
-/// Has another member of the component's group remove the host.
+/// Removes the host from the component's group, through a remaining member.
 async fn remove_member(
     removal: &Removal<'_>,
     fleet: &Fleet,
@@ -298,7 +298,7 @@ async fn remove_member(
         let resources = definition.membership().disconnect_member(removal.before, host);
         for link in others.iter().filter(|_| !resources.is_empty()).filter_map(|name| fleet.links.get(*name)) {
             let step = format!("{component}/{host}/disconnect");
-            // This only avoids a pause, so a failure must not prevent the removal.
+            // Disconnecting only keeps the group from stalling, so a failure must not prevent the removal.
             drop(
                 link.execute_step(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL_TIMEOUT).await,
             );

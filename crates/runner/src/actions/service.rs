@@ -38,7 +38,7 @@ pub struct Observed {
     pub absent: BTreeMap<HostName, Note>,
 }
 
-/// A host that does not answer within `limit` counts as unreachable from now on.
+/// Reads the state of all instances. A host that does not answer within `limit` is marked as absent.
 pub async fn observe(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Observed {
     let (facts, reports) = tokio::join!(
         call_each(&fleet.links, limit, |host| Some(call::facts(queries(cluster, host)))),
@@ -67,7 +67,7 @@ fn queries(cluster: &Cluster, host: &HostName) -> Vec<FactQuery> {
     queries
 }
 
-/// `--timestamp=unix` would need systemd 251.
+/// Requests timestamps in UTC, because `--timestamp=unix` would need systemd 251.
 fn unit_status_query(unit: &str) -> Query<Output> {
     query::printed(["env", "TZ=UTC", "systemctl", "show", "-p", PROPERTIES, "--", unit].map(str::to_owned).into(), None)
 }
@@ -85,7 +85,7 @@ fn parse_status(shown: &str) -> UnitStatus {
         (_, "failed") => UnitState::Failed,
         _ => UnitState::Unknown,
     };
-    // A reload is a state change too.
+    // A reload updates `StateChangeTimestamp`, so a running unit uses the time at which it became active.
     let since = get(if state == UnitState::Running { "ActiveEnterTimestamp" } else { "StateChangeTimestamp" });
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second] UTC");
     let since = since.split_once(' ').and_then(|(_weekday, time)| PrimitiveDateTime::parse(time, format).ok());

@@ -1,4 +1,4 @@
-//! Downloads snapshots of a stateful group from a host, and restores the whole group from one.
+//! Downloads snapshots of a stateful group, such as etcd, from a host, and restores the whole group from one.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -22,12 +22,12 @@ use crate::observe::facts;
 use crate::observe::facts::FACTS_TIMEOUT;
 use crate::state::lock::RunLockGuard;
 
-/// For a member to take a snapshot, or for a host to decrypt one from the backup store.
+/// Time for a member to take a snapshot, or for a host to decrypt one from the backup store.
 const TAKE_TIMEOUT: Duration = Duration::from_secs(1800);
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(120);
-/// For a member to stop and to load a snapshot.
+/// Time for a member to stop and to load a snapshot.
 const RESTORE_TIMEOUT: Duration = Duration::from_secs(600);
-/// For other components to detect that the group was restored.
+/// Time for other components to detect that the group was restored.
 const STALE_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const CHUNK_SIZE: u64 = 4 << 20;
@@ -45,7 +45,7 @@ fn snapshot_component(choice: ComponentChoice) -> Result<(&'static dyn Component
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
 }
 
-/// The first member that was reached.
+/// The link to the first connected member of the group.
 pub fn member(choice: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
     let members = snapshot_component(choice)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
@@ -59,7 +59,7 @@ pub struct Download {
     pub warning: Option<Note>,
 }
 
-/// Has a host take or open a snapshot, and writes it to `to`.
+/// Takes a snapshot on a host, or opens a stored one, and downloads it to `to`.
 pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
     let saved = download(link, request, to, path).await;
     // If the connection was lost, a later snapshot deletes the temporary file.
@@ -80,7 +80,7 @@ async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &P
     Ok(Download { bytes, warning })
 }
 
-/// Has a host decrypt the CAs that are stored with a Kubernetes snapshot.
+/// Decrypts, on a host, the CAs that are stored with a Kubernetes snapshot.
 pub async fn decrypt_cas(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
     call_snapshot(link, call::snapshot_authorities(name, identity), CHUNK_TIMEOUT).await
 }

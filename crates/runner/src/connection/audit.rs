@@ -16,14 +16,14 @@ use crate::connection::link::{Link, WeakLink};
 
 /// Recording never fails a command, and delays it by this time at most.
 pub const RECORD_TIMEOUT: Duration = Duration::from_secs(2);
-/// The start is written to this many hosts, because their agents may be down, or the command may stop one of them.
+/// The action's start is recorded on this many hosts, because an agent may be down, or the command may stop a host.
 const COPIES: usize = 3;
 
 /// Records an action just before its first change, so that commands that change nothing leave no trace.
 pub struct Audit {
     pub action: Action,
     started: OnceCell<()>,
-    /// A few links of each connection, recorders first. A workflow can have several connections at a time.
+    /// Up to [`COPIES`] links of each fleet, history recorders first. A workflow can use several fleets at a time.
     links: Mutex<Vec<Vec<WeakLink>>>,
     uninstalled: Mutex<BTreeSet<HostName>>,
 }

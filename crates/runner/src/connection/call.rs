@@ -36,7 +36,7 @@ impl<R> Reader<R> {
     pub(crate) fn read(self, host: &HostName, reply: Reply) -> Result<R, Note> {
         match reply {
             Reply::Database(replication::AgentReply::Refused(note)) => Err(note),
-            // The agent is updated by `apply`, whereas the helper is always this binary.
+            // The agent may be of another version until `apply` updates it. The helper is always this binary.
             Reply::Database(_) => self.0(reply).ok_or_else(|| Note::new("host-odd-answer").with("host", host)),
             reply => self.0(reply).ok_or_else(|| Note::new("host-answer").with("host", host)),
         }
@@ -177,7 +177,7 @@ pub fn backup_candidate() -> Call<BackupCandidate> {
 
 /// The number of bytes that a host has of a file, and whether the file is complete.
 pub type Received = (u64, bool);
-/// A number of bytes for each blob.
+/// Each blob's size in a request, or the number of bytes that the host already has in a reply.
 pub type Blobs = BTreeMap<Digest, u64>;
 
 /// The fields of [`BootstrapReply::Holding`].

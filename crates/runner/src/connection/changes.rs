@@ -1,4 +1,4 @@
-//! Tracks whether a command may have changed the cluster, so that a failed one can report that nothing changed.
+//! Tracks whether a command may have changed the cluster, so that a failed command can report that nothing changed.
 //!
 //! A request counts as a change from the moment it is sent, unless it is known to be read-only.
 
@@ -10,7 +10,7 @@ use wire::database::import::ImportRequest;
 use wire::database::replication;
 use wire::{Request, registry};
 
-/// The record of one command, which its runs and connections share through clones.
+/// A flag that one command's runs and connections share through clones.
 #[derive(Clone, Debug, Default)]
 pub struct Changes(Arc<AtomicBool>);
 

@@ -18,7 +18,7 @@ use crate::connection::timeouts;
 /// The result of a call on each host that received it.
 pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
 
-/// The connected hosts, and why the others are not.
+/// The connected hosts, and the error of each absent (unconnected) host.
 ///
 /// A connection closes when the last clone of its [`Link`] is dropped. The helper then releases the run lock and exits.
 #[derive(Clone, Default)]
@@ -116,7 +116,7 @@ impl Fleet {
         answers
     }
 
-    /// A host that did not answer is absent from now on.
+    /// Marks the hosts that timed out or disconnected as absent.
     pub fn mark_disconnected<R>(&mut self, answers: &Replies<R>) {
         for (host, answer) in answers {
             if let Err(note) = answer
@@ -146,7 +146,7 @@ impl Fleet {
     }
 
     /// Whether a host is absent only because this machine lacks its binary. The host is up, so a verdict or a change
-    /// without it would be wrong.
+    /// that skips it would be wrong.
     pub fn lacks_host_binary(&self) -> bool {
         self.absent.values().any(|why| why.inner("error").is_some_and(|error| error.code == code::SSH_HOST_BINARY))
     }

@@ -25,7 +25,7 @@ pub struct Link {
     inner: Arc<Inner>,
 }
 
-/// A link that does not keep the connection, and with it the run lock, alive.
+/// A link that keeps neither the connection nor the run lock alive.
 pub(crate) struct WeakLink {
     pub host: HostName,
     inner: Weak<Inner>,

@@ -23,12 +23,12 @@ impl Throttle {
         Self::new(hosts, Duration::from_secs(1), Duration::from_secs(10))
     }
 
-    /// For the steps of one component, so that the members of a quorum never queue behind other steps.
+    /// Each component has its own throttle, so that the members of a quorum never queue behind other steps.
     pub(crate) fn for_steps(hosts: usize) -> Self {
         Self::new(hosts, Duration::from_secs(20), Duration::from_secs(300))
     }
 
-    /// The last of the tasks starts within `longest_wait`.
+    /// Shortens `slot_time` so that the last task starts within `longest_wait`.
     fn new(tasks: usize, slot_time: Duration, longest_wait: Duration) -> Self {
         let batches = u32::try_from(tasks / MAX_CONCURRENT_TASKS).unwrap_or(u32::MAX).max(1);
         Self { slots: Semaphore::new(MAX_CONCURRENT_TASKS), slot_time: slot_time.min(longest_wait / batches) }
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn the_wait_is_bounded_in_the_largest_clusters() {
+    fn the_throttle_slot_time_shrinks_in_large_clusters() {
         for (hosts, millis) in [(0, 1000), (200, 1000), (960, 250), (9600, 25)] {
             assert_eq!(Throttle::for_probes(hosts).slot_time, Duration::from_millis(millis), "{hosts}");
         }

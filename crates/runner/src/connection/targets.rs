@@ -19,7 +19,7 @@ pub trait Operator {
     fn passphrase(&mut self, key: &Path, failed_attempts: usize) -> Result<Option<Secret>, Note>;
 }
 
-/// The targets of these hosts, in their order. Each key is read and decrypted once.
+/// The SSH targets of these hosts, in the same order. Each key is read and decrypted once.
 ///
 /// [`crate::connection::ssh_config::attach`] adds their fallback, and reports an unusable default key.
 pub fn targets(

@@ -2,7 +2,7 @@
 //!
 //! Removing a host rotates the cluster CAs, but Quorate cannot give those clients a new root. The former root therefore
 //! stays in use for the client-facing servers, with a new intermediate. The cluster's own hosts trust that intermediate
-//! and not the root, so they reject the removed host's certificates. No engine trusts either CA.
+//! and not the root, so they reject the removed host's certificates. No engine trusts that root or its intermediate.
 
 use std::path::{Path, PathBuf};
 
@@ -88,7 +88,7 @@ pub(crate) fn advance(
     Ok(())
 }
 
-/// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
+/// Completes a CA rotation: drops a replaced external CA, or schedules its replacement if a host was lost meanwhile.
 pub(crate) fn finish_rotation(outside: &mut Option<ExternalCa>) {
     outside.take_if(|outside| outside.retirement == Retirement::Due);
     if let Some(outside) = outside.as_mut().filter(|outside| outside.retirement == Retirement::Deferred) {
@@ -106,7 +106,7 @@ pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf
     keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
 }
 
-/// Like [`missing_key`], but only if the key is required: the root is kept, and its intermediate must be replaced.
+/// Like [`missing_key_path`], but only if the key is needed: the root is kept, and its intermediate must be replaced.
 pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     secrets.outside.as_ref().filter(|outside| outside.exposed && outside.retirement != Retirement::Due)?;
     missing_key(secrets, directory)
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn external_clients_keep_their_root_until_it_is_rotated_too() {
+    fn ca_rotation_keeps_the_external_root_unless_told_to_replace_it() {
         let (ClusterState { secrets: first, .. }, root) = state();
         for root in [None, Some(&root)] {
             let once = rotation_phases(&first, false, root);
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_host_lost_during_a_rotation_rotates_the_external_root_in_the_next_one() {
+    fn a_host_lost_during_ca_rotation_defers_external_root_rotation() {
         let (mut state, root) = state();
         let first = state.secrets.clone();
         for (done, secrets) in rotation_phases(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {

@@ -1,5 +1,5 @@
-//! The keys in the operator's directory for a cluster. Some exist nowhere else, and their hosts may be gone, so no key
-//! is ever overwritten. A replaced key is renamed and stays in the directory.
+//! The keys in the operator's directory for a cluster. Some exist nowhere else, and the cluster's hosts may be lost, so
+//! no key is ever overwritten. A replaced key is renamed and stays in the directory.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -19,10 +19,10 @@ pub const BACKUP_KEY: &str = "backup.key";
 /// The root certificate that clients trust.
 pub const ROOT_CERTIFICATE: &str = "root-ca.crt";
 const ROOT_KEY: &str = "root-ca.key";
-/// The root that clients need, if [`ROOT_CERTIFICATE`] lacks it. [`root_key_file`] would pair a `.crt` with a key.
+/// The root that clients need, if [`ROOT_CERTIFICATE_FILE`] lacks it. Not named `.crt`, because [`root_key_file`]
+/// expects a key next to each such file.
 const CURRENT_ROOT: &str = "current-root-ca.pem";
 
-/// `None` if the file does not exist.
 fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
     match fs::read(path) {
         Ok(bytes) => Ok(Some(bytes)),
@@ -91,8 +91,8 @@ pub fn save_root(
         .concat())
 }
 
-/// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file is not changed, because it
-/// must match its key.
+/// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE_FILE`] has it. That file is not changed, because
+/// it must match its key.
 pub(crate) fn save_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
     let contains_root = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
     let path = directory.join(CURRENT_ROOT);

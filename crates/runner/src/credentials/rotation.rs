@@ -65,7 +65,7 @@ pub fn incomplete_key_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> O
     authorities::all().find_map(|engine| (engine.incomplete_key_rotation)(cluster, secrets))
 }
 
-/// The names of the passwords that Quorate generates: the file requires them, and the operator does not provide them.
+/// The names of the passwords that Quorate generates: those that the cluster needs and the operator does not provide.
 pub fn generated_password_names(cluster: &Cluster, provided: &BTreeSet<String>) -> Vec<String> {
     let managed = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
     let accounts = managed.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));

@@ -1,4 +1,4 @@
-//! Generates the cluster's secrets, and fills them into resources just before these are sent. A plan never has secrets.
+//! Generates the cluster's secrets, and fills them into resources just before sending. A plan contains no secrets.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -38,7 +38,7 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
     Ok((secrets, root))
 }
 
-/// Adds the missing secrets that the file requires. A password that the operator provides replaces the stored one.
+/// Adds the missing secrets that the cluster needs. A password that the operator provides replaces the stored one.
 pub fn add_missing(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
     add_backup_secrets(cluster, secrets, provided);
     let channel_secrets = cluster.notify_secrets();
@@ -135,7 +135,7 @@ fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
         .then(|| Note::new("console-tls-names").with("endpoint", &endpoint.name).with("names", names.join(", ")))
 }
 
-/// The names under which [`add_missing`] receives the S3 keys. They are not valid account names.
+/// The names under which [`add_missing`] receives the S3 keys. They cannot collide with account names.
 pub const S3_ACCESS_KEY: &str = "backup/access-key";
 pub const S3_SECRET_KEY: &str = "backup/secret-key";
 

@@ -1,4 +1,4 @@
-//! Admission checks before a run writes anything: refuses hosts that are not ready, and files that cannot be applied.
+//! Admission checks before a run writes anything: the hosts must be ready, and the cluster file must be applicable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -49,8 +49,8 @@ pub async fn require_ready(
 /// Holds at most one task. Dropping it aborts the task, which would otherwise keep the connections open.
 pub type EarlyPreflight = JoinSet<FactReplies>;
 
-/// Detecting a virtual IP conflict takes a second. Hosts that needed an upload of the binary are most likely new, so
-/// their preflight runs in parallel with the other queries.
+/// Starts preflight in the background if all hosts needed an upload of the binary, and so are probably new. This saves
+/// the second that detecting a virtual IP conflict takes.
 pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
     let all_hosts_are_new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
@@ -203,8 +203,8 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
     join_all(one_per_host.into_values().map(step_warnings)).await.into_iter().flatten().flatten().collect()
 }
 
-/// Refuses recovery from one survivor while a host that was removed from the file still responds on its network. That
-/// host would keep running alongside this cluster, with the same data and addresses.
+/// Refuses recovery from one survivor while a host that was removed from the cluster file still responds on its
+/// network. That host would keep running alongside this cluster, with the same data and addresses.
 async fn require_removed_hosts_down(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -227,7 +227,7 @@ async fn require_removed_hosts_down(
     }
 }
 
-/// Refuses a file that cannot be applied completely, before anything is written on any host.
+/// Refuses a cluster file that cannot be applied completely, before anything is written on any host.
 ///
 /// Hosts are not observed atomically: a member that is starting may appear to have no data, while another member
 /// already lists it. A refusal must therefore be observed twice.

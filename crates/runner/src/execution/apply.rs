@@ -1,5 +1,5 @@
-//! A run in two halves: [`prepare`] observes, locks and plans; [`PreparedRun::execute`] commits the file, executes the
-//! plan and verifies the cluster.
+//! A run in two halves: [`prepare`] observes, locks and plans; [`PreparedRun::execute`] commits the cluster file,
+//! executes the plan and verifies the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -49,7 +49,7 @@ use crate::state::revision::state_hosts;
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
 /// The shorter limit after a run that changed nothing or is incomplete: waiting would not start the missing parts.
 const SHORT_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Applies to the probes after a stopped run.
+/// Timeout of the probes after the operator has stopped a run.
 const FINAL_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The step outcomes of a run, and the cluster's health afterwards.
@@ -60,6 +60,7 @@ pub struct Report {
     pub directory: PathBuf,
     pub generation: u64,
     pub outcomes: BTreeMap<String, StepOutcome>,
+    /// The error of each host that is not connected.
     pub absent: BTreeMap<HostName, Note>,
     pub leftovers: BTreeMap<HostName, Vec<String>>,
     pub health: Health,
@@ -344,7 +345,7 @@ async fn review_locked(
     let leftovers = full.leftovers.clone();
     let (mut plan, partial_hosts) = select_steps(full, &options.selection);
     add_tolerance_remarks(options, &mut plan, fleet_facts);
-    // The `plan` command shows this in a table instead.
+    // The `plan` command shows these losses in a table instead.
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
         plan.remarks.extend(tolerance::permanent_losses(&before, &options.cluster));
     }
@@ -396,7 +397,7 @@ async fn run_locked(
         for copy in image_copies {
             copy.run(&options.directory, &options.stop).await?;
         }
-        // Commit even if the plan is empty: the file may have changed in a way that affects no host.
+        // Commit even if the plan is empty: the cluster file may have changed in a way that affects no host.
         commit(options, fleet, fleet_facts, &state, root, &state_hosts, token).await?;
         emit_notes(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }

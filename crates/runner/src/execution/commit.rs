@@ -35,7 +35,7 @@ fn read_base(directory: &Path) -> Option<BaseRevision> {
     serde_json::from_slice(&std::fs::read(directory.join("memory.json")).ok()?).ok()
 }
 
-/// The revision on which this machine's file is based, if it is known.
+/// The revision on which this machine's cluster file is based, if it is known.
 pub fn base_generation(directory: &Path) -> Option<u64> {
     read_base(directory).map(|base| base.generation)
 }
@@ -56,9 +56,9 @@ pub fn save_base_if_current(directory: &Path, text: &str, state: Option<&Cluster
     }
 }
 
-/// Returns the hosts' latest generation if this file is based on it, for changes that take several runs.
-/// `from_generation` is the base that the operator specified. No operator has the intermediate file of a host
-/// replacement, so the preceding file is accepted too.
+/// Returns the hosts' latest generation if the cluster file `text` is based on it, for changes that take several runs.
+/// `from_generation` is the base that the operator specified. A host replacement commits an intermediate file that no
+/// operator has, so the preceding file is accepted too.
 pub fn resolve_base(
     (cluster, text): (&Cluster, &str),
     directory: &Path,
@@ -123,7 +123,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
         }
     };
     let mut notes = Vec::new();
-    // Earlier removals do not matter for this file.
+    // The records of earlier host removals do not apply to the new state.
     state.left.clear();
     state.leaving.clear();
     drop_stale_moves(&mut state, &options.cluster, facts);
@@ -171,7 +171,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
     Ok(DesiredState { state, is_new: new, root, notes })
 }
 
-/// Commits the file and the secrets to the state hosts, and records the generation on this machine.
+/// Commits the cluster file and the secrets to the state hosts, and records the generation on this machine.
 pub async fn commit(
     options: &ApplyOptions,
     fleet: &mut Fleet,

@@ -54,8 +54,8 @@ pub async fn after_removal(options: &ApplyOptions, fleet: &mut Fleet, leaving: &
     Ok(plan)
 }
 
-/// Like [`after_removal`], while only leaving hosts have the cluster `state`. The new control hosts are checked as if
-/// they had it. They have no members and no engine image yet, so the steps and their rollout cannot be checked.
+/// Like [`after_removal`], if only the `leaving` hosts store `state`. The new control hosts are checked as if they
+/// stored it. They have no members and no engine image yet, so the steps and their rollout cannot be checked.
 pub async fn before_join(
     options: &ApplyOptions,
     fleet: &mut Fleet,
@@ -80,7 +80,7 @@ pub async fn before_join(
     crate::execution::validate::validate_files(cluster, &fleet.links, &mut plan, &state.secrets).await
 }
 
-/// Updates the facts as if the hosts had been removed, and fails if the file would then be refused.
+/// Updates the facts as if the hosts had been removed, and fails if the cluster file would then be refused.
 fn check_removal(cluster: &Cluster, fleet: &Fleet, seen: &mut FleetFacts, leaving: &[Host]) -> Result<(), Error> {
     preflight::project_removal(cluster, &mut seen.facts, leaving);
     require_no_findings(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
@@ -108,7 +108,7 @@ async fn observe_with(
     Ok(seen)
 }
 
-/// The checks of `apply` that concern its inputs: revision, secrets, image, packages, clocks and maintenance.
+/// Plans a later run, and checks its inputs like `apply`: revision, secrets, image, packages, clocks and maintenance.
 async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<Plan, Error> {
     let (mut plan, state) = draft_plan(options, fleet, seen).await?;
     review(options, fleet, &mut plan, &seen.facts, &state).await?;

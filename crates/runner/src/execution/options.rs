@@ -20,7 +20,7 @@ use crate::images::engines::Source;
 
 pub struct ApplyOptions {
     pub cluster: Cluster,
-    /// The file's text, as it is committed to the control hosts.
+    /// The cluster file's text, as it is committed to the control hosts.
     pub text: String,
     /// This machine's directory for the cluster.
     pub directory: PathBuf,

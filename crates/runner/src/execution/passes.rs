@@ -91,7 +91,7 @@ impl Passes<'_> {
         Ok(())
     }
 
-    /// Serves both the old and the new virtual IPs, then switches to the new ones. Returns `false` if the first part
+    /// Serves both the old and the new virtual IPs, then switches to the new ones. Returns `false` if serving both
     /// failed.
     async fn move_addresses(
         &mut self,

@@ -45,7 +45,7 @@ pub struct SettleOptions {
     pub slow_hosts: Option<SlowHosts>,
     /// The components to wait for. `None` means all.
     pub touched: Option<BTreeSet<String>>,
-    /// The cluster with the former addresses too, if a change of virtual IPs is incomplete.
+    /// The cluster with both the old and the new virtual IPs, if their change is incomplete.
     pub vip_overlap: Option<Cluster>,
     /// Hosts without steps, and the generation that they receive with the first probe round.
     pub untouched: BTreeMap<HostName, u64>,
@@ -113,7 +113,7 @@ pub async fn settle(
             stable_replies.retain(|host, answer| untouched.contains_key(host) && is_stable(answer));
             stable_replies
         });
-        // After such a long wait, the untouched hosts may be the cause, so they are probed again.
+        // The untouched hosts may be the cause of such a long wait, so they are probed again.
         if begun.elapsed() >= OVERLAP_PERIOD {
             known.clear();
         }
@@ -215,7 +215,7 @@ fn find_copying_host(health: &Health) -> Option<&HostName> {
     notes.find(|(_, note)| note.code == wire::COPYING).map(|(host, _)| host)
 }
 
-/// A replica that is being healed, with its progress. The wait continues as long as it makes progress.
+/// A storage replica that is being healed, with its progress. The wait continues as long as it makes progress.
 fn find_healing_host(health: &Health) -> Option<&(HostName, Note)> {
     health.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
 }

@@ -313,7 +313,7 @@ async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<No
     Some((seen.into_iter().find(|report| !report.ok).and_then(|report| report.note), transfers))
 }
 
-/// A probe's failure reads like an outage, so it is shown only when the start is slow. Until then, it is only logged.
+/// A probe failure looks like an outage, so it is shown only after [`NORMAL_START_TIME`], and just logged before.
 fn waiting_reason(failure: Note, elapsed: Duration) -> Note {
     if elapsed < NORMAL_START_TIME { Note::new("step-starting").with_note("error", &failure) } else { failure }
 }
@@ -323,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failing_probe_is_shown_only_when_the_start_is_slow() {
+    fn a_probe_failure_is_shown_only_after_the_normal_start_time() {
         let failure = Note::new("database-silent");
         let early = waiting_reason(failure.clone(), WAIT_REPORT_INTERVAL);
         assert_eq!(early.code, "step-starting");

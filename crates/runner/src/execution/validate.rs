@@ -28,7 +28,7 @@ pub async fn validate_files(
 ) -> Result<(), Error> {
     let (uuids, now) = (UuidCache::default(), OffsetDateTime::now_utc());
     let mut steps: BTreeMap<HostName, Vec<Vec<Resource>>> = BTreeMap::new();
-    // A validator may need a package or account that its step creates. The step then runs it, before it writes files.
+    // A validator may need a package or account that its step creates. That step then validates before writing.
     let installs =
         |step: &Step| step.resources.iter().any(|r| matches!(r, Resource::Package { .. } | Resource::User { .. }));
     for step in plan.steps.iter().filter(|step| !installs(step)) {
@@ -52,7 +52,7 @@ pub async fn validate_files(
                 );
                 return Err(Error::AtHost { host, note });
             }
-            // Another step may install the validator. If it still cannot run then, the step that needs it warns.
+            // Another step may install the validator. Otherwise, the step that needs the validator warns.
             Ok(warnings) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
                 plan.remarks.extend(warnings.iter().map(|warning| host_warning(&host, warning)));
             }

@@ -22,9 +22,9 @@ const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The cluster with both addresses, if the latest file changes virtual IPs and no host has completed it. After an
-/// interrupted run, all hosts are still in the transition. A host that was unreachable needs none, because the others
-/// have completed it.
+/// The cluster with both the old and the new virtual IPs, if the latest cluster file changes them and no host has
+/// finished applying it. After an interrupted run, all hosts are still in the transition. A host that was unreachable
+/// needs no transition once the others have finished.
 pub fn transition_cluster<'p>(
     cluster: &Cluster,
     state: &ClusterState,

@@ -1,4 +1,4 @@
-//! Copies the deployed engine image from one host to others when the operator does not have the image file.
+//! Copies the deployed engine image (the engines' binaries) from one host to others when the operator lacks its file.
 //!
 //! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. A copy is checked against
 //! the content digest in the cluster state instead, so any host can be the source: in a mixed cluster, the control

@@ -28,7 +28,7 @@ use crate::observe::health;
 pub enum Source {
     /// The distribution's packages.
     Packages,
-    /// Hosts of an architecture that has no file here keep the cluster's image.
+    /// Hosts of an architecture that has no file in `files` keep the cluster's image.
     Images {
         /// At most one for each architecture.
         files: Vec<ImageFile>,
@@ -53,7 +53,7 @@ pub fn missing_files(source: Option<&Source>) -> &[Note] {
     }
 }
 
-/// The image file for each host that has one on this machine.
+/// Pairs each host with the local image file for its architecture. Hosts without such a file are omitted.
 pub(crate) fn assign_images<'a>(
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,

@@ -15,7 +15,6 @@ use crate::connection::link::Link;
 const CHUNK_SIZE: u64 = 4 << 20;
 /// The reply to the last chunk arrives only after the image is unpacked.
 pub(crate) const CHUNK_TIMEOUT: Duration = Duration::from_secs(600);
-/// Applies to requests that only read state.
 pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A local file that unpacks to the image with this digest.

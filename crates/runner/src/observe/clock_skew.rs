@@ -12,7 +12,7 @@ pub(crate) struct Offset {
 }
 
 impl Offset {
-    /// The host read `clock` after processing the request for `worked` ms, and before its reply was `received`.
+    /// The bounds from one request. The host read `clock` at least `worked` ms after `sent`, and before `received`.
     pub(crate) fn new(sent: i64, worked: i64, clock: i64, received: i64) -> Self {
         let lower = clock.saturating_sub(received);
         Self { lower_bound: lower, upper_bound: clock.saturating_sub(sent).saturating_sub(worked).max(lower) }

@@ -1,4 +1,4 @@
-//! Observes the hosts: collects facts in one round trip, and compares the hosts with the file in a second.
+//! Observes the hosts: collects facts in one round trip, and compares the hosts with the cluster file in another.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -17,7 +17,7 @@ use crate::connection::link::Link;
 use crate::credentials::secrets;
 use crate::observe::clock_skew::{self, Offset};
 
-/// A host that has not answered by then is treated as lost.
+/// A host that does not answer within this time is treated as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 pub const FACTS_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -77,7 +77,7 @@ pub fn now_ms() -> i64 {
     i64::try_from(OffsetDateTime::now_utc().unix_timestamp_nanos() / 1_000_000).unwrap_or(i64::MAX)
 }
 
-/// Compares every reachable host with the file. With `lock`, it takes the run lock in the same round trip.
+/// Compares every reachable host with the cluster file. With `lock`, it takes the run lock in the same round trip.
 pub async fn compare(
     cluster: &Cluster,
     fleet: &mut Fleet,

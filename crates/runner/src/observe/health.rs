@@ -43,13 +43,13 @@ pub async fn stored_state_and_progress(
     (state, progress)
 }
 
-/// The stored records of all hosts, merged.
+/// The merged records of all hosts.
 pub struct StoredRecords {
     pub state: Option<ClusterState>,
     progress: BTreeMap<HostName, Progress>,
     maintenance: Vec<MaintenanceEntry>,
     images: BTreeMap<HostName, Condition>,
-    /// Hosts that have missed a rotation, which does not advance the generation.
+    /// Hosts that have missed a password rotation, which does not advance the generation.
     stale_password_hosts: Vec<HostName>,
 }
 
@@ -159,8 +159,8 @@ pub async fn status_with_reports(
             break;
         }
         slow.observe(Duration::ZERO, &reports);
-        // Probe all hosts again, because the other reports are now a second old. Two halves that were healthy at
-        // different moments do not make a healthy cluster.
+        // Probe all hosts again, because the other reports are now a second old. Reports from different moments do not
+        // prove that the whole cluster is healthy.
         (answers, local_reports) = probing.probe_round(fleet, limit).await;
     }
     let holders = before.as_ref().map(|before| new_vip_holders(before, &answers)).unwrap_or_default();
@@ -220,10 +220,10 @@ fn image_remark(image: &Image) -> Note {
     Note::new("status-engines").with("digest", digest).with("engines", engines.join(", "))
 }
 
-/// The inputs of a probe round.
+/// Runs probe rounds on the hosts and from this machine.
 pub(crate) struct Prober<'a> {
     pub cluster: &'a Cluster,
-    /// The cluster with the former addresses too, while virtual IPs change.
+    /// The cluster with both the old and the new virtual IPs, while they change.
     pub vip_overlap: Option<&'a Cluster>,
 }
 

@@ -59,7 +59,7 @@ impl Round {
         Some((answers, self.local_reports.clone()))
     }
 
-    /// The results of the other probes, and the roles, of each host that has answered.
+    /// The results of the uncached probes, and the active roles, of each host that has answered.
     fn outcomes<'a>(&self, answers: &'a ProbeReplies) -> Vec<(&'a HostName, Vec<bool>, BTreeSet<String>)> {
         let outcome = |(host, answer): (&'a HostName, &'a Result<Vec<ProbeReport>, _>)| {
             let reports = answer.as_ref().ok()?;

@@ -17,7 +17,7 @@ pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// A probe times out after one second, which a busy engine may exceed.
 pub(crate) const TRIES: usize = 3;
 
-/// `None`: no host could be checked, and their own probes show why.
+/// Runs the network check. `None` if no host could be checked; the hosts' own probes then show why.
 pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {
     let (mut reports, mut result) = (SurveyReports::new(), SurveyResult::default());
     for _ in 0..TRIES {

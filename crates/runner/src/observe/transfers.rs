@@ -1,4 +1,4 @@
-//! Derives the progress of healing, state transfers and uploads from probes, for `status` and for commands that wait.
+//! Derives the progress of storage healing, state transfers and uploads from probes, for `status` and waiting commands.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

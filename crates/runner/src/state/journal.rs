@@ -1,4 +1,4 @@
-//! The operator's half of the journal: one directory per run with the plan, every intent and result, and a log.
+//! The journal on this machine: one directory per run with the plan, each step's intent and result, and a log.
 
 use std::fs;
 use std::io::Write;

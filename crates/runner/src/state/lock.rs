@@ -100,8 +100,8 @@ impl Renewer {
                 tokio::time::sleep(pause).await;
                 let answers = call_each(&links, pause, |_| Some(call::lock(LockRequest::Renew { token }))).await;
                 let grants = successes(answers);
-                // One unresponsive host does not end the lock. The lock is lost when another run has it, or when fewer
-                // than a majority renew it.
+                // One unresponsive host does not end the lock. The lock is lost when another run holds it, or when
+                // fewer than a majority renew it.
                 if require_majority(&state_hosts, &grants).is_err() {
                     flag.store(true, Ordering::SeqCst);
                     return;
@@ -183,7 +183,7 @@ impl RunLockGuard {
         Ok(Self { token, links, renewer })
     }
 
-    /// For a run, which checks the lock before each step. The caller must [`release`] it afterwards.
+    /// Hands the renewer to a run, which checks the lock before each step. The caller must [`release`] the lock later.
     pub(crate) fn into_renewer(self) -> Renewer {
         self.renewer
     }

@@ -22,7 +22,7 @@ pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
     latest_in(fleet.call_all(REQUEST_TIMEOUT, |_| Some(call::kept())).await)
 }
 
-/// Like [`entries`], for callers that share the fleet with a running request.
+/// Like [`entries`], but marks no host as absent, and so needs only a shared reference to the fleet.
 pub(crate) async fn peek(fleet: &Fleet) -> Vec<MaintenanceEntry> {
     latest_in(fleet::call_each(&fleet.links, REQUEST_TIMEOUT, |_| Some(call::kept())).await).hosts
 }

@@ -72,8 +72,8 @@ fn pending_components(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str
     pending
 }
 
-/// The hosts that have this file's virtual IP assignment, but still have other incomplete steps. A returning host must
-/// learn of the new assignment from them anyway.
+/// The hosts that have the cluster file's virtual IP assignment, but still have other incomplete steps. A returning
+/// host must learn of the new assignment from them anyway.
 pub fn hosts_with_vip_assignment(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
@@ -108,8 +108,8 @@ pub fn finished_hosts(
         .collect()
 }
 
-/// Removes and returns the hosts in `finished` that had no step and store no lock. They receive the generation with the
-/// final probes.
+/// Removes and returns the hosts in `finished` that had no step and are not state hosts. They receive the generation
+/// with the final probes.
 pub fn take_untouched(
     finished: &mut BTreeMap<HostName, Option<u64>>,
     outcomes: &BTreeMap<String, StepOutcome>,
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_host_without_a_step_and_without_the_lock_is_untouched() {
+    fn only_non_state_hosts_without_steps_count_as_untouched() {
         let done = BTreeMap::from([("web/worked/run".to_owned(), StepOutcome::Done { changed: vec![], took_ms: 1 })]);
         let hosts = [("keeper", Some(3)), ("worked", Some(3)), ("left-out", None), ("idle", Some(3))];
         let mut ends = hosts.map(|(host, generation)| (HostName::from(host), generation)).into();

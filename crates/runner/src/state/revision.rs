@@ -16,12 +16,12 @@ pub struct BaseRevision {
     pub generation: u64,
 }
 
-/// How the file relates to the cluster.
+/// How the operator's cluster file relates to the deployed one.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Relation {
     /// No host has any state: a new cluster of generation 1.
     New,
-    /// The file is the hosts' latest.
+    /// The file equals the hosts' latest generation.
     Same(ClusterState),
     /// The file is to become the next generation.
     Next(ClusterState),
@@ -74,12 +74,12 @@ pub fn is_equivalent(one: &str, other: &str) -> bool {
     one == other
 }
 
-/// The state with the highest version. Among equal versions, it is that of the last host by name.
+/// The state with the highest version. Ties go to the last host by name.
 pub fn newest(facts: &BTreeMap<HostName, Facts>) -> Option<&ClusterState> {
     facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
 }
 
-/// The state with the highest version. Among equal versions, it is the one that most hosts store.
+/// The state with the highest version. Ties go to the state that most hosts store.
 pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
     let newest = states.iter().map(|s| s.version()).max()?;

@@ -1,4 +1,4 @@
-//! Finds known values in a line, in one pass for each level of escaping.
+//! Finds known secret values in a line, in one pass for each level of escaping.
 
 use std::ops::Range;
 

@@ -9,7 +9,7 @@ use std::ops::Range;
 use self::known::KnownValues;
 pub use self::patterns::is_sensitive_name;
 
-/// Replaces each secret, whatever its length.
+/// The placeholder for each secret, whatever its length.
 pub const REDACTED: &str = "[redacted]";
 
 /// Redacts text. Without known values, it applies only the patterns.

@@ -150,7 +150,7 @@ fn userinfo(line: &str, start: usize) -> Option<Range<usize>> {
 /// Finds private keys in consecutive lines, each of which may have a log prefix.
 #[derive(Default)]
 pub(super) struct KeyBlocks {
-    /// How many more lines may belong to a key.
+    /// How many more lines may belong to the current key.
     remaining: usize,
 }
 

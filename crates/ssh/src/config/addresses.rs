@@ -1,4 +1,4 @@
-//! Checks that a machine has the address of a cluster's host. An alias such as `node1` can belong to another cluster.
+//! Checks that the connected machine has the host's address: an SSH alias such as `node1` may lead to another cluster.
 
 use std::net::IpAddr;
 
@@ -9,7 +9,7 @@ use crate::channel::with_timeout;
 use crate::error::{Error, Phase};
 use crate::session::Session;
 
-/// Needs neither root nor iproute2.
+/// Lists the local addresses without root or iproute2.
 const LIST_COMMAND: &str = "cat /proc/net/fib_trie /proc/net/if_inet6";
 const MAX_BYTES: u64 = 16 << 20;
 

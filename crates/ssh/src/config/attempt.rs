@@ -92,7 +92,7 @@ impl Attempt<'_> {
             }
             _ => {}
         }
-        // A key that the fallback pins must not look as if the cluster file's settings had reached the host.
+        // A fallback route may pin a key. That key must not later count as proof that the cluster file's route worked.
         if !self.is_pinned && !routes.is_empty() && memory.get(self.target.socket()).is_none() {
             self.remember(Some(CachedRoute::Unproven));
         }

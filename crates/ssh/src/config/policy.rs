@@ -18,7 +18,7 @@ pub(super) struct Failure {
 /// Failures in this process that need not be repeated, by the cluster file's address and port.
 #[derive(Default)]
 pub(super) struct FailureHistory {
-    /// The failures that preceded a route that awaits host key confirmation.
+    /// The failures so far of each attempt that is suspended until the operator confirms a host key.
     pub suspended: HashMap<SocketAddr, Vec<Failure>>,
     pub refused: Vec<(SocketAddr, Instant, Failure)>,
 }
@@ -57,7 +57,7 @@ impl Failure {
             | Error::Shell { .. }
             | Error::ExecRefused { .. } => true,
             Error::Lost { reason, .. } => reason.code == "ssh-login-cut",
-            // Every route would have the cluster file's own sudo account and bastion.
+            // If the cluster file's own sudo account or bastion fails, it would fail on every route.
             Error::Sudo { .. } | Error::NotRoot { .. } | Error::Bastion { .. } | Error::Input(_) => {
                 !self.route.is_cluster_file()
             }

@@ -24,7 +24,7 @@ use crate::error::external_note;
 
 /// `Match exec` and `CanonicalizeHostname` can block.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
-/// A long-running console notices an edited file after this time.
+/// A long-running web console notices an edited SSH configuration after this time.
 const CACHE_TTL: Duration = Duration::from_secs(60);
 const MAX_PARALLEL_QUERIES: usize = 8;
 /// Only patterns such as `Host *` match this name.

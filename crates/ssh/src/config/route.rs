@@ -79,7 +79,7 @@ impl Target {
             return Ok(());
         }
         remarks.extend(key_remarks);
-        // The file may cover all other hosts, for example after this one was renamed.
+        // The SSH configuration may cover every host but this one, for example after a rename.
         if remarks.is_empty() {
             remarks.push(Note::new("ssh-config-no-settings").with("host", &self.host).with("address", self.address));
         }
@@ -114,7 +114,7 @@ impl Fallback {
         (!supplied.is_empty()).then(|| Route { alias: alias.to_owned(), supplied })
     }
 
-    /// The address comes first: a name such as `node1` may be the operator's alias for another cluster's host.
+    /// Looks up the host's address before its name, because `node1` may be an alias for another cluster's host.
     pub(super) async fn candidates(&self, target: &Target) -> Candidates {
         let (mut candidates, address) = (Candidates::default(), target.address.to_string());
         for alias in [address.clone(), target.host.clone()] {
@@ -153,7 +153,7 @@ impl Fallback {
         candidates
     }
 
-    /// The address that the machine must have, if only its name links it to the cluster's host.
+    /// The address that the machine must have, if the route was found only by the host's name and sets `HostName`.
     pub(super) fn expected_address(&self, target: &Target, route: &Route) -> Option<IpAddr> {
         let (name, address) = &self.member;
         let is_redirected = route.supplied.hostname.is_some() && route.alias != target.address.to_string();

@@ -9,7 +9,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// This file is in the directory of the pinned host keys.
+/// The name of the cache file, which is in the directory of the pinned host keys.
 pub const ROUTES_FILE: &str = "ssh-routes";
 
 /// Marks [`CachedRoute::Unproven`] in the file. It cannot be a host name or an address.
@@ -52,7 +52,7 @@ impl RouteCache {
         entries.into_iter().for_each(|(host, route)| self.set(host, Some(route)));
     }
 
-    /// `None`: the cluster file's settings work.
+    /// Records the host's route. `None` means that the cluster file's settings work.
     pub(crate) fn set(&self, host: SocketAddr, route: Option<CachedRoute>) {
         let mut entries = self.lock();
         if entries.get(&host) == route.as_ref() {
@@ -86,7 +86,7 @@ fn write(path: &Path, entries: &Entries) -> std::io::Result<()> {
         CachedRoute::Alias(alias) => format!("{host} {alias}\n"),
         CachedRoute::Unproven => format!("{host} {UNPROVEN}\n"),
     };
-    // This may be the first file in the directory that will also hold the root CA key.
+    // The directory may not exist yet. It will also hold the root CA key.
     path.parent().map_or(Ok(()), |directory| atomic_file::create_dir_all(directory, 0o777))?;
     atomic_file::write_unsynced(
         path,

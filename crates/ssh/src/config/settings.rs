@@ -20,11 +20,11 @@ pub(super) struct Settings {
     pub hostname: Option<String>,
     pub user: Option<String>,
     pub port: Option<u16>,
-    /// With `~` and `%` tokens, which `ssh -G` does not expand.
+    /// These paths may contain `~` and `%` tokens, which `ssh -G` does not expand.
     pub identity_files: Vec<String>,
     pub identities_only: bool,
     pub proxy_jump: Option<String>,
-    /// Not supported. The command is not kept, because it can contain a password.
+    /// `ProxyCommand` is not supported. The command is not kept, because it can contain a password.
     pub has_proxy_command: bool,
     /// `IdentityAgent` and `CertificateFile` are not supported. These flags only explain a failed login.
     pub has_identity_agent: bool,

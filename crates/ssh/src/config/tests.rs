@@ -140,7 +140,7 @@ async fn an_invalid_or_writable_ssh_config_is_ignored_and_reported() {
 #[case::shared_group_reads(1000, 4242, 0o644, true)]
 #[case::foreign_owner(4242, 1000, 0o600, false)]
 #[case::root_owns(0, 0, 0o644, true)]
-fn a_file_that_others_can_modify_is_ignored(
+fn an_ssh_config_that_other_users_can_modify_is_ignored(
     #[case] uid: u32,
     #[case] gid: u32,
     #[case] mode: u32,
@@ -219,14 +219,14 @@ fn a_proxy_jump_hop_is_parsed_into_user_host_and_port(
 }
 
 #[test]
-fn tokens_are_expanded_once() {
+fn percent_tokens_and_variables_are_not_expanded_recursively() {
     let tokens = [('%', "%".to_owned()), ('d', "/home/%h".to_owned()), ('h', "gw".to_owned())];
     let variable = |name: &str| (name == "SITE").then(|| "北京".to_owned());
     assert_eq!(expand("~/${SITE}/%h_%%h_%x${NONE}é", &tokens, variable), "/home/%h/北京/gw_%h_%x${NONE}é");
 }
 
 #[test]
-fn only_local_addresses_match_in_the_kernel_listing() {
+fn only_local_addresses_match_in_fib_trie_and_if_inet6() {
     let listing = "  |-- 10.0.0.1\n     /32 universe UNICAST\n  |-- 10.0.0.11\n     /32 host LOCAL\n\
                    fd000000000000000000000000000001 02 40 00 80 eth0\n";
     for (address, expected) in [("10.0.0.11", true), ("10.0.0.1", false), ("fd00::1", true), ("fd00::2", false)] {
@@ -270,7 +270,11 @@ fn route(output: &str) -> Route {
 #[case(refused(), true, true)]
 #[case(at_bastion(refused()), false, true)]
 #[case(at_bastion(Error::KnownHosts { path: "k".into(), reason: Note::new("ssh-binary") }), false, false)]
-fn only_some_failures_allow_another_route(#[case] error: Error, #[case] after_file: bool, #[case] after_config: bool) {
+fn route_fallback_follows_login_failures_but_not_host_key_errors(
+    #[case] error: Error,
+    #[case] after_file: bool,
+    #[case] after_config: bool,
+) {
     assert_eq!(Failure { route: Route::default(), error: error.clone() }.allows_another_route(), after_file);
     assert_eq!(Failure { route: route("user ops"), error }.allows_another_route(), after_config);
 }

@@ -85,7 +85,7 @@ async fn every_kind_of_key_logs_in(#[case] key: &str) {
 #[case("Ciphers aes256-ctr")]
 #[case("Ciphers chacha20-poly1305@openssh.com")]
 #[tokio::test]
-async fn a_server_that_allows_one_algorithm_is_reachable(#[case] option: &str) {
+async fn login_works_with_a_server_limited_to_one_cipher_or_key_exchange(#[case] option: &str) {
     let server = Server::with_config(&format!("UsePAM no\n{option}\n"), None);
     let session = server.connector().connect(&server.root_target()).await.unwrap();
     assert_eq!(session.exec("exit 7").await.unwrap().wait().await, Exit::Status(7));
@@ -133,7 +133,7 @@ async fn keyboard_interactive_login_uses_the_password() {
 }
 
 #[tokio::test]
-async fn unknown_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
+async fn an_unknown_host_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
     let mut server = Server::start();
     let connector = server.connector_with(OnUnknownKey::Refuse);
     let error = connector.connect(&server.root_target()).await.unwrap_err();
@@ -395,7 +395,7 @@ async fn the_helper_runs_through_a_bastion_and_bastion_errors_are_reported() {
 }
 
 #[tokio::test]
-async fn finishing_a_hung_helper_times_out() {
+async fn waiting_for_a_hung_helper_to_exit_times_out() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { start: Duration::from_secs(1), ..Limits::default() };

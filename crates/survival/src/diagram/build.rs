@@ -181,7 +181,7 @@ fn at_least(bdd: &mut Bdd, k: usize, mut inputs: Vec<Edge>) -> Result<Edge, Node
     let mut row = vec![Edge::FALSE; k + 1];
     row[0] = Edge::TRUE;
     for (above, input) in inputs.iter().enumerate().rev() {
-        // At most `above` of the inputs above are true, and the inputs below limit `j` from above.
+        // Earlier inputs contribute at most `above`, and this and the later ones at most `count - above`.
         let min_j = k.saturating_sub(above).max(1);
         for j in (min_j..=k.min(count - above)).rev() {
             row[j] = bdd.monotone_choice(*input, row[j - 1], row[j])?;

@@ -1,4 +1,4 @@
-//! Counts the cut sets of each order without enumerating them.
+//! Counts the cut sets of each order (number of events) without enumerating them.
 
 use super::build::Leaf;
 use super::cut_sets::ModuleSets;

@@ -9,7 +9,7 @@ use std::ops::Not;
 
 use crate::fault_tree::{EventId, FaultTree, GateKind, Input, TreeError};
 
-/// A node or its negation.
+/// A literal: a node or its negation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lit(u32);
 
@@ -44,7 +44,7 @@ impl Not for Lit {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Only node 0.
+    /// The constant false, which is always node 0.
     False,
     Event(EventId),
     And,
@@ -70,7 +70,8 @@ pub struct Graph {
 impl Graph {
     /// Simplifies a tree that [`FaultTree::check`] accepts.
     ///
-    /// # Errors If the tree has a cycle.
+    /// # Errors
+    /// If the tree has a cycle.
     pub fn new(tree: &FaultTree) -> Result<Self, TreeError> {
         let mut graph = Self::empty();
         let mut gates = vec![Lit::FALSE; tree.gates.len()];

@@ -1,4 +1,4 @@
-//! Lists the cut sets of the requested orders, smallest first.
+//! Lists the cut sets of the requested orders (numbers of events), smallest first.
 //!
 //! The orders of each node's sets are known, so the traversal never enters a branch without a result. The time depends
 //! only on the sets that are listed.
@@ -14,7 +14,7 @@ pub const HIGHEST_ORDER: usize = 127;
 /// A bit set of orders.
 type Orders = u128;
 
-/// The continuation after the current module.
+/// The point in a parent module at which the traversal continues after the current submodule.
 struct Pending {
     module: usize,
     node: u32,

@@ -205,8 +205,8 @@ impl Analysis {
     /// The number of minimal cut sets of each order, up to `max_order` if it is given. The time depends on the size of
     /// the diagram, not on the number of sets.
     ///
-    /// # Errors [`AnalysisError::TooLarge`]; [`AnalysisError::TooManyOrders`] if sets have thousands of different
-    /// orders.
+    /// # Errors
+    /// [`AnalysisError::TooLarge`]; [`AnalysisError::TooManyOrders`] if sets have thousands of different orders.
     pub fn cut_set_counts(&mut self, max_order: Option<usize>) -> Result<CutSetCounts, AnalysisError> {
         self.families(max_order)?;
         let limited = max_order.is_some_and(|order| order < self.events.len());

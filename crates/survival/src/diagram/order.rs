@@ -24,7 +24,7 @@ impl Heuristic {
     pub const ALL: [Self; 5] = [Self::Grouped, Self::SharedFirst, Self::Written, Self::SmallFirst, Self::LargeFirst];
 }
 
-/// The inputs of the heuristics, per node of the graph.
+/// The statistics by which the heuristics sort, per node of the graph.
 pub struct Weights {
     uses: Vec<u32>,
     /// Leaves of the subtree, counted as often as they occur.

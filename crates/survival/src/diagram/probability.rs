@@ -1,7 +1,7 @@
 //! Exact probabilities and importance measures on the diagrams.
 //!
 //! Each node stores both its probability and that of its negation, each as a sum of products of positive numbers.
-//! Subtracting one from 1 would lose precision when failures are rare.
+//! Computing the negation as 1 − p would lose precision when failures are rare.
 
 use super::bdd::Edge;
 use super::build::{Leaf, Module};

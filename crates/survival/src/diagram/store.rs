@@ -1,8 +1,8 @@
 //! The unique table and the operation cache of a decision diagram.
 //!
-//! Binary and zero-suppressed diagrams share it, since they differ only in the meaning of a node. There is no garbage
-//! collection: a store lives for one construction, and the result is copied out. Children are created before their
-//! parents, so index order is a bottom-up traversal without recursion.
+//! Binary and zero-suppressed diagrams share this store, since they differ only in the meaning of a node. There is no
+//! garbage collection: a store lives for one construction, and the result is copied out. Children are created before
+//! their parents, so index order is a bottom-up traversal without recursion.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeLimitReached;
@@ -34,7 +34,7 @@ const MAX_CACHE_SLOTS: usize = 1 << 22;
 pub struct Store {
     pub nodes: Vec<Node>,
     limit: usize,
-    /// Open addressing with linear probing; 0 is free, as no terminal is looked up.
+    /// Open addressing with linear probing; 0 marks a free slot, because terminals are never looked up.
     index: Vec<u32>,
     cache: Vec<CacheEntry>,
 }
@@ -47,7 +47,6 @@ fn hash3(a: u32, b: u32, c: u32) -> usize {
 }
 
 impl Store {
-    /// A store with this many terminals and a limit of `limit` nodes.
     pub fn new(terminals: usize, limit: usize) -> Self {
         let terminal = Node { level: BOTTOM, high: 0, low: 0 };
         Self {

@@ -7,7 +7,6 @@
 
 use super::store::{Node, NodeLimitReached, Store};
 
-/// The empty family.
 pub const NONE: u32 = 0;
 /// The family that contains only the empty set.
 pub const UNIT: u32 = 1;
@@ -17,7 +16,7 @@ const UNION: u32 = 1;
 /// The cache key of a product is this value plus its order limit.
 const PRODUCT: u32 = 16;
 
-/// An unlimited order.
+/// No limit on the order, which is the size of a set.
 pub const ANY_ORDER: u32 = u32::MAX - PRODUCT;
 
 /// A pending step. Results are passed on a stack of values.
@@ -245,10 +244,10 @@ impl Zbdd {
     }
 }
 
-/// The reachable part of a family.
+/// A family of sets, with only the nodes that its root reaches.
 #[derive(Clone, Debug)]
 pub struct Family {
-    /// Nodes 0 and 1 are [`NONE`] and [`UNIT`]; children come before parents.
+    /// Nodes 0 and 1 are [`EMPTY_FAMILY`] and [`UNIT_FAMILY`]; children come before parents.
     pub nodes: Vec<Node>,
     pub root: u32,
 }

@@ -28,7 +28,6 @@ pub struct BasicEvent {
     pub probability: Option<f64>,
 }
 
-/// An input of a gate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     Event(EventId),

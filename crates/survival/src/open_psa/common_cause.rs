@@ -24,7 +24,7 @@ impl CcfModel {
         })
     }
 
-    /// The level of the first factor: the number of members that fail together.
+    /// The level of the first factor. A level is the number of members that fail together.
     pub fn first_level(self, members: usize) -> usize {
         match self {
             Self::BetaFactor => members,
@@ -33,7 +33,8 @@ impl CcfModel {
         }
     }
 
-    /// Qₖ / Q for k = 1, 2, …; `factors` are those from [`CcfModel::first_level`] on. Levels with 0 have no events.
+    /// Qₖ / Q for k = 1, 2, …; `factors` are those from [`CcfModel::first_level`] on. Levels whose share is 0 have no
+    /// events.
     pub fn shares(self, members: usize, factors: &[f64]) -> Vec<f64> {
         let among = |k: usize| combinations(members - 1, k - 1);
         match self {

@@ -1,6 +1,7 @@
 //! The stochastic layer: evaluates parameters and expressions to point estimates.
 //!
-//! A random deviate evaluates to its mean, as in SCRAM without uncertainty analysis. Times are in hours.
+//! A random deviate evaluates to its mean, as in the SCRAM fault tree tool without uncertainty analysis. Times are in
+//! hours.
 
 use std::collections::HashMap;
 

@@ -13,7 +13,7 @@ pub struct FormulaCompiler<'s, 'a> {
 }
 
 impl<'a> FormulaCompiler<'_, 'a> {
-    /// Fills the reserved slot `gate` from the formula in its definition.
+    /// Fills the placeholder at index `gate` from the formula in `definition`.
     pub fn define(&mut self, gate: usize, definition: Element<'a>, base: &str) -> Result<(), OpenPsaError> {
         let mut content = definition.content();
         let (Some(formula), 0) = (content.next(), content.count()) else {

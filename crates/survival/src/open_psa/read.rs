@@ -20,13 +20,13 @@ pub struct Options {
 }
 
 impl Default for Options {
-    /// SCRAM's defaults: one year, and no common causes.
+    /// The defaults of the SCRAM tool: one year, and no common causes.
     fn default() -> Self {
         Self { mission_time: 8760.0, common_cause: false }
     }
 }
 
-/// A gate that no other gate of its fault tree depends on.
+/// A top event: a gate that no other gate of its fault tree depends on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Top {
     pub fault_tree: String,

@@ -140,12 +140,11 @@ impl<'a> Element<'a> {
         self.node.children().filter(Node::is_element).map(move |node| Self { node, ..self })
     }
 
-    /// Its child elements, without labels and attributes.
+    /// The child elements, except `label` and `attributes`.
     pub fn content(self) -> impl Iterator<Item = Self> {
         self.children().filter(|child| !matches!(child.tag(), "label" | "attributes"))
     }
 
-    /// All elements below it.
     pub fn descendants(self) -> impl Iterator<Item = Self> {
         self.node.descendants().skip(1).filter(Node::is_element).map(move |node| Self { node, ..self })
     }

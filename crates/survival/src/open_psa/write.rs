@@ -1,4 +1,4 @@
-//! Writes fault trees as Open-PSA MEF, such that SCRAM accepts it.
+//! Writes fault trees as Open-PSA MEF, in a form that the SCRAM tool accepts.
 //!
 //! The format's names are stricter than ours, so names are sanitized and the original becomes the label. SCRAM supports
 //! fewer connectives than the format and requires at least two distinct arguments, so other gates are rewritten with
@@ -21,7 +21,7 @@ pub fn write(trees: &[&FaultTree]) -> String {
     text
 }
 
-/// `known` maps the events of earlier trees to their names in the file.
+/// Appends one tree to `text`. `known` maps the events of earlier trees to their names in the file.
 fn write_tree(
     text: String,
     tree: &FaultTree,

@@ -25,7 +25,7 @@ const INTERVAL_PER_HOST: Duration = Duration::from_millis(10);
 const MAX_INTERVAL: Duration = Duration::from_secs(20);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-/// Includes the first reply.
+/// Covers the TLS handshake and the first reply.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_POLL_TIME: Duration = REPLY_TIMEOUT.saturating_add(CONNECT_TIMEOUT).saturating_add(HANDSHAKE_TIMEOUT);
 
@@ -68,7 +68,8 @@ impl Agents {
         agents
     }
 
-    /// Waits for the first poll of every host. A stale answer, such as after a suspension, counts as unresponsive.
+    /// Waits for the first poll of every host. A stale answer, such as after this process was suspended, counts as
+    /// unresponsive.
     pub async fn contacts(&self) -> PollResults {
         let is_fresh = |contact: &PollResult| match contact {
             PollResult::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,

@@ -34,7 +34,7 @@ fn reaches_majority(health: &Health) -> bool {
     [all, control].iter().all(|hosts| 2 * hosts.iter().filter(|host| host.reached).count() > hosts.len())
 }
 
-/// Whether the latest revision that a recorder knows has other hosts than this console's configuration.
+/// Whether the latest applied revision that any agent reports has other hosts than this console's configuration.
 fn is_outdated(cluster: &Cluster, contacts: &PollResults) -> bool {
     let own = hosts_digest(cluster);
     let revisions = contacts.values().filter_map(|contact| contact.overview()?.applied);

@@ -1,4 +1,4 @@
-//! Turns the agents' answers into an observation. No I/O.
+//! Derives the cluster's health from the agents' poll results. No I/O.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -48,7 +48,8 @@ pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &Poll
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
 }
 
-/// These hosts are online. Their members add no failure tolerance, because nothing shows that they work.
+/// Marks online hosts whose agent does not answer as degraded. Their components count as failed, because nothing shows
+/// that they work.
 fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
     if hosts.is_empty() {
         return;
@@ -81,7 +82,7 @@ fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
     }
 }
 
-/// The median of the agents' cluster times.
+/// The median of the current times that the agents report.
 fn cluster_time(contacts: &PollResults) -> Option<i64> {
     let now_ms = |contact: &PollResult| {
         let PollResult::Answered(overview, received) = contact else { return None };
@@ -140,7 +141,7 @@ mod tests {
         assert!(observation(cluster, &"node1".into(), &unresponsive).is_none());
     }
 
-    /// The state, the advice and the remarks on node1.
+    /// The cluster state, and the codes of the advice and remarks, as the console on node1 reports them.
     fn observe_on_node1(file: &str, adjust: impl FnOnce(&mut PollResults)) -> (State, Vec<String>, Vec<String>) {
         let cluster = Arc::new(model::parse(file).unwrap());
         let mut contacts: PollResults =

@@ -28,7 +28,7 @@ use crate::session::Sessions;
 use crate::views::Monitor;
 use crate::{listen, server};
 
-/// For health, what-if and the history. Every thread costs memory.
+/// These threads calculate health, what-if analyses and the history. Each costs memory.
 const BLOCKING_THREADS: usize = 3;
 const BINARY_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 

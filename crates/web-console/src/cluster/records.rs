@@ -20,7 +20,7 @@ pub struct Cache {
 }
 
 impl Cache {
-    /// Loads these days. Returns whether earlier records were left out.
+    /// Loads the history of `days`. Returns whether earlier records were left out.
     pub async fn load(
         &mut self,
         stream: &mut (impl AsyncRead + AsyncWrite + Unpin),

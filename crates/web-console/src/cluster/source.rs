@@ -1,4 +1,4 @@
-//! The views' data, from the agents.
+//! The data source of the console on a control host, which queries the agents.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -36,7 +36,7 @@ pub struct AgentSource {
     /// The host that serves this console.
     host: HostName,
     agents: Arc<Agents>,
-    /// Its lock also lets only one query use memory at a time.
+    /// The lock also serializes history queries, which bounds their memory use.
     history: Arc<Mutex<Cache>>,
 }
 
@@ -64,7 +64,7 @@ impl AgentSource {
 
     async fn read_history(&self, filter: Filter) -> Result<Report<Timeline>, Failure> {
         let contacts = self.agents.contacts().await;
-        // Every recorder copies all records, so the largest copy is the most complete.
+        // Every host that records the history copies all records, so the largest copy is the most complete.
         let copies = self.cluster.hosts.iter().filter_map(|host| Some((host, contacts.get(&host.name)?.overview()?)));
         let largest = copies.max_by_key(|(host, overview)| (overview.log.count, host.name == self.host));
         let (host, _) = largest.ok_or_else(|| self.no_agent_error())?;

@@ -33,7 +33,8 @@ pub struct Connector {
 }
 
 impl Connector {
-    /// Reads the roots each time, because a rotation of the cluster's CA need not change the console's certificate.
+    /// Builds a TLS connector. Reads the root CAs each time, because a rotation of the cluster's CA need not change the
+    /// console's certificate.
     pub fn current(&self) -> Result<TlsConnector, Failure> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates(&trusted_roots())?);

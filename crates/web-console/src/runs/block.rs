@@ -1,4 +1,4 @@
-//! Converts the lines that the CLI and the console share into blocks of a transcript.
+//! Converts report lines, which the CLI also prints, into the blocks that the browser shows for a run.
 
 use report::{Line, Tone};
 

@@ -14,6 +14,7 @@ use crate::workspace::Purpose;
 
 pub struct Browser {
     run: Arc<Run>,
+    /// The secrets that were entered in earlier runs.
     remembered: Arc<SecretCache>,
     /// The secrets that were entered in this run.
     entered: Mutex<BTreeMap<Purpose, Secret>>,

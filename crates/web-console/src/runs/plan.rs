@@ -14,19 +14,19 @@ use wire::Note;
 use super::block::block;
 use crate::api::{Block, ChangeView, Message, Named, StepState, StepView};
 
-/// The size of a step or a change without its diff.
+/// The estimated size of a step or a change, without its diff.
 const ITEM_BYTES: usize = 200;
 
 #[derive(Clone)]
 pub struct PlanProgress {
     snapshot: Arc<PlanSnapshot>,
-    /// By step. A later pass may add steps that the plan did not have.
+    /// By step ID. Replanning during the run may add steps.
     progress: BTreeMap<String, Progress>,
 }
 
-/// The part that never changes. Diffs are calculated once.
+/// The immutable part of a plan's display, so that diffs are calculated once.
 struct PlanSnapshot {
-    /// Without the resources, of which only the diffs are shown.
+    /// The plan without its resources, because only their diffs are shown.
     plan: Plan,
     hosts: usize,
     /// For each change of each step.
@@ -47,7 +47,7 @@ pub fn unified_diff(before: &str, after: &str) -> String {
     TextDiff::from_lines(before, after).unified_diff().missing_newline_hint(false).to_string()
 }
 
-/// The same texts as in `quorate plan --details`.
+/// The unified diff of a change, as in `quorate plan --details`.
 fn diff(step: &Step, change: &PlannedChange) -> Option<String> {
     let edits = change.changes.iter().filter(|aspect| words::is_content(aspect));
     let edits = edits.map(|aspect| unified_diff(&aspect.before, &aspect.after));
@@ -91,7 +91,7 @@ impl PlanProgress {
             Event::Started { step } => (step, Progress::Running(vec![])),
             Event::Waiting { step, note } => (step, Progress::Running(vec![note])),
             Event::Transfers { step: Some(step), notes } => match self.progress.get(&step) {
-                // The last count may arrive after the result.
+                // The last transfer update may arrive after the step's result.
                 Some(Progress::Ended(_)) if notes.is_empty() => return,
                 _ => (step, Progress::Running(notes)),
             },
@@ -186,7 +186,7 @@ fn change_view(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> C
     }
 }
 
-/// The hosts and steps that a run has left unfinished, except the hosts that its plan has `announced`.
+/// Renders the skipped hosts and unfinished steps of a run. Omits the `announced` hosts, which the plan has shown.
 pub fn incomplete_work_renderer(report: &Report, announced: &[HostName]) -> impl Fn(&Texts) -> Vec<Line> + use<> {
     let (mut absent, mut outcomes) = (report.absent.clone(), report.outcomes.clone());
     absent.retain(|host, _| !announced.contains(host));

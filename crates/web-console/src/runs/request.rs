@@ -100,7 +100,7 @@ impl Request {
     }
 }
 
-/// Without a valid cluster file, only the roles are known.
+/// The options for the operation forms. Without a valid cluster file, only the roles are known.
 pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
     let trials = cluster.map(|cluster| drill::trials(cluster, 1, true, drill::AllowedMethods::default()));
     let members = cluster.filter(|cluster| is_replicated(cluster)).map(Cluster::database_members);
@@ -121,7 +121,7 @@ fn invalid_value_error(value: &str) -> Failure {
     Failure::input(Note::new("console-run-bad-value").with("value", value.escape_debug()))
 }
 
-/// A name that the CLI would read as exactly one host.
+/// Accepts only a name that the CLI would parse as exactly one host.
 fn host_name(name: &str) -> Result<HostName, Failure> {
     let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
     if is_plain && name.starts_with(char::is_alphanumeric) { Ok(name.into()) } else { Err(invalid_value_error(name)) }

@@ -21,7 +21,7 @@ use crate::events;
 use crate::language::Language;
 
 const MIN_INTERVAL: Duration = Duration::from_millis(200);
-/// Each event has the whole plan, so the progress of a large one is sent less often.
+/// The rate limit for progress events. Each contains the whole plan, so a large plan is sent less often.
 const BYTES_PER_MS: usize = 1000;
 
 pub fn routes() -> OpenApiRouter<Arc<Runs>> {
@@ -125,7 +125,7 @@ async fn view(run: Arc<Run>, texts: Texts) -> Result<RunView, ApiError> {
     blocking(move || Ok(run.view(&texts))).await
 }
 
-/// Progress is coalesced. A question, a stop and the end are sent at once.
+/// Streams a run's state. Progress updates are coalesced; a question, a stop and the end are sent immediately.
 pub(super) fn views(run: Arc<Run>, texts: Texts) -> impl Stream<Item = RunView> + Send + 'static {
     stream::unfold(Some((run.subscribe(), true)), move |state| {
         let (run, texts) = (Arc::clone(&run), texts.clone());

@@ -26,7 +26,7 @@ pub struct Run {
     pub cancellation: CancellationToken,
     /// Set if a question was declined or timed out.
     pub refusal: OnceLock<Note>,
-    /// For the names of its services.
+    /// Supplies the service names for messages.
     cluster: Cluster,
     started_ms: i64,
     answer_timeout: Duration,
@@ -106,7 +106,7 @@ impl Prompt {
                 (QuestionKind::Secret, texts.get(id, &[("path", key.display().to_string())]), vec![])
             }
         };
-        // Strip the catalogue's suffix for terminals.
+        // The `[y/N]` suffix is only for terminals.
         QuestionView { id, kind, text: text.trim_end_matches("[y/N]").trim_end().to_owned(), host_keys }
     }
 }
@@ -229,7 +229,7 @@ impl Run {
         }
     }
 
-    /// Translates a copy of the state, so that the workflow does not wait for it.
+    /// Renders a copy of the state, so that translation does not block the workflow.
     pub fn view(&self, texts: &Texts) -> RunView {
         // The status is read first: a question or an end is then never shown without the preceding entries.
         let status = self.status.borrow().clone();

@@ -1,4 +1,4 @@
-//! Decides which answers to prompts are kept, and which of them a later run may reuse.
+//! Caches the passwords and passphrases that the operator enters, and decides which a later run may reuse.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -7,7 +7,8 @@ use secret::Secret;
 
 use crate::workspace::{Purpose, Workspace};
 
-/// The answers of earlier runs. A wrong passphrase is asked for again at once, but a wrong password only fails the run.
+/// The secrets of earlier runs. A passphrase is always reused, because a wrong one prompts again. A wrong password
+/// would fail the run, so only trusted ones are reused.
 pub struct SecretCache {
     workspace: Arc<Workspace>,
     /// The passwords that were accepted, and after which no run has failed.
@@ -28,7 +29,8 @@ impl SecretCache {
         self.workspace.answer(purpose).filter(|_| is_reusable)
     }
 
-    /// Call this only after a login: the views would repeat a wrong password until the account is locked.
+    /// Caches a secret. Call this only after a login: status polling would retry a wrong password until the account is
+    /// locked.
     pub fn keep(&self, purpose: &Purpose, secret: &Secret) {
         // An empty answer skips a prompt once.
         if !secret.expose().is_empty() {

@@ -102,7 +102,7 @@ fn idle_run(runs: &Runs) -> Arc<Run> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_is_reused_only_for_the_same_secret() {
+async fn a_cached_secret_is_reused_only_for_the_same_prompt() {
     let prompt = |cluster, key, repetition| SecretPrompt::Question {
         text: "Password",
         origin: SecretOrigin { cluster, key, repetition },

@@ -41,6 +41,7 @@ pub struct Transcript {
     /// The transfer in progress, which the next report replaces.
     activity: Option<Renderer>,
     failure: Option<Arc<Failure>>,
+    /// The run has failed without attempting a change.
     is_unchanged: bool,
 }
 
@@ -218,7 +219,6 @@ impl Transcript {
         });
     }
 
-    /// `is_unchanged` if the run has failed without attempting a change.
     pub fn end(&mut self, failure: Option<Failure>, is_unchanged: bool) {
         self.current_plan().into_iter().for_each(PlanProgress::abandon);
         if let Some(Reason::StaleFile { note, local }) = failure.as_ref().map(|failure| &failure.reason)

@@ -26,7 +26,7 @@ use crate::api::{Block, HandoverFile, Message, Operation, RunState};
 
 /// The same size as the CLI's main thread.
 const STACK_BYTES: usize = 8 << 20;
-/// For blocking tasks that a workflow has left behind.
+/// How long to wait for blocking tasks that outlive a workflow.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct Context {
@@ -47,7 +47,7 @@ pub fn spawn(
     let settings = Settings { unknown_host_keys: UnknownHostKeys::Ask, ..settings.clone() };
     let not_started = |error| Failure::failed(Note::new("console-run-not-started").with("error", error));
     let work = move || {
-        // This operation is how an operator corrects a password.
+        // `Connect` always prompts again, so that the operator can correct a password.
         if run.operation == Operation::Connect {
             remembered.distrust();
         }
@@ -112,7 +112,7 @@ fn outcome_of_failure(failure: &Failure, run: &Run, changes: &Changes) -> Outcom
         _ if run.refusal.get().is_some() || (run.cancellation.is_cancelled() && !changes.attempted()) => {
             Outcome::Interrupted
         }
-        // Without a change, the poor health is the reason for a refusal and not the result.
+        // If nothing was changed, poor health caused a refusal, so the run counts as failed.
         Kind::Degraded if changes.attempted() => Outcome::Degraded,
         Kind::Lost if changes.attempted() => Outcome::Down,
         _ => Outcome::Failed,
@@ -144,7 +144,7 @@ fn outcome_of_run(report: &ops::run::Report) -> Outcome {
     }
 }
 
-/// `texts` is the language of the files that the workflow's command would write.
+/// Runs the workflow of a request. `texts` sets the language of the files that it writes.
 pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Result<Outcome, Failure> {
     let Context { session, file, run } = context;
     if !report::warnings::file_warnings(&file.cluster, texts).is_empty() {

@@ -69,7 +69,7 @@ struct Onset {
 struct Evaluator {
     cluster: Arc<Cluster>,
     rules: RuleSet,
-    /// The series of each rule, in the same order.
+    /// The hold timers of each rule's series, in the order of `rules`.
     timers: Vec<HoldTimers<Labels, Onset>>,
     /// The identifiers in the rules' expressions. Metrics with other names are dropped.
     identifiers: BTreeSet<String>,
@@ -155,7 +155,7 @@ fn failed_members<'a>(alert: &'a Alert, metrics: &Metrics) -> Vec<&'a HostName> 
     alert.hosts.iter().filter(|host| works.get(host.as_str()) != Some(&true)).collect()
 }
 
-/// When the failure occurred that left too few members, if the beginning of each member's failure is known.
+/// When the number of working members fell below the alert's threshold. `None` if a failure's start time is unknown.
 fn below_threshold_since_ms(alert: &Alert, failed: &[&HostName], seen: &TimedObservation) -> Option<i64> {
     let since_ms = |host: &&HostName| seen.down_since.get(&down_since::member_key(&alert.component, host)).copied();
     let mut times: Vec<i64> = failed.iter().map(since_ms).collect::<Option<_>>()?;
@@ -163,7 +163,7 @@ fn below_threshold_since_ms(alert: &Alert, failed: &[&HostName], seen: &TimedObs
     times.get(alert.total.checked_sub(alert.below)?).copied()
 }
 
-/// Evaluates while the cluster is being observed.
+/// Evaluates the rules periodically while the cluster is being observed.
 pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<Arc<Evaluation>>>) {
     let (mut states, mut latest_evaluator) = (shared.state.subscribe(), None::<Evaluator>);
     loop {

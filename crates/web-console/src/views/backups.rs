@@ -1,4 +1,4 @@
-//! The backups at the target or, without access to it, those that the hosts have reported.
+//! The backups at the backup target or, without access to it, those that the hosts have reported.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -129,7 +129,7 @@ fn add_reported(view: &mut BackupsView, history: &[Entry], observation: &Observa
         Some(BackupView { host: entry.host.clone(), ..row })
     });
     view.backups.extend(recorded);
-    // The probes' other times may be those at which the first backup was requested.
+    // Only the database's readings are used: the others may show when backups were configured, not taken.
     let reading = |name: &str| {
         let reports = observation.reports.values().flatten().filter(|report| report.component == COMPONENTS[0]);
         reports.filter_map(|report| parse_timestamp(report.readings.get(name)?)).max()
@@ -137,7 +137,7 @@ fn add_reported(view: &mut BackupsView, history: &[Entry], observation: &Observa
     let Some(latest_s) = reading("latest") else { return };
     view.recoverable_until_ms = reading("binlogs").filter(|s| *s >= latest_s).map(|s| s.saturating_mul(1000));
     let verified = (reading("verified") == Some(latest_s)).then_some(true);
-    // The history records a backup after its end, which is the time that the probes have.
+    // Probes report a backup's end time, and its history entry is written after that.
     let is_latest = |backup: &&mut BackupView| backup.kind.id == DATABASE && backup.taken_ms / 1000 >= latest_s;
     match view.backups.iter_mut().find(is_latest) {
         Some(latest) => latest.verified = verified,

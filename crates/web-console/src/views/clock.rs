@@ -20,7 +20,7 @@ pub(super) fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// This machine's Unix time.
+/// This machine's Unix time in milliseconds.
 pub(super) fn local_ms() -> i64 {
     0_i64.saturating_add_unsigned(millis(UNIX_EPOCH.elapsed().unwrap_or_default()))
 }

@@ -105,7 +105,7 @@ impl Tracker {
         !self.history_read.is_empty() && self.down.values().any(|down| down.since_ms.is_none())
     }
 
-    /// Waits for the history read. After `limit`, it continues in the background.
+    /// Waits for the history read. After `limit`, the read continues in the background.
     pub async fn wait_for_start_times(&mut self, health: &Health, limit: Duration) {
         if let Ok(Some(Ok(recorded))) = tokio::time::timeout(limit, self.history_read.join_next()).await {
             self.merge_recorded(&recorded, health);
@@ -144,7 +144,7 @@ impl Tracker {
     }
 }
 
-/// A whole capability, or one of its services.
+/// The key of a whole capability, or of one of its services.
 pub(super) fn subject_key(health: &CapabilityHealth) -> FailedItem {
     FailedItem::Subject(Subject { capability: health.capability, service: health.service.clone() }.id())
 }
@@ -163,8 +163,8 @@ fn failing(health: &Health) -> BTreeSet<FailedItem> {
     hosts.chain(members).chain(capabilities.filter(|it| it.state == State::Lost).map(subject_key)).collect()
 }
 
-/// The entries under which the history records a failure. It has none for the members on a lost host, or for a
-/// capability that is down because one of its services is.
+/// The items under which the history may record this failure. The history has no entry for the members on a lost host,
+/// or for a capability that is down because one of its services is.
 fn causes(failed: &FailedItem, health: &Health) -> Vec<FailedItem> {
     let mut all = vec![failed.clone()];
     match failed {

@@ -23,7 +23,8 @@ use crate::events::HEARTBEAT;
 use crate::source::Source;
 
 const IDLE_AFTER: Duration = Duration::from_secs(60);
-/// An observation takes several intervals if it has to wait for a host that has just failed.
+/// Data is stale after this many intervals. An observation takes several if it has to wait for a host that has just
+/// failed.
 const STALE_INTERVALS: u32 = 6;
 const MIN_STALE: Duration = Duration::from_secs(5);
 /// How long a request waits for the first result of a background task.
@@ -112,7 +113,7 @@ impl Monitor {
     pub fn events(self: Arc<Self>, texts: Texts) -> impl Stream<Item = Live> + Send + 'static {
         let states = self.shared.state.subscribe();
         futures_util::stream::unfold((states, None::<u64>), move |(mut states, sent)| {
-            // A catalogue keeps the service names of the first cluster that it is given.
+            // Use a new `Texts` for each event, because it keeps the service names of the first cluster.
             let (monitor, texts) = (Arc::clone(&self), texts.in_language(texts.language_tag()));
             async move {
                 if sent.is_some() {
@@ -133,7 +134,7 @@ impl Monitor {
         Ok(certificates::view(&self.fresh_observation().await?.observation, texts))
     }
 
-    /// A control host has a copy of the history even if no agent answers.
+    /// Works even if the latest observation failed, because a control host has a copy of the history.
     pub async fn history(&self, query: HistoryQuery, texts: &Texts) -> Result<HistoryView, Failure> {
         let state = self.settled_state().await;
         if ![Stage::Observed, Stage::Unavailable].contains(&state.stage) {

@@ -49,13 +49,13 @@ pub(super) struct TimedObservation {
     pub down_since: DownSince,
     /// Whether a later observation may add entries to `down_since`.
     pub is_loading_start_times: bool,
-    /// No part of the observation is older.
+    /// When the observation started, which bounds the age of its data.
     pub started: DualClockInstant,
     received: DualClockInstant,
 }
 
 impl TimedObservation {
-    /// Cluster time.
+    /// The current time on the cluster's clock.
     pub fn now_ms(&self) -> i64 {
         self.observation.at_ms.saturating_add_unsigned(millis(self.received.age()))
     }
@@ -116,7 +116,8 @@ struct Observer<'s> {
 }
 
 impl Observer<'_> {
-    /// A missing file or key is reported at once. So a source that is still busy at `due` has begun to connect.
+    /// Observes once. A missing cluster file or host key fails immediately, so a source that is still busy at `due` is
+    /// reported as connecting.
     async fn observe(&mut self, due: Instant) -> Result<Observation, ObserveError> {
         let shared = self.shared;
         let mut observing = shared.source.observe();
@@ -173,7 +174,7 @@ impl Observer<'_> {
     }
 
     fn publish_gap(&mut self, stage: Stage, failure: Option<Failure>) {
-        // During the gap, a member may recover and fail again, so the start times are discarded.
+        // While nothing is observed, a member may recover and fail again, so the start times are discarded.
         self.tracker = Tracker::default();
         self.shared.state.send_modify(|state| {
             (state.stage, state.failure) = (stage, failure.map(Arc::new));

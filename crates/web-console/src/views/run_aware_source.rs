@@ -1,4 +1,4 @@
-//! Coordinates a source with the operations that the console runs on the same hosts.
+//! Coordinates the views' data source with the operations that the console runs on the same hosts.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -17,8 +17,8 @@ use crate::source::{Observation, ObserveError, Source};
 /// Shorter than any run that logs in to a host.
 const RUN_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Until a cluster has been seen, it pauses during a run: connecting would upload the binary alongside that run. After a
-/// run, it retries the missing hosts at once.
+/// Wraps a source. Until a cluster has been seen, observation pauses during a run, because both would upload the
+/// binary. After a run, unreachable hosts are retried immediately.
 pub struct RunAwareSource {
     new_source: Box<dyn Fn() -> Arc<dyn Source> + Send + Sync>,
     is_running: Box<dyn Fn() -> bool + Send + Sync>,
@@ -35,7 +35,7 @@ pub struct RunAwareSource {
 }
 
 impl RunAwareSource {
-    /// A new source must try all hosts without delay.
+    /// Each source that `new_source` returns must try all hosts immediately.
     pub fn start(
         new_source: impl Fn() -> Arc<dyn Source> + Send + Sync + 'static,
         is_running: impl Fn() -> bool + Send + Sync + 'static,
@@ -65,7 +65,7 @@ impl RunAwareSource {
     }
 }
 
-/// A run can begin and end between two observations.
+/// Detects runs that begin and end between two observations.
 async fn poll_for_runs(source: Weak<RunAwareSource>) {
     while source.upgrade().map(|source| source.check_for_run()).is_some() {
         tokio::time::sleep(RUN_CHECK_INTERVAL).await;
@@ -102,7 +102,7 @@ impl Source for RunAwareSource {
                 source = self.source();
                 outcome = source.observe().await;
             }
-            // Until now, the previous source has served the other reads.
+            // Replace the source only now, so that the previous one serves other reads during the observation.
             *self.source.lock().unwrap_or_else(PoisonError::into_inner) = source;
             let hosts = outcome.as_ref().map(|it| it.health.hosts.as_slice()).unwrap_or_default();
             self.has_reached_all.store(outcome.is_ok() && hosts.iter().all(|host| host.reached), Relaxed);

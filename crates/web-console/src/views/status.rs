@@ -18,7 +18,7 @@ use crate::api::{
 use crate::source::Observation;
 use crate::survey::planned_endpoint;
 
-/// The notes of members that run, but do not count until they have caught up.
+/// The note codes of members that run, but count as failed until they have caught up.
 const CATCHING_UP: [&str; 3] = ["replication-lags", wire::COPYING, wire::HEALING];
 
 struct StatusMapper<'a> {

@@ -133,7 +133,7 @@ fn the_history_records_only_real_outages() {
 }
 
 #[test]
-fn the_writer_is_shown() {
+fn health_marks_only_the_host_of_the_database_writer() {
     for (fault, expected) in [(Fault::Nothing, [true, false, false]), (Fault::NoWriter, [false; 3])] {
         let health = console_health([Peer::Working; 2], fault);
         assert_eq!(Vec::from_iter(health.hosts.iter().map(|host| host.leads.contains(history::WRITER))), expected);

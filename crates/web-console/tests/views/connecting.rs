@@ -25,7 +25,7 @@ async fn a_slow_first_connection_is_not_shown_as_missing_keys() {
 }
 
 #[tokio::test]
-async fn observation_pauses_during_the_first_run_and_resumes_without_back_off() {
+async fn polling_pauses_during_the_first_deployment_and_resumes_without_backoff() {
     // The first source never connects, as during a long back-off.
     let (stuck, fresh) =
         (scripted(Scenario { lacks_keys: true, ..Scenario::default() }), scripted(Scenario::new(GALERA, &[])));
@@ -50,7 +50,7 @@ async fn observation_pauses_during_the_first_run_and_resumes_without_back_off() 
 }
 
 #[tokio::test]
-async fn the_stage_stays_not_deployed_until_the_first_run_ends() {
+async fn the_cluster_is_shown_as_not_deployed_until_the_first_deployment_ends() {
     let hosts = scripted(Scenario { is_undeployed: true, ..Scenario::default() });
     let (shared, running) = (Arc::clone(&hosts), Arc::new(AtomicBool::new(false)));
     let is_running = Arc::clone(&running);

@@ -10,7 +10,7 @@ use wire::history::{Event, Record};
 use crate::support::{GALERA, NOW_MS, Scenario, english, eventually, start, start_with_idle_time};
 
 #[tokio::test]
-async fn the_last_observation_ages_while_the_source_fails() {
+async fn the_last_observation_is_shown_with_its_age_while_polling_fails() {
     let failed = Scenario { fails: true, ..Scenario::new(GALERA, &[]) };
     for scene in [failed, Scenario::new(GALERA, &["node1", "node2", "node3"])] {
         let (source, monitor) = start(Scenario::new(GALERA, &[]));

@@ -35,7 +35,7 @@ async fn dead_hosts_show_with_their_impact_and_remedy() {
 }
 
 #[tokio::test]
-async fn maintenance_shows_the_tolerance_once_the_host_is_stopped() {
+async fn status_shows_the_tolerance_left_after_stopping_a_host_in_maintenance() {
     for (code, dead, expected) in [
         (wire::code::HOST_MAINTENANCE, vec![], Some(Some(0))),
         (wire::code::HOST_MAINTENANCE, vec!["node2"], Some(None)),

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::Note;
 use crate::database::account::Grant;
 
-/// The server, and the account that it is used with.
+/// The address, account and TLS settings for connecting to an external server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExternalServer {
     /// Name or address.
@@ -86,7 +86,7 @@ pub enum ExternalError {
     NotFromHere(String),
     /// The server offers TLS, but the handshake failed.
     TlsHandshake(String),
-    /// The certificate failed the [`Verification`]. The cause is `untrusted`, `name`, `validity` or `format`.
+    /// The certificate failed the [`TlsVerification`]. The cause is `untrusted`, `name`, `validity` or `format`.
     Certificate { cause: String, error: String },
     /// TLS is required, and the server does not offer it.
     TlsNotOffered,

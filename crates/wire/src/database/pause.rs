@@ -10,9 +10,9 @@ pub const PAUSED: &str = "failoverPaused";
 pub const METRIC: &str = "quorate_database_failover_paused";
 /// Reading key: the host that keeps the writer role during a pause.
 pub const WRITER: &str = "pausedWriter";
-/// Reading key: set on that writer while it cannot commit.
+/// Reading key: set on the writer while it cannot commit during a pause.
 pub const UNAVAILABLE: &str = "writerUnavailable";
-/// The note of a capability whose failover is paused.
+/// The note code of a capability whose failover is paused.
 pub const NOTE: &str = "failover-paused";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,35 +23,35 @@ pub const NFTABLES_TABLE: &str = "quorate_database";
 
 /// The prefix of all the agents' keys in etcd.
 pub const KEY_PREFIX: &str = "quorate/database/";
-/// The key of the record that names the primary, and the prefix of the hosts' reports.
+/// The etcd key of the record that names the primary.
 pub const RECORD_KEY: &str = "quorate/database/record";
 pub const REPORT_KEYS: &str = "quorate/database/hosts/";
 
-/// The note of a replica that has a replication filter, and of one that had.
+/// The note codes of a replica that has a replication filter, and of one that had a filter earlier.
 pub const FILTERED: &str = "replication-filtered";
 pub const WAS_FILTERED: &str = "replication-was-filtered";
-/// The note of a replica whose table checksums differ from the primary's.
+/// The note code of a replica whose table checksums differ from the primary's.
 pub const ROWS_DIFFER: &str = "replication-rows-differ";
 /// A Galera member's tables differ from the majority's.
 pub const GALERA_ROWS_DIFFER: &str = "galera-rows-differ";
 /// Tables differ between Galera members, and no version has a majority.
 pub const GALERA_ROWS_DISPUTED: &str = "galera-rows-disputed";
-/// The note of a replica that has committed a transaction of its own.
+/// The note code of a replica that has committed a transaction of its own.
 pub const ERRANT: &str = "replication-errant";
-/// The note of a former primary whose data is older than that of the replica named by the argument `ahead`.
+/// The note code of a former primary whose data is older than that of the replica named by the argument `ahead`.
 pub const ROLLED_BACK: &str = "replication-rolled-back";
 
-/// The note of a replica that has skipped a transaction.
+/// The note code of a replica that has skipped a transaction.
 pub const SKIPPED: &str = "replication-skipped";
 
-/// The reasons for refusing [`AgentRequest::Rest`].
+/// The note codes with which an agent refuses to stop its server ([`AgentRequest::Rest`]).
 pub const STOP_REFUSALS: [&str; 3] = [LEADS, AWAITS_REPLACEMENT, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";
 pub const AWAITS_REPLACEMENT: &str = "replication-awaits-relief";
 pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 
-/// How long to wait for another replica to become synchronous. A lagging one never does; the primary then continues as
-/// if it had no other replica.
+/// How long to wait for another replica to become synchronous. A lagging replica never does; after this time, the
+/// primary continues as if it had no other replica.
 pub const SYNC_HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,8 +67,8 @@ pub enum AgentRequest {
     Rebuild {},
     /// Compare this replica's tables with the primary's now.
     Verify {},
-    /// Prepare to stop this host's server. Refused with [`LEADS`], [`AWAITS_REPLACEMENT`] or [`MAY_TAKE_OVER`] while the
-    /// server is needed; meanwhile, another replica becomes synchronous.
+    /// Prepare to stop this host's server. Refused with [`IS_PRIMARY`], [`AWAITS_REPLACEMENT`] or [`MAY_TAKE_OVER`]
+    /// while the server is needed; meanwhile, another replica becomes synchronous.
     Rest {},
     /// Pause automatic failover. Only the primary accepts this.
     Pause {},
@@ -223,7 +223,7 @@ pub struct RecordSummary {
 pub struct Server {
     /// The server responds.
     pub up: bool,
-    /// Identifies its current incarnation as a replica.
+    /// Identifies this instance of the server in the list of synchronous replicas.
     pub instance: String,
     pub writable: bool,
     /// The host that it replicates from.

@@ -46,11 +46,11 @@ pub enum SnapshotReply {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         warning: Option<Note>,
     },
-    /// In Base64; empty at its end.
+    /// A chunk of the snapshot in Base64; empty at the end.
     Piece {
         data: String,
     },
     Dropped,
-    /// JSON: the texts of the files, by their names.
+    /// The CA files as JSON: contents by file name.
     Authorities(Option<Secret>),
 }

@@ -1,27 +1,27 @@
-//! Health checks, and the names of their readings.
+//! Kubernetes health checks, and the keys of their readings (the named values in a probe result).
 
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// The reading of a ready node: the version that its kubelet has reported to Kubernetes.
+/// Reading key: the version that a ready node's kubelet has reported to Kubernetes.
 pub const KUBELET_VERSION: &str = "kubeletVersion";
 
-/// The readings of [`Check::Quota`], in bytes, and the usage in percent at which it warns.
+/// Reading keys of [`Check::Quota`]. The values are in bytes.
 pub const ETCD_SIZE: &str = "etcdSize";
 pub const ETCD_QUOTA: &str = "etcdQuota";
 pub const ETCD_QUOTA_WARNING_PERCENT: u64 = 80;
 
-/// Readings of [`Check::PodNetwork`], each a list of nodes separated by spaces: the peers that answered, those that did not,
-/// and, if a DNS query failed, the nodes of the DNS servers.
+/// Reading keys of [`Check::PodNetwork`], each for a list of nodes separated by spaces: the peers that answered, those
+/// that did not, and, if a DNS query failed, the nodes of the DNS servers.
 pub const PEERS_REACHED: &str = "peersReached";
 pub const PEERS_UNREACHED: &str = "peersUnreached";
 pub const DNS_UNANSWERED: &str = "dnsUnanswered";
-/// A reading of [`Check::PodNetwork`] on a node that is ready, but whose probe pod is not.
+/// Reading key of [`Check::PodNetwork`]: set on a node that is ready, but whose probe pod is not.
 pub const NO_PROBE_POD: &str = "noProbePod";
-/// A reading of [`Check::NoBlockedPods`]: some of [`ApiFacts::unfenced_claims`](super::ApiFacts::unfenced_claims), if there are any.
+/// Reading key of [`Check::NoBlockedPods`]: some of the [unfenced PVCs](super::ApiFacts::unfenced_claims), if any.
 pub const UNFENCED_CLAIMS: &str = "unfencedClaims";
-/// A reading of [`Check::NoBlockedPods`]: some of the lost nodes whose pods Kubernetes deliberately does not evict.
+/// Reading key of [`Check::NoBlockedPods`]: some of the lost nodes whose pods Kubernetes deliberately does not evict.
 pub const EVICTION_WITHHELD: &str = "evictionWithheld";
 
 /// A health check of one part of Kubernetes.
@@ -48,13 +48,13 @@ pub enum Check {
     /// This node's probe pod reaches those of other nodes, and resolves a name. The addresses are those of the DNS and API
     /// Services. Not ok if the pods cannot be listed; without readings if this node has no probe pod.
     PodNetwork { dns: SocketAddr, api: SocketAddr },
-    /// This storage class exists, and no claim waits long for a volume.
+    /// This storage class exists, and no PVC waits long for a volume.
     Binds { class: String },
     /// No pod waits for a lost node to be tainted or fenced, or for a volume that another node holds.
     NoBlockedPods,
     /// Kubernetes reports this node as ready, as far as the API can be queried.
     Ready,
-    /// This node does not wait for its network plugin while one of its host-network pods fails to start.
+    /// Fails if this node waits for its network plugin while one of its host-network pods cannot start.
     NetworkPlugin,
     /// The API answers at the address of its service, so kube-proxy works on this node.
     Service { address: SocketAddr },

@@ -31,7 +31,8 @@ pub struct NodeFacts {
     pub self_signed: bool,
     /// The control plane configuration that was last written.
     pub master: Option<ControlPlaneNode>,
-    /// That configuration was seen running, its manifests are unchanged, and no certificate is due for renewal.
+    /// The control plane was seen running with `master`, its manifests are unchanged, and no certificate is due for
+    /// renewal.
     pub whole: bool,
     #[serde(default, skip_serializing_if = "EncryptionFacts::is_empty")]
     pub encryption: EncryptionFacts,
@@ -81,10 +82,10 @@ pub struct ApiFacts {
     /// The key with which all Secrets were last rewritten.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encrypted_with: Option<String>,
-    /// [`super::NodeOperation::TellPods`] is due.
+    /// Pods still get the previous CA or tokens, so [`super::NodeOperation::TellPods`] is due.
     #[serde(default)]
     pub untold_pods: bool,
-    /// [`super::NodeOperation::RestartPods`] is due.
+    /// Pods have read a CA or token before its rotation, so [`super::NodeOperation::RestartPods`] is due.
     #[serde(default)]
     pub outdated_pods: bool,
     /// The nodes by kubelet version.

@@ -1,6 +1,6 @@
 //! Paths and units on a node, and the names of objects in the cluster.
 
-/// The registry accounts, in Docker's format. The kubelet looks for them here.
+/// The kubelet's registry credentials, in Docker's format.
 pub const REGISTRY_ACCOUNTS: &str = "/var/lib/kubelet/config.json";
 
 /// A [`Node`](super::Node) as JSON.
@@ -21,9 +21,10 @@ pub const BRIDGE: &str = "quorate0";
 /// The certificates of Kubernetes' etcd.
 pub const ETCD_CERTIFICATES: &str = "/etc/quorate/kube-etcd";
 
-/// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
+/// Namespace and name of the Secret with which the Rainbond platform connects to Kubernetes' etcd (R517-10).
 pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
-/// The group of the kubeconfigs that Quorate issues. Unlike those of `system:masters`, its permissions can be revoked.
+/// The RBAC group of the kubeconfigs that Quorate issues. Unlike those of `system:masters`, its permissions can be
+/// revoked.
 pub const ADMINS: &str = "quorate:admins";
 
 /// The storage class's provisioner, and the directory of its volumes on the shared storage.

@@ -50,7 +50,7 @@ pub struct ManifestUpdate {
 pub struct ManifestBatch {
     /// The file, for error messages.
     pub source: String,
-    /// It may contain a Secret, whose values an error of the API server could quote.
+    /// The batch may contain a Secret, whose values an error of the API server could quote.
     pub confidential: bool,
     pub text: String,
 }
@@ -79,7 +79,7 @@ impl AccessGrant {
 #[serde(rename_all = "camelCase")]
 pub enum AccessRequest {
     List,
-    /// `certificate`: the public part, by which a grant is recognized as expired or from a former CA.
+    /// Creates a grant. Its `certificate` later shows whether it has expired, or is from a former CA.
     Grant {
         grant: AccessGrant,
         certificate: String,

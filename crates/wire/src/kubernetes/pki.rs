@@ -29,7 +29,7 @@ pub const SNAPSHOT_PKI_FILES: [&str; 8] = [
 /// In [`PKI`]: the CA certificate and key that sign the kubelets' requests. The controller manager rejects a file with
 /// two CAs.
 pub const CLIENT_SIGNER: &str = "client-signer.pem";
-/// In [`PKI`]: the same for the kubelets' serving certificates, which come from [`CA`].
+/// Like [`CLIENT_SIGNER`], for the kubelets' serving certificates, which come from [`CA`].
 pub const SERVER_SIGNER: &str = "server-signer.pem";
 
 /// The name among the cluster's secrets of a file in [`PKI`].

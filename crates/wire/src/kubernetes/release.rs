@@ -11,7 +11,7 @@ pub const BINARIES: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
 /// Debian's packages that a node needs.
 pub const PACKAGES: [&str; 7] =
     ["ca-certificates", "containerd", "containernetworking-plugins", "conntrack", "iproute2", "iptables", "nftables"];
-/// In a bundle's files: the folder with its releases.
+/// The directory with the Kubernetes releases in an air-gapped bundle.
 pub const FOLDER: &str = "kubernetes";
 /// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
 pub const PAUSE: &str = "pause:3.9";
@@ -22,6 +22,7 @@ pub const PAUSE: &str = "pause:3.9";
 pub struct Release {
     pub version: String,
     pub repository: String,
+    /// Whether the node is a control plane node.
     pub master: bool,
 }
 

@@ -53,7 +53,7 @@ pub struct ControlPlaneNode {
     pub kubeadm: String,
     #[serde(default, skip_serializing_if = "FailoverTiming::is_default")]
     pub failover: FailoverTiming,
-    /// Its own API server.
+    /// The node's own API server.
     pub address: SocketAddr,
     /// The endpoint for clients, as `HOST:PORT`.
     pub endpoint: String,

@@ -9,13 +9,14 @@ pub const SUSPENSION: &str = "/etc/systemd/system/kubelet.service.d/quorate-rest
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Suspension {
+    /// The name of the backup set that is being restored.
     pub set: String,
     /// The database and the volumes are restored, and only etcd is left.
     pub data_restored: bool,
 }
 
 impl Suspension {
-    /// The content of [`SUSPENSION`].
+    /// The content of [`SUSPENSION_DROP_IN`].
     pub fn drop_in(&self) -> String {
         let record = serde_json::to_string(self).unwrap_or_default();
         format!(
@@ -33,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_drop_in_records_the_progress() {
+    fn the_kubelet_drop_in_records_the_restore_progress() {
         let suspension = Suspension { set: "20270104T230000Z".to_owned(), data_restored: true };
         assert_eq!(Suspension::parse(&suspension.drop_in()), Some(suspension));
         assert_eq!(Suspension::parse("[Unit]\n"), None);

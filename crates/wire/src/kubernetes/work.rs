@@ -24,7 +24,7 @@ pub enum NodeOperation {
         /// Nodes restart their kubelets one at a time.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         rolling: bool,
-        /// Set like `issued`.
+        /// The serving certificate. Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         serving: Option<IssuedCertificate>,
         /// Set only when sent to a host, never in a plan.
@@ -78,8 +78,7 @@ pub enum NodeOperation {
     StorageClass { name: String },
     /// Through a control plane node: removes a class that [`Self::StorageClass`] created. Its volumes stay.
     NoStorageClass { name: String },
-    /// Through a control plane node: removes the CAs that the API servers no longer trust from the list for servers in
-    /// pods.
+    /// Through a control plane node: removes retired CAs from the client CA list that servers in pods use.
     ForgetAuthorities,
     /// Through a control plane node: updates the CA and the tokens that pods get for the API to the current CA and key.
     TellPods,

@@ -72,7 +72,7 @@ pub struct Image {
     pub manifest: Digest,
     /// If `manifest` is an index: the manifests of the included platforms.
     pub platforms: Vec<Digest>,
-    /// Layers and configurations of all of them.
+    /// The layers and configurations of all its manifests.
     pub layers: Vec<Digest>,
 }
 
@@ -99,7 +99,6 @@ impl Image {
 pub struct Catalogue {
     /// By `repository:tag`, or by `repository@digest`.
     pub images: BTreeMap<String, Image>,
-    /// By their paths.
     pub files: BTreeMap<String, Digest>,
     /// The size of every blob of these images and files.
     pub sizes: BTreeMap<Digest, u64>,
@@ -178,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn names_cannot_escape_their_directory() {
+    fn path_traversal_in_image_and_file_names_is_rejected() {
         let pinned = format!("a/b@{}", Digest::new([7; 32]));
         assert!(is_accepted(
             &["example.com-5000/a__b/c--d:V1.2_x", &pinned],

@@ -1,4 +1,5 @@
-//! The bootstrap pair: the data on its hosts, the status that they exchange, and the CLI's requests to them.
+//! The bootstrap pair, two hosts that serve images and files to an air-gapped cluster: their data, the status that they
+//! exchange, and the CLI's requests to them.
 //!
 //! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] selects the served one.
 
@@ -40,22 +41,22 @@ pub const ANONYMOUS: &str = "anonymous";
 pub const SETTINGS: &str = "/etc/quorate/bootstrap/keeper.json";
 /// The CA with which every host verifies the pair.
 pub const CA_FILE: &str = "/etc/quorate/pki/ca.crt";
-/// On a witness: the highest [`Revision`] that both bootstrap hosts have reached.
+/// On a witness (a third host that polls the pair): the highest [`Revision`] that both bootstrap hosts have reached.
 pub const WITNESS_RECORD: &str = "/var/lib/quorate/witness/revision.json";
 
-/// The reading with the host that answered.
+/// Reading key: the host that answered.
 pub const ANSWERED_BY: &str = "answeredBy";
-/// The reading with the pair's address if the host's resolvers have no reverse record for it.
+/// Reading key: the pair's address, if the host's resolvers have no reverse record for it.
 pub const NO_REVERSE_DNS: &str = "nameless";
-/// The reading with the number of the generation that is served.
+/// Reading key: the number of the generation that is served.
 pub const SERVED: &str = "generation";
-/// The reading with the number of images and files that are not served because they are damaged.
+/// Reading key: the number of images and files that are not served because they are damaged.
 pub const DAMAGED: &str = "damaged";
-/// The standby's reading: for how many seconds the service name has pointed to it, or 0 if it does not.
+/// Reading key on the standby: for how many seconds the service name has pointed to it, or 0 if it does not.
 pub const ON_STANDBY: &str = "standbySeconds";
-/// A reading on any host: the newest generation that it was notified of.
+/// Reading key on any host: the newest generation that it was notified of.
 pub const PUSHED: &str = "pushed";
-/// The same as a metric. A bootstrap host reads it from witnesses that run an earlier release.
+/// The metric of [`PUSHED`]. A bootstrap host reads it from witnesses that run an earlier release.
 pub const PUSHED_METRIC: &str = "quorate_bootstrap_pushed_generation";
 
 /// The content of one bundle.
@@ -65,7 +66,7 @@ pub struct Content {
     pub bundle: String,
     /// When the bundle was built, in seconds since 1970.
     pub created_s: i64,
-    /// The catalogue is a blob like all others.
+    /// The digest of the blob that holds the [`Catalogue`].
     pub catalogue: Digest,
     pub catalogue_size: u64,
     /// The path of one item of each kind, which probes fetch.
@@ -83,8 +84,7 @@ pub struct Generation {
 }
 
 impl Generation {
-    /// The sort key; the greater is newer. Hosts that received separate pushes may have two generations with one
-    /// number.
+    /// The sort key; the greater is newer. Separate pushes may create two generations with the same number.
     pub fn rank(&self) -> (u64, i64) {
         (self.number, self.pushed_ms)
     }
@@ -203,7 +203,7 @@ pub enum Check {
     /// Like [`Self::Serves`], at the address that this host resolves. `by_dns`: the name must come from DNS, not
     /// `/etc/hosts`. `resolvers`: the DNS servers that know the name.
     ByName { service: Service, by_dns: bool, resolvers: Vec<IpAddr> },
-    /// This host's bootstrap daemon reports no damage, and no failure to point the service name.
+    /// This host's bootstrap daemon reports no damage, and no failure to route the service name to the active host.
     Whole,
     /// This host does not yield its virtual IP to its peer, whether on request or because of damage.
     Stands,
@@ -234,6 +234,7 @@ pub enum BootstrapRequest {
     Borrow(BTreeMap<Digest, u64>),
     /// Prepare a generation without serving it yet.
     Stage(Generation),
+    /// Start serving this generation.
     Flip(Generation),
     /// On any host: record that this generation has been served.
     Pushed(u64),
@@ -246,6 +247,7 @@ pub enum BootstrapRequest {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum BootstrapReply {
+    /// The host's generation and uploads.
     Holding {
         generation: Option<Box<Generation>>,
         newest: u64,

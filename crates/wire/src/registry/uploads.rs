@@ -1,4 +1,5 @@
-//! The images that clients have uploaded to the pair. They are stored apart from the generations, and outlive them.
+//! The images that clients have uploaded to the bootstrap pair. They are stored apart from the bundle generations, and
+//! outlive them.
 //!
 //! Two such lists merge in any order: for each name, the last write wins, and a deletion leaves a tombstone.
 
@@ -12,7 +13,7 @@ use super::catalogue::{Catalogue, Digest, Image};
 pub struct Uploaded {
     pub image: Image,
     pub sizes: BTreeMap<Digest, u64>,
-    /// It has had a tag, so it was not uploaded only as part of an index.
+    /// The image has had a tag, so it was not uploaded only as part of an index.
     pub tagged: bool,
 }
 
@@ -21,7 +22,7 @@ pub struct Uploaded {
 #[serde(rename_all = "camelCase")]
 pub struct Upload {
     pub at_ms: i64,
-    /// `None`: it was deleted.
+    /// The image, or `None` if the name was deleted.
     pub is: Option<Uploaded>,
 }
 
@@ -32,7 +33,7 @@ impl Upload {
     }
 }
 
-/// By `repository:tag` and by `repository@digest`.
+/// The latest upload or deletion of each `repository:tag` and `repository@digest`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Uploads(pub BTreeMap<String, Upload>);
 

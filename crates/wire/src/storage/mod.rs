@@ -12,15 +12,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::singleton::ReplicaSet;
 
-/// It also installs the brick server.
+/// This package also installs the brick server.
 pub const PACKAGE: &str = "glusterfs-client";
 pub const CLIENT_PROGRAM: &str = "/usr/sbin/glusterfs";
 /// The command prefix that runs a GlusterFS program in the engine image.
 pub const IMAGE_COMMAND_PREFIX: [&str; 3] = [crate::PROGRAM, "storage", "inside"];
 
 pub const VOLUME: &str = "shared";
-/// GlusterFS serves no directory without this ID, so a brick whose disk is missing does not start. [`PLACE`] records
-/// which brick a directory is.
+/// GlusterFS serves no directory without this ID, so a brick whose disk is missing does not start. [`PLACE_FILE`]
+/// records which brick a directory is.
 pub const VOLUME_ID: &str = "71756f72-6174-4573-8861-726564000001";
 /// In a brick's directory: the data, and the file with the brick's identity.
 pub const DATA: &str = "brick";
@@ -35,10 +35,10 @@ pub const BRICK_WATCH_UNIT: &str = "quorate-brick-watch.service";
 pub const MOUNT_UNIT: &str = "quorate-mount.service";
 pub const MOUNT_WATCH_UNIT: &str = "quorate-mount-watch.service";
 
-/// A host's configuration as a brick, and as a client.
+/// The configuration directories of a host's brick and of its client mount.
 pub const BRICK_DIR: &str = "/etc/quorate/brick";
 pub const MOUNT_DIR: &str = "/etc/quorate/mount";
-/// In both: the volume as clients see it, a [`WatcherConfig`], and the stem of the certificate.
+/// In both directories: the client volume file, a [`WatcherConfig`], and the file stem of the certificate.
 pub const CLIENT: &str = "client.vol";
 pub const WATCH: &str = "watch.json";
 pub const CERTIFICATE: &str = "storage";
@@ -118,24 +118,26 @@ pub fn quorum(bricks: usize) -> usize {
     if bricks == 2 { 1 } else { bricks / 2 + 1 }
 }
 
-/// Readings of a brick: the peers that it knows to be rolled back, and those that it cannot query, separated by spaces.
+/// Reading keys of a brick: the peers that it knows to be rolled back, and those that it cannot query, separated by
+/// spaces.
 pub const ROLLED_BACK: &str = "rolledBack";
 pub const UNCHECKED: &str = "unchecked";
-/// Readings of a brick: the number of paths whose copies differ, and the directories with data saved before a repair.
+/// Reading keys of a brick: the number of paths whose copies differ, and the directories with data saved before a
+/// repair.
 pub const DIVERGENT: &str = "divergent";
 pub const SAVED: &str = "saved";
-/// Reading of a mount: the hosts whose bricks have lost one of its file locks.
+/// Reading key of a mount: the hosts whose bricks have lost one of its file locks.
 pub const LOST_LOCKS: &str = "lostLocks";
 
 /// The observed state of a brick's directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BrickFacts {
-    /// The content of [`PLACE`].
+    /// The content of [`PLACE_FILE`].
     pub place: Option<String>,
-    /// GlusterFS would serve it.
+    /// The directory is initialised, so GlusterFS would serve it.
     pub prepared: bool,
-    /// There are files in it.
+    /// The brick contains files.
     pub filled: bool,
     /// How many earlier bricks have had this place.
     pub generation: u64,
@@ -152,7 +154,7 @@ pub struct BrickFacts {
 #[serde(rename_all = "camelCase")]
 pub struct NewBrick {
     pub directory: PathBuf,
-    /// For [`PLACE`].
+    /// The content to write to [`PLACE_FILE`].
     pub place: String,
     pub subvolume: String,
     /// See [`BrickFacts::generation`].
@@ -166,9 +168,9 @@ pub struct NewBrick {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum VolumeExpansion {
-    /// A brick of the only set adds the directory attributes that a volume with several sets needs.
+    /// On a brick of a volume with one replica set: adds the directory attributes that several sets need.
     Mark { directory: PathBuf },
-    /// Records the new sets in a brick's [`PLACE`], so that it is never served without them.
+    /// Records the new sets in a brick's [`PLACE_FILE`], so that it is never served without them.
     Place { directory: PathBuf, place: String },
     /// Unmounts the volume, and creates [`MOUNT_HOLD_FILE`].
     Hold,

@@ -5,14 +5,14 @@ use serde::{Deserialize, Serialize};
 use crate::disk::Disk;
 use crate::note::Note;
 
-/// The [`Export`] that a host mounts.
+/// Contains the [`Export`] that a host mounts.
 pub const CONFIGURATION: &str = "/etc/quorate/mount/export.json";
 /// NFS 3 needs this unit for locks.
 pub const STATD: &str = "rpc-statd.service";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Export {
-    /// Its name or address.
+    /// The server's name or address.
     pub server: String,
     pub path: String,
     /// The value of the `vers` option. `4` is the latest minor version that the server supports.
@@ -68,6 +68,6 @@ pub enum LockTestResult {
     /// The server granted a lock, but there was no partner to contend for it.
     Granted,
     Refused(String),
-    /// Version 3, and [`STATD`] does not run yet.
+    /// Not tested: the export uses NFS 3, and [`STATD_UNIT`] does not run yet.
     Untried,
 }

@@ -25,7 +25,7 @@ impl Server {
         self.directory.join("files")
     }
 
-    /// Records which clients may reclaim their locks after a restart.
+    /// The directory that records which clients may reclaim their locks after a restart.
     pub fn recovery(&self) -> PathBuf {
         self.directory.join("recovery")
     }

@@ -1,4 +1,4 @@
-//! Single decisions of one host.
+//! Tests of one host's decisions in the Galera writer election.
 
 use super::*;
 

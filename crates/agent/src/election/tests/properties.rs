@@ -1,4 +1,4 @@
-//! Property tests on the simulated cluster.
+//! Property tests of the writer election on a simulated Galera cluster.
 
 use proptest::prelude::*;
 

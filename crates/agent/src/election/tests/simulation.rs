@@ -20,7 +20,7 @@ pub(super) enum Event {
     FlowControl,
     /// DDL on a large table stalls all members, and this one for the given additional time.
     AlterTable(usize, u64),
-    /// Only the sending member's other writes wait for the write set.
+    /// The member sends a large write set, which blocks only its own other writes.
     SendLargeWriteSet(usize),
 }
 
@@ -39,7 +39,7 @@ pub(super) struct Host {
     passes_until: u64,
     pub won_epochs: Vec<u64>,
     in_flight: Option<(Action, u64)>,
-    /// The outcome of its write in flight, once Galera has ordered it.
+    /// The outcome of the write in flight, once Galera has certified it.
     ordered: Option<Outcome>,
     pub stalled_until: u64,
     pub sends_until: u64,

@@ -1,4 +1,4 @@
-//! Compares a bundle with the platform of a cluster file.
+//! Checks that a bundle has everything for the platform that a cluster file installs, such as Rancher.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -39,7 +39,8 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, work_dir: &Path) -> Re
     platform.unmirrored_warning(&images).map_or(Ok(warning), Err)
 }
 
-/// The values may have changed since the bundle was created, so its own list of images is only a fallback.
+/// Renders the chart to list its images, because the Helm values may have changed since the bundle was created.
+/// `None` if Helm, the chart or the values are unavailable.
 fn render(platform: Platform<'_>, bundle: &Bundle, work_dir: &Path) -> Result<Option<BTreeSet<String>>, Note> {
     let helm = read_file(bundle, &bundle_path(&platform.helm_asset(&native_helm_platform()).path))?;
     let Some(helm) = helm.filter(|_| platform.install.inputs.is_some()) else { return Ok(None) };
@@ -53,8 +54,7 @@ fn render(platform: Platform<'_>, bundle: &Bundle, work_dir: &Path) -> Result<Op
     platform.images(&release, &helm, &chart.files, work_dir).map(Some)
 }
 
-/// A warning if the bootstrap pair would no longer serve a version of the platform. `removed` are names in its
-/// catalogue.
+/// A warning if the bootstrap pair would no longer serve a version of the platform without the `removed` items.
 pub fn removed_platform_warning(cluster: &Cluster, removed: &[String]) -> Option<Note> {
     let platform = Platform::for_cluster(cluster)?;
     let versions: Vec<_> = platform.versions(removed).iter().map(ToString::to_string).collect();

@@ -1,4 +1,4 @@
-//! Adds Helm and the chart to a bundle.
+//! Adds Helm and the platform's chart to a bundle.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -19,7 +19,7 @@ use crate::bundles::collector::{Collector, verify_digest};
 use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::upstream;
 
-/// Returns the platform's images, which the caller must add.
+/// Adds Helm, the chart and the image list. Returns the platform's images, which the caller must add.
 pub fn add(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<String>, Note> {
     let sources = &collector.options.recipe.platform;
     if [&sources.chart, &sources.helm_from].into_iter().flatten().any(|source| source.starts_with("http://")) {
@@ -37,7 +37,7 @@ pub fn add(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTre
             (paths.chart, chart.archive),
         ]);
     }
-    // `apply --from` reads these, so an incremental bundle has them too.
+    // `apply --from` reads these files, so they are stored even if the previous bundle has them.
     for (path, bytes) in files {
         let blob = collector.store_blob(&bytes)?;
         collector.register_file(path, blob)?;

@@ -1,4 +1,4 @@
-//! The platform's part of a bundle: Helm, the chart, the images, and a list of these images for each version.
+//! Bundles a platform such as Rancher: Helm, the chart, the images, and a list of these images for each version.
 
 mod check;
 mod collect;
@@ -69,7 +69,7 @@ impl<'c> Platform<'c> {
         paths.into_iter().filter_map(version).collect()
     }
 
-    /// `machine` is an operating system and an architecture, such as `linux/amd64`.
+    /// Helm's download for an operating system and architecture, such as `linux/amd64`.
     fn helm_asset(self, machine: &str) -> Asset {
         let mut parts = machine.split('/');
         let (system, architecture) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
@@ -109,7 +109,7 @@ impl<'c> Platform<'c> {
     }
 }
 
-/// `image` is a full name.
+/// The registry of a fully qualified image name.
 fn registry_of(image: &str) -> &str {
     image.split('/').next().unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use wire::Note;
 use super::{Paths, Platform, find_image, read_blob, read_file, read_image_list};
 use crate::bundles::collector::Collector;
 
-/// Must run after the images are added, because a tag that both versions use gets the new content.
+/// Call this after the new version's images are added, so that a tag that both versions use gets the new content.
 pub fn keep_previous(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<(), Note> {
     let Some(previous_bundle) = collector.options.previous else { return Ok(()) };
     let versions = platform.versions(previous_bundle.catalogue.files.keys());

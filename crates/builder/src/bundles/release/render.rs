@@ -1,4 +1,4 @@
-//! Runs Helm on this machine to find a release's images.
+//! Runs `helm template` on this machine to find the container images of a Helm release.
 #![allow(clippy::disallowed_methods, reason = "only Helm can render a chart")]
 
 use std::collections::BTreeSet;

@@ -14,7 +14,7 @@ const GRANT_TABLES: [&str; 7] =
 /// The account with which the installer creates a schema and an account for each of the platform's services.
 pub const INSTALLER: &str = "quorate-installer";
 
-/// `None` unless the cluster uses MaxScale.
+/// MaxScale's account, if the cluster uses MaxScale.
 pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
     let grant = |privileges: &str, on: String| Grant { privileges: privileges.to_owned(), on };
     let mut grants = vec![grant("REPLICATION CLIENT, SHOW DATABASES", "*.*".to_owned())];
@@ -28,9 +28,9 @@ pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
     })
 }
 
-/// The vendor's guide gives the installer the root account (CP-9). This account has and can grant all privileges inside
-/// schemas, but cannot write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global
-/// privileges.
+/// The account for Cloudpods' installer, ocadm, in place of the root account that the vendor's guide uses (CP-9). It
+/// has and can grant all privileges inside schemas, but cannot write to a read-only server or change replication. ocadm
+/// looks for GRANT OPTION among the global privileges.
 pub fn installer(cluster: &Cluster) -> Option<Resource> {
     let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && placement::prepares_for_installer(cluster);
     let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };

@@ -27,9 +27,9 @@ pub struct Server {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Support {
     Allowed,
-    /// The documentation does not mention it. Holds the documented servers.
+    /// The documentation does not mention the server. The string lists the documented servers.
     Undocumented(&'static str),
-    /// It is known not to work, or the documentation allows only others. Holds the documented servers.
+    /// The server is known not to work, or the documentation excludes it. The string lists the documented servers.
     Refused(&'static str),
     /// Depends on the platform's version, which the cluster file does not specify.
     DependsOnVersion,
@@ -99,7 +99,7 @@ pub fn platform_support(platform: Option<Platform>, server: Server) -> Support {
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
             }
         }
-        // The vendor does not list it, but it has been tested.
+        // Rainbond 6 does not document MariaDB 10.11, but the combination has been tested.
         (_, MariaDb) if platform.is_some_and(Platform::is_rainbond_6) && version == (10, 11) => Allowed,
         (Some(PlatformKind::Rainbond), MariaDb | Compatible(_)) => {
             Undocumented(if profile == Some((5, 1)) { MYSQL_5_6_OR_5_7 } else { MYSQL_5_7_OR_8_0 })

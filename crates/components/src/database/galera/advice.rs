@@ -31,7 +31,8 @@ pub fn seqno(position: &GaleraPosition) -> Option<i64> {
     position.seqno.or(position.start_seqno)
 }
 
-/// `None` while a reachable member is in a primary component. `unreachable` has the reason for each member without facts.
+/// The recovery advice; `None` while a reachable member is in a primary component. `unreachable` has the reason for
+/// each member without facts.
 pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) -> Option<Recovery> {
     // A recovery stops the waiting members, and then finds the positions that they started with.
     let positions: Vec<_> = reachable_members(view)
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_forced_recovery_reports_the_risk_to_etcd() {
+    fn a_forced_galera_recovery_warns_about_its_effect_on_etcd() {
         let mut cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         cluster.hosts[0].roles.retain(|role| !matches!(role, model::Role::Control | model::Role::Etcd));
         for (members, expected) in [
@@ -221,7 +222,7 @@ mod tests {
             assert_eq!(recover_with.is_some(), may_lose_writes, "{members}");
 
             // The operator stops the members listed in the advice. The first pass of `apply` stops those with
-            // `Start::Clear`.
+            // `Start::Prepare`.
             let mut stop = |stops: &dyn Fn(&HostName) -> bool| {
                 for (_, state) in cluster.hosts.iter().zip(&mut states).filter(|(host, _)| stops(&host.name)) {
                     *state = state.trim_start_matches(['r', 'w']);

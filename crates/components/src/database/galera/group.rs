@@ -9,10 +9,10 @@ pub const GROUP_PORT: u16 = 4567;
 /// The note of a Galera member whose primary component has fewer members than the cluster file.
 pub const REDUCED_GROUP_CODE: &str = "galera-cluster-small";
 
-/// If a member that reaches only one peer suspects the other, the reachable peer evicts both, and the quorum is lost.
-/// Behind an MTU black hole, a member must therefore lose its direct and its relayed connection before it suspects a
-/// peer. That takes up to twice `peer_timeout` plus 1.5 s. The keepalive period suits members of earlier releases,
-/// which suspect a peer after 1 s.
+/// Galera's failure detection timeouts. If a member that reaches only one peer suspects the other, the reachable peer
+/// evicts both, and the quorum is lost. Behind an MTU black hole, a member must therefore lose its direct and its
+/// relayed connection before it suspects a peer. That takes up to twice `peer_timeout` plus 1.5 s. The keepalive period
+/// suits members of earlier releases, which suspect a peer after 1 s.
 pub(crate) const TIMING_OPTIONS: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT4S;\
     evs.inactive_timeout=PT10S;evs.install_timeout=PT7S;evs.join_retrans_period=PT0.2S;gmcast.peer_timeout=PT1S;\
     gmcast.time_wait=PT1S;pc.announce_timeout=PT1S";
@@ -43,7 +43,7 @@ pub(crate) fn voters(cluster: &Cluster) -> Vec<&Host> {
     votes
 }
 
-/// Galera matches donors by prefix, so `db1` needs a terminator if there is a `db10`.
+/// A host's Galera node name. Galera matches donors by prefix, so `db1` needs a terminator if there is a `db10`.
 pub fn node_name<'m>(host: &str, mut members: impl Iterator<Item = &'m str>) -> String {
     let is_ambiguous = members.any(|other| other != host && other.starts_with(host));
     format!("{host}{}", if is_ambiguous { "_" } else { "" })

@@ -84,8 +84,8 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     MembershipPlan { starts, disrupted_last: writer, remarks, ..MembershipPlan::default() }
 }
 
-/// A member that joins a serving cluster may need a full state transfer. Members that only wait for each other copy
-/// nothing: they connect quickly or are stuck.
+/// A member's start timeout. One that joins a serving cluster may need a full state transfer. Members that only wait
+/// for each other copy nothing: they connect quickly or are stuck.
 pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
     let joins_later = match start {
         Start::WithFlags { after, .. } => !after.is_empty(),
@@ -107,7 +107,7 @@ pub(super) fn is_waiting(position: &GaleraPosition) -> bool {
     position.unit_active && !position.running
 }
 
-/// The refusal for a server that has never been a member and holds foreign data.
+/// The refusal for a server that has never been a member and has schemas of its own.
 fn foreign_data_refusal((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
     let schemas = &position.foreign_schemas;
     let note = || Note::new("galera-foreign-data").with("hosts", &host.name).with("schemas", schemas.join(", "));
@@ -170,8 +170,7 @@ fn restart_stuck(reached: &ReachableMembers<'_>) -> Starts {
         .collect()
 }
 
-/// `--recover-with` only abandons the unreachable members: a reachable member that is ahead of the named one is
-/// preferred.
+/// The `named` member, or a reachable one that is ahead of it: `--recover-with` abandons only unreachable members.
 fn most_advanced<'a>(named: &'a HostName, reached: &ReachableMembers<'a>) -> &'a HostName {
     let eligible = || reached.iter().filter(|(_, p)| can_bootstrap(p) && p.seqno.is_some());
     let Some((_, own)) = eligible().find(|(host, _)| host.name == *named) else { return named };
@@ -217,7 +216,8 @@ fn bootstrap_flag() -> Resource {
     Resource::Flag { path: BOOTSTRAP_ENV_FILE.into(), content: BOOTSTRAP_OPTION.to_owned() }
 }
 
-/// The others join one at a time, because a view change can abort a member that is catching up.
+/// Starts `leader` with `flags`. The others join one at a time, because a view change can abort a member that is
+/// catching up.
 fn join_in_order(leader: &HostName, flags: Vec<Resource>, reached: &ReachableMembers<'_>) -> Starts {
     let followers = reached.iter().map(|(host, _)| &host.name).filter(|name| *name != leader);
     let mut before = vec![leader.clone()];

@@ -47,7 +47,8 @@ pub const DONORS_ENV_FILE: &str = "/run/quorate/galera-donors.env";
 
 /// Whether a host's server can briefly serve stale reads after a freeze or a partition. `unit` is the frozen unit, or
 /// `None` for the whole host. A Galera member does so until it notices its eviction, because unlike a replicated
-/// database it has no port gate. `wsrep_sync_wait` makes a session's reads wait for the group.
+/// database it has no firewall rule that closes its client port. `wsrep_sync_wait` makes a session's reads wait for the
+/// group.
 pub fn may_serve_stale_reads(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
     unit.is_none_or(|u| u == UNIT) && mode::galera_members(cluster).iter().any(|h| h.name == *host)
 }

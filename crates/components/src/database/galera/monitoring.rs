@@ -19,7 +19,7 @@ const MAX_HEARTBEAT_LAG: u64 = 5;
 /// The name of the probe that reports a member's state and view.
 pub(super) const MEMBER: &str = "member";
 
-/// Reports members that are in another group or miss writes, and foreign members.
+/// Reports members that are in another group or miss writes, and members that are not in the cluster file.
 pub fn cross_member_faults(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
     let seen: Vec<_> = members
         .iter()
@@ -42,7 +42,6 @@ fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note
         .collect()
 }
 
-/// The component has other probes too, such as the disk's.
 fn is_member_probe(report: &ProbeReport) -> bool {
     report.component == ids::GALERA && report.name == MEMBER
 }
@@ -76,9 +75,10 @@ fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
         .collect()
 }
 
-/// Basis of the thresholds: there is one heartbeat per second, and a failover takes about four. Flow control pauses all
-/// writers for one member. A queue of 100 write sets exceeds the provider's limit of 16 (`gcs.fc_limit`), which applies
-/// to every member except a joiner. A rate needs two samples in its window, and Prometheus scrapes once a minute.
+/// Galera's alerts. Basis of the thresholds: there is one heartbeat per second, and a failover takes about four. Flow
+/// control pauses all writers for one member. A queue of 100 write sets exceeds the provider's limit of 16
+/// (`gcs.fc_limit`), which applies to every member except a joiner. A rate needs two samples in its window, and
+/// Prometheus scrapes once a minute.
 pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
     let warning = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
     let own = vec![

@@ -29,8 +29,8 @@ const ADMIN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989)
 /// The password of MaxScale's administrator, which is also that of its database account.
 const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
 const SESSION_FILE: &str = "/etc/maxscale-session.sql";
-/// Members apply writes asynchronously, so a client that reads from another member could miss its own write. MaxScale
-/// runs every line as a statement, so the file cannot contain a comment.
+/// The SQL that starts each session. Members apply writes asynchronously, so a client that reads from another member
+/// could miss its own write. MaxScale runs every line as a statement, so the file cannot contain a comment.
 const SESSION_SQL: &str = "SET SESSION wsrep_sync_wait = 1\n";
 
 /// An instance's listen addresses. Behind a virtual IP it also listens on its host's address, which the other agents
@@ -52,7 +52,7 @@ fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
     cluster.database_members().into_iter().zip(2..).map(member).collect()
 }
 
-/// `None` unless the host runs MaxScale.
+/// The agent's MaxScale settings, if the host runs MaxScale.
 pub(crate) fn settings(cluster: &Cluster, host: &Host) -> Option<MaxscaleSettings> {
     let settings = || MaxscaleSettings { admin: ADMIN, password_file: PASSWORD_FILE.into(), members: members(cluster) };
     Maxscale.hosts(cluster).iter().any(|h| h.name == host.name).then(settings)

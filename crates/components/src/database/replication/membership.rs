@@ -1,7 +1,7 @@
 //! Decides whether and where a replicated database is bootstrapped.
 //!
-//! The agents choose the primary of an existing database, using the record in etcd. This module adds the knowledge that
-//! they lack: that every database host was checked, and none has data that a bootstrap would replace.
+//! The agents choose the primary of an existing database, using the replication record in etcd. This module adds the
+//! knowledge that they lack: that every database host was checked, and none has data that a bootstrap would replace.
 
 use model::HostName;
 use wire::database::replication::{BOOTSTRAP_FLAG, MemberState};

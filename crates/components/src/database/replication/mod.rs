@@ -62,7 +62,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         ..Order::ANY
     },
     replacement_joins_later: true,
-    // The agent serves the copies. systemd holds the port until the socket unit is stopped.
+    // The agent listens on `COPY_PORT`. systemd holds the port until the socket unit is stopped.
     processes: &["mariadbd", "mysqld", "systemd", "quorate"],
     gauges: gauges::ALL,
     ..Descriptor::stateful::<Replication>(ID, Rollout::OneByOne, UNIT)
@@ -74,7 +74,7 @@ impl Component for Replication {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        // The port gate rejects with nftables, and flushes its sets within a transaction.
+        // The agent blocks the client port with nftables reject rules, and flushes their sets within a transaction.
         let gate = FactQuery::Kernel {
             oldest: (4, 10),
             modules: ["nf_tables", "nft_reject_inet"].map(str::to_owned).to_vec(),
@@ -179,8 +179,8 @@ impl Membership for Replication {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::BOOTSTRAP_FLAG))
     }
 
-    /// A host's report holds its lineage, without which it would copy all data again. Only the host that the record
-    /// lists as the primary may resume as the primary.
+    /// Renames hosts in etcd. A host's report there holds the history of its data, without which it would copy all data
+    /// again. Only the host that the replication record lists as the primary may resume as the primary.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let prefixes = Vec::from_iter(mode::is_replicated(view.cluster).then(|| REPORT_KEYS.to_owned()));
         let primary = (RECORD_KEY.to_owned(), "/primary/host".to_owned());
@@ -213,7 +213,8 @@ impl FailureModel for Replication {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        // Failsafe mode adds no tolerance: it needs a running primary and every member, and no host can take over.
+        // Failsafe mode, which serves without etcd, adds no tolerance: it needs a running primary and every member, and
+        // no host can take over.
         capabilities(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
     }
 

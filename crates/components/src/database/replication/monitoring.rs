@@ -9,7 +9,7 @@ use crate::shared::{capacity, ids};
 /// The name of the probe that reports a member's state.
 pub(super) const MEMBER: &str = "member";
 
-/// Reports hosts that claim the primary role at the same time. A former primary must close its port gate before it
+/// Reports hosts that claim the primary role at the same time. A former primary must block its client port before it
 /// learns of its successor, so this is a fault.
 pub(super) fn cross_member_faults(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
@@ -24,8 +24,8 @@ pub(super) fn cross_member_faults(members: &[&Host], reports: &Reports) -> Vec<(
     primaries.iter().map(|h| (h.clone(), Note::new("replication-several-primaries").with("hosts", &names))).collect()
 }
 
-/// Basis of the thresholds: a failover takes under ten seconds with a lease of five, and a replica that catches up
-/// after a restart needs longer than one that is in sync.
+/// The replication alerts. Basis of the thresholds: a failover takes under ten seconds with a lease of five, and a
+/// replica that catches up after a restart needs longer than one that is in sync.
 pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
     let warning =
         |name, hold_s, expression: &str| AlertRule { name, expression: expression.to_owned(), hold_s, critical: false };

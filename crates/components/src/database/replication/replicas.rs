@@ -47,7 +47,7 @@ impl<'a> Replicas<'a> {
         self.maintenance.iter().find(|entry| entry.host == host.0)
     }
 
-    /// If false, the primary continues alone when no replica is left.
+    /// Whether writes block when no replica is left. Otherwise the primary continues alone.
     pub fn blocks_writes(&self) -> bool {
         self.blocks_writes
     }
@@ -61,7 +61,8 @@ impl<'a> Replicas<'a> {
         self.hosts.iter().map(|h| (h, self.statuses.get(h)))
     }
 
-    /// The record with the highest epoch. Within an epoch the primary's copy wins, because the primary changes it.
+    /// The replication record (primary and synchronous replicas) with the highest epoch. Within an epoch the primary's
+    /// copy wins, because the primary changes it.
     pub fn record(&self) -> Option<&'a RecordSummary> {
         let records =
             self.statuses.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));

@@ -219,7 +219,7 @@ fn a_switchover_to_a_replica_with_a_full_disk_is_refused() {
 }
 
 #[test]
-fn the_primarys_copy_of_the_record_takes_precedence() {
+fn the_primarys_copy_of_the_replication_record_takes_precedence() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
     assert_eq!(replicas(&statuses).record().unwrap().sync, ["b"]);

@@ -21,7 +21,7 @@ use wire::{Note, Resource};
 
 use crate::component::HostWork;
 
-/// The CAs and keys that accompany a snapshot: the files of [`WITH_SNAPSHOTS`], by name.
+/// The CAs and keys that accompany a snapshot: the files of [`SNAPSHOT_PKI_FILES`], by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Authorities(BTreeMap<String, Secret>);
 
@@ -36,7 +36,7 @@ impl Authorities {
         Self::gather(|name| files.get(name).cloned().map(Secret::new))
     }
 
-    /// During a rotation, selects the issuing CA and the active signing key.
+    /// Reads and validates the files. During a rotation, selects the issuing CA and the active signing key.
     fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
         let entry = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
         let mut all: BTreeMap<_, _> = SNAPSHOT_PKI_FILES.into_iter().map(entry).collect::<Option<_>>()?;
@@ -63,7 +63,7 @@ impl Authorities {
         self.0.get(SNAPSHOT_PKI_FILES[0]).and_then(|pem| fingerprints(pem.expose()).next()).unwrap_or_default()
     }
 
-    /// The files in the form that [`complete`] takes.
+    /// The files in the form that [`ensure_cas`] takes.
     pub fn to_secrets(&self) -> impl Iterator<Item = (String, Secret)> {
         self.0.iter().map(|(name, text)| (secret_name(name), text.clone()))
     }
@@ -73,7 +73,7 @@ fn fingerprints(certificates: &str) -> impl Iterator<Item = &str> {
     certificates.split("-----BEGIN CERTIFICATE-----\n").skip(1).filter_map(|rest| rest.lines().next())
 }
 
-/// The [fingerprints](Authorities::fingerprint) of the cluster's former CAs.
+/// The [fingerprints](SnapshotPki::fingerprint) of the cluster's former CAs.
 pub fn former_fingerprints(secrets: &ClusterSecrets) -> Vec<String> {
     secrets
         .passwords

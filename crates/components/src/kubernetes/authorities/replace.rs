@@ -49,7 +49,7 @@ fn append(secrets: &mut ClusterSecrets, file: &str, text: &str) {
     secrets.passwords.insert(secret_name(file), Secret::new(format!("{before}{text}")));
 }
 
-/// The token signing key is rotated with the API servers' CA, in the same steps.
+/// Advances the token signing key, which is rotated with the API servers' CA in the same steps.
 fn advance_signing(secrets: &mut ClusterSecrets, phase: RotationPhase) -> Result<(), Error> {
     let ([key, accepted], next) = (TOKEN_SIGNING_KEYS.map(secret_name), next_key_name("sa"));
     let Some(current) = secrets.passwords.get(&key).and_then(public_key) else { return Ok(()) };

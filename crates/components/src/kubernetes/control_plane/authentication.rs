@@ -7,7 +7,7 @@ use super::Pod;
 
 /// The first release that can limit anonymous access to a list of paths without a feature gate.
 const STRUCTURED_SINCE: u32 = 32;
-/// The kubelet's probes, the balancers and the agents have no credentials.
+/// The paths with anonymous access, because the kubelet's probes, the balancers and the agents have no credentials.
 const HEALTH_PATHS: [&str; 3] = ["/healthz", "/livez", "/readyz"];
 /// The algorithms that the structured configuration accepts. The flags default to RS256 alone.
 const ALGORITHMS: &str = "RS256,RS384,RS512,ES256,ES384,ES512,PS256,PS384,PS512";

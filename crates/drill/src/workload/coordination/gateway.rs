@@ -153,7 +153,8 @@ impl Gateway {
     }
 
     /// After a failure, selects the other member with the fewest failures. Like etcd's own clients, this avoids a
-    /// member that is down. Plain round robin would add its timeout to every slow response of the member before it.
+    /// member that is down. Plain round robin would try that member, and time out, after every slow response of the one
+    /// before it.
     fn record_result(&mut self, error: Option<&CallError>) {
         let count = &mut self.failures[self.current];
         *count = match error {

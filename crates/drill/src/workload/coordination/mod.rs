@@ -1,4 +1,4 @@
-//! The etcd clients. One uses all members, as the platform does. Each member also has a dedicated client, so that its
+//! The etcd clients. One uses all members, as applications do. Each member also has a dedicated client, so that its
 //! own responses are recorded and a dead member stalls no other client.
 
 use std::sync::Arc;

@@ -156,7 +156,7 @@ fn a_returning_host_resolves_both_its_agent_and_host_incidents() {
 }
 
 #[test]
-fn a_quick_boot_is_not_the_cause_of_the_loss_before_it() {
+fn a_quick_reboot_is_not_the_cause_of_the_preceding_host_loss() {
     let rows = [(0, HostUnreachable, "a", 0), (0, OutageStarted, "/database", 0), (2, HostBooted, "a", 0)];
     assert_eq!(assert_grouped("a quick boot", &rows)[0].cause.kind, HostUnreachable);
 }
@@ -252,7 +252,7 @@ fn only_an_independent_service_outage_makes_maintenance_unplanned() {
 }
 
 #[test]
-fn an_open_incident_does_not_collect_the_effects_of_a_later_command() {
+fn an_open_incident_excludes_the_effects_of_a_later_command() {
     let (web, moved) = ((0, MemberFailed, "a/service/web", 0), (13, Failover, "a/database", 0));
     // A command starts at second 10. The flag says whether the last entry joins the incident of the first.
     let cases: [(&str, &[Row], bool); 8] = [

@@ -9,7 +9,7 @@ use super::*;
 const DOWN: World = World { serving: None, ..HEALTHY };
 const OFF: World = World { sides: [None; 3], serving: None };
 
-/// The second, the host and the event.
+/// A recorded event: its time in seconds, its host and the event.
 type Row = (i64, &'static str, Event);
 
 fn stopped(second: i64, reason: StopReason, after_seconds: i64) -> Row {
@@ -20,7 +20,7 @@ fn started(second: i64, host: &'static str) -> Row {
     (second, host, Event::CommitsStarted)
 }
 
-/// The phases begin after 20 healthy seconds.
+/// Simulates 20 healthy seconds, and then each phase for its duration in seconds.
 fn simulate(phases: &[(i64, World)], rows: Vec<Row>) -> (Simulation, Timeline) {
     let mut cluster = Simulation::starting_at(0);
     cluster.run(20, HEALTHY);
@@ -58,7 +58,7 @@ fn downtime_is_measured_between_heartbeats() {
 }
 
 #[test]
-fn a_kill_stops_writes_before_the_lease_of_a_stopped_agent_expires() {
+fn a_killed_server_stops_writes_before_its_stopped_agents_lease_expires() {
     for (host, second, seconds) in [("a", 21, 7), ("b", 21, 4), ("a", 26, 4)] {
         let note = Note::new("history-server-killed");
         let kill = Event::Notice { topic: Topic::Repair, component: Some("replication".into()), note };
@@ -93,7 +93,7 @@ fn an_ongoing_write_stall_is_shown() {
 }
 
 #[test]
-fn a_long_power_failure_is_one_incident_with_one_gap() {
+fn a_long_power_failure_is_one_incident_with_one_recording_gap() {
     let rows = vec![stopped(19, HostDown, 0), (615, "a", Event::Booted), started(618, "a")];
     let (cluster, Timeline { incidents, .. }) = simulate(&[(600, OFF), (10, HEALTHY)], rows);
     let expected = [
@@ -111,7 +111,7 @@ fn awaiting_replica(second: i64) -> (i64, &'static str, Event) {
 }
 
 #[test]
-fn a_short_wait_for_a_replica_explains_its_outage() {
+fn a_short_wait_for_a_replica_is_reported_as_the_outage_cause() {
     let (_, Timeline { incidents, .. }) = simulate(&[(2, DOWN), (10, HEALTHY)], vec![awaiting_replica(20)]);
     assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [Kind::WritesBlocked]);
 }

@@ -14,7 +14,8 @@ pub(super) struct Download<'a> {
     store: &'a Store,
     key: String,
     offset: u64,
-    /// Known after the first range. Later ranges end there: Alibaba's OSS answers a longer one with the whole object.
+    /// The object's size, known after the first range. Later ranges must not exceed it, or Alibaba's OSS returns the
+    /// whole object.
     size: Option<u64>,
     /// The rest of the response of a store that ignored the range.
     stream: Option<BodyReader<'static>>,

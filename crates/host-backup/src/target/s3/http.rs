@@ -24,7 +24,7 @@ pub(super) type Response = ureq::http::Response<ureq::Body>;
 
 pub(super) struct RetryPolicy {
     pub outage_timeout: Duration,
-    /// The limit for the next request. It is zero after an outage, so that each cleanup step does not wait again.
+    /// How long the next request is retried. It is zero after an outage, so that each cleanup step does not wait again.
     limit: Mutex<Duration>,
 }
 

@@ -1,4 +1,4 @@
-//! An S3-compatible store, by signed requests over HTTP (Signature Version 4).
+//! A client for an S3-compatible store, using signed requests over HTTP (Signature Version 4).
 //!
 //! Objects are uploaded in parts and downloaded in ranges, so that every request is short and can be retried. One part
 //! at a time is in memory. Comments name the stores that differ from Amazon S3, and how.
@@ -25,7 +25,7 @@ use download::Download;
 use http::{ErrorResponse, RESPONSE_TIMEOUT, Response, RetryPolicy, normalize_namespace, read_body};
 use upload::Upload;
 
-/// How long a signed request may be used; longer than any one takes.
+/// How long a signed request is valid. This is longer than any request takes.
 const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
 /// The error codes of stores that require virtual-hosted URLs: Alibaba's OSS, and Tencent's COS for buckets since 2024.
 const VIRTUAL_HOST_REQUIRED: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];

@@ -184,7 +184,7 @@ fn uploads_have_the_md5_that_object_lock_requires() {
 }
 
 #[test]
-fn googles_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
+fn gcs_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
     for namespace in ["http://doc.s3.amazonaws.com/2006-03-01", "", AMAZON_NAMESPACE] {
         let (store, _) = mock_store(move |request, _| match request.method.as_str() {
             "DELETE" if request.target.contains("bucketless") => error(404, "NoSuchBucket", "no such bucket"),
@@ -263,7 +263,7 @@ fn old_interrupted_uploads_of_this_host_are_aborted() {
 
 const RANGE: usize = super::download::RANGE_BYTES as usize;
 
-/// The pattern's length does not divide the range size, so a wrong offset is detected.
+/// Test data. The pattern's length does not divide the range size, so a wrong offset is detected.
 fn content(size: usize) -> String {
     "0123456".repeat(size / 7 + 1)[..size].to_owned()
 }

@@ -16,7 +16,7 @@ use super::super::Object;
 use super::http::{ErrorResponse, element, normalize_namespace, read_body};
 use super::{SIGNATURE_VALIDITY, Store};
 
-/// The size of the first parts. A store accepts 10,000 parts, so later ones grow, and 880 GB fit.
+/// The size of the first parts. S3 allows 10,000 parts, so later parts are larger, which allows objects of 880 GB.
 const PART_BYTES: usize = 16 << 20;
 /// The part size grows by [`PART_BYTES`] after every this many parts.
 const PARTS_PER_SIZE: usize = 1000;
@@ -30,7 +30,6 @@ pub(super) struct Upload<'a> {
     /// The multipart upload ID, once there is more than one part.
     upload_id: Option<String>,
     etags: Vec<String>,
-    /// Bytes in the parts that were sent.
     sent_bytes: u64,
 }
 

@@ -27,7 +27,7 @@ use rustls::ClientConnection;
 use tempfile::TempDir;
 use wire::Verification;
 
-/// The library connects at once. The timeout only ends the thread if that fails.
+/// Ends the relay thread if the client library never connects. It normally connects at once.
 const ACCEPT_TIMEOUT_MS: u16 = 30_000;
 /// The request for TLS is the beginning of the login packet: capabilities, packet size and character set, but no user.
 const TLS_REQUEST_LENGTH: usize = 32;
@@ -145,7 +145,8 @@ fn log_in(client: &mut UnixStream, tls: &mut ClientConnection, server: &mut TcpS
     }
 }
 
-/// The lower 16 flags. They follow the server's version, its NUL, the connection ID, 8 bytes of the nonce and a filler.
+/// The lower 16 capability flags in the server's greeting. They follow the server's version, its NUL, the connection
+/// ID, 8 bytes of the nonce and a filler.
 fn capabilities(greeting: &[u8]) -> Option<CapabilityFlags> {
     let version_end = greeting.iter().position(|byte| *byte == 0)?;
     let flags = greeting.get(version_end + 1 + 4 + 8 + 1..)?.first_chunk()?;
@@ -162,7 +163,7 @@ fn read_packet(stream: &mut impl Read) -> io::Result<(u8, Vec<u8>)> {
     Ok((sequence, payload))
 }
 
-/// The payload is one that [`read_packet`] returned, so its length fits in three bytes.
+/// Writes a packet. The payload must come from [`read_packet`], so that its length fits in three bytes.
 fn write_packet(stream: &mut impl Write, sequence: u8, payload: &[u8]) -> io::Result<()> {
     let [low, middle, high, ..] = payload.len().to_le_bytes();
     stream.write_all(&[[low, middle, high, sequence].as_slice(), payload].concat())?;

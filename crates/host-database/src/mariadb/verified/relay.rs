@@ -1,4 +1,4 @@
-//! Copies a session's bytes between the library's socket and the TLS connection.
+//! Copies a session's bytes between the MySQL client library's socket and the TLS connection.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

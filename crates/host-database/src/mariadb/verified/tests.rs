@@ -1,5 +1,5 @@
-//! Tests logins at a TLS listener that implements enough of the protocol to receive a password. `import::certificates`
-//! has real servers.
+//! Tests logins at a TLS listener that implements enough of the protocol to receive a password. The
+//! `import::certificates` tests use real servers.
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -121,7 +121,7 @@ fn a_verified_server_receives_the_password_and_a_large_statement() {
 }
 
 #[test]
-fn a_rejected_server_receives_only_the_request_for_tls() {
+fn a_server_with_a_rejected_certificate_receives_no_credentials() {
     let (ca, other) = (new_ca("ours"), new_ca("other"));
     for (config, trusted, checks_name, expected) in [
         (server_config(&other, "127.0.0.1", 3000), ca.pem(), false, "untrusted"),
@@ -151,7 +151,7 @@ fn a_ca_certificate_used_as_server_certificate_gets_a_readable_error() {
 }
 
 #[test]
-fn a_server_without_tls_receives_nothing() {
+fn a_server_without_tls_receives_no_packets() {
     assert_eq!(session(None, (&new_ca("ours").pem(), false), "DO 1"), (Err(ExternalError::TlsNotOffered), vec![]));
 }
 

@@ -29,7 +29,7 @@ struct DonorGuard;
 
 impl DonorGuard {
     fn try_acquire() -> Option<Self> {
-        // Not `then_some`: it would drop a guard on a refusal too, and so release the clone in progress.
+        // `then_some` would create and drop a guard on a refusal too, which would clear the flag during a clone.
         if IS_DONATING.swap(true, Ordering::AcqRel) {
             return None;
         }
@@ -134,7 +134,7 @@ fn supervise_backup(backup_pid: &Mutex<Option<u32>>, socket: &TcpStream) {
             // `Interrupted` occurs when the agent resumes after it was suspended.
             matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut | io::ErrorKind::Interrupted)
         });
-        // The child is reaped only after its PID is removed from `running`, so the PID cannot have been reused.
+        // The child is reaped only after its PID is removed from `backup_pid`, so the PID cannot have been reused.
         let backup_pid = backup_pid.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(pid) = *backup_pid else { return };
         if !is_connected {
@@ -150,9 +150,9 @@ fn supervise_backup(backup_pid: &Mutex<Option<u32>>, socket: &TcpStream) {
 }
 
 /// Breaks a deadlock: the backup waits for in-flight commits, which with `onReplicaLoss: block` wait for a replica,
-/// which waits for the backup. The commits are completed, and their clients are disconnected without a result. After
-/// five seconds, the synchronous replica has been removed from the record or this host has been fenced, so no other
-/// host may become the primary without these commits.
+/// which waits for the backup. The commits are completed, and their clients are disconnected without a result. Only
+/// commits that have waited five seconds are released. By then, etcd no longer lists the replica as synchronous or this
+/// host is fenced, so no host that lacks them can be promoted.
 fn release_blocking_commits() -> Result<(), SessionError> {
     let mut session = Session::open(IO_TIMEOUT)?;
     let waiting = "SELECT ID FROM information_schema.PROCESSLIST \

@@ -24,7 +24,7 @@ pub enum Head {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         estimate: Option<u64>,
     },
-    /// Binary logs follow, each with its name before it.
+    /// Binary logs follow, each after a header message.
     Logs,
     Refused(String),
 }
@@ -33,6 +33,7 @@ pub enum Head {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum End {
+    /// The backup is complete.
     Whole,
     Failed(String),
 }
@@ -86,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_truncated_stream_is_an_error() {
+    fn a_truncated_clone_stream_is_an_error() {
         let mut wire = Vec::new();
         write_message(&mut wire, &Head::Coming { bytes: 7, estimate: None }).unwrap();
         write_frame(&mut wire, b"abc").unwrap();

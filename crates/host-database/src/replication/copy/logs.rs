@@ -29,7 +29,7 @@ pub struct LogSelection {
     pub after: Option<(i64, u32)>,
 }
 
-/// One closed log.
+/// A closed binary log: its sequence number, and its start and end in Unix time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Log {

@@ -150,7 +150,7 @@ fn chown_recursively(path: &Path, owner: &fs::Metadata) -> io::Result<()> {
     Ok(())
 }
 
-/// The third field of mariabackup's line: file, offset, GTID.
+/// Parses mariabackup's binlog info, whose fields are file, offset and GTID.
 fn parse_gtid(info: &str) -> Option<Position> {
     info.lines().next()?.split('\t').nth(2)?.trim().parse().ok()
 }

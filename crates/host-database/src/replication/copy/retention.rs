@@ -9,10 +9,10 @@ use wire::{Disk, Note};
 use super::{REPLACED_DIR, clone_size};
 use crate::replication::COMPONENT;
 
-/// The prefix of the directories, inside the latest replaced data, that hold earlier generations.
+/// The prefix of the numbered directories in [`REPLACED_DIR`]. Each holds the data that one earlier clone replaced.
 const GENERATION_PREFIX: &str = ".earlier-";
 
-/// Moves the latest replaced data into a generation of its own.
+/// Moves the latest replaced data into a new numbered directory.
 pub(super) fn archive(data: &Path) -> io::Result<()> {
     let old = data.join(REPLACED_DIR);
     let (earlier, latest) = entries(&old);
@@ -24,8 +24,8 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Deletes generations, oldest first, until a quarter of the disk stays free after a clone of `needed` bytes.
-/// Deletes nothing if the clone would not fit even then.
+/// Deletes replaced data, oldest first, until a quarter of the disk stays free after a clone of `needed` bytes. Deletes
+/// nothing if the clone would not fit even then.
 pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_low_on_space =
         |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
@@ -41,7 +41,7 @@ pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Dis
     Ok(())
 }
 
-/// The earlier generations in order, and all other entries.
+/// The numbered directories in order, and all other entries.
 fn entries(old: &Path) -> (Vec<(u64, PathBuf)>, Vec<PathBuf>) {
     let (mut earlier, mut latest) = (Vec::new(), Vec::new());
     for entry in fs::read_dir(old).into_iter().flatten().flatten() {

@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn repair_without_a_swap_marker_changes_nothing() {
+    fn resuming_without_a_swap_marker_changes_nothing() {
         let dir = Dir::new("none");
         repair(&dir.0).unwrap();
         assert_eq!(fs::read_to_string(dir.0.join("ibdata1")).unwrap(), "old");

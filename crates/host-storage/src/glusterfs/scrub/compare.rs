@@ -20,7 +20,7 @@ use crate::glusterfs::temporary_mount::TemporaryMount;
 
 #[derive(PartialEq)]
 pub(super) enum Comparison {
-    /// Also if a brick lacks the path: comparing the parent directory detects that.
+    /// Includes a path that a brick lacks, which the comparison of the parent directory detects.
     Equal,
     /// The path is being written or healed.
     Busy,
@@ -87,7 +87,8 @@ fn digest(file: &Path) -> io::Result<Digest> {
 }
 
 impl MountedSet {
-    /// `user` names a subdirectory for the mount points, so that concurrent callers do not collide.
+    /// Mounts the other bricks. `user` names a subdirectory for the mount points, so that concurrent callers do not
+    /// collide.
     pub fn mount(watch: &WatcherConfig, user: &str) -> io::Result<Self> {
         let points = Path::new("/run/quorate-brick/scrub").join(user);
         let mount = |position| Ok((position, TemporaryMount::of_brick(position, &points.join(subvolume(position)))?));

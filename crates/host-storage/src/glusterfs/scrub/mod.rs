@@ -70,7 +70,7 @@ fn divergence_note(watch: &WatcherConfig, count: usize, paths: impl Iterator<Ite
 }
 
 impl Summary {
-    /// The paths are included only for root, which can read the suspects.
+    /// A warning about divergent files. It includes their paths only for root, which can read the list of suspects.
     pub fn note(&self, watch: &WatcherConfig) -> Option<Note> {
         let paths = self.divergent.iter().filter_map(|key| suspect(key));
         (!self.divergent.is_empty()).then(|| divergence_note(watch, self.divergent.len(), paths))
@@ -115,7 +115,7 @@ fn repeat(pause: Duration, mut work: impl FnMut(&WatcherConfig) -> io::Result<()
     });
 }
 
-/// Separate threads, because a full scan can take days.
+/// Starts the scans and repairs on separate threads, because a full scan can take days.
 pub(super) fn start() {
     repeat(2 * CHANGE_SCAN_INTERVAL, |watch| {
         let now = now_ms() / 1000;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const SUMMARY: &str = "/run/quorate-brick/scrub.json";
 
-/// Paths are hashed, because agents serve this without authentication.
+/// Paths are hashed, because agents serve the summary without authentication.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Summary {
     pub divergent: BTreeSet<String>,

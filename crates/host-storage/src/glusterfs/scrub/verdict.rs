@@ -47,7 +47,7 @@ pub(super) fn positions_where(replicas: &Replicas, matches: impl Fn(&Replica) ->
     replicas.iter().filter(|(_, replica)| matches(replica)).map(|(position, _)| *position).collect()
 }
 
-/// `edited`: the local file was modified without GlusterFS, which breaks a tie.
+/// Compares the local copy with the majority. `edited` (it was modified without GlusterFS) breaks a tie.
 pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verdict {
     let all = || replicas.values();
     if all().any(|other| other.names != own.names) {

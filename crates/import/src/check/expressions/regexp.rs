@@ -8,10 +8,10 @@ use crate::check::context::Context;
 use crate::check::statement::Statement;
 use crate::lexer::Kind;
 
-/// MariaDB's number of arguments. It lacks MySQL's position, occurrence and match type.
+/// Each function with its number of arguments in MariaDB, which lacks MySQL's position, occurrence and match type.
 const FUNCTIONS: [(&str, usize); 3] = [("REGEXP_INSTR", 2), ("REGEXP_REPLACE", 3), ("REGEXP_SUBSTR", 2)];
 
-/// Does nothing unless a call of such a function starts at `index`.
+/// Converts or reports the call of one of [`FUNCTIONS`] that starts at `index`, if any.
 pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, index: usize, subject: &str) {
     let function = FUNCTIONS.iter().find(|(name, _)| statement.is(index, name) && statement.is(index + 1, "("));
     let Some((name, count)) = function else { return };
@@ -27,7 +27,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
     }
 }
 
-/// Whether the argument has changed; `None` if it cannot be converted.
+/// Converts the replacement of `REGEXP_REPLACE`. Returns whether it changed; `None` if it cannot be converted.
 fn rewrite_replacement(statement: &mut Statement<'_>, argument: Range<usize>) -> Option<bool> {
     let last = argument.end - 1;
     let has_introducer = argument.len() == 2 && statement.text(argument.start).starts_with('_');

@@ -100,7 +100,7 @@ fn only_native_password_hashes_are_imported_and_hashes_are_redacted() {
 }
 
 #[test]
-fn default_roles_stay_active() {
+fn imported_accounts_keep_the_privileges_of_their_default_roles() {
     let role = |name: &str, privilege: &str| {
         let grant = format!("GRANT {privilege} ON `shop`.* TO a");
         Account { is_role: true, ..account(name, "%", &[grant.as_str()]) }

@@ -319,7 +319,7 @@ fn the_recommended_sql_mode_clears_the_fractional_seconds_warning() {
 }
 
 #[test]
-fn a_refused_column_does_not_affect_a_table_with_a_similar_name() {
+fn a_refused_column_marks_only_its_own_table_as_refused() {
     let plan = convert("9.6.0", "CREATE TABLE items (e vector(3))", "10.11");
     assert_eq!(["shop.items", "shop.item"].map(|name| plan.refuses(name)), [true, false]);
 }

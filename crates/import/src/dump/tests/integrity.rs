@@ -89,7 +89,7 @@ fn every_truncation_of_a_complete_dump_is_reported() {
 }
 
 #[test]
-fn a_complete_dump_does_not_hide_a_truncated_one_before_it() {
+fn a_truncated_dump_followed_by_a_complete_dump_is_refused() {
     let cut = &MYSQLDUMP[..MYSQLDUMP.find("DROP TABLE").unwrap()];
     assert_eq!(refusal(format!("{cut}{MYSQLDUMP}")).0, "no-trailer");
 }

@@ -7,7 +7,7 @@ fn file(settings: &str, value: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn consecutive_statements_share_a_batch() {
+fn consecutive_inserts_into_one_table_share_a_batch() {
     let (summary, batches) = read_ok(MYSQLDUMP);
     let [batch] = batches.as_slice() else { panic!("{batches:?}") };
     assert_eq!(

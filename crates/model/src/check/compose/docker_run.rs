@@ -8,7 +8,8 @@ use crate::{codes, suggest};
 /// Options that only concern the terminal, or that the systemd unit makes unnecessary.
 const IGNORED_OPTIONS: [&str; 4] = ["--detach", "--interactive", "--rm", "--tty"];
 
-/// Only the string form is read: a list that starts Docker by its path is an ordinary command.
+/// Converts the command line to `run` keys. Only the string form is converted: a list that starts Docker by its path is
+/// an ordinary command.
 pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
     let Some(At { value: OrText::Text(line), span }) = run.command.as_ref().filter(|_| run.image.is_none()) else {
         return;

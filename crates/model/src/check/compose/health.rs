@@ -14,7 +14,7 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
         found.warn("health-timing", &[("service", name)]);
     }
     if let Some((At { value, span }, run)) = health.start_period.take().zip(service.run.as_mut()) {
-        // Docker starts counting failures after this period; it is no deadline.
+        // Docker only starts counting failures after `start_period`, so add the default startup timeout to it.
         match units::seconds(&value).map(|seconds| At { value: seconds.saturating_add(DEFAULT_START_S.into()), span }) {
             Some(limit) => merge_alias("startSeconds", &mut run.value.start_seconds, Some(limit), found),
             None => report_unsupported("duration", span, found),
@@ -44,7 +44,7 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
             return;
         }
     };
-    // The hosts may have neither curl nor wget.
+    // Prefer a native HTTP check, because the hosts may have neither curl nor wget.
     if health.http.is_none() && fetched_url(&argv).is_some_and(|url| set_url(health, url, found)) {
         return;
     }

@@ -47,7 +47,7 @@ fn merge_alias<T>(key: &str, canonical: &mut Option<At<T>>, alias: Option<At<T>>
     }
 }
 
-/// Compose has no `run`: its keys are directly under the service.
+/// Moves container keys, which Compose has directly under the service, into `run`.
 fn move_keys_into_run(service: &mut raw::Service, found: &mut Findings) {
     macro_rules! gather {
         ($($key:ident),*) => {$(
@@ -75,7 +75,7 @@ fn split(line: &str, span: Span) -> Option<Vec<At<String>>> {
 }
 
 fn has_unquoted_operator(line: &str, span: Span) -> bool {
-    // Splitting removes quotes and backslashes, so each one leaves a mark that no operator starts with.
+    // Splitting removes quotes and backslashes. Add `_` to each, so that a quoted operator is not recognised.
     let escapes = line.replace("\\\n", "").replace(r"\\", "_").replace('\\', r"_\");
     let marked = escapes.replace('\'', "'_").replace('"', "\"_");
     split(&marked, span).is_some_and(|words| words.iter().any(|word| is_shell_operator(&word.value)))
@@ -97,7 +97,7 @@ fn split_arguments(at: At<CommandLine>, found: &mut Findings) -> Vec<At<String>>
     list.unwrap_or_default()
 }
 
-/// Compose writes a dollar sign as `$$`.
+/// Converts Compose's `$$` to a literal dollar sign.
 fn unescape(at: &mut At<String>) {
     at.value = at.value.replace("$$", "$");
 }

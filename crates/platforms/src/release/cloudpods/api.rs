@@ -32,7 +32,7 @@ fn send(http: Http<'_>, request: &HttpRequest) -> Result<HttpResponse, Note> {
     find(http, request)?.ok_or_else(|| unexpected_status(request, 404))
 }
 
-/// A session of `sysadmin`, the operator's own account, which cannot use the console.
+/// A session of `sysadmin`, the account of the Cloudpods operator, which cannot use the console.
 struct Keystone<'a> {
     http: Http<'a>,
     url: String,

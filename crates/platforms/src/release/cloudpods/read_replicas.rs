@@ -1,4 +1,4 @@
-//! Read-only replicas of region, the compute service.
+//! Read-only replicas of `region`, the compute service of Cloudpods.
 //!
 //! After each login, the console requests the user's details, which the API gateway reads from region. If region is
 //! down, the gateway waits up to a minute. It reads from the replicas instead if the service catalog lists them.
@@ -26,8 +26,8 @@ fn set_paused(kubernetes: &dyn Kubernetes, paused: bool) -> Result<(), Note> {
     kubernetes.merge(&deployment_path(DEPLOYMENT), &json!({ "spec": { "paused": paused } }))
 }
 
-/// A new replica would migrate the database at the same time as region. The old replicas keep running until [`resume`]:
-/// without any, the operator fails before it removes them from the catalog.
+/// Pauses the replicas' rollout, because a new replica would migrate the database at the same time as region. The old
+/// replicas keep running until [`resume`]: without any, the operator fails before it removes them from the catalog.
 pub(super) fn pause_for_upgrade(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let is_upgrade = |object: Value| object["spec"]["version"] != release.values["cluster"]["version"];
     if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_some() && kubernetes.get(CLUSTER_PATH)?.is_some_and(is_upgrade)
@@ -53,7 +53,8 @@ pub(super) fn are_used(spec: &Value) -> bool {
         && ["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key))
 }
 
-/// Starts a rollout. The operator keeps the change until the OnecloudCluster changes that template.
+/// Patches a Deployment's pod template, and returns a pending error until the next check. The operator keeps the patch
+/// until the OnecloudCluster changes that template.
 fn change_template(name: &str, template: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     kubernetes.merge(&deployment_path(name), &json!({ "spec": { "template": template } })).and(Err(pending(name)))
 }
@@ -69,8 +70,8 @@ pub(super) fn keep_on_their_nodes(kubernetes: &dyn Kubernetes) -> Result<(), Not
     change_template(DEPLOYMENT, &json!({ "spec": { "tolerations": tolerations } }), kubernetes)
 }
 
-/// A gateway reads the catalog only at startup. It also keeps its connections, which should go to its own node, so the
-/// services that it calls must be spread first.
+/// Restarts the API gateway, which reads the service catalog only at startup. It also keeps its connections, which
+/// should go to its own node, so the services that it calls must be spread first.
 pub(super) fn restart_gateway_once(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let uid = &require(kubernetes, &deployment_path(DEPLOYMENT))?["metadata"]["uid"];
     let gateway = require(kubernetes, &deployment_path(GATEWAY))?;

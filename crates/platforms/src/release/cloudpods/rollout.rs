@@ -1,4 +1,4 @@
-//! Waits for the operator to reconcile, and adds the replicas.
+//! Waits for the Cloudpods operator to reconcile, and then scales up the replicated services.
 
 use serde_json::{Map, json};
 use wire::Note;
@@ -9,7 +9,7 @@ use super::settings::Settings;
 use super::{CLUSTER_PATH, KIND, Kubernetes, NAMESPACE, deployment_path, pending, read_replicas, require};
 use crate::release::{Replicas, spread};
 
-/// The gateway keeps its connections, so the services that it calls come before it.
+/// The Deployments to spread across nodes. The API gateway keeps its connections, so its backends come before it.
 pub(super) fn replicas() -> Vec<Replicas> {
     let services = services::replicated().map(|service| (service.deployment, service.name));
     let all = [(read_replicas::DEPLOYMENT, read_replicas::APP)].into_iter().chain(services);

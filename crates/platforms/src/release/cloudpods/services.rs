@@ -1,4 +1,4 @@
-//! The services that the operator starts for the product version CMP, and their images.
+//! The services that the Cloudpods operator starts for the multi-cloud edition (CMP), and their images.
 //!
 //! The source is `pkg/apis/onecloud/v1alpha1/defaults.go` of cloudpods-operator 3.11 and 4.0.
 
@@ -97,7 +97,7 @@ fn repository<'v>(spec: &'v Value, part: &'v Value) -> &'v str {
     text(&part["repository"]).or(text(&spec["imageRepository"])).unwrap_or_default()
 }
 
-/// `tag` is the default of an image that does not follow Cloudpods' version.
+/// An image reference. `tag` is the default tag for an image that does not follow Cloudpods' version.
 fn image(spec: &Value, part: &Value, name: &str, tag: Option<&str>) -> String {
     let tag = text(&part["tag"]).or(tag).or(text(&spec["version"])).unwrap_or_default();
     format!("{}/{}:{tag}", repository(spec, part), text(&part["imageName"]).unwrap_or(name))

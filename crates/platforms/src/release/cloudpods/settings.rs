@@ -1,4 +1,4 @@
-//! The chart's values and the patch of its OnecloudCluster.
+//! The Helm values of Cloudpods, and the patch for its OnecloudCluster resource.
 
 use model::{Cluster, EndpointKind, Version};
 use serde::{Deserialize, Serialize};
@@ -11,10 +11,10 @@ use crate::shared::database::accounts::INSTALLER;
 use crate::site::{Site, quoting_warning, yaml_string};
 
 const OLDEST: Version = Version(3, 11, 0);
-/// The image service writes to this directory of its node. Its volume claim holds no data, and only pins it there.
+/// The node directory that the image service writes to. The service's PVC holds no data, and only pins it to the node.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
 const MAX_REPLICAS: usize = 3;
-/// The name of the Service at the endpoint's address, as `handover` prints it.
+/// The name of the console's Service. It matches the one that `quorate handover` prints.
 const CONSOLE: &str = "console";
 
 /// The input of the steps that run on a host.
@@ -42,7 +42,7 @@ fn storage_class(cluster: &Cluster) -> Option<&str> {
 fn cluster_patch() -> Patch {
     // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all gateway workers for 40 s.
     let dns = json!({ "options": [{ "name": "timeout", "value": "1" }, { "name": "attempts", "value": "5" }] });
-    // With a replica on every node, a required rule would block each rolling update.
+    // With a replica on every node, a required anti-affinity rule would block each rolling update.
     let affinity = |app: &str| crate::replicas::anti_affinity("app", app, 0);
     let spread = |service: &services::Service| {
         let spec =

@@ -45,7 +45,7 @@ impl FakeKubernetes {
         self.0.borrow()[path].clone()
     }
 
-    /// One complete pass of the operator.
+    /// Simulates one reconciliation by the Cloudpods operator.
     fn reconcile(&self) {
         for service in services::ALL {
             let spec = self.at(CLUSTER_PATH)["spec"].take();
@@ -103,7 +103,7 @@ impl Kubernetes for FakeKubernetes {
     }
 }
 
-/// Answers with these statuses and bodies in turn, and returns the requests.
+/// Calls `run` with an HTTP client that returns `answers` in order. Returns its result and the requests sent.
 fn with_fake_http<T>(answers: &[(u16, Value)], run: impl FnOnce(Http<'_>) -> T) -> (T, Vec<HttpRequest>) {
     let sent = RefCell::new(Vec::new());
     let result = run(&|request| {
@@ -125,7 +125,7 @@ fn account(user: &str) -> Account {
 }
 
 #[test]
-fn the_shared_class_is_used_only_if_the_images_are_shared_too() {
+fn the_shared_storage_class_requires_a_shared_image_directory() {
     let shared = release("", "");
     assert_eq!(shared.values["cluster"]["storageClass"], "shared");
     assert_eq!(shared.values["cluster"]["mysql"]["host"], "10.88.0.101");
@@ -163,7 +163,7 @@ fn hidden_images_are_derived_from_the_onecloudcluster_spec() {
 }
 
 #[test]
-fn single_parts_exclude_replicated_and_disabled_services() {
+fn single_replica_workloads_exclude_replicated_and_disabled_services() {
     let single = Cloudpods.single_parts(&cluster("install: {}", &patched("{ notify: { disable: true } }")));
     let names = ["region", "operator", "keystone", "notify"];
     let listed = names.map(|name| single.contains(&format!("default-cloudpods-{name}").as_str()));
@@ -271,7 +271,7 @@ fn an_upgrade_that_skips_a_minor_version_is_refused() {
 }
 
 #[test]
-fn an_administrator_who_is_in_use_is_not_changed() {
+fn create_accounts_leaves_an_active_admin_account_unchanged() {
     let (objects, ok, missing) = (FakeKubernetes::installed(), (200, Value::Null), (404, Value::Null));
     let create = |answers: &[_]| {
         let accounts = [account("admin"), account("monitor")];
@@ -295,7 +295,7 @@ fn an_administrator_who_is_in_use_is_not_changed() {
 }
 
 #[test]
-fn a_session_writes_and_reads_its_parameter() {
+fn a_login_session_writes_and_reads_back_a_test_value() {
     let (url, status) = ("https://c", |status: u16| (status, json!({ "value": "a1" })));
     let (read, sent) = with_fake_http(&[200, 200, 404, 404, 200, 200, 200].map(status), |http| {
         let session = Cloudpods.log_in(http, url, &account("monitor")).unwrap();

@@ -7,14 +7,15 @@ use wire::platform::{Account, HttpRequest};
 
 use super::{CONSOLE, Http, Kubernetes, NAMESPACE, Session, items};
 
-/// Every user may store bookmarks, so the monitoring account needs no team and no role.
+/// The name of the bookmark that tests writes. Every user may store bookmarks, so the monitoring account needs no team
+/// and no role.
 const BOOKMARK: &str = "quorate";
 
-/// Returns the response's `data`.
+/// Sends a request, and returns the `data` field of the response.
 fn send(http: Http<'_>, request: &HttpRequest) -> Result<Value, Note> {
     let response = http(request)?;
     let mut body = response.json();
-    // Some failures have the status 200, and another `code` or the message `fail`.
+    // Some failures have the status 200, with a `code` other than 200 or the message `fail`.
     if response.status == 200 && body["code"] == 200 && body["msg"] != "fail" {
         return Ok(body["data"].take());
     }
@@ -38,7 +39,7 @@ fn authorized(method: &'static str, url: String, token: &Secret) -> HttpRequest 
     HttpRequest::new(method, url).header("authorization", format!("GRJWT {}", token.expose()))
 }
 
-/// Version 5.17 accepts at most 32 characters.
+/// A placeholder email address. Version 5.17 accepts at most 32 characters.
 fn email(account: &Account) -> String {
     format!("{}@quorate.invalid", account.user)
 }
@@ -73,7 +74,7 @@ pub(super) fn create_accounts(
     if output.contains("quorate: done") { Ok(()) } else { Err(Note::new("rainbond-accounts-missing")) }
 }
 
-/// The session's `user_id` is the user's enterprise, which the paths of its bookmarks contain.
+/// Stores the user's enterprise ID as the session's `user_id`, because bookmark URLs contain it.
 pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Session, Note> {
     let fields = [("nick_name", account.user.as_str()), ("password", account.password.expose())];
     let login = send(http, &form(format!("{url}/console/users/login"), &fields))?;
@@ -99,7 +100,7 @@ pub(super) fn write(http: Http<'_>, url: &str, session: &Session, text: &str) ->
     let (collection, mut body) = (bookmarks_url(url, session), json!({ "name": BOOKMARK, "url": text }));
     let request = match bookmark(http, url, session)? {
         Some(old) => {
-            // An update fails without the position.
+            // An update fails without the bookmark's sort position.
             body["custom_sort"] = old["custom_sort"].clone();
             authorized("PUT", format!("{collection}/{}", old["favorite_id"]), &session.token)
         }

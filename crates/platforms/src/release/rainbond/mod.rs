@@ -23,7 +23,7 @@ use crate::{rainbond, rainbond6};
 
 const COMPONENT: &str = "RbdComponent";
 const CLUSTER: &str = "RainbondCluster";
-/// The default of `Cluster.rainbondImageRepository`. Rainbond also hard-codes it for images that have no value.
+/// The default of `Cluster.rainbondImageRepository`. Rainbond also hard-codes it for images that have no Helm value.
 const VENDOR_REPOSITORY: &str = "registry.cn-hangzhou.aliyuncs.com/goodrain";
 
 const PROFILE_5: Profile = Profile {
@@ -115,7 +115,8 @@ impl Definition for Rainbond {
             // For the Job that edits /etc/hosts, and for local volumes.
             images.insert(format!("{repository}/alpine:3"));
         }
-        // Only applications need these. A site with its own repository may have no access to the vendor's.
+        // Only users' applications need these images. A site with its own repository may have no access to the
+        // vendor's.
         if repository == VENDOR_REPOSITORY {
             images.insert(format!("{repository}/buildkit:v0.12.0"));
             let sidecars = ["rbd-init-probe", "rbd-mesh-data-panel"].into_iter().filter(|_| *self == Self::V5);

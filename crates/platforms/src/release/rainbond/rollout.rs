@@ -1,4 +1,4 @@
-//! Waits for Rainbond's operator to reconcile, and adds the replicas that must not start with the first one.
+//! Waits for Rainbond's operator to reconcile, and adds the replicas that must start after a component's first pod.
 
 use model::Version;
 use serde_json::{Value, json};
@@ -39,14 +39,14 @@ fn claims(release: &Release) -> impl Iterator<Item = (&String, &Value)> {
     release.settings["claims"].as_object().into_iter().flatten()
 }
 
-/// The operator uses an existing claim as it is. An adopted release keeps its claims and their data.
+/// Creates the ReadWriteMany PVCs. The operator reuses an existing PVC, so an adopted release keeps its data.
 pub(super) fn create_claims(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     claims(release).try_for_each(|(_, claim)| kubernetes.create(&path("api/v1", "persistentvolumeclaims"), claim))
 }
 
-/// An operator that generates the ID lists it twice in the console's Deployment, and the next leader only once. Every
-/// console pod would then be replaced just after the first operator's host has failed. An existing installation keeps
-/// its ID.
+/// Creates the ConfigMap with the installation's ID, unless Rainbond is already installed and has an ID. An operator
+/// pod that generates the ID lists it twice in the console's Deployment, but the next leader lists it once. That change
+/// would restart every console pod just after the first leader's host has failed.
 pub(super) fn create_enterprise_id(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     if kubernetes.get(&cluster_path())?.is_some() {
         return Ok(());
@@ -58,7 +58,7 @@ pub(super) fn create_enterprise_id(kubernetes: &dyn Kubernetes) -> Result<(), No
     kubernetes.create(&path("api/v1", "configmaps"), &object)
 }
 
-/// The console's own upgrade replaces the components' images without Helm.
+/// Reads the version from the components' images, because an upgrade from the console replaces them without Helm.
 pub(super) fn running_version(kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
     let version = |component: Value| {
         let (_, tag) = component["spec"]["image"].as_str()?.rsplit_once(':')?;
@@ -74,7 +74,8 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     let mut waiting = None;
     for name in CORE {
         let component = kubernetes.get(&component_path(name))?.ok_or_else(|| pending(name))?;
-        // The operator watches only the components, so it would miss a new database password or gateway.
+        // Annotate the component to trigger a reconciliation. The operator watches only components, so it would miss a
+        // new database password or gateway.
         let is_current = component["metadata"]["annotations"][SEEN_GENERATION] == *generation;
         if !is_current {
             let annotation = json!({ "metadata": { "annotations": { SEEN_GENERATION: generation } } });
@@ -93,7 +94,7 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
 }
 
 fn replicate(release: &Release, kubernetes: &dyn Kubernetes, name: &str) -> Result<(), Note> {
-    // Only the patches from the cluster file are required.
+    // `required` marks the patches that come from the cluster file.
     let sets_replicas = |patch: &Patch| {
         let selects = patch.kind == COMPONENT && patch.name.as_deref().is_none_or(|selected| selected == name);
         patch.required && selects && !patch.merge["spec"]["replicas"].is_null()
@@ -111,7 +112,7 @@ fn replicate(release: &Release, kubernetes: &dyn Kubernetes, name: &str) -> Resu
     Err(pending(name))
 }
 
-/// A second pod would wait indefinitely for a ReadWriteOnce volume.
+/// Whether all PVCs are ReadWriteMany. A second pod would wait indefinitely for a ReadWriteOnce volume.
 fn has_shared_volumes(kubernetes: &dyn Kubernetes, deployment: &Value) -> Result<bool, Note> {
     let volumes = items(&deployment["spec"]["template"]["spec"]["volumes"]);
     for name in volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str()) {

@@ -1,4 +1,4 @@
-//! The values of `handover`, and the patches and objects for which the charts have no values.
+//! The Helm values that `quorate handover` generates, plus patches and objects for settings that the charts lack.
 
 use model::{Cluster, Platform, Version};
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ use crate::replicas::anti_affinity;
 use crate::shared::addresses;
 use crate::site::Site;
 
-/// The value with 5.17's ReadWriteMany storage class.
+/// JSON pointer to the ReadWriteMany storage class in the Helm values of 5.17.
 pub(super) const CLASS_5: &str = "/Cluster/RWX/config/storageClassName";
 /// Older charts of 5.17 are not published for each release.
 const OLDEST_5: Version = Version(5, 17, rainbond::LATEST_PATCH);
@@ -65,7 +65,7 @@ fn common(
     patches.extend(domain.map(|spec| patch(CLUSTER, "rainbondcluster", &spec)));
     let mut claims = serde_json::Map::new();
     for (component, claim) in shared {
-        // `converge` adds the second replica, because an adopted release may have the operator's claim.
+        // Start with one replica: an adopted release may still use a ReadWriteOnce PVC. `converge` scales up later.
         patches.push(patch(COMPONENT, component, &json!({ "replicas": 1 })));
         if let Some(class) = class {
             claims.insert((*component).to_owned(), parse(&rainbond6::shared_claim(cluster, *claim, class))?);
@@ -108,7 +108,8 @@ pub(super) fn configure_6(site: Site<'_>, version: Version) -> Result<Configurat
     Ok(configuration)
 }
 
-/// The RbdComponents of 5.17 have no affinity, so only the scheduler's default spreading separates their replicas.
+/// The settings of 5.17. Its RbdComponents have no affinity, so only the scheduler's default spreading separates their
+/// replicas.
 pub(super) fn configure_5(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
     require_version(version, OLDEST_5)?;
     let cluster = site.cluster;
@@ -116,7 +117,7 @@ pub(super) fn configure_5(site: Site<'_>, version: Version) -> Result<Configurat
     let class = from_file.pointer(CLASS_5).and_then(Value::as_str).or(storage_class(cluster));
     let class = class.ok_or_else(|| Note::new("rainbond-install-storage"))?;
     let mut values = parse(&rainbond::values(site, version.2, Some(class))?)?;
-    // The preflight checks cover these ports, and the hook's image has no fixed version.
+    // Skip the chart's environment check: Quorate's preflight covers its ports, and its image is not pinned.
     values["Cluster"]["enableEnvCheck"] = json!(false);
     values["Cluster"]["replicas"] = json!(cluster.workers().len().min(2));
     if let Some(address) = rainbond::registry_address(cluster) {
@@ -129,7 +130,8 @@ pub(super) fn configure_5(site: Site<'_>, version: Version) -> Result<Configurat
     Ok(Configuration { objects, ..common(cluster, values, Some(class), &[])? })
 }
 
-/// The operator of 5.17 routes to its registry only over HTTPS, with a certificate that it installs only for Docker.
+/// An HTTP Ingress for the built-in registry. The operator of 5.17 routes to its registry only over HTTPS, with a
+/// certificate that it installs only for Docker.
 fn plain_registry_route() -> Value {
     let backend = json!({ "service": { "name": REGISTRY, "port": { "number": 5000 } } });
     let paths = json!([{ "path": "/v2/", "pathType": "Prefix", "backend": backend }]);

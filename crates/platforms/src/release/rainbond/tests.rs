@@ -46,7 +46,7 @@ fn release(changes: &[(&str, &str)]) -> Result<Release, Note> {
 }
 
 #[test]
-fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
+fn the_built_in_registry_uses_the_vip_and_a_shared_volume() {
     type Case<'a> = (&'a [(&'a str, &'a str)], bool, &'a [&'a str], usize);
     let cases: [Case<'_>; 5] = [
         (&[], true, &["rbd-app-ui-data", "rbd-hub"], 0),

@@ -7,7 +7,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::Release;
 
-/// A list in `install.values` that replaces [`TAGS`]. The chart ignores it.
+/// The key in `install.values` of an image list that replaces [`TAGS`]. The chart ignores it.
 const OVERRIDE_KEY: &str = "quorateImages";
 const NAMES: [&str; 7] =
     ["shell", "rancher-webhook", "fleet", "fleet-agent", "turtles", "cluster-api-controller", "kuberlr-kubectl"];

@@ -1,4 +1,4 @@
-//! The Helm release of Rancher 2. It shares its values and its Service with `handover` ([`crate::rancher2`]).
+//! The Helm release of Rancher 2. It shares its values and its Service with `quorate handover` ([`crate::rancher2`]).
 
 mod images;
 mod monitor;
@@ -27,7 +27,8 @@ const PROFILE: Profile = Profile {
     release: RELEASE,
     namespace: NAMESPACE,
     stateful_hooks: &[],
-    // The data is in etcd. These select the address and the CA, without which downstream clusters cannot reconnect.
+    // The data is in etcd. These values select the address and the CA, without which downstream clusters cannot
+    // reconnect.
     data_values: &["/hostname", "/privateCA", "/tls", "/ingress/enabled"],
     administrator: "admin",
     administrator_secret: shared::PASSWORD_SECRET,
@@ -130,7 +131,7 @@ impl Definition for Rancher2 {
             let data = json!({ "tls.crt": STANDARD.encode(certificate), "tls.key": STANDARD.encode(key.expose()) });
             create("tls-rancher", "kubernetes.io/tls", data)?;
         }
-        // Even a refused creation passes through the webhook, which this release may have to repair.
+        // Check for existence first: even a duplicate creation calls the webhook, which may be broken at this point.
         if kubernetes.get(&format!("{secrets}/tls-ca"))?.is_none() {
             create("tls-ca", "Opaque", json!({ "cacerts.pem": require(kubernetes, &signer)?["data"]["tls.crt"] }))?;
         }

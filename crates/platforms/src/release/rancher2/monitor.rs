@@ -27,7 +27,7 @@ pub(super) fn create(account: &Account, kubernetes: &dyn Kubernetes) -> Result<(
         kubernetes.create(collection, &object).map(|()| true)
     };
     let (user, rancher, rbac) = (account.user.as_str(), "management.cattle.io/v3", "rbac.authorization.k8s.io/v1");
-    // Without its principal, a login would create a second user with the default roles.
+    // Without `principalIds`, a login would create a second user with the default roles.
     let principals = [format!("local://{user}")];
     let fields = json!({ "username": user, "displayName": "Quorate monitoring", "principalIds": principals });
     ensure(&format!("{MANAGEMENT_API}/users"), user, rancher, "User", fields)?;
@@ -44,7 +44,7 @@ pub(super) fn create(account: &Account, kubernetes: &dyn Kubernetes) -> Result<(
     let fields = json!({ "roleRef": reference("Role", PROBE), "subjects": [reference("User", user)] });
     ensure(&format!("/apis/{rbac}/namespaces/{PROBE}/rolebindings"), PROBE, rbac, "RoleBinding", fields)?;
 
-    // The webhook hashes the password of a Secret that lacks the annotation.
+    // The webhook hashes the password of a Secret that lacks the `password-hash` annotation.
     let data = json!({ "password": STANDARD.encode(account.password.expose()) });
     if ensure(PASSWORDS, user, "v1", "Secret", json!({ "data": data }))? {
         return Ok(());
@@ -61,13 +61,13 @@ fn send(http: Http<'_>, request: &HttpRequest) -> Result<HttpResponse, Note> {
     Err(Note::new("platform-response").with("url", &request.url).with("status", response.status))
 }
 
-/// The cookie's value is also a bearer token, which needs no CSRF header.
+/// The session cookie's value is also a bearer token, which needs no CSRF header.
 fn authorized(method: &'static str, url: String, session: &Session) -> HttpRequest {
     let request = HttpRequest::new(method, url).header("accept", "application/json");
     request.header("authorization", format!("Bearer {}", session.token.expose()))
 }
 
-/// Rancher forwards this path to Kubernetes as the user, without a cache.
+/// The URL of the probe Secret. Rancher forwards this path to Kubernetes as the user, without a cache.
 fn probe_url(url: &str) -> String {
     format!("{url}/api/v1/namespaces/{PROBE}/secrets/{PROBE}")
 }

@@ -76,7 +76,7 @@ impl Kubernetes for Api {
 }
 
 #[test]
-fn the_webhook_is_replicated_where_its_chart_allows() {
+fn the_webhook_is_replicated_from_rancher_2_15() {
     for (version, replicas) in [("2.13.8", None), ("2.14.4", None), ("2.15.0", Some(3))] {
         let release = release(version);
         assert_eq!(release.values["webhook"]["replicaCount"].as_u64(), replicas);
@@ -89,7 +89,7 @@ fn the_webhook_is_replicated_where_its_chart_allows() {
 
 /// An API server without a local webhook replica keeps calling the replica on a lost node, and its logins fail.
 #[test]
-fn webhook_replicas_never_share_a_node_unless_that_would_block_rolling_updates() {
+fn webhook_anti_affinity_is_required_only_from_kubernetes_1_31() {
     for (minor, is_required) in [(30, false), (31, true)] {
         let mut cluster = cluster("2.15.0", "{}");
         cluster.kubernetes.as_mut().unwrap().minor = minor;

@@ -24,7 +24,8 @@ pub const EXAMPLES: &str = "Examples:
   # Load a dump of one schema
   quorate db import --dump shop.sql.gz --as shop";
 
-// clap does not enforce `requires` if the missing argument conflicts with one that is present, so these are conflicts.
+// clap does not enforce `requires` if the missing argument conflicts with one that is present, so options list these
+// actions as conflicts instead.
 const WITHOUT_SERVER: [&str; 3] = ["dump", "status", "abort"];
 const WITHOUT_SOURCE: [&str; 2] = ["status", "abort"];
 

@@ -10,7 +10,7 @@ use ops::files::write_private;
 use secret::Secret;
 use wire::Note;
 
-/// The checksums of all files written to the directory, in `sha256sum` format.
+/// The file with the checksums of all files written to the directory, in `sha256sum` format.
 const CHECKSUM_FILE: &str = ".written";
 
 fn checksum_line(name: &str, content: &[u8]) -> String {

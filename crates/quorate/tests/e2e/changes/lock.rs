@@ -125,7 +125,7 @@ fn a_suspended_run_loses_the_lock(demo: &Demo) {
 }
 
 #[test]
-fn a_stale_file_is_refused_with_a_diff() {
+fn a_stale_saved_plan_or_cluster_file_is_refused() {
     let demo = Demo::fresh("e2e-generation");
     // Save and apply the first plan, before any of its secrets exist.
     let plan = demo.directory().join("plan.json");

@@ -40,7 +40,7 @@ fn the_console_deploys_a_cluster_from_an_empty_directory() {
 }
 
 #[test]
-fn the_page_survives_the_loss_of_its_host_and_of_the_quorum() {
+fn the_console_survives_the_loss_of_its_host_and_of_the_quorum() {
     run_playwright(&with_console("browser-failover"), "failover.spec");
 }
 

@@ -74,7 +74,7 @@ fn set<const N: usize>(items: [&str; N]) -> BTreeSet<String> {
 }
 
 #[test]
-fn drift_in_any_managed_resource_is_shown_and_only_that_is_reverted() {
+fn drift_in_every_kind_of_managed_resource_is_detected_and_reverted() {
     let demo = Demo::deployed("e2e-drift");
     a_cluster_file_change_is_not_drift(&demo);
     edits_to_all_managed_files_are_reverted(&demo);

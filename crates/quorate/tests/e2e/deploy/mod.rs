@@ -95,7 +95,7 @@ fn one_file_deploys_a_working_cluster_idempotently() {
 }
 
 #[test]
-fn the_other_presets_deploy_and_report_their_tolerance() {
+fn single_and_five_node_presets_deploy_and_report_their_fault_tolerance() {
     let margins = |demo: &Demo| -> Vec<(String, u64)> {
         let status = demo.status().expect(0).json();
         let capabilities = status["capabilities"].as_array().unwrap().clone();

@@ -44,7 +44,7 @@ impl Demo {
 }
 
 #[test]
-fn manual_operations_lose_no_write_and_leak_no_secret() {
+fn switchover_backup_and_restore_lose_no_write_and_leak_no_secret() {
     let mut demo = Demo::with("e2e-operator", EXAMPLE, HOSTS.len());
     let backup =
         "    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n    schemas:";

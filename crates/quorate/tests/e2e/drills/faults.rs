@@ -223,7 +223,7 @@ fn orders_a_fault_until_killed() {
 }
 
 #[test]
-fn every_fault_is_undone_without_its_operator() {
+fn every_injected_fault_is_reverted_after_the_cli_is_killed() {
     let scene = Scene::new();
     let unit = || UNIT.to_owned();
     let cut = |from: Vec<IpAddr>, direction, except| Fault::Cut(Cut { from, direction, except_ssh_of: except });

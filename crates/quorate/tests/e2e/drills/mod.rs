@@ -84,7 +84,7 @@ pub fn prediction_and_observation<'r>(report: &'r Value, trial: &str, capability
 
 /// Three hosts with all roles tolerate the loss of any one. Losing two breaks the quorums.
 #[test]
-fn predictions_hold_on_three_galera_hosts() {
+fn drill_results_match_predictions_on_three_galera_hosts() {
     let demo = Demo::deployed("e2e-drill-three");
     let report = assert_as_predicted(&demo.drill(&["--hosts-only"]), 3);
     assert_eq!(prediction_and_observation(&report, "kill host node2", "database"), (true, "served"));
@@ -140,7 +140,7 @@ fn a_wrong_probe_is_detected(demo: &Demo) {
 
 /// Cloudpods on four hosts (CP-4): any control host may be lost, the database host may not.
 #[test]
-fn predictions_hold_for_cloudpods_on_four_hosts() {
+fn drill_results_match_predictions_for_cloudpods_on_four_hosts() {
     let example = include_str!("../../../../../examples/cloudpods-4.yaml");
     let demo = Demo::with("e2e-drill-cp4", &with_gateway(example), 4);
     demo.apply().expect(0);
@@ -154,7 +154,7 @@ fn predictions_hold_for_cloudpods_on_four_hosts() {
 }
 
 #[test]
-fn predictions_hold_on_five_hosts_with_split_roles() {
+fn drill_results_match_predictions_on_five_hosts_with_split_roles() {
     let demo = Demo::from_preset("e2e-drill-five", model::Preset::FiveNode, 5);
     demo.apply().expect(0);
     kill_hosts_in_turn(&demo, "10", &["node1", "node2", "node3", "node4", "node5"], 2);

@@ -36,7 +36,7 @@ spec:
 "#;
 
 #[test]
-fn connections_survive_the_loss_of_directors_and_gateways() {
+fn connections_survive_the_loss_of_lvs_directors_and_gateways() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-lvs", 6) };
     let mut demo = Demo::with_options(&(FILE.to_owned() + &server()), options);
     // Under emulation, `nft` starts too slowly for a probe's timeout.

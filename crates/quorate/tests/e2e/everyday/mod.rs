@@ -83,12 +83,12 @@ pub const SCENARIOS: &[Scenario] = &[
 ];
 
 #[test]
-fn replication() {
+fn replication_survives_everyday_faults() {
     run_table(Mode::Replication, None, || Scene::deploy(Mode::Replication));
 }
 
 #[test]
-fn galera() {
+fn galera_survives_everyday_faults() {
     run_table(Mode::Galera, None, || Scene::deploy(Mode::Galera));
 }
 

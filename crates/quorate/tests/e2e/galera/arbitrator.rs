@@ -40,7 +40,7 @@ fn assert_nothing_lost(demo: &Demo, writer: Writer) {
 }
 
 #[test]
-fn two_members_and_an_arbitrator_survive_any_one_host() {
+fn two_members_and_an_arbitrator_survive_the_loss_of_any_one_host() {
     let demo = Demo::with("e2e-arbitrator-drill", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
     let cluster = demo.galera_uuid_and_size("node1").0;

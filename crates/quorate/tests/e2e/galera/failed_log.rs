@@ -174,7 +174,7 @@ fn point_in_time_recovery_spans_restarts_and_crashes_but_not_a_failed_binlog() {
 }
 
 #[test]
-fn deleted_binlogs_allow_a_restart_and_a_paused_cluster_fences_its_writer() {
+fn a_member_restarts_without_binlogs_and_a_pause_does_not_disable_fencing() {
     const DELETE: &str = "rm /var/lib/mysql/mariadb-bin.0*";
     let mut scene = Scene::deploy_galera_with_backups("e2e-galera-deleted", 1024);
     scene.begin();

@@ -29,7 +29,7 @@ fn assert_deploys(demo: &Demo) {
 }
 
 #[test]
-fn databases_are_deployed_backed_up_and_drilled() {
+fn the_database_examples_deploy_back_up_and_pass_a_drill_on_debian_11() {
     for name in ["three-node", "galera-arbitrator", "replication", "replication-balanced"] {
         let demo = on_debian_11(name, 0);
         demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt } } }\n    schemas:");

@@ -197,7 +197,7 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
 /// Upgrades MariaDB to the next major and etcd to the next minor version, replicas and followers first, while a client
 /// writes. The primary's host is lost halfway, and returns with the old versions. A downgrade is refused.
 #[test]
-fn a_live_database_moves_to_newer_engines() {
+fn a_live_database_survives_a_host_loss_during_an_engine_image_upgrade() {
     let mut demo = bare_hosts("e2e-newer", EXAMPLE);
     let (old, new) = (image(), image_of("trixie"));
     let (old, new) = (old.to_str().unwrap(), new.to_str().unwrap());

@@ -158,7 +158,7 @@ impl Servers {
 }
 
 #[test]
-fn mysql_5_is_converted() {
+fn an_import_converts_mysql_5_schemas_and_accounts() {
     let servers = Servers::start(MYSQL_5_7, &[COMMON, MYSQL]);
     let check = servers.import();
     assert_finding(&check, Warning, "fulltext-parser", "shop.texts");
@@ -168,7 +168,7 @@ fn mysql_5_is_converted() {
 }
 
 #[test]
-fn mysql_8_is_converted() {
+fn an_import_converts_mysql_8_schemas_and_accounts() {
     let servers = Servers::start(MYSQL_8_4, &[COMMON, MYSQL, MYSQL_8]);
     let check = servers.import();
     assert_finding(&check, Conversion, "collation", "utf8mb4_uca1400_nopad_ai_ci");
@@ -186,7 +186,7 @@ fn mysql_8_is_converted() {
 }
 
 #[test]
-fn mariadb_is_converted() {
+fn an_import_converts_mariadb_schemas_and_accounts() {
     let servers = Servers::start(Engine::MariaDb, &[COMMON, MARIADB]);
     assert_finding(&servers.import(), Conversion, "engine", "shop.aria");
     servers.assert_values(&[("SELECT NEXTVAL(numbers)", "5")]);

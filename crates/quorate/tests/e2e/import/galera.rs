@@ -22,7 +22,7 @@ fn await_another_writer(cluster: &mut Cluster) {
 }
 
 #[test]
-fn every_member_gets_all_tables_although_the_writer_changes() {
+fn an_import_reaches_every_member_despite_a_writer_failover() {
     let demo = Demo::deployed("e2e-import-galera");
     let writer = demo.galera_writer();
     let mut cluster = Cluster::new(demo, &writer);

@@ -124,7 +124,7 @@ fn a_replica_is_refused_and_minimal_row_images_keep_generated_columns_current() 
 }
 
 #[test]
-fn a_new_account_that_would_lose_access_cancels_the_cutover_once() {
+fn a_new_account_with_a_login_warning_cancels_only_the_first_cutover() {
     let import = Import::new(MYSQL_8_0);
     import.follow_with(Options::default());
     import.source.execute(["CREATE USER late IDENTIFIED BY 'secret'", "GRANT SELECT ON shop.* TO late"]);

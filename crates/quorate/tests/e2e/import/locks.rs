@@ -88,7 +88,7 @@ fn assert_exact(import: &Import, status: &Status) {
 }
 
 #[test]
-fn a_long_query_on_mysql_delays_no_write() {
+fn the_import_does_not_block_source_writes_behind_a_long_mysql_query() {
     let import = Import::new(MYSQL_8_0);
     let source = &import.source;
     source.execute([LEDGER, ENTRY, SLOW_COMMITS]);
@@ -108,7 +108,7 @@ fn a_long_query_on_mysql_delays_no_write() {
 }
 
 #[test]
-fn mariadb_is_never_locked() {
+fn the_import_never_locks_a_mariadb_source() {
     let import = Import::new(Engine::MariaDb);
     let source = &import.source;
     source.execute([LEDGER, ENTRY]);
@@ -121,7 +121,7 @@ fn mariadb_is_never_locked() {
 }
 
 #[test]
-fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
+fn an_rds_source_is_cut_over_only_after_its_writes_have_stopped() {
     let import = Import::new(MYSQL_8_0);
     let source = &import.source;
     source.execute([

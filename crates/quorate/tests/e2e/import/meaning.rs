@@ -87,7 +87,7 @@ fn replicas_agree_with_the_source_after_imports_and_restores() {
 }
 
 #[test]
-fn time_zone_damage_is_found_on_a_single_server() {
+fn db_verify_finds_an_index_built_in_another_time_zone_on_a_single_server() {
     let demo = Demo::with("e2e-meaning-single", include_str!("../../../../../examples/single.yaml"), 1);
     demo.edit("    schemas:", &format!("    timeZone: {}\n    schemas:", SHANGHAI.name));
     demo.apply().expect(0);

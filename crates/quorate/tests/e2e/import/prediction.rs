@@ -63,7 +63,7 @@ fn rejected(findings: &[Finding]) -> Vec<String> {
 }
 
 #[test]
-fn the_rehearsal_lists_every_rejected_definition() {
+fn the_import_rehearsal_lists_every_definition_that_mariadb_rejects() {
     let (source, server) = (incompatible_source(Ipv4Addr::LOCALHOST), SqlServer::on_loopback(Engine::MariaDb, &[]));
     let origin = Origin::Server(source.as_source("mover", ROOT_PASSWORD));
     let plan = host_import::plan(&server.as_target(), &origin, &Options::default()).unwrap();
@@ -73,7 +73,7 @@ fn the_rehearsal_lists_every_rejected_definition() {
 }
 
 #[test]
-fn mysql_9_is_followed_and_its_additions_are_refused() {
+fn mysql_9_is_imported_live_but_vector_columns_are_refused() {
     let import = Import::new(MYSQL_9);
     import.source.execute(["CREATE TABLE shop.embeddings (id INT PRIMARY KEY, value VECTOR(3))"]);
     let origin = Origin::Server(import.source.as_source("mover", "secret"));
@@ -89,7 +89,7 @@ fn mysql_9_is_followed_and_its_additions_are_refused() {
 }
 
 #[test]
-fn the_remedies_of_the_check_make_the_import_and_the_logins_work() {
+fn import_and_logins_work_after_the_fixes_that_the_check_suggests() {
     let cluster = Cluster::new(Demo::deployed_as("e2e-import-check", SINGLE, 1), "node1");
     let (demo, client) = (&cluster.demo, cluster.demo.lab.operator());
     let source = incompatible_source(client);

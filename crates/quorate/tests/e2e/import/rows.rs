@@ -110,7 +110,7 @@ impl Import {
 }
 
 #[test]
-fn every_change_on_mysql_is_found_and_no_row_is_altered() {
+fn cutover_syncs_every_changed_mysql_row_and_refuses_altered_values() {
     let import = Import::start(
         MYSQL_8_0,
         "CREATE TABLE words (word VARCHAR(20), part INT, uses INT, PRIMARY KEY (word, part));

@@ -303,7 +303,7 @@ fn galera_survives_inconsistent_lagging_and_rolled_back_members() {
 
 /// RA16-24: a transaction violates a foreign key on two of three members, which outvote the writer and keep quorum.
 #[test]
-fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
+fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_writer() {
     let filesystems = vec!["/var/lib/mysql=2048M".parse().unwrap()];
     let hosts = lab::Options { filesystems, ..crate::support::options("e2e-galera-foreign-key", HOSTS.len()) };
     let demo = Demo::with_options(include_str!("../../../../../examples/three-node.yaml"), hosts);

@@ -9,7 +9,7 @@ use crate::support::{Demo, eventually};
 const NODES: [&str; 2] = ["node1", "node2"];
 
 #[test]
-fn a_cluster_keeps_its_objects_in_another_subnet() {
+fn readdressing_to_another_subnet_keeps_the_kubernetes_objects() {
     let is_kept = |line: &&str| !["node3", "node4", "node5"].iter().any(|host| line.contains(host));
     let file: String = PACKAGED.split_inclusive('\n').filter(is_kept).collect();
     let file = file.replace("10.88.0.12, roles: [control]", "10.88.0.12, roles: [compute]");

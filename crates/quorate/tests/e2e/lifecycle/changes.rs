@@ -79,7 +79,7 @@ fn assert_https_works(site: &Site) {
     CommandOutput::from(curl.output().unwrap()).expect(0);
 }
 
-/// The site with an image has no newer engines. `image::a_live_database_moves_to_newer_engines` builds some.
+/// The site with an image has no newer engines. `image::a_live_database_survives_a_host_loss_during_an_engine_image_upgrade` builds some.
 pub fn upgrade(site: &mut Site) {
     if site.mode == Mode::Galera {
         site.run("upgrade --yes");

@@ -26,7 +26,7 @@ const TESTED_ELSEWHERE: [(&str, &str); 12] = [
 ];
 
 #[test]
-fn every_workflow_has_a_stage() {
+fn every_command_that_connects_to_hosts_has_a_lifecycle_stage() {
     let sections = REFERENCE.split("\n#").filter(|section| section.contains(SSH_OPTION));
     let workflows: BTreeSet<_> = sections
         .filter_map(|section| Some(section.lines().next()?.split_once("quorate ")?.1.trim_matches('`')))

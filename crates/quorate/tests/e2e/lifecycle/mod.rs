@@ -56,12 +56,12 @@ const REPLICATION_ONLY: [&str; 2] = ["replicas", "forced-failover"];
 const DESTROY: &str = "destroy";
 
 #[test]
-fn replication() {
+fn replication_passes_every_lifecycle_stage() {
     run_stages("e2e-lifecycle-repl", Mode::Replication);
 }
 
 #[test]
-fn galera() {
+fn galera_passes_every_lifecycle_stage() {
     run_stages("e2e-lifecycle-galera", Mode::Galera);
 }
 

@@ -22,12 +22,12 @@ const RESUMABLE: [&str; 5] =
     ["apply --yes", "secret rotate --authorities --yes", "service restart web --yes", "db backup", "storage backup"];
 
 #[test]
-fn replication() {
+fn replication_passes_the_soak_test() {
     soak("e2e-soak-repl", Mode::Replication);
 }
 
 #[test]
-fn galera() {
+fn galera_passes_the_soak_test() {
     soak("e2e-soak-galera", Mode::Galera);
 }
 

@@ -1,5 +1,5 @@
 //! Membership changes that are interrupted while a client writes: the CLI is killed, or a host loses power. Repeating
-//! the command must leave one etcd cluster, one database and every acknowledged write. `planner/tests/moves` covers
+//! the command must leave one etcd cluster, one database and every acknowledged write. `planner/tests/simulation` covers
 //! every interruption point.
 
 mod gateway;
@@ -217,7 +217,7 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
 
 /// The CLI is killed before the CA rotation, and then the lost host is powered on.
 #[test]
-fn a_lost_host_is_reported_until_the_cas_are_rotated() {
+fn a_replaced_lost_host_that_rejoins_is_reported_until_ca_rotation() {
     let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);
     let (writer, successor) = (Writer::start(&demo), format!("node4={}14", demo.prefix()));
     let file = |demo: &Demo| std::fs::read_to_string(demo.file()).unwrap();

@@ -622,7 +622,7 @@ fn an_interface_or_role_change_affects_only_its_host() {
 
 /// A host without steps needs as many round trips as in a run without changes, and still receives the new file.
 #[test]
-fn an_untouched_host_takes_three_round_trips() {
+fn apply_needs_three_round_trips_to_an_unchanged_host() {
     let demo = Demo::deployed_as("e2e-untouched", EXAMPLE, 6);
     // The first five hosts monitor the candidates for the virtual IPs.
     let new = format!("node4={0}14,node5={0}15,node6={0}16", demo.prefix());

@@ -65,7 +65,7 @@ fn adding_hosts_is_not_reported_as_an_outage() {
 }
 
 #[test]
-fn status_the_guard_and_notifications_agree() {
+fn status_the_guard_in_ok_to_stop_and_notifications_agree_on_health() {
     let mut demo = Demo::fresh("e2e-health");
     let hook = add_webhook(&demo);
     demo.edit("  endpoints:\n", &format!("{SERVICES}  endpoints:\n"));

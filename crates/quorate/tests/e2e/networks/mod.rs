@@ -118,7 +118,7 @@ impl Demo {
 }
 
 #[test]
-fn each_network_link_fails_independently() {
+fn losing_one_network_link_affects_only_the_roles_that_need_it() {
     let file = model::preset(model::Preset::Networks).replace("gateway, database]", "gateway, database, storage]");
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
     let options = Options { filesystems, bare: false, ..options("e2e-networks", 4) };

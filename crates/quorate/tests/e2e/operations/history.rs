@@ -213,7 +213,7 @@ mod emulated {
     use super::*;
 
     #[test]
-    fn a_wrong_clock_changes_neither_times_nor_order() {
+    fn a_wrong_host_clock_changes_neither_event_times_nor_event_order() {
         let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
         let mut demo = Demo::with_vm("e2e-history-clock", &GALERA.replacen("rack: c } }\n", fourth, 1), 4, "node4");
         // On an emulated host, nft starts more slowly than the probe timeout allows.

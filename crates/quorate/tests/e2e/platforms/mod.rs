@@ -240,7 +240,7 @@ fn the_dce_standby_takes_over_the_bootstrap_endpoint() {
 }
 
 #[test]
-fn single_host_addresses_in_rainbond_are_reported_and_its_region_is_repaired() {
+fn rainbond_addresses_tied_to_one_host_are_reported_and_moved_to_the_vip() {
     let database = "  database: { single: {}, schemas: [{ name: console }, { name: region }] }\n  platform:";
     let example = RAINBOND
         .replace("    - { name: mysql, hosts: [node2], capability: database }\n", "")

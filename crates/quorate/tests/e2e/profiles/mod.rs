@@ -86,7 +86,7 @@ fn set_name_servers(demo: &Demo, host: &str, servers: &[&str]) {
 }
 
 #[test]
-fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
+fn bootstrap_dns_fails_over_on_ubuntu_like_hosts_with_systemd_resolved() {
     let mut demo = Demo::with_profile(Profile::Ubuntu, "e2e-profile-ubuntu", &with_name_servers(), HOSTS.len());
     demo.create_bundle_sources();
     let bundle = demo.bundle("first", "", &[]);

@@ -164,7 +164,7 @@ fn forced_failover(demo: &mut Demo) {
 /// A primary with a full disk hands over. A replica with a full disk counts as unhealthy until there is space again and
 /// MariaDB retries, which it does once a minute.
 #[test]
-fn the_database_reacts_to_full_disks_as_predicted() {
+fn drills_with_a_full_primary_or_replica_disk_match_their_predictions() {
     let demo = Demo::with_small_disks("e2e-failover-full", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for fault in cases(["fill replication PRIMARY", "fill replication REPLICA"], 1) {

@@ -35,7 +35,7 @@ fn lose_primary(demo: &mut Demo, writer: &Writer, primary: &str) {
 }
 
 #[test]
-fn a_replica_deposes_only_a_lost_primary() {
+fn a_replica_takes_over_from_a_lost_primary_but_not_during_an_etcd_alarm() {
     let mut demo = Demo::deployed_as("e2e-takeover", EXAMPLE, HOSTS.len());
     let (primary, replica) = demo.primary_and_sync();
     let writer = Writer::start(&demo);

@@ -39,7 +39,7 @@ fn sole_holder(demo: &Demo, vip: &str, text: &str) -> &'static str {
 }
 
 #[test]
-fn copies_of_virtual_ips_are_removed_and_bridges_are_followed() {
+fn copies_of_a_vip_are_removed_and_the_vip_moves_to_a_new_bridge() {
     let demo = Demo::deployed_as("e2e-copies", REPLICATION, HOSTS.len());
     let (platform, database) = (demo.platform_vip(), demo.database_vip());
     // As on an LVS real server.
@@ -133,7 +133,7 @@ fn a_stalling_daemon_loses_its_virtual_ips() {
 }
 
 #[test]
-fn a_hung_gateway_is_restarted_and_an_idle_checker_is_not() {
+fn a_hung_gateway_is_restarted_but_an_idle_keepalived_checker_is_not() {
     let file = format!("{}{SERVICE}", model::preset(model::Preset::ThreeNode));
     let demo = Demo::deployed_as("e2e-hung-gateway", &file, HOSTS.len());
     // A checker process without checks, as on a former LVS director. Containers cannot be directors.
@@ -156,7 +156,7 @@ fn a_hung_gateway_is_restarted_and_an_idle_checker_is_not() {
 }
 
 #[test]
-fn a_stopped_watchdog_and_a_second_holder_are_reported() {
+fn a_stopped_watchdog_and_a_duplicate_vip_are_reported() {
     let demo = Demo::deployed("e2e-no-watchdog");
     let vip = demo.platform_vip();
     let holder = sole_holder(&demo, &vip, "host0");

@@ -167,7 +167,7 @@ fn flushed_data_survives_the_loss_of_any_host_and_stale_data_is_not_served() {
 
 /// Three copies have a different quorum rule from two copies with an arbiter.
 #[test]
-fn three_copies_survive_the_loss_of_any_host() {
+fn a_volume_with_three_replicas_survives_the_loss_of_any_host() {
     let file = FILE.replace("[compute]", "[storage]").replace("replicas: 2, arbiters: [node3]", "replicas: 3");
     let mut demo = fresh("e2e-three-copies", &file, ALL.len());
     demo.apply().expect(0);

@@ -27,7 +27,7 @@ fn the_point_in_time_recovery_tutorial_works() {
 }
 
 #[test]
-fn air_gapped() {
+fn the_air_gapped_tutorial_works() {
     follow("air-gapped");
 }
 

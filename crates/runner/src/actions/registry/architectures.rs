@@ -17,7 +17,7 @@ use crate::connection::{call, fleet};
 /// on every host.
 ///
 /// # Errors
-/// If it has packages or Kubernetes binaries, but none for a reachable host that would fetch them.
+/// If the bundle has packages or Kubernetes binaries, but none for a reachable host that would fetch them.
 pub async fn check_architectures(cluster: &Cluster, fleet: &Fleet, bundle: &Bundle) -> Result<Option<Note>, Note> {
     let facts = fleet::successes(fleet::call_each(&fleet.links, QUERY_TIMEOUT, |_| Some(call::facts(vec![]))).await);
     let gaps = architecture_gaps(cluster, &bundle.catalogue, &bundle.platforms, &architectures(&facts));

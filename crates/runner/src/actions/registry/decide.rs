@@ -1,4 +1,4 @@
-//! Decides which generation a push creates. No I/O.
+//! Decides which generation (numbered version of the served content) a bundle push creates. No I/O.
 
 use wire::Note;
 use wire::registry::{Content, Generation};
@@ -34,7 +34,7 @@ pub(super) fn next_generation(
         (PushRequest::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !is_behind => {
             Ok(served.clone())
         }
-        // This would silently revert a newer generation that none of these hosts has.
+        // The push would silently revert a newer generation that none of these hosts has.
         (PushRequest::Bundle { bundle, older: false }, Some(served))
             if is_behind && bundle.created_s <= served.content.created_s =>
         {
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rollback_accepts_lost_uploads_and_keeps_the_bundle() {
+    fn a_rollback_with_missing_uploads_keeps_the_served_bundle() {
         for previous in [None, Some(content(1))] {
             let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous };
             let accepted = next_generation(Some(&served), 4, true, PushRequest::Rollback, 9).unwrap();

@@ -11,9 +11,8 @@ use crate::connection::fleet::comma_separated;
 use crate::connection::link::Link;
 use crate::{Error, Fleet};
 
-/// For requests that need little work.
 pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
-/// For work that grows with the size of the content. A lost host is detected through its connection instead.
+/// Timeout of requests whose duration grows with the content's size. The connection itself detects a lost host.
 pub(super) const BULK_TIMEOUT: Duration = Duration::from_secs(86_400);
 
 pub(super) async fn request<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {

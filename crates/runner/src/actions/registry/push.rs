@@ -1,6 +1,6 @@
-//! Pushes a bundle. Both hosts receive their missing blobs in parallel, verify every digest and stage the generation.
-//! Only then do they activate (flip) it. A push is safe to interrupt: received data is kept, and a host that has not
-//! flipped follows the other one automatically.
+//! Pushes a bundle to the bootstrap pair. Both hosts receive their missing blobs in parallel, verify every digest and
+//! stage the generation. Only then do they activate (flip) it. A push is safe to interrupt: received data is kept, and
+//! a host that has not flipped follows the other one automatically.
 
 use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
@@ -19,8 +19,8 @@ use crate::connection::link::Link;
 use crate::observe::facts::now_ms;
 use crate::{Error, Fleet};
 
-/// Several blobs are sent in parallel, so that a host hashes and syncs some while others are in transit.
 const CHUNK_SIZE: u64 = 1 << 20;
+/// Several blobs are sent in parallel, so that a host hashes and syncs some while others are in transit.
 const PARALLEL_BLOBS: usize = 8;
 
 /// A planned push.
@@ -42,10 +42,9 @@ pub struct PreparedPush<'b> {
 #[derive(Clone, Copy, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Step<'a> {
-    Lacks {
-        host: &'a str,
-        bytes: u64,
-    },
+    /// The number of bytes that must be sent to a host.
+    Lacks { host: &'a str, bytes: u64 },
+    /// This many more bytes were sent.
     Sent(u64),
     #[serde(rename = "flipped")]
     Activated,
@@ -145,7 +144,7 @@ async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> 
         (Some(standby), _) if has_movable_endpoint(cluster) => {
             Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host))
         }
-        // A primary that does not serve may need this very push.
+        // A primary that does not serve may need this push as its repair.
         (None, Some(primary)) if primary.ready && !primary.active => {
             Err(Note::new("bootstrap-upgrade-nowhere").with("name", &seen.name).with("primary", &primary.host))
         }
@@ -191,7 +190,7 @@ pub async fn execute(
     {
         return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&unavailable)).into());
     }
-    // A loop, because the compiler cannot prove that the future is `Send` if a closure returns these.
+    // A loop, because the compiler cannot prove that the future is `Send` if a closure returns the transfers.
     let mut transfers = Vec::new();
     for (link, lacking) in links.iter().zip(&lacking) {
         let wanted: Vec<_> = lacking
@@ -210,13 +209,13 @@ pub async fn execute(
     try_join_all(needs_peer.map(|(link, _)| request(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
     try_join_all(links.iter().map(|link| request(link, call::registry_stage(generation.clone()), BULK_TIMEOUT)))
         .await?;
-    // Always flip in the same order, so that one of two concurrent pushes is refused before it has flipped any host.
+    // Always flip the hosts in the same order, so that one of two concurrent pushes is refused before its first flip.
     let flip = |link| request(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
     on_progress(Step::Activated);
-    // A host of the pair would stop serving if it learned the new number before its own flip. All other hosts are
-    // notified at once, because the second host may be lost.
+    // A host of the pair would stop serving if it learned the new generation number before its own flip. All other
+    // hosts are notified immediately, because the second host may be lost.
     let notify = |later: bool| {
         let is_due = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
         fleet::call_each(&fleet.links, QUERY_TIMEOUT, move |host| {

@@ -1,5 +1,5 @@
-//! One probe round of the pair: every host fetches through the endpoint's name, and from both hosts directly (DCE-11,
-//! DCE-14).
+//! Probes the bootstrap pair: every host fetches through the endpoint's name, and directly from both hosts of the pair
+//! (DCE-11, DCE-14).
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use crate::Fleet;
 use crate::connection::call::{self, RegistryState};
 use crate::connection::fleet;
 
-/// For the bootstrap daemons to detect a change, and for an address to move.
+/// Time for the bootstrap daemons to detect a change, and for an address to move.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Debug, Serialize)]
@@ -131,7 +131,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     })
 }
 
-/// Repeats the survey until it is `done` and every host is served, or until the timeout. Returns the last one.
+/// Probes until `done` holds and every host can fetch, or until the timeout. Returns the last status.
 pub(super) async fn survey_until(
     cluster: &Cluster,
     fleet: &Fleet,

@@ -1,4 +1,4 @@
-//! Switches the endpoint to the other host, after verifying that its content is current and intact.
+//! Switches the bootstrap pair's endpoint to the other host, if that host's content is current and intact.
 
 use futures_util::future::join_all;
 use model::{Cluster, EndpointKind, Host};
@@ -18,7 +18,7 @@ pub(super) fn manages_endpoint(cluster: &Cluster) -> bool {
     by_dns || cluster.bootstrap_pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)))
 }
 
-/// Has a host hash all of its blobs now. Returns the names of the damaged items.
+/// Verifies the digests of all blobs on a host. Returns the names of the damaged items.
 ///
 /// # Errors
 /// If the host is unreachable or the request fails.
@@ -60,7 +60,7 @@ async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: 
         )
         .into());
     }
-    // The host's own probes have checked its certificate for the name, and it never serves an outdated generation.
+    // The host's own probes have checked its certificate for the endpoint's name, and it serves no stale generation.
     if !before.is_ready(to) {
         let why = before.faults.iter().find(|(hosts, _)| hosts.contains(&to.name)).map(|(_, why)| why.clone());
         return Err(refused(&why.unwrap_or_else(|| Note::new(code::BOOTSTRAP_NO_DAEMON))).into());
@@ -86,7 +86,7 @@ pub async fn fail_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
     can_fail_back && !is_drained(fleet, primary).await && command_switch(cluster, fleet, primary).await.is_ok()
 }
 
-/// Also checks `pointed_at`, because a DNS server may lag behind the bootstrap daemons' choice.
+/// Whether the endpoint points only to `to`. Also checks `pointed_at`, because DNS may lag behind the daemons.
 fn points_to(seen: &Survey, to: &Host) -> bool {
     seen.hosts.iter().all(|host| if host.host == to.name { host.active } else { !host.active && !host.pointed_at })
 }

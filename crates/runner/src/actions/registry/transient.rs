@@ -14,10 +14,10 @@ use crate::connection::call;
 use crate::execution::settle::SLOW_ROUND_INTERVAL;
 
 const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(60);
-/// For daemons that have just started to complete their first round.
+/// Time for a daemon that has just started to complete its first round of checks.
 const STARTUP_GRACE: Duration = Duration::from_secs(5);
 
-/// Repeats the survey until it is `done`, or nothing indicates a transient state. Returns the last one.
+/// Probes the pair until `done` holds, or nothing indicates a transient state. Returns the last status.
 pub(super) async fn wait_while_transient(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -31,7 +31,7 @@ pub(super) async fn wait_while_transient(
         if is_booting(fleet, target).await {
             booted = Some(Instant::now());
         }
-        // The boot may have ended since the last survey.
+        // The boot may have ended since the last probes.
         seen = survey(cluster, fleet).await?;
         let faults: Vec<&str> = seen.faults.iter().map(|(_, note)| note.code.as_str()).collect();
         let has_source = seen.hosts.iter().any(|host| host.ready);
@@ -46,7 +46,7 @@ pub(super) async fn wait_while_transient(
     Ok(seen)
 }
 
-/// sshd accepts logins before the other services have started.
+/// A connected host may still be booting: sshd accepts logins before the other services have started.
 async fn is_booting(fleet: &Fleet, host: &Host) -> bool {
     let Some(link) = fleet.links.get(&host.name) else { return false };
     let probe = Probe {

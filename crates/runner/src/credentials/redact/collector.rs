@@ -76,7 +76,7 @@ fn public_names(cluster: &Cluster) -> BTreeSet<String> {
     hosts.chain(names.chain([&cluster.name]).cloned()).collect()
 }
 
-/// The line, and each part of it that is a value in some common format. The file's format is not known.
+/// The line, and each part of it that is a value in some common format. The file's format is unknown.
 fn candidate_values(line: &str) -> Vec<&str> {
     let code = [" #", "\t#", " ;", " //"].iter().fold(line, |code, mark| code.split(mark).next().unwrap_or(code));
     let mut bare = Vec::new();

@@ -24,7 +24,7 @@ pub fn read_query(path: &Path) -> Query<Output> {
     query::printed(command.into(), None)
 }
 
-/// The answer to [`read_query`].
+/// The file's content, from the result of [`read_query`].
 pub fn content(facts: &Facts, path: &Path) -> Option<Secret> {
     facts.get(&read_query(path))?.clone().ok().map(Secret::new)
 }
@@ -61,7 +61,7 @@ pub async fn read_private_files(cluster: &Cluster, link: &Link, limit: Duration)
     Ok((contents, unread))
 }
 
-/// The private sources on this machine. After a rollback, no host has this version.
+/// Reads the private sources on this machine. After a rollback, no host has a copy of this version.
 pub(super) fn local_private_sources(cluster: &Cluster) -> std::io::Result<Vec<Secret>> {
     let mut files = Vec::new();
     for source in cluster.services.iter().flat_map(private_sources) {

@@ -15,7 +15,7 @@ use wire::state::ClusterSecrets;
 pub use self::collector::Collector;
 use crate::connection::link::Link;
 
-/// Hosts join the lines of a log with this.
+/// The separator with which hosts join log lines in a note.
 const LINE_SEPARATOR: &str = "; ";
 /// The names of the note arguments that quote a unit's journal or a command's output.
 const OUTPUT_ARGUMENTS: [&str; 2] = ["log", "said"];
@@ -34,7 +34,8 @@ pub(crate) fn scrub(note: Note, cluster: &Cluster, secrets: &ClusterSecrets, fil
     map_arguments(note, &|_, text| redact_joined(&collector.redactor, text))
 }
 
-/// Scrubs the failure of a step on `host`, private sources included. If they cannot be read, the quotes are withheld.
+/// Redacts the failure of a step on `host`, including the contents of the services' private files. If these cannot be
+/// read, all quoted output is withheld.
 pub(crate) async fn scrub_failure(
     note: Note,
     cluster: &Cluster,
@@ -56,7 +57,7 @@ pub(crate) async fn scrub_failure(
         }
     }
     let (code, cluster, secrets) = (note.code.clone(), cluster.clone(), secrets.clone());
-    // Large files take seconds, during which the run lock must be renewed.
+    // Redacting large files takes seconds, and must not block the renewal of the run lock.
     let scrubbed = tokio::task::spawn_blocking(move || {
         let local = files::local_private_sources(&cluster);
         let note = if is_complete && local.is_ok() { note } else { withhold_quotes(note) };
@@ -70,7 +71,7 @@ fn withhold_quotes(note: Note) -> Note {
     map_arguments(note, &|name, text| if OUTPUT_ARGUMENTS.contains(&name) { REDACTED } else { text }.to_owned())
 }
 
-/// The patterns need separate lines: some extend to the end of a line, and a private key is recognized by its lines.
+/// Splits joined log lines first, because the patterns and the detection of private keys work line by line.
 fn redact_joined(redactor: &Redactor, text: &str) -> String {
     let lines = redactor.redact(&text.replace(LINE_SEPARATOR, "\n"));
     let mut lines = lines.split('\n');

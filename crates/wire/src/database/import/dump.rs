@@ -10,7 +10,8 @@ use super::TableId;
 pub enum DumpRequest {
     /// Takes the import's lease, and creates the staged tables.
     Open { id: String },
-    /// Answered only when the load has ended. It releases the lease if the import is aborted or the connection is lost.
+    /// Keeps the lease, and is answered only when the load has ended. The lease is released if the import is aborted or
+    /// the connection is lost.
     Hold,
     /// The next bytes of a batch that is too large for one request.
     Part {

@@ -20,7 +20,7 @@ pub const STAGING_PREFIX: &str = "quorate_import_";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum ImportRequest {
-    /// Read-only. Any database host answers, from its own copy of the record.
+    /// Read-only. Any database host answers, from its own copy of the import's record.
     Status,
     /// Read-only; for the writer. Answered with [`ImportReply::Checked`].
     Check { origin: Origin, options: Options },
@@ -64,7 +64,7 @@ pub struct Options {
     pub schemas: Vec<String>,
     /// Allows replacing schemas that have contents.
     pub replace: bool,
-    /// Publishes a snapshot of a server without following it or stopping its writes.
+    /// Imports a one-time snapshot of a server, without following its binary log or stopping its writes.
     pub once: bool,
     pub skip_accounts: bool,
     /// The accounts of the cluster file, which keep their passwords and privileges.

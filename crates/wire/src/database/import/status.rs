@@ -51,7 +51,7 @@ pub struct Status {
     pub progress: Progress,
     /// The point in the source's binary log that the staged data has reached.
     pub position: Option<Position>,
-    /// Sorted.
+    /// The tables that are updated at cutover, because their changes cannot be followed. Sorted.
     pub deferred: Vec<TableId>,
     /// The expected pause at cutover, from the measured comparison speed.
     pub downtime_seconds: Option<u64>,

@@ -44,7 +44,7 @@ fn a_platform_is_installed_from_a_bundle_upgraded_and_restored() {
 }
 
 #[test]
-fn an_adopted_platform_survives_interrupted_releases() {
+fn an_adopted_platform_survives_interrupted_helm_operations() {
     let demo = fixture::hosts("e2e-kube-adopt");
     adoption::a_release_from_the_handover_is_adopted(&demo);
     run_stages_on(

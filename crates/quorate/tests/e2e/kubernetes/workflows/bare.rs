@@ -27,7 +27,7 @@ fn deploy(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo {
 
 /// Debian 11's C library is too old for the image's binaries.
 #[test]
-fn the_example_survives_the_loss_of_a_control_plane_node() {
+fn kubernetes_from_the_engine_image_survives_a_control_plane_node_loss() {
     let demo = deploy("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
     assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_vip_holder())]), 1);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
@@ -35,7 +35,7 @@ fn the_example_survives_the_loss_of_a_control_plane_node() {
 }
 
 #[test]
-fn the_platforms_examples_are_deployed() {
+fn the_cloudpods_and_rainbond_examples_are_deployed() {
     let cloudpods = include_str!("../../../../../../examples/cloudpods-kubernetes.yaml").replace("1.24.17", VERSION);
     let rainbond = include_str!("../../../../../../examples/rainbond-5.17-kubernetes.yaml")
         .replace("1.27.16", VERSION)

@@ -49,7 +49,7 @@ pub(super) fn assert_refused_with(demo: &Demo, args: &[&str], reason: impl Into<
 }
 
 #[test]
-fn the_oldest_release_survives_control_plane_node_failures() {
+fn the_oldest_kubernetes_version_survives_control_plane_node_failures() {
     super::assert_survives_node_failures("e2e-kube-oldest", &PACKAGED.replace("1.29.4", "1.20.3"), "1.20.3");
 }
 
@@ -324,7 +324,7 @@ fn a_snapshot_is_restored(demo: &Demo) {
 }
 
 #[test]
-fn the_newest_config_format_runs_on_debian_13_with_a_custom_network_plugin() {
+fn the_newest_kubeadm_config_works_on_debian_13_with_a_custom_cni_plugin() {
     let file = packaged_without(&["node2", "node3", "node4", "node5"])
         .replace("1.29.4", "1.32.3, networkPlugin: 'https://bootstrap.example.com/files/plugin.yaml'");
     let mut demo = Demo::with_kubernetes("e2e-kube-newest", (&file, "node1"), 1, &["1.32.3"], Release::Trixie);

@@ -35,7 +35,7 @@ spec:
 ";
 
 #[test]
-fn the_charts_prerequisites_are_met() {
+fn the_rainbond_chart_gets_etcd_access_storage_and_images() {
     let storage = "glusterfs: { systemDisk: true }\n    export: { vip: 10.88.0.106 }";
     let file = EXAMPLE.replace("1.27.16", "1.20.3, etcdProxy: true").replace("glusterfs: {}", storage);
     let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);

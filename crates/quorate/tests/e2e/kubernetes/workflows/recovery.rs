@@ -12,7 +12,7 @@ use crate::support::s3_store::{BUCKET, Store};
 use crate::support::{Demo, eventually};
 
 #[test]
-fn the_cluster_recovers_from_one_node_and_from_s3() {
+fn kubernetes_recovers_from_one_surviving_node_and_from_an_s3_snapshot() {
     let file = packaged_without(&["node4", "node5"]);
     let demo = Demo::with_kubernetes("e2e-kube-recovery", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();

@@ -32,7 +32,7 @@ pub fn assert_claim_binds(demo: &Demo, node: &str, name: &str, class: Option<&st
 }
 
 #[test]
-fn a_claim_binds_and_its_data_follow_the_pod() {
+fn a_pvc_binds_and_its_data_follows_the_pod_to_another_node() {
     let file = packaged_without(&["node4", "node5"])
         .replace("[control]", "[control, storage]")
         .replace("1.29.4", "1.29.4, storageClass: shared, backup: { to: { directory: { path: /srv/backup } } }")
