@@ -7,9 +7,7 @@ use wire::{Envelope, Reply, frame};
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     if let Some(prefix) = bytes.first_chunk::<4>() {
-        assert!(
-            frame::payload_len(*prefix).is_ok_and(|n| n <= frame::MAX_FRAME) || frame::payload_len(*prefix).is_err()
-        );
+        assert!(frame::frame_len(*prefix).is_ok_and(|n| n <= frame::MAX_FRAME) || frame::frame_len(*prefix).is_err());
     }
     let (head, tail) = bytes.split_at(bytes.iter().position(|byte| *byte == 0).map_or(bytes.len(), |zero| zero + 1));
     if let Ok(request) = frame::decode_request(head, tail.to_vec()) {

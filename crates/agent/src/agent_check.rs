@@ -10,7 +10,7 @@ use std::time::Duration;
 use axum::extract::{Path, State};
 use axum::response::{IntoResponse, Response};
 use hyper::ext::ReasonPhrase;
-use wire::service::{DRAINS, SLOW, SPARE_MARKER};
+use wire::service::{DRAINING, SLOW, SPARE_MARKER};
 use wire::{AWAITED, ProbeReport};
 
 use crate::board::Board;
@@ -20,7 +20,7 @@ const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     agent_check_response(&board, &name, |report| match report {
-        report if report.readings.contains_key(DRAINS) => "drain",
+        report if report.readings.contains_key(DRAINING) => "drain",
         // Marking a server down also closes the requests that are about to retry on another one. A server that has
         // exited is therefore drained before the gateway's third check fails.
         report if should_be_running(report) && host_service::refuses_connections(&name) => "drain",

@@ -7,7 +7,7 @@ use std::time::Duration;
 use components::agent_config::Metric;
 use serde::Serialize;
 use wire::maintenance::Maintenance;
-use wire::reach::ReachReport;
+use wire::reachability::ReachReport;
 use wire::{Note, ProbeReport};
 
 use crate::candidacy::{Candidacy, ElectionGroupState, isolation_note};
@@ -72,8 +72,8 @@ pub struct LagSample {
 }
 
 struct Entry {
-    answer: ProbeRound,
-    at: Duration,
+    round: ProbeRound,
+    published_at: Duration,
 }
 
 /// Reasons not to hand the writer role to this host's Galera member, although it is synced.
@@ -171,12 +171,12 @@ impl Board {
 
     pub(crate) fn publish_at(&self, name: &'static str, answer: ProbeRound, at: Duration) {
         let mut entries = self.entries.write().unwrap_or_else(PoisonError::into_inner);
-        let before = entries.get(name).map(|e| (e.answer.ok, change_key(&e.answer)));
+        let before = entries.get(name).map(|e| (e.round.ok, change_key(&e.round)));
         if before.as_ref().is_none_or(|(ok, code_before)| (*ok, code_before) != (answer.ok, &change_key(&answer))) {
             let why = answer.note.as_ref().map(ToString::to_string).unwrap_or_default();
             tracing::info!(verdict = name, ok = answer.ok, why, "health status changed");
         }
-        entries.insert(name, Entry { answer, at });
+        entries.insert(name, Entry { round: answer, published_at: at });
     }
 
     /// `None` if no result has been published under this name.
@@ -197,7 +197,7 @@ impl Board {
 
     /// The response to a health check of a verdict or an election; `None` if the name is unknown.
     pub fn health_check(&self, name: &str) -> Option<Verdict> {
-        if let Some(election) = name.strip_prefix(wire::reach::INCUMBENT) {
+        if let Some(election) = name.strip_prefix(wire::reachability::INCUMBENT_PREFIX) {
             let ok = self.is_incumbent(election);
             return Some(Verdict { verdict: name.to_owned(), ok, note: None, age_ms: 0, still: false });
         }
@@ -289,7 +289,7 @@ impl Board {
         let state = elections.get(election)?;
         match &state.candidacy {
             Candidacy::Yields(host) => {
-                Some(wire::reach::yield_note(election, host, state.maintenance, state.degradation.as_ref()))
+                Some(wire::reachability::yield_note(election, host, state.maintenance, state.degradation.as_ref()))
             }
             Candidacy::Isolated => Some(isolation_note(election)),
             Candidacy::Unknown | Candidacy::Eligible => {
@@ -305,7 +305,7 @@ impl Board {
         let with_election_name = |verdict: Verdict| Verdict { verdict: election.to_owned(), ..verdict };
         let failed = |note| Verdict::failed(election, note);
         if let Some(generation) = state.newer_generation {
-            return Some(failed(wire::reach::outdated_note(election, generation)));
+            return Some(failed(wire::reachability::outdated_note(election, generation)));
         }
         if let Some(failure) = state.address.and_then(|address| self.links.failure_for(address)) {
             return Some(failed(failure));
@@ -318,7 +318,7 @@ impl Board {
         Some(match state.candidacy {
             _ if !verdict.ok => verdict,
             Candidacy::Yields(host) => {
-                failed(wire::reach::yield_note(election, &host, state.maintenance, state.degradation.as_ref()))
+                failed(wire::reachability::yield_note(election, &host, state.maintenance, state.degradation.as_ref()))
             }
             Candidacy::Isolated => failed(isolation_note(election)),
             Candidacy::Unknown if !state.address.is_some_and(host_system::probes::has_address) => {
@@ -331,27 +331,27 @@ impl Board {
     /// The latest probe reports under a name, if they are no older than `max_age`.
     pub fn reports(&self, name: &str, max_age: Duration) -> Vec<ProbeReport> {
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
-        let recent = entries.get(name).filter(|e| clock::now().saturating_sub(e.at) <= max_age);
-        recent.map(|e| e.answer.reports.clone()).unwrap_or_default()
+        let recent = entries.get(name).filter(|e| clock::now().saturating_sub(e.published_at) <= max_age);
+        recent.map(|e| e.round.reports.clone()).unwrap_or_default()
     }
 
     /// Every result with its current verdict, by name.
     pub fn all_results(&self) -> Vec<(&'static str, Verdict, ProbeRound)> {
         let now = clock::now();
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
-        entries.iter().map(|(name, entry)| (*name, entry.verdict(name, now), entry.answer.clone())).collect()
+        entries.iter().map(|(name, entry)| (*name, entry.verdict(name, now), entry.round.clone())).collect()
     }
 }
 
 impl Entry {
     fn verdict(&self, name: &str, now: Duration) -> Verdict {
-        let age = now.saturating_sub(self.at);
+        let age = now.saturating_sub(self.published_at);
         let age_ms = u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
-        let expired = self.answer.ok && self.answer.expires_at.is_some_and(|until| now >= until);
+        let expired = self.round.ok && self.round.expires_at.is_some_and(|until| now >= until);
         let (ok, note) = if age > MAX_RESULT_AGE || expired {
             (false, Some(Note::new("agent-stale").with("age", age_ms)))
         } else {
-            (self.answer.ok, self.answer.note.clone())
+            (self.round.ok, self.round.note.clone())
         };
         Verdict { verdict: name.to_owned(), ok, note, age_ms, still: false }
     }

@@ -35,7 +35,7 @@ pub struct ElectionGroupState {
     pub newer_generation: Option<u64>,
     /// This host is in maintenance, which explains why it yields.
     pub maintenance: bool,
-    pub degradation: Option<wire::reach::Degradation>,
+    pub degradation: Option<wire::reachability::Degradation>,
     /// This host is the established holder of the address.
     pub incumbent: bool,
     /// The Galera member that takes over as the writer, because this host's data may have diverged.

@@ -91,7 +91,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
         let mut election = Election::new(config.host.clone(), order);
         let mut connection = LazySession::new(PROBE_TIMEOUT);
         let mut changes = WriterChanges::default();
-        let mut canary = HeartbeatObserver { last: None, at: clock::now() };
+        let mut canary = HeartbeatObserver { last_heartbeat: None, last_seen_at: clock::now() };
         // The last systemd invocation of the server in which its socket existed.
         let mut last_listening = None;
         let mut read_only = false;
@@ -112,7 +112,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             if member.fitness != Fitness::Unfit && has_suspect_data {
                 member.fitness = Fitness::SuspectData;
             }
-            member.granted = grants.latest();
+            member.received_grant = grants.latest();
             if let Ok(done) = catch_up_results.try_recv() {
                 election.record_catch_up(done);
             }
@@ -131,7 +131,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             }
             if let Some(epoch) = decision.request_grants {
                 // A failed member that Galera is about to remove sends no grant, but clients must stay connected.
-                let may_be_changing_view = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
+                let may_be_changing_view = !member.backlog && canary.age_ms(now) < VIEW_CHANGE_MS;
                 let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
                 grants.request_grants(epoch, &member.view, if may_be_changing_view { minority } else { 0 }, now);
             }
@@ -140,12 +140,12 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             // A slow heartbeat can commit after its session has timed out.
             let heartbeat_committed = canary.observe(now, member.row.as_ref());
             // A lock on the heartbeat's own table does not stop clients.
-            if (heartbeat_committed || (client_committed && now >= canary.at + LATE_HEARTBEAT_AGE))
+            if (heartbeat_committed || (client_committed && now >= canary.last_seen_at + LATE_HEARTBEAT_AGE))
                 && decision.is_writer()
             {
                 board.writes.heartbeat_committed();
             }
-            if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE_HEARTBEAT_AGE) {
+            if let Some(row) = member.row.as_ref().filter(|_| now >= canary.last_seen_at + LATE_HEARTBEAT_AGE) {
                 grants.query_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
@@ -157,12 +157,12 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 Ok((status, _)) => status.probe_result(members),
                 Err(error) => host_database::galera::unresponsive_result(error, is_starting),
             };
-            if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
-                board.writes.blocked_by(cause);
+            if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age_ms(now))) {
+                board.writes.report_blocked(cause);
             }
             let mut answer = decision_to_round(&decision, &probe_result, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
-            answer.gauges.insert("quorate_canary_age_milliseconds", canary.age(now));
+            answer.gauges.insert("quorate_canary_age_milliseconds", canary.age_ms(now));
             if reading.as_ref().is_ok_and(|(status, _)| status.is_inconsistent()) {
                 evicted_until = now + EVICTION_METRIC_DURATION;
             }
@@ -205,20 +205,20 @@ fn member_state(now: Duration, reading: &MemberReading, writers: &[Candidate]) -
             paused: false,
             backlog: false,
             sending: false,
-            granted: None,
+            received_grant: None,
             must_yield: false,
         };
     };
     let fitness = match status.membership {
         // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
-        _ if status.full => Fitness::Unfit,
+        _ if status.is_disk_full => Fitness::Unfit,
         Membership::Synced if status.ready && status.primary => Fitness::Synced,
         Membership::Donor if status.ready && status.primary => Fitness::Donor,
         _ => Fitness::Unfit,
     };
     let row = row.as_ref().ok().cloned().flatten();
     let row = row.map(|w| ElectionRow { host: w.host, epoch: w.epoch, beat: w.beat });
-    let view = parse_view(&status.incoming, writers);
+    let view = parse_view(&status.incoming_addresses, writers);
     let backlog = status.number("wsrep_local_recv_queue") != Some(0);
     MemberState {
         now,
@@ -228,7 +228,7 @@ fn member_state(now: Duration, reading: &MemberReading, writers: &[Candidate]) -
         paused: status.paused,
         backlog,
         sending: false,
-        granted: None,
+        received_grant: None,
         must_yield: false,
     }
 }
@@ -338,23 +338,23 @@ impl WriterChanges {
 
 /// Tracks when this member last observed a new heartbeat from the writer, which sends one every second.
 struct HeartbeatObserver {
-    last: Option<(u64, u64)>,
-    at: Duration,
+    last_heartbeat: Option<(u64, u64)>,
+    last_seen_at: Duration,
 }
 
 impl HeartbeatObserver {
     /// Returns whether a heartbeat has committed since the previous row.
     fn observe(&mut self, now: Duration, row: Option<&ElectionRow>) -> bool {
-        let Some(beat) = row.map(|row| (row.epoch, row.beat)).filter(|beat| self.last != Some(*beat)) else {
+        let Some(beat) = row.map(|row| (row.epoch, row.beat)).filter(|beat| self.last_heartbeat != Some(*beat)) else {
             return false;
         };
-        self.at = now;
-        self.last.replace(beat).is_some()
+        self.last_seen_at = now;
+        self.last_heartbeat.replace(beat).is_some()
     }
 
     /// Milliseconds since the last new heartbeat, or since the agent's start if no row has been read.
-    fn age(&self, now: Duration) -> u64 {
-        u64::try_from(now.saturating_sub(self.at).as_millis()).unwrap_or(u64::MAX)
+    fn age_ms(&self, now: Duration) -> u64 {
+        u64::try_from(now.saturating_sub(self.last_seen_at).as_millis()).unwrap_or(u64::MAX)
     }
 }
 
@@ -450,11 +450,11 @@ mod tests {
 
     #[test]
     fn the_heartbeat_age_grows_until_a_new_heartbeat_is_seen() {
-        let mut canary = HeartbeatObserver { last: None, at: Duration::from_secs(10) };
+        let mut canary = HeartbeatObserver { last_heartbeat: None, last_seen_at: Duration::from_secs(10) };
         let row = |beat| ElectionRow { host: "a".into(), epoch: 1, beat };
         let mut age = |ms, row: Option<&ElectionRow>| {
             canary.observe(Duration::from_millis(ms), row);
-            canary.age(Duration::from_millis(ms))
+            canary.age_ms(Duration::from_millis(ms))
         };
         assert_eq!(age(12_000, None), 2_000);
         assert_eq!(age(12_100, Some(&row(7))), 0);
@@ -465,7 +465,7 @@ mod tests {
 
     #[test]
     fn a_changed_election_row_counts_as_a_committed_heartbeat() {
-        let mut canary = HeartbeatObserver { last: None, at: Duration::ZERO };
+        let mut canary = HeartbeatObserver { last_heartbeat: None, last_seen_at: Duration::ZERO };
         let observe = |beat| canary.observe(Duration::ZERO, Some(&ElectionRow { host: "a".into(), epoch: 1, beat }));
         assert_eq!([7, 7, 8].map(observe), [false, false, true]);
     }

@@ -43,7 +43,7 @@ pub struct GrantClient {
     request_tx: mpsc::Sender<GrantRequest>,
     result_rx: mpsc::Receiver<Option<Grant>>,
     last_request: Option<Duration>,
-    granted: Option<Grant>,
+    latest_grant: Option<Grant>,
 }
 
 impl GrantClient {
@@ -51,7 +51,7 @@ impl GrantClient {
         let (request_tx, result_rx) = start_requester()?;
         let agent = |w: &Writer| (w.name.clone(), SocketAddr::new(w.address, config.listen.port()));
         let agents = config.writers.iter().filter(|w| w.name != config.host).map(agent).collect();
-        Ok(Self { me: config.host.clone(), agents, request_tx, result_rx, last_request: None, granted: None })
+        Ok(Self { me: config.host.clone(), agents, request_tx, result_rx, last_request: None, latest_grant: None })
     }
 
     /// Requests grants from the members of the view, unless one is unknown. Up to `optional` replies may be missing.
@@ -59,14 +59,17 @@ impl GrantClient {
         if view.unknown_members == 0 {
             let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
             let needed = agents.len().saturating_sub(optional);
-            self.send(GrantRequest { writer: self.me.clone(), epoch, needed, agents }, now);
+            self.send(GrantRequest { writer: self.me.clone(), epoch, required_replies: needed, agents }, now);
         }
     }
 
     /// Queries the writer for a grant to itself, which means that it is busy. Does nothing if this host is the writer.
     pub fn query_writer(&mut self, row: &ElectionRow, now: Duration) {
         if let Some(&agent) = self.agents.get(&row.host) {
-            self.send(GrantRequest { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
+            self.send(
+                GrantRequest { writer: row.host.clone(), epoch: row.epoch, required_replies: 1, agents: vec![agent] },
+                now,
+            );
         }
     }
 
@@ -79,8 +82,8 @@ impl GrantClient {
 
     /// The last grant received. A later refusal does not revoke it.
     pub fn latest(&mut self) -> Option<Grant> {
-        self.granted = self.result_rx.try_iter().flatten().last().or(self.granted.take());
-        self.granted.clone()
+        self.latest_grant = self.result_rx.try_iter().flatten().last().or(self.latest_grant.take());
+        self.latest_grant.clone()
     }
 }
 
@@ -88,7 +91,7 @@ impl GrantClient {
 struct GrantRequest {
     writer: String,
     epoch: u64,
-    needed: usize,
+    required_replies: usize,
     agents: Vec<SocketAddr>,
 }
 
@@ -99,7 +102,8 @@ fn start_requester() -> Result<(mpsc::Sender<GrantRequest>, mpsc::Receiver<Optio
     worker::start("grants", move || {
         for request in &request_rx {
             // Requests pile up while an agent is unreachable.
-            let GrantRequest { writer, epoch, needed, agents } = request_rx.try_iter().last().unwrap_or(request);
+            let GrantRequest { writer, epoch, required_replies: needed, agents } =
+                request_rx.try_iter().last().unwrap_or(request);
             let sent = clock::now();
             let granted = shortest_grant(&writer, epoch, &fetch_all(&agents, needed), needed);
             if result_tx.send(granted.map(|time| Grant { host: writer, epoch, until: sent + time })).is_err() {

@@ -30,7 +30,7 @@ const MAX_LOCK_WAIT: Duration = Duration::from_secs(5);
 /// A longer flush counts as several stalls, and the observations continue meanwhile.
 const MAX_FLUSH_WAIT: Duration = Duration::from_secs(1);
 /// Requests are retried, because they may cross a faulty link.
-const ATTEMPTS: usize = 2;
+const ATTEMPTS_PER_PEER: usize = 2;
 
 pub fn start(host: String) -> Result<(), Error> {
     let mut monitor = Monitor {
@@ -41,7 +41,7 @@ pub fn start(host: String) -> Result<(), Error> {
         quarantine: Quarantine::default(),
         applied_isolation: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
         recorded: false,
-        flush: None,
+        pending_flush: None,
         waits_for_space: false,
         view: vec![],
         reported_impairment: None,
@@ -69,7 +69,7 @@ struct Monitor {
     /// Whether the start of the current quarantine is recorded in the history.
     recorded: bool,
     /// The disk flush test in progress.
-    flush: Option<mpsc::Receiver<()>>,
+    pending_flush: Option<mpsc::Receiver<()>>,
     /// The applier is blocked by a full disk.
     waits_for_space: bool,
     view: Vec<String>,
@@ -157,12 +157,12 @@ impl Monitor {
     /// Measures the disk's latency. A server with a slow or hung disk still responds, but applies nothing.
     fn flush_delay(&mut self) -> Duration {
         let started = clock::now();
-        let flush = self.flush.take().unwrap_or_else(|| {
+        let flush = self.pending_flush.take().unwrap_or_else(|| {
             let (finished, flush) = mpsc::channel();
             thread::spawn(move || disk::flush_test_block(Path::new(DATA_DIR)).map(|()| finished.send(())));
             flush
         });
-        self.flush = (flush.recv_timeout(MAX_FLUSH_WAIT) == Err(RecvTimeoutError::Timeout)).then_some(flush);
+        self.pending_flush = (flush.recv_timeout(MAX_FLUSH_WAIT) == Err(RecvTimeoutError::Timeout)).then_some(flush);
         clock::now().saturating_sub(started)
     }
 
@@ -193,7 +193,8 @@ impl Monitor {
 /// black hole.
 pub fn fetch_peer_reports() -> Vec<MemberReport> {
     let fetch = |peer: IpAddr| {
-        let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(SocketAddr::new(peer, AGENT_PORT), ROUTE).ok())?;
+        let (_, body) =
+            (0..ATTEMPTS_PER_PEER).find_map(|_| client::get(SocketAddr::new(peer, AGENT_PORT), ROUTE).ok())?;
         serde_json::from_str(&body).ok()
     };
     thread::scope(|scope| {

@@ -17,7 +17,7 @@ use failover::galera::{
 };
 use host_database::galera::{self, Blocker, MemberActivity, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
-use host_database::mariadb::{Session, log_files, orphans, root_login};
+use host_database::mariadb::{Session, log_files, orphaned_sessions, root_login};
 use host_etcd::{Change, Client, Compare, Entry, EtcdError, Txn, TxnOutcome};
 use host_system::history::record_repair;
 use host_system::pause;
@@ -34,9 +34,9 @@ const ROUND_INTERVAL: Duration = Duration::from_secs(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// The lease of a report, in seconds. It covers several rounds. It may expire during a recovery action, which only
 /// causes a delay.
-const REPORT_TTL: u64 = 15;
+const REPORT_TTL_S: u64 = 15;
 /// The lease of the bootstrap lock, in seconds. It is longer than the bootstrapping member needs to start.
-const LOCK_TTL: u64 = 120;
+const LOCK_TTL_S: u64 = 120;
 /// The timeout for a reply from the local server, or a connection to a peer.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the member is checked for writes that bypass replication.
@@ -64,9 +64,9 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         client: None,
         report_lease: None,
         lock_lease: None,
-        published: None,
+        published_report: None,
         progress: ProgressTracker::default(),
-        stopped: None,
+        stopped_position: None,
         shutdown: ShutdownTracker::default(),
         last_note: None,
     };
@@ -115,7 +115,7 @@ fn run_local_repairs(host: &str) {
         let results = [
             preserve::record_eviction(session),
             preserve::after_start(session),
-            orphans::close(session, "galera").map_err(Into::into),
+            orphaned_sessions::close(session, "galera").map_err(Into::into),
             if is_paused { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
             if is_paused { Ok(()) } else { repair_log_files(session) },
             last_epoch.filter(|_| is_lost).map_or(Ok(()), |epoch| Ok(galera::writer::recreate(session, epoch)?)),
@@ -139,7 +139,7 @@ fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
 /// Detects a failed binary log or a disabled wsrep provider. It has its own thread, because commits are not replicated
 /// until it reacts.
 fn watch_for_unreplicated_writes() {
-    let (mut cached_session, mut guard) = (None, galera::failed_log::LogGuard::default());
+    let (mut cached_session, mut guard) = (None, galera::binlog_failure::LogGuard::default());
     loop {
         std::thread::sleep(BYPASS_CHECK_INTERVAL);
         if let Err(error) = guard.write_marker() {
@@ -189,10 +189,10 @@ struct Recovery {
     /// The lease of the bootstrap lock, if this member holds it.
     lock_lease: Option<u64>,
     /// The report that is stored in etcd.
-    published: Option<Report>,
+    published_report: Option<Report>,
     progress: ProgressTracker,
     /// When the member was stopped, and its position then. The position is determined once per stop.
-    stopped: Option<(String, GaleraPosition)>,
+    stopped_position: Option<(String, GaleraPosition)>,
     shutdown: ShutdownTracker,
     /// The last published note, so that only changes are logged.
     last_note: Option<Note>,
@@ -208,7 +208,7 @@ impl Recovery {
             Err(RoundError::Etcd(error)) => {
                 // Reconnect: the connection may be broken, or the certificates may have been renewed.
                 self.client = None;
-                self.published = None;
+                self.published_report = None;
                 let error = Note::new("galera-recovery-no-etcd").with("error", error);
                 (own_report.state != State::Primary && own_report.lasting).then_some(error)
             }
@@ -248,10 +248,10 @@ impl Recovery {
             MemberActivity::Failed => (State::Failed, galera::saved_identity()),
             MemberActivity::Held(position) => (State::Held, position),
             MemberActivity::Stopped(at) => {
-                if self.stopped.as_ref().is_none_or(|(cached_at, _)| *cached_at != at) {
-                    self.stopped = Some((at, galera::position()));
+                if self.stopped_position.as_ref().is_none_or(|(cached_at, _)| *cached_at != at) {
+                    self.stopped_position = Some((at, galera::position()));
                 }
-                (State::Stopped, self.stopped.as_ref().map(|(_, p)| p.clone()).unwrap_or_default())
+                (State::Stopped, self.stopped_position.as_ref().map(|(_, p)| p.clone()).unwrap_or_default())
             }
         };
         Report {
@@ -337,11 +337,11 @@ impl Recovery {
     /// Keeps this member's report in etcd. It is written only when it changes, because the member that bootstraps
     /// compares the reports' revisions.
     fn publish_report(&mut self, own_report: &Report, deadline: Instant) -> Result<(), EtcdError> {
-        let (lease, is_unchanged) = (self.report_lease, self.published.as_ref() == Some(own_report));
+        let (lease, is_unchanged) = (self.report_lease, self.published_report.as_ref() == Some(own_report));
         let client = self.client()?;
         let lease = match lease {
             Some(lease) if client.renew_lease(lease, deadline)? => lease,
-            _ => client.grant(REPORT_TTL, deadline)?,
+            _ => client.grant(REPORT_TTL_S, deadline)?,
         };
         if !is_unchanged || self.report_lease != Some(lease) {
             let key = format!("{REPORT_KEY_PREFIX}{}", self.config.host);
@@ -349,7 +349,7 @@ impl Recovery {
             let change = Change::Put { key, value, lease: Some(lease) };
             self.client()?.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)?;
         }
-        (self.report_lease, self.published) = (Some(lease), Some(own_report.clone()));
+        (self.report_lease, self.published_report) = (Some(lease), Some(own_report.clone()));
         Ok(())
     }
 
@@ -357,7 +357,7 @@ impl Recovery {
     fn try_bootstrap_lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, EtcdError> {
         let host = self.config.host.clone();
         let client = self.client()?;
-        let lease = client.grant(LOCK_TTL, deadline)?;
+        let lease = client.grant(LOCK_TTL_S, deadline)?;
         let mut compares = vec![Compare::Created { key: LOCK_KEY.to_owned(), revision: 0 }];
         compares.extend(entries.iter().map(|e| Compare::Modified { key: e.key.clone(), revision: e.mod_revision }));
         let change = Change::Put { key: LOCK_KEY.to_owned(), value: host.into_bytes(), lease: Some(lease) };

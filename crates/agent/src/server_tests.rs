@@ -53,7 +53,7 @@ fn the_verdict_route_serves_cached_health_check_results() {
     assert!(failing.starts_with("HTTP/1.0 503"), "{failing}");
     assert!(failing.contains(r#""note":{"code":"agent-other-writes","args":{"host":"node2"}}"#), "{failing}");
 
-    let old = clock_before(Duration::from_secs(3));
+    let old = time_ago(Duration::from_secs(3));
     board.publish_at("gateway", ProbeRound { ok: true, ..ProbeRound::default() }, old);
     let stale = get(address, "/verdict/gateway");
     assert!(stale.starts_with("HTTP/1.0 503") && stale.contains("agent-stale"), "{stale}");
@@ -71,7 +71,7 @@ fn a_restarted_agent_delays_the_response_until_it_has_a_result() {
     assert!(pending.join().unwrap().starts_with("HTTP/1.0 200"));
 }
 
-fn clock_before(age: Duration) -> Duration {
+fn time_ago(age: Duration) -> Duration {
     crate::clock::now().saturating_sub(age)
 }
 

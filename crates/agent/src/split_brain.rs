@@ -1,6 +1,6 @@
 //! Detects a Galera member that was bootstrapped outside the cluster, keeps it from becoming a writer, and resyncs it.
 
-use failover::galera::{Split, SplitDetector, SplitResponse, rival_size};
+use failover::galera::{Split, SplitDetector, SplitResponse, largest_disjoint_component};
 use host_database::agent::galera_members;
 use host_database::galera::{self, Status, preserve, safeguards};
 use host_database::mariadb::Session;
@@ -17,7 +17,8 @@ pub fn find_split(session: &mut Session) -> Option<Split> {
     if view.is_empty() || 2 * view.len() > galera_members().len() {
         return None;
     }
-    let rival = rival_size(&view, quarantine::fetch_peer_reports().iter().map(|peer| peer.view.as_slice()))?;
+    let rival =
+        largest_disjoint_component(&view, quarantine::fetch_peer_reports().iter().map(|peer| peer.view.as_slice()))?;
     (rival >= view.len()).then_some(Split { own: view.len(), rival })
 }
 

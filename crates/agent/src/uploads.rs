@@ -17,18 +17,18 @@ use wire::registry::{RUNTIME, UPLOAD_SOCKET};
 /// Streams a request's body to a thread that may block.
 struct BlockingBody {
     body: Body,
-    rest: Bytes,
+    unread: Bytes,
     runtime: Handle,
 }
 
 impl Read for BlockingBody {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while self.rest.is_empty() {
+        while self.unread.is_empty() {
             let next = std::future::poll_fn(|context| Pin::new(&mut self.body).poll_frame(context));
             let Some(frame) = self.runtime.block_on(next) else { return Ok(0) };
-            self.rest = frame.map_err(io::Error::other)?.into_data().unwrap_or_default();
+            self.unread = frame.map_err(io::Error::other)?.into_data().unwrap_or_default();
         }
-        let chunk = self.rest.split_to(buffer.len().min(self.rest.len()));
+        let chunk = self.unread.split_to(buffer.len().min(self.unread.len()));
         buffer[..chunk.len()].copy_from_slice(&chunk);
         Ok(chunk.len())
     }
@@ -36,8 +36,8 @@ impl Read for BlockingBody {
 
 async fn handle_request(request: Request) -> Response {
     let (head, body) = request.into_parts();
-    let mut body = BlockingBody { body, rest: Bytes::new(), runtime: Handle::current() };
-    let work = move || host_registry::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
+    let mut body = BlockingBody { body, unread: Bytes::new(), runtime: Handle::current() };
+    let work = move || host_registry::uploads::handle_request(Request::from_parts(head, &mut body as &mut dyn Read));
     match tokio::task::spawn_blocking(work).await {
         Ok(response) => response.map(Body::from),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),

@@ -27,13 +27,13 @@ const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 /// Prints the verdict as JSON, and exits with success if it passes.
 pub fn query_verdict(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
-    let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG_FILE), verdict);
+    let (passes, body) = query_or_probe(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG_FILE), verdict);
     // keepalived closes the other end of the pipe, so write errors are ignored.
     let _ = writeln!(io::stdout(), "{body}");
     if passes { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
+fn query_or_probe(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let path = format!("/verdict/{verdict}");
     let restart = Retry::new(RESTART_WAIT_LIMIT, RESTART_WAIT_LIMIT / 6);
     let recovery = Retry::new(RECOVERY_WAIT_LIMIT, POLL_INTERVAL);
@@ -130,22 +130,22 @@ mod tests {
     #[test]
     fn the_agents_verdict_overrides_the_probes() {
         let config = config(mock_server(HEALTHY));
-        assert!(decide(mock_server(HEALTHY), &config.0, "gateway").0);
-        assert!(!decide(mock_server(UNHEALTHY), &config.0, "gateway").0);
+        assert!(query_or_probe(mock_server(HEALTHY), &config.0, "gateway").0);
+        assert!(!query_or_probe(mock_server(UNHEALTHY), &config.0, "gateway").0);
     }
 
     #[test]
     fn without_an_agent_the_probes_are_run() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let (healthy, unhealthy) = (config(mock_server(HEALTHY)), mock_server(UNHEALTHY));
-        assert!(decide(closed, &healthy.0, "gateway").0);
+        assert!(query_or_probe(closed, &healthy.0, "gateway").0);
         let unresponsive = TcpListener::bind("127.0.0.1:0").unwrap();
         let started = Instant::now();
-        assert!(decide(unresponsive.local_addr().unwrap(), &healthy.0, "gateway").0);
+        assert!(query_or_probe(unresponsive.local_addr().unwrap(), &healthy.0, "gateway").0);
         assert!(started.elapsed() < Duration::from_millis(900));
         drop(healthy);
-        assert!(!decide(closed, &config(unhealthy).0, "gateway").0);
-        assert!(!decide(closed, Path::new("/nonexistent/agent.json"), "gateway").0);
+        assert!(!query_or_probe(closed, &config(unhealthy).0, "gateway").0);
+        assert!(!query_or_probe(closed, Path::new("/nonexistent/agent.json"), "gateway").0);
     }
 
     #[test]
@@ -161,10 +161,10 @@ mod tests {
                 stream.write_all(response.as_bytes()).unwrap();
             }
         });
-        assert!(decide(address, Path::new("/nonexistent"), "gateway").0);
+        assert!(query_or_probe(address, Path::new("/nonexistent"), "gateway").0);
         // A newly failing check returns at once, so that the address is released without delay.
         let started = Instant::now();
-        assert!(!decide(mock_server(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
+        assert!(!query_or_probe(mock_server(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
         assert!(started.elapsed() < RECOVERY_WAIT_LIMIT);
     }
 
@@ -177,7 +177,7 @@ mod tests {
             let _ = stream.read(&mut [0; 1024]);
             stream.write_all(UNHEALTHY.as_bytes()).unwrap();
         });
-        assert!(!decide(address, &config(mock_server(HEALTHY)).0, "gateway").0);
+        assert!(!query_or_probe(address, &config(mock_server(HEALTHY)).0, "gateway").0);
         restarted.join().unwrap();
     }
 
@@ -189,14 +189,14 @@ mod tests {
             let config = config(mock_server(response));
             let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, election, 1);
             std::fs::write(&config.0, text).unwrap();
-            assert_eq!(decide(closed, &config.0, "vip-platform").0, passes);
+            assert_eq!(query_or_probe(closed, &config.0, "vip-platform").0, passes);
         }
     }
 
     #[test]
     fn the_database_check_fails_without_an_agent() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let (passes, body) = decide(closed, &config(closed).0, "database");
+        let (passes, body) = query_or_probe(closed, &config(closed).0, "database");
         assert!(!passes && body.contains("agent-silent-here"), "{body}");
     }
 }

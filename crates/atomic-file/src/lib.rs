@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
 /// Only the owner can read and write the file.
-pub const PRIVATE: u32 = 0o600;
+pub const PRIVATE_MODE: u32 = 0o600;
 /// Only the umask restricts access, as with [`fs::write`].
 pub const DEFAULT_MODE: u32 = 0o666;
 
@@ -130,10 +130,10 @@ mod tests {
         for replace in [write, write_unsynced] {
             fs::write(&path, "old").unwrap();
             let reader = File::open(&path).unwrap();
-            replace(&path, b"new", PRIVATE).unwrap();
+            replace(&path, b"new", PRIVATE_MODE).unwrap();
             assert_eq!(io::read_to_string(reader).unwrap(), "old");
             assert_eq!(fs::read(&path).unwrap(), b"new");
-            assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, PRIVATE);
+            assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, PRIVATE_MODE);
             assert_eq!(entries(directory.path()), 1);
         }
     }
@@ -142,13 +142,13 @@ mod tests {
     fn the_temporary_file_is_private_and_never_left_behind() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("key");
-        let abandoned = Replacement::with_content(&path, b"secret", PRIVATE).unwrap();
-        assert_eq!(abandoned.file().metadata().unwrap().mode() & 0o777, PRIVATE);
+        let abandoned = Replacement::with_content(&path, b"secret", PRIVATE_MODE).unwrap();
+        assert_eq!(abandoned.file().metadata().unwrap().mode() & 0o777, PRIVATE_MODE);
         drop(abandoned);
         assert_eq!(entries(directory.path()), 0);
 
         fs::create_dir(&path).unwrap();
-        assert_eq!(write(&path, b"secret", PRIVATE).unwrap_err().kind(), ErrorKind::IsADirectory);
+        assert_eq!(write(&path, b"secret", PRIVATE_MODE).unwrap_err().kind(), ErrorKind::IsADirectory);
         assert_eq!(entries(directory.path()), 1);
     }
 
@@ -158,7 +158,7 @@ mod tests {
         let path = directory.path().join("memory.json");
         std::thread::scope(|scope| {
             for _ in 0..4 {
-                scope.spawn(|| (0..20).for_each(|_| write_unsynced(&path, b"content", PRIVATE).unwrap()));
+                scope.spawn(|| (0..20).for_each(|_| write_unsynced(&path, b"content", PRIVATE_MODE).unwrap()));
             }
         });
         assert_eq!(fs::read(&path).unwrap(), b"content");
@@ -169,8 +169,8 @@ mod tests {
     fn create_new_keeps_an_existing_file() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("key");
-        create_new(&path, b"first", PRIVATE).unwrap();
-        assert_eq!(create_new(&path, b"second", PRIVATE).unwrap_err().kind(), ErrorKind::AlreadyExists);
+        create_new(&path, b"first", PRIVATE_MODE).unwrap();
+        assert_eq!(create_new(&path, b"second", PRIVATE_MODE).unwrap_err().kind(), ErrorKind::AlreadyExists);
         assert_eq!(fs::read(&path).unwrap(), b"first");
     }
 

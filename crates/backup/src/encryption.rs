@@ -106,14 +106,14 @@ impl<W: Write> ObjectEncryptor<W> {
         let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| EncryptionError::InvalidPublicKey)?;
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
             .map_err(|_| EncryptionError::InvalidPublicKey)?;
-        let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(mac_key, name), written: 0 })?;
+        let encrypted = encryptor.wrap_output(MacWriter { target, mac: start_mac(mac_key, name), written: 0 })?;
         Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw_bytes: 0 })
     }
 
     /// Appends the MAC. Returns the writer, the raw size and the stored size.
     pub fn finish(self) -> Result<(W, u64, u64), EncryptionError> {
         let mut writer = self.encoder.finish()?.finish()?;
-        let mac = writer.hash.clone().finalize().into_bytes();
+        let mac = writer.mac.clone().finalize().into_bytes();
         writer.target.write_all(&mac)?;
         Ok((writer.target, self.raw_bytes, writer.written + MAC_BYTES as u64))
     }
@@ -133,14 +133,14 @@ impl<W: Write> Write for ObjectEncryptor<W> {
 
 struct MacWriter<W> {
     target: W,
-    hash: HmacSha256,
+    mac: HmacSha256,
     written: u64,
 }
 
 impl<W: Write> Write for MacWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.target.write(bytes)?;
-        self.hash.update(&bytes[..written]);
+        self.mac.update(&bytes[..written]);
         self.written += written as u64;
         Ok(written)
     }
@@ -164,7 +164,7 @@ pub fn decrypt<R: Read>(
 ) -> Result<u64, EncryptionError> {
     let key = parse_identity(identity)?;
     let mut reader =
-        MacReader { target, hash: start_mac(&derive_mac_key(identity)?, name), lookahead: Vec::new(), ended: false };
+        MacReader { target, mac: start_mac(&derive_mac_key(identity)?, name), lookahead: Vec::new(), ended: false };
     let copied = (|| -> Result<u64, EncryptionError> {
         let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut reader)).map_err(classify_age_error)?;
         let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(classify_age_error)?;
@@ -202,7 +202,7 @@ fn classify_io_error(error: io::Error) -> EncryptionError {
 /// Reads all but the last [`MAC_BYTES`] bytes of an object.
 struct MacReader<R> {
     target: R,
-    hash: HmacSha256,
+    mac: HmacSha256,
     /// Read from the target but not returned yet. At the end of the object, this is the MAC.
     lookahead: Vec<u8>,
     ended: bool,
@@ -212,7 +212,7 @@ impl<R: Read> MacReader<R> {
     /// Checks that no data remains, and verifies the MAC.
     fn verify(mut self) -> Result<(), EncryptionError> {
         let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
-        let is_valid = self.hash.verify_slice(&self.lookahead).is_ok();
+        let is_valid = self.mac.verify_slice(&self.lookahead).is_ok();
         if rest == 0 && is_valid { Ok(()) } else { Err(EncryptionError::Tampered) }
     }
 }
@@ -230,7 +230,7 @@ impl<R: Read> Read for MacReader<R> {
         }
         let ready = self.lookahead.len().saturating_sub(MAC_BYTES).min(out.len());
         out[..ready].copy_from_slice(&self.lookahead[..ready]);
-        self.hash.update(&self.lookahead[..ready]);
+        self.mac.update(&self.lookahead[..ready]);
         self.lookahead.drain(..ready);
         Ok(ready)
     }

@@ -20,7 +20,7 @@ pub struct Ownership<'a> {
     /// This cluster's ID; `None` if this host has not received it yet.
     pub cluster: Option<&'a str>,
     /// Backups without a cluster ID may belong to this cluster, because no key has identified their owner yet.
-    pub unproven: bool,
+    pub may_own_unlabelled: bool,
 }
 
 impl Ownership<'_> {
@@ -31,7 +31,7 @@ impl Ownership<'_> {
 
     /// Whether the backup is treated as this cluster's, so that this cluster's logs may be applied to it.
     pub fn may_own(&self, record: &BackupRecord) -> bool {
-        record.cluster.as_deref() == self.cluster || record.cluster.is_none() && self.unproven
+        record.cluster.as_deref() == self.cluster || record.cluster.is_none() && self.may_own_unlabelled
     }
 
     /// The logs that may be applied to a backup: those of the backup's cluster, and those without a cluster ID.
@@ -69,7 +69,7 @@ impl Ownership<'_> {
 pub fn latest_backup<'b>(until: &RecoveryTarget, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
         let in_time = !matches!(until, RecoveryTarget::Time(at_s) if b.record.ended_s > *at_s);
-        in_time && b.failed.is_none() && !b.record.is_safety()
+        in_time && b.failed.is_none() && !b.record.is_safety_backup()
     };
     // Every cluster numbers its transactions from one, so a GTID must not decide whose backup is restored.
     let only_foreign = backups.iter().filter(usable).all(|b| b.of_another);
@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn binlogs_of_clusters_with_the_same_name_are_kept_apart() {
-        let ownership = Ownership { cluster: Some("new"), unproven: false };
+        let ownership = Ownership { cluster: Some("new"), may_own_unlabelled: false };
         // This cluster with logs from before an upgrade, and then a lost cluster whose host had the same name.
         let taken_over = [log(None, 0, 100, 1), log(None, 100, 200, 2), log(Some("new"), 200, 300, 3)];
         let reported = |logs: &[Binlog]| -> Vec<_> {

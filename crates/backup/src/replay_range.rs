@@ -86,7 +86,7 @@ fn parse_gtids(text: &str) -> impl Iterator<Item = Gtid> {
 pub struct ReplayRange {
     /// The backup's last transaction in each domain. An entry is removed when a later transaction is seen.
     in_backup: BTreeMap<u32, u64>,
-    before_s: Option<i64>,
+    target_time_s: Option<i64>,
     /// The target's last transaction in each domain. An entry is removed when it is reached.
     pending_targets: Option<BTreeMap<u32, u64>>,
     /// The target's last transaction in each domain. Unlike in `pending_targets`, entries are never removed.
@@ -94,8 +94,8 @@ pub struct ReplayRange {
     /// Whether the logs had a transaction beyond a limit.
     has_passed_limit: bool,
     /// The domains of the replayed transactions.
-    replayed: BTreeSet<u32>,
-    reached: GtidPosition,
+    replayed_domains: BTreeSet<u32>,
+    last_gtids: GtidPosition,
     ended: bool,
     /// Time of the last transaction, in seconds since 1970.
     pub reached_s: Option<i64>,
@@ -127,13 +127,13 @@ impl ReplayRange {
         }
         Ok(Self {
             ended: *until == RecoveryTarget::Backup || last.as_ref().is_some_and(BTreeMap::is_empty),
-            reached: parse_gtids(&position.gtid).map(|g| (g.domain, g)).collect(),
+            last_gtids: parse_gtids(&position.gtid).map(|g| (g.domain, g)).collect(),
             in_backup: if is_same_host && position.file_position.is_some() { BTreeMap::new() } else { in_backup },
-            before_s: if let RecoveryTarget::Time(at_s) = until { Some(*at_s) } else { None },
+            target_time_s: if let RecoveryTarget::Time(at_s) = until { Some(*at_s) } else { None },
             pending_targets: last,
             limits,
             has_passed_limit: false,
-            replayed: BTreeSet::new(),
+            replayed_domains: BTreeSet::new(),
             reached_s: None,
             transactions: 0,
         })
@@ -149,18 +149,18 @@ impl ReplayRange {
     /// A position may name the local domain of a Galera member, which the other members' logs lack. Such a domain is
     /// ignored once the logs have passed the target in another domain.
     pub fn missed_target(&self) -> bool {
-        let is_required = |domain: &u32| !self.has_passed_limit || self.replayed.contains(domain);
+        let is_required = |domain: &u32| !self.has_passed_limit || self.replayed_domains.contains(domain);
         !self.ended && self.pending_targets.iter().flat_map(BTreeMap::keys).any(is_required)
     }
 
     /// The last transaction of each domain, including those in the backup.
     pub fn gtid(&self) -> String {
-        position_text(&self.reached)
+        position_text(&self.last_gtids)
     }
 
     /// Whether this transaction is to be applied. Updates the progress.
     fn should_apply(&mut self, at_s: i64, gtid: Gtid) -> bool {
-        self.ended |= self.before_s.is_some_and(|before_s| at_s >= before_s);
+        self.ended |= self.target_time_s.is_some_and(|before_s| at_s >= before_s);
         if self.ended {
             return false;
         }
@@ -181,8 +181,8 @@ impl ReplayRange {
             self.has_passed_limit = true;
             return false;
         }
-        self.replayed.insert(gtid.domain);
-        self.reached.insert(gtid.domain, gtid);
+        self.replayed_domains.insert(gtid.domain);
+        self.last_gtids.insert(gtid.domain, gtid);
         self.reached_s = Some(at_s);
         self.transactions += 1;
         true
@@ -198,7 +198,7 @@ pub struct BinlogFilter<'a, W> {
     offset: u64,
     /// The start of the current event, buffered until it can be classified.
     head: Vec<u8>,
-    needed: usize,
+    head_bytes_needed: usize,
     /// The remaining bytes of the event, and whether they are forwarded.
     remaining: u64,
     is_forwarded: bool,
@@ -214,7 +214,7 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
             start_offset: from,
             offset: 0,
             head,
-            needed: MAGIC.len(),
+            head_bytes_needed: MAGIC.len(),
             remaining: 0,
             is_forwarded: false,
             forwards_transaction: false,
@@ -249,7 +249,7 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
         }
         let is_forwarded = match kind {
             Some(GTID_EVENT) if self.head.len() < GTID_HEADER_BYTES => {
-                self.needed = GTID_HEADER_BYTES;
+                self.head_bytes_needed = GTID_HEADER_BYTES;
                 return Ok(());
             }
             Some(GTID_EVENT) => {
@@ -276,7 +276,7 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
         self.offset += length;
         self.is_forwarded = is_forwarded;
         self.head.clear();
-        self.needed = HEADER_BYTES;
+        self.head_bytes_needed = HEADER_BYTES;
         Ok(())
     }
 }
@@ -291,9 +291,9 @@ impl<W: Write> Write for BinlogFilter<'_, W> {
             self.remaining -= taken as u64;
             return Ok(taken);
         }
-        let taken = bytes.len().min(self.needed - self.head.len());
+        let taken = bytes.len().min(self.head_bytes_needed - self.head.len());
         self.head.extend_from_slice(&bytes[..taken]);
-        if self.head.len() == self.needed {
+        if self.head.len() == self.head_bytes_needed {
             self.classify()?;
         }
         Ok(taken)

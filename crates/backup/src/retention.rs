@@ -43,12 +43,12 @@ pub fn select_expired(
         retained.extend(name(Some(b)));
     }
     // A safety backup is never the daily or weekly backup. It is deleted when its hold expires.
-    newest_first.retain(|b| !b.record.is_safety());
-    retained.extend(representatives(keep, &newest_first, now_s));
+    newest_first.retain(|b| !b.record.is_safety_backup());
+    retained.extend(select_retained(keep, &newest_first, now_s));
     // An isolated replica backs up the same old data every day, which must not cause the deletion of up-to-date
     // backups.
     newest_first.retain(|b| !b.record.without_primary);
-    retained.extend(representatives(keep, &newest_first, now_s));
+    retained.extend(select_retained(keep, &newest_first, now_s));
     let expired: BTreeSet<&str> = backups
         .iter()
         .filter(|b| ownership.owns(&b.record))
@@ -62,7 +62,7 @@ pub fn select_expired(
 }
 
 /// The names of the backups to keep as the latest, for the recovery window, and for each day and week.
-fn representatives<'b>(keep: Retention, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
+fn select_retained<'b>(keep: Retention, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
     let mut retained = Vec::from_iter(name(newest_first.first()));
     retained.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
     let backups_where = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
@@ -134,7 +134,7 @@ pub(crate) mod tests {
     /// A Monday's midnight.
     const MONDAY: i64 = 1_794_787_200;
     const HOUR: i64 = 3600;
-    const OWN: Ownership<'_> = Ownership { cluster: Some("this"), unproven: false };
+    const OWN: Ownership<'_> = Ownership { cluster: Some("this"), may_own_unlabelled: false };
 
     pub(crate) fn backup(at_s: i64, verified: bool) -> ListedBackup {
         let verification = Verification { host: "a".into(), at_s, took_ms: 1, tables: 1, rows: 1 };
@@ -228,13 +228,18 @@ pub(crate) mod tests {
         let expired = |ownership| select_expired(keep, &all, &logs, ownership, MONDAY + 999 * HOUR).binlogs;
         assert_eq!(expired(OWN), logs[2..4]);
         assert_eq!(
-            expired(Ownership { unproven: true, ..OWN }),
+            expired(Ownership { may_own_unlabelled: true, ..OWN }),
             logs[2..3],
             "the backup without a cluster ID may need them"
         );
         // A host that does not know its cluster ID yet deletes nothing.
-        let without_id =
-            select_expired(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
+        let without_id = select_expired(
+            keep,
+            &all,
+            &logs,
+            Ownership { cluster: None, may_own_unlabelled: true },
+            MONDAY + 999 * HOUR,
+        );
         assert_eq!(without_id, Expired::default());
     }
 

@@ -9,7 +9,9 @@ use net::oci::{self, Descriptor, Manifest};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, abbreviated_list};
+use wire::registry::{
+    CHARTS_PREFIX, Catalogue, Content, Digest, FILES_PREFIX, Image, PACKAGES_PREFIX, abbreviated_list,
+};
 
 use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, read_limited};
 use crate::parts::Parts;
@@ -90,7 +92,7 @@ impl Bundle {
     }
 
     fn read(parts: Parts, trusted: Option<&str>) -> Result<Self, Note> {
-        let (blobs, files) = contents(&parts)?;
+        let (blobs, files) = index_entries(&parts)?;
         let file = |name: &str| {
             let entry = files.get(name).ok_or_else(|| Note::new("bundle-none"))?;
             read_limited(oci::MAX_INDEX_BYTES, parts.read(entry.offset, entry.size))
@@ -106,10 +108,10 @@ impl Bundle {
         let annotation = |key: &str| index.annotations.as_ref().and_then(|all| all.get(key)).map_or("", String::as_str);
         let mut bundle = Self {
             name: annotation(oci::TITLE_ANNOTATION).chars().filter(|c| !c.is_control()).take(100).collect(),
-            created_s: annotation(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
+            created_s: annotation(oci::CREATED_ANNOTATION).parse().map_err(|_| Note::new("bundle-none"))?,
             signer,
             catalogue: Catalogue::default(),
-            platforms: annotation(oci::PLATFORMS).split(' ').map(str::to_owned).collect(),
+            platforms: annotation(oci::PLATFORMS_ANNOTATION).split(' ').map(str::to_owned).collect(),
             omitted: annotation(OMITTED_ANNOTATION).split(' ').filter_map(Digest::from_hex).collect(),
             parts,
             blobs,
@@ -194,11 +196,11 @@ impl Bundle {
         self.fail_if_damaged(
             &blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_intact(digest)).collect(),
         )?;
-        Ok(self.bytes())
+        Ok(self.total_blob_size())
     }
 
     /// The total size of the blobs in the archive.
-    pub fn bytes(&self) -> u64 {
+    pub fn total_blob_size(&self) -> u64 {
         self.blobs.values().map(|entry| entry.size).sum()
     }
 
@@ -233,11 +235,11 @@ impl Bundle {
     }
 }
 
-type Contents = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
+type ArchiveEntries = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
 
 /// The blobs of an archive, and its three other files. Other entries are rejected, so manual unpacking is safe.
-fn contents(parts: &Parts) -> Result<Contents, Note> {
-    let (mut blobs, mut files) = Contents::default();
+fn index_entries(parts: &Parts) -> Result<ArchiveEntries, Note> {
+    let (mut blobs, mut files) = ArchiveEntries::default();
     if let Some(part) = parts.find_incomplete_part() {
         return Err(Note::new("bundle-cut-off").with("file", part.display()));
     }
@@ -267,7 +269,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
 /// The URL paths of a sample to probe: one manifest, layer, chart, file and package, if the catalogue has them.
 fn probe_paths(catalogue: &Catalogue) -> Vec<String> {
     let is_non_empty = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
-    let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(
+    let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS_PREFIX)).into_iter().flat_map(
         |(name, image)| {
             let (repository, tag) = Image::split(name);
             let manifest =
@@ -285,5 +287,5 @@ fn probe_paths(catalogue: &Catalogue) -> Vec<String> {
         let (path, _) = of_kind.min_by_key(|(path, _)| !path.ends_with(".tgz") && !path.ends_with(".deb"))?;
         Some(utf8_percent_encode(path, URL_ESCAPED).to_string())
     };
-    image.chain([CHARTS, FILES, PACKAGES].into_iter().filter_map(file)).collect()
+    image.chain([CHARTS_PREFIX, FILES_PREFIX, PACKAGES_PREFIX].into_iter().filter_map(file)).collect()
 }

@@ -25,7 +25,7 @@ impl Read for RangeReader<'_> {
             return Ok(0);
         }
         let (number, offset, _) = self.parts.locate(self.offset);
-        let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], offset)?;
+        let count = File::open(self.parts.part_path(number))?.read_at(&mut buffer[..wanted], offset)?;
         self.offset += count as u64;
         if count == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(count) }
     }
@@ -40,7 +40,7 @@ impl Parts {
     pub fn find(path: &Path) -> io::Result<Self> {
         let base_path =
             if path.extension().is_some_and(|end| end == "001") { path.with_extension("") } else { path.to_owned() };
-        let sizes = (0..3).filter_map(|number| fs::metadata(Self::new(&base_path, Some(1)).part(number)).ok());
+        let sizes = (0..3).filter_map(|number| fs::metadata(Self::new(&base_path, Some(1)).part_path(number)).ok());
         match sizes.map(|part| part.len()).max() {
             Some(size) if base_path != path || !path.exists() => Ok(Self::new(&base_path, Some(size.max(1)))),
             _ if fs::metadata(path)?.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
@@ -48,7 +48,7 @@ impl Parts {
         }
     }
 
-    fn part(&self, number: u64) -> PathBuf {
+    fn part_path(&self, number: u64) -> PathBuf {
         self.part_size
             .map_or_else(|| self.path.clone(), |_| self.path.with_added_extension(format!("{:03}", number + 1)))
     }
@@ -61,15 +61,15 @@ impl Parts {
 
     pub fn files(&self) -> Vec<PathBuf> {
         let max_parts = if self.part_size.is_some() { u64::MAX } else { 1 };
-        (0..max_parts).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
+        (0..max_parts).map(|number| self.part_path(number)).take_while(|path| path.exists()).collect()
     }
 
     /// A part before the last one that is missing or short.
     pub fn find_incomplete_part(&self) -> Option<PathBuf> {
         let size = self.part_size?;
         let number =
-            (0..).find(|number| fs::metadata(self.part(*number)).ok().is_none_or(|part| part.len() != size))?;
-        (1..10).any(|later| self.part(number + later).exists()).then(|| self.part(number))
+            (0..).find(|number| fs::metadata(self.part_path(*number)).ok().is_none_or(|part| part.len() != size))?;
+        (1..10).any(|later| self.part_path(number + later).exists()).then(|| self.part_path(number))
     }
 
     pub fn read(&self, offset: u64, size: u64) -> RangeReader<'_> {
@@ -78,7 +78,7 @@ impl Parts {
 
     /// The file that contains this offset, even if it is missing.
     pub fn file_of(&self, offset: u64) -> PathBuf {
-        self.part(self.locate(offset).0)
+        self.part_path(self.locate(offset).0)
     }
 
     pub fn write(&self, mut offset: u64, mut bytes: &[u8]) -> io::Result<()> {
@@ -90,7 +90,7 @@ impl Parts {
                 .write(true)
                 .create(true)
                 .truncate(false)
-                .open(self.part(number))?
+                .open(self.part_path(number))?
                 .write_all_at(chunk, part_offset)?;
             (offset, bytes) = (offset + chunk.len() as u64, rest);
         }
@@ -113,7 +113,9 @@ impl Parts {
     pub fn rename(&self, to: &Path) -> io::Result<()> {
         let (new, files) = (Self::new(to, self.part_size), self.files());
         files.iter().try_for_each(|path| File::open(path)?.sync_all())?;
-        (0..files.len() as u64).rev().try_for_each(|number| fs::rename(self.part(number), new.part(number)))?;
+        (0..files.len() as u64)
+            .rev()
+            .try_for_each(|number| fs::rename(self.part_path(number), new.part_path(number)))?;
         File::open(to.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")))?.sync_all()
     }
 }

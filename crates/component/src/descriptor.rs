@@ -23,7 +23,7 @@ pub struct Descriptor {
     pub rolls_back: bool,
     /// Files that a running member gets only together with its restart, so that an invalid one never reaches a second
     /// host.
-    pub rolling_files: &'static [&'static str],
+    pub files_installed_on_restart: &'static [&'static str],
     /// Clients connect through it, and lose their connections soon after it loads a new configuration.
     pub drops_connections: bool,
     /// The systemd unit that serves the data. It is never cleaned up: a cluster file that removes the component from a
@@ -58,7 +58,7 @@ impl Descriptor {
             order: Order::ANY,
             rollout,
             rolls_back: false,
-            rolling_files: &[],
+            files_installed_on_restart: &[],
             drops_connections: false,
             data_unit: None,
             data_directories: &[],
@@ -105,7 +105,7 @@ pub struct Order {
     /// Components that are configured on the same host before this component starts, but that start later.
     pub after_configuring: &'static [&'static str],
     /// Components whose new version must work on every host before running instances of this one are reconfigured.
-    pub after_replacing: &'static [&'static str],
+    pub after_upgrade_of: &'static [&'static str],
     /// The reverse of [`Self::after`], so that existing components need not refer to a new one. A component with
     /// [endpoints](Descriptor::endpoints) always precedes the virtual IPs.
     pub before: &'static [&'static str],
@@ -126,7 +126,7 @@ impl Order {
         after: &[],
         after_everywhere: &[],
         after_configuring: &[],
-        after_replacing: &[],
+        after_upgrade_of: &[],
         before: &[],
         before_everywhere: &[],
         prepares_host: false,
@@ -154,7 +154,7 @@ pub enum UpgradePath {
     Any,
     /// To the next minor version only. Some minor versions must first reach the release in `min_patch_versions`.
     OneMinor {
-        as_of: &'static [(u32, u32, u32)],
+        min_patch_versions: &'static [(u32, u32, u32)],
     },
     /// Each member keeps its own data, because it cannot copy from a member of another version.
     NoStateTransfer,

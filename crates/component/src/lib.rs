@@ -43,7 +43,7 @@
 //! 7. **For a virtual IP**, declare the [endpoint](Descriptor::endpoints), and assign one of its
 //!    [agent probes](Monitoring::agent_probes) to the health check with the component's identifier.
 //! 8. **For a stateful group**, use [`Descriptor::stateful`], implement [`Membership::remove_member`], and declare the
-//!    [`Engine`] for upgrades. A replacement is a join and a removal (`planner::leave`). The leader's probe must report the
+//!    [`Engine`] for upgrades. A replacement is a join and a removal (`planner::host_removal`). The leader's probe must report the
 //!    reading `leads` with the component's identifier: `node list` shows it, and a drain waits for it to move. Only the
 //!    database primary gets an explicit switchover. Add a model to the simulation in `planner/tests/simulation`.
 //!
@@ -66,13 +66,13 @@ mod host_work;
 pub mod markers;
 mod membership;
 mod monitoring;
+mod network_check;
 pub mod package;
 mod preflight;
 mod relocation;
 mod rule;
 #[warn(unused_variables, reason = "the exception above is for the traits")]
 pub mod shared;
-mod survey;
 
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
@@ -88,11 +88,11 @@ pub use failure_model::{FailureModel, unit_failures};
 pub use host_work::HostWork;
 pub use membership::{COPY_TIMEOUT_S, Membership, MembershipPlan, Snapshots, Start};
 pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports};
+pub use network_check::{NetworkCheck, NetworkCheckResult, ReportByHost};
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};
 pub use relocation::Relocation;
 pub use rule::{Capability, Losses, Rule, min_replication_members, quorum};
-pub use survey::{Survey, SurveyReports, SurveyResult};
 
 /// The methods of this trait and of the optional ones are pure functions of the cluster file and the observed facts.
 pub trait Component: Declaration + Sync {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use model::{Cluster, Host, HostName};
-use wire::relocation::HostMove;
+use wire::host_move::HostMove;
 use wire::{Note, Probe, Resource};
 
 use super::facts::ClusterFacts;

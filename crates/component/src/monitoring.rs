@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
-use wire::reach::ElectionGroup;
+use wire::reachability::ElectionGroup;
 use wire::{Note, Probe, ProbeReport};
 
-use super::{Survey, SurveyReports, markers};
+use super::{NetworkCheck, ReportByHost, markers};
 
 /// How a running component is observed.
 pub trait Monitoring: markers::Monitoring {
@@ -33,12 +33,12 @@ pub trait Monitoring: markers::Monitoring {
     }
 
     /// A check of the traffic between the component's hosts that only `status` runs, on all of them in parallel.
-    fn survey(&self, cluster: &Cluster) -> Option<Survey> {
+    fn survey(&self, cluster: &Cluster) -> Option<NetworkCheck> {
         None
     }
 
     /// Information that is not a fault, from the reports of one of [`Self::status_probes`] or of [`Self::survey`].
-    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
+    fn status_remark(&self, reports: &ReportByHost) -> Option<Note> {
         None
     }
 

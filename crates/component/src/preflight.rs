@@ -3,7 +3,7 @@
 use model::{Cluster, Host};
 use serde::{Deserialize, Serialize};
 use wire::engines::Image;
-use wire::relocation::HostMove;
+use wire::host_move::HostMove;
 use wire::{FactQuery, Note};
 
 use super::facts::HostFacts;

@@ -2,7 +2,7 @@
 
 use model::Host;
 use wire::Note;
-use wire::relocation::HostMove;
+use wire::host_move::HostMove;
 
 use super::facts::{ClusterFacts, HostFacts};
 use super::host_work::HostWork;

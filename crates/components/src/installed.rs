@@ -8,7 +8,7 @@ use wire::{Resource, UnitEffect, UnitTrigger};
 use crate::builtin;
 use crate::component::{Component, HostFacts};
 use crate::service::image;
-use crate::shared::images::{is_standard, with_image};
+use crate::shared::images::{is_in_every_image, with_image};
 
 pub use crate::component::package::{Package, is_from_image, package_of_tmpfiles_key};
 pub use crate::shared::images::uses_image;
@@ -39,7 +39,7 @@ pub const BASE_PACKAGES: &[&str] = &[
 
 /// Whether every image has this package, unless the image is older than the component that needs it.
 pub fn in_every_image(name: &str) -> bool {
-    is_standard(name, &packages())
+    is_in_every_image(name, &packages())
 }
 
 /// The packages of an image for these clusters.

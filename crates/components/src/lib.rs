@@ -4,11 +4,13 @@
 //! Each layer imports only those below it:
 //!
 //! 1. `overview`, `requirement`, [`installed`], [`logs`], [`authorities`] and [`validators`] query all components
-//! together. 2. `builtin` lists the components. 3. `agent`, `watchdog` and `vip` aggregate other components. 4. The
-//! other components have one directory each. They share files that implement no component, such as
-//! `backup/placement.rs`.    The platforms have a crate of their own, [`platforms`], which imports no other component.
-//! 5. [`component::shared`] has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query
-//! all others. 6. [`component`] is the interface.
+//!    together.
+//! 2. `builtin` lists the components.
+//! 3. `agent`, `watchdog` and `vip` aggregate other components.
+//! 4. The other components have one directory each. They share files that implement no component, such as `backup/placement.rs`.
+//!    The platforms have a crate of their own, [`platforms`], which imports no other component.
+//! 5. [`component::shared`] has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query all others.
+//! 6. [`component`] is the interface.
 
 mod agent;
 pub mod authorities;
@@ -66,10 +68,11 @@ pub use component::{
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};
 pub use database::galera::group::{
-    BOOTSTRAP_ENV_FILE as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP_CODE, node_name as galera_node_name,
+    BOOTSTRAP_ENV_FILE as GALERA_BOOTSTRAP_ENV_FILE, GROUP_PORT as GALERA_PORT, REDUCED_GROUP_CODE,
+    node_name as galera_node_name,
 };
 pub use database::galera::{
-    DONORS_ENV_FILE as GALERA_DONORS, EVICTED_MARKER as GALERA_EVICTED, NON_INNODB_TABLES as GALERA_UNREPLICATED,
+    DONORS_ENV_FILE as GALERA_DONORS, EVICTED_MARKER as GALERA_EVICTED, NON_INNODB_TABLES as GALERA_NON_INNODB_TABLES,
     PENDING_DATA_DIR as GALERA_PENDING, PRESERVED_DATA_DIR as GALERA_PRESERVED, advice as galera_advice,
     may_serve_stale_reads,
 };
@@ -80,13 +83,13 @@ pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
 pub use etcd::instance::{
-    ENV_FILE as ETCD_SETTINGS, LOCAL_ONLY_FILE as ETCD_LOCAL_ONLY, UNITS as ETCD_UNITS, data_dir as etcd_data,
+    ENV_FILE as ETCD_ENV_FILE, LOCAL_ONLY_FILE as ETCD_LOCAL_ONLY, UNITS as ETCD_UNITS, data_dir as etcd_data,
 };
 pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
-    access as etcd_access, agent_access as etcd_access_of_agent, etcdctl_environment,
-    kubernetes_access as kube_etcd_access, local_address as etcd_own_address, local_data_dir as etcd_own_data,
-    local_only_note as etcd_own_local_only, probes_coordination_quorum,
+    access as etcd_access, agent_access as etcd_agent_access, etcdctl_environment,
+    kubernetes_access as kube_etcd_access, local_address as etcd_local_address, local_data_dir as etcd_local_data_dir,
+    local_only_note as etcd_local_only_note, probes_coordination_quorum,
 };
 pub use gateway::certificates::certificate_path as gateway_certificate;
 pub use gateway::proxy::{HEALTH_PATH as GATEWAY_HEALTH_PATH, config_path as gateway_configuration};
@@ -115,14 +118,14 @@ pub use shared::ids::{FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE
 pub use shared::links::link_leaf_for_vip;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;
-pub use shared::services::is_health_checked_unit as service_runs;
+pub use shared::services::is_health_checked_unit;
 pub use shared::units::{
     AGENT as AGENT_UNIT, BALANCER as BALANCER_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT,
 };
 pub use shared::{agent_config, directory, plain_file, render};
-pub use singleton::config::SingletonConfig as SingletonSite;
+pub use singleton::config::SingletonConfig;
 pub use singleton::lease_controller::active_host;
-pub use storage::class::storage_class;
-pub use storage::mounts::VERDICT as STORAGE_VERDICT;
+pub use storage::mounts::STORAGE_HEALTH_CHECK;
+pub use storage::storage_class::storage_class;
 pub use vip::{AffectedAddress, CONFIGURATION as VIP_SETTINGS, DROP_IN as VIP_DROP_IN, UNIT as VIP_UNIT};
-pub use watchdog::vip_needs;
+pub use watchdog::vip_depends_on_unit;

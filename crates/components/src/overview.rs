@@ -214,7 +214,7 @@ with_catalog! {
     held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, AffectedAddress)> = vip::held_with_inbound_blocked;
     firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> = firewall::firewall_rules;
     published(cluster: &Cluster) -> Vec<PublishedPort<'_>> = reach::published;
-    service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::find_in_cluster_file;
+    service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::conflicts::find_in_cluster_file;
     used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool = reach::used_by_hosts;
 }
 

@@ -23,10 +23,10 @@ pub struct Validator {
     /// The program's path in the engine image, if it runs in the host's root filesystem.
     pub linked_program: Option<&'static str>,
     /// A file of another component that the check needs. If it is missing, the check is skipped.
-    pub requires: Option<&'static str>,
+    pub required_file: Option<&'static str>,
     pub acceptance: Acceptance,
     /// A unit that reloads these files by starting new workers. Its reload command succeeds even if none starts.
-    pub reloads: Option<&'static str>,
+    pub reloading_unit: Option<&'static str>,
 }
 
 /// The success criterion of a check.
@@ -41,14 +41,22 @@ pub enum Acceptance {
 }
 
 /// A placeholder for the unit that a changed file defines or extends.
-pub const UNIT_NAME: &str = "@UNIT@";
+pub const UNIT_PLACEHOLDER: &str = "@UNIT@";
 const UNIT_DIR: &str = "/etc/systemd/system/";
 const RHEL_NFTABLES: &str = "/etc/sysconfig/nftables.conf";
 
 type StaticStrings = &'static [&'static str];
 
 const fn host_validator(inputs: StaticStrings, command: StaticStrings, acceptance: Acceptance) -> Validator {
-    Validator { inputs, package: None, command, linked_program: None, requires: None, acceptance, reloads: None }
+    Validator {
+        inputs,
+        package: None,
+        command,
+        linked_program: None,
+        required_file: None,
+        acceptance,
+        reloading_unit: None,
+    }
 }
 
 const fn package_validator(package: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
@@ -56,13 +64,13 @@ const fn package_validator(package: &'static str, inputs: StaticStrings, command
 }
 
 const fn haproxy(unit: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
-    Validator { reloads: Some(unit), ..package_validator("haproxy", inputs, command) }
+    Validator { reloading_unit: Some(unit), ..package_validator("haproxy", inputs, command) }
 }
 
 /// After loading configuration and certificates, `nginx -t` binds addresses that a later step may provide.
 const fn nginx(unit: &'static str, inputs: StaticStrings, command: StaticStrings) -> Validator {
     let acceptance = Acceptance::Prints("syntax is ok");
-    Validator { reloads: Some(unit), acceptance, ..package_validator(page::PACKAGE.name, inputs, command) }
+    Validator { reloading_unit: Some(unit), acceptance, ..package_validator(page::PACKAGE.name, inputs, command) }
 }
 
 pub const ALL: &[Validator] = &[
@@ -80,7 +88,7 @@ pub const ALL: &[Validator] = &[
         &["nginx", "-t", "-c", "/etc/quorate/bootstrap/nginx.conf"],
     ),
     Validator {
-        requires: Some(wire::PROGRAM),
+        required_file: Some(wire::PROGRAM),
         acceptance: Acceptance::NoNewErrors(&[]),
         ..package_validator(
             "keepalived",
@@ -137,7 +145,7 @@ pub const ALL: &[Validator] = &[
     // Unknown keys are ignored at run time, and programs may be in the engine image or come with a later step.
     host_validator(
         &[UNIT_DIR],
-        &["systemd-analyze", "verify", "--man=no", "--", UNIT_NAME],
+        &["systemd-analyze", "verify", "--man=no", "--", UNIT_PLACEHOLDER],
         Acceptance::NoNewErrors(&["bad unit file setting", "Refusing", "fatal error", "Invalid section header"]),
     ),
 ];
@@ -151,7 +159,7 @@ impl Validator {
     pub fn command_for(&self, path: &Path) -> Vec<String> {
         let entry = path.to_str().and_then(|path| path.strip_prefix(UNIT_DIR)?.split('/').next()).unwrap_or_default();
         let unit = entry.strip_suffix(".d").unwrap_or(entry);
-        self.command.iter().map(|arg| if *arg == UNIT_NAME { unit } else { *arg }.to_owned()).collect()
+        self.command.iter().map(|arg| if *arg == UNIT_PLACEHOLDER { unit } else { *arg }.to_owned()).collect()
     }
 }
 
@@ -168,7 +176,7 @@ pub fn is_validated(resource: &Resource) -> bool {
 
 /// The validator whose [`Validator::reloading_unit`] is this unit.
 pub fn for_unit(unit: &str) -> Option<&'static Validator> {
-    ALL.iter().find(|validator| validator.reloads == Some(unit))
+    ALL.iter().find(|validator| validator.reloading_unit == Some(unit))
 }
 
 /// The control plane that a resource configures, if its release has `kubeadm config validate`. Older releases check the

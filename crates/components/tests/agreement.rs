@@ -1,7 +1,7 @@
 //! The database time zone and the ids of service accounts are decided for the whole cluster.
 
 use components::ClusterFacts;
-use wire::database::time_zone::{SETTING, Zone, ZoneFacts};
+use wire::database::time_zone::{TZ_SETTING_PREFIX, Zone, ZoneFacts};
 use wire::service::AccountId;
 use wire::{Fact, FactQuery, Facts, Resource};
 
@@ -15,7 +15,7 @@ fn agreement_summary(component: &str, file: &str, facts: [Facts; 3]) -> String {
     let agreement = components::by_id(component).unwrap().agreement(view);
     let values = agreement.resources.iter().filter(|(id, ..)| *id == component).filter_map(|(.., resource)| {
         let value = match resource {
-            Resource::File { content, .. } => content.split_once(SETTING)?.1.trim().to_owned(),
+            Resource::File { content, .. } => content.split_once(TZ_SETTING_PREFIX)?.1.trim().to_owned(),
             Resource::ServiceUser { id, .. } => id.uid.to_string(),
             _ => return None,
         };

@@ -176,7 +176,7 @@ fn a_host_that_is_renamed_in_the_file_keeps_its_brick() {
 fn a_changed_watcher_configuration_triggers_the_brick_watcher_unit() {
     let cluster = cluster("", "");
     let desired = bricks().desired(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
-    let file = desired.iter().find(|resource| resource.key().ends_with(wire::storage::WATCH)).unwrap();
+    let file = desired.iter().find(|resource| resource.key().ends_with(wire::storage::WATCH_CONFIG)).unwrap();
     let units: Vec<_> = file.triggers().iter().map(|trigger| trigger.unit.clone()).collect();
     assert_eq!(units, [wire::storage::BRICK_WATCH_UNIT]);
 }

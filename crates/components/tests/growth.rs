@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::{ClusterFacts, HostFacts, Start};
 use model::HostName;
-use wire::storage::{CLIENT, MOUNT_DIR, MOUNT_HOLD_FILE, MOUNT_UNIT, STOPPED, VolumeExpansion};
+use wire::storage::{CLIENT_VOLFILE, MOUNT_DIR, MOUNT_HOLD_FILE, MOUNT_UNIT, STOPPED, VolumeExpansion};
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const FILE: &str = "
@@ -37,8 +37,11 @@ fn facts(state: &str) -> Option<Facts> {
     Some(Facts {
         came_up: file.iter().map(|_| MOUNT_UNIT.to_owned()).collect(),
         owned: (state != "new").then(|| format!("unit:{MOUNT_UNIT}")).into_iter().collect(),
-        answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(MOUNT_HOLD_FILE, held.map(str::to_owned))]
-            .into(),
+        answers: [
+            answer(&format!("{MOUNT_DIR}/{CLIENT_VOLFILE}"), file),
+            answer(MOUNT_HOLD_FILE, held.map(str::to_owned)),
+        ]
+        .into(),
         ..Facts::default()
     })
 }
@@ -68,7 +71,7 @@ fn volume_expansion_stops_all_mounts_before_restarting_any() {
         let starts = mounts.membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
         let describe = |host: &model::Host| {
             let sets = |resource| match resource {
-                Resource::File { path, content, .. } if path.ends_with(CLIENT) => {
+                Resource::File { path, content, .. } if path.ends_with(CLIENT_VOLFILE) => {
                     Some(content.matches("cluster/replicate").count())
                 }
                 _ => None,

@@ -135,8 +135,15 @@ fn capability_rules_refer_only_to_hosts_that_run_the_component() {
 #[test]
 fn ordering_constraints_refer_to_existing_components() {
     for component in components::all() {
-        let Order { before, before_everywhere, after, after_everywhere, after_configuring, after_replacing, .. } =
-            component.descriptor().order;
+        let Order {
+            before,
+            before_everywhere,
+            after,
+            after_everywhere,
+            after_configuring,
+            after_upgrade_of: after_replacing,
+            ..
+        } = component.descriptor().order;
         for id in [before, before_everywhere, after, after_everywhere, after_configuring, after_replacing].concat() {
             assert!(components::by_id(id).is_some(), "{} names {id}", component.id());
         }

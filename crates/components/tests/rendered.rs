@@ -278,7 +278,7 @@ fn maxscale_config_has_all_servers_a_monitor_a_service_and_listeners() {
         assert_eq!((monitor["module"], service["router"]), ("galeramon", "readwritesplit"));
         for part in [monitor, service] {
             assert_eq!(part["servers"], "member-db1,member-db2,member-db3");
-            assert_eq!((part["user"], part["password"]), ("quorate-maxscale", wire::resource::SECRET));
+            assert_eq!((part["user"], part["password"]), ("quorate-maxscale", wire::resource::SECRET_PLACEHOLDER));
         }
         let listeners = of_type("listener");
         let addresses: Vec<_> = listeners.iter().map(|listener| listener["address"]).collect();

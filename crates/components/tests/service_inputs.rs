@@ -101,8 +101,11 @@ fn uploads_come_from_the_local_source_or_else_from_the_deployed_files() {
 fn conflicting_upload_paths_are_detected() {
     let cluster = cluster_with_uploads("/opt: { source: dist }, /opt/a: inline", &local(&["/", "a"]));
     assert_eq!(components::service_clash(&cluster).unwrap().1.args["what"], "/opt/a");
-    assert_eq!(uploads::changed_kind(&facts_with_files(&["/", "a/"]), &cluster.services[0]), Some("/opt/a".into()));
-    assert_eq!(uploads::changed_kind(&facts_with_files(&["/", "a", "b/"]), &cluster.services[0]), None);
+    assert_eq!(
+        uploads::path_with_changed_type(&facts_with_files(&["/", "a/"]), &cluster.services[0]),
+        Some("/opt/a".into())
+    );
+    assert_eq!(uploads::path_with_changed_type(&facts_with_files(&["/", "a", "b/"]), &cluster.services[0]), None);
 }
 
 fn content(component: &str, cluster: &Cluster, name: &str) -> String {

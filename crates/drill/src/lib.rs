@@ -13,7 +13,7 @@ pub use prediction::{AddressHolders, CapabilityPrediction, Expected, Holders, Pr
 pub use report::{Downtime, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
 pub use trial::{
-    AllowedMethods, EXERCISED, HostFault, InjectionMethod, ParseFaultError, Partition, Trial, parse, trials,
+    ALWAYS_EXERCISED, AllowedMethods, HostFault, InjectionMethod, ParseFaultError, Partition, Trial, parse, trials,
 };
 pub use verdict::{
     CapabilityObservation, DataObservation, Difference, HolderObservation, Observation, Observed, differences,

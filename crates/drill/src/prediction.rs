@@ -9,7 +9,7 @@ use model::{Cluster, Host, HostName, Service};
 use serde::{Deserialize, Serialize};
 use survival::{Loss, LossSet};
 
-use crate::trial::{EXERCISED, Trial};
+use crate::trial::{ALWAYS_EXERCISED, Trial};
 
 /// The prediction for one trial.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -99,12 +99,12 @@ impl Prediction {
         let capabilities = rules
             .iter()
             .filter(|(c, _)| {
-                EXERCISED.contains(c)
+                ALWAYS_EXERCISED.contains(c)
                     || has_storage_client(c)
                     || has_bootstrap_client(c)
                     || has_pod_client(c)
                     || *c == Capability::Platform
-                    || (*c == Capability::Control && crate::workload::api(cluster).is_some())
+                    || (*c == Capability::Control && crate::workload::kubernetes_api_address(cluster).is_some())
                     || probed_service.is_some_and(|service| service.capability == *c)
             })
             .map(|(capability, rule)| CapabilityPrediction {

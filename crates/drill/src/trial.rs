@@ -380,4 +380,4 @@ pub fn trials(cluster: &Cluster, order: usize, with_components: bool, allowed: A
 }
 
 /// The capabilities that the workload exercises in every cluster that has them.
-pub const EXERCISED: [Capability; 3] = [Capability::Coordination, Capability::Database, Capability::Ingress];
+pub const ALWAYS_EXERCISED: [Capability; 3] = [Capability::Coordination, Capability::Database, Capability::Ingress];

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use components::Capability;
-use drill::checker::{AnomalyKind, Findings, Gap, RoundStats, Tally, check, percentile, tally};
+use drill::checker::{AnomalyKind, Findings, Outage, RoundStats, Tally, check, percentile, tally};
 use drill::history::{ClientKind, DataCopy, FinalState, History, Outcome};
 
 /// Three acknowledged writes by one host, and one with an unknown outcome.
@@ -177,14 +177,14 @@ fn slow_acknowledgements_are_not_reported_as_a_split_brain() {
 }
 
 /// The gaps in probes given as start and end in milliseconds, and success.
-fn gaps(probes: &[(u64, u64, bool)]) -> Vec<Gap> {
+fn gaps(probes: &[(u64, u64, bool)]) -> Vec<Outage> {
     let probes = probes
         .iter()
         .map(|(sent, ended, good)| probe(sent * 1000, ended * 1000, if *good { ok("") } else { unknown() }));
     check(&history_of(probes.collect()), None).availability_of(Capability::Ingress).unwrap().gaps.clone()
 }
 
-fn gap_in_ms(gap: &Gap) -> (u64, u64, u64, u64, usize) {
+fn gap_in_ms(gap: &Outage) -> (u64, u64, u64, u64, usize) {
     assert!(gap.at_least <= gap.observed && gap.observed <= gap.at_most, "{gap:?}");
     (gap.start / 1000, gap.observed / 1000, gap.at_least / 1000, gap.at_most / 1000, gap.failed)
 }

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use components::Capability;
-use drill::checker::{Gap, check, tally};
+use drill::checker::{Outage, check, tally};
 use drill::history::{ClientKind, History};
 use drill::workload::{Error, HttpTarget, Pace, Targets, Workload, WorkloadData};
 use retry::Retry;
@@ -54,7 +54,7 @@ fn pace() -> Pace {
 }
 
 /// The longest gap of the page probes. A busy machine may cause additional short ones.
-fn gap(history: &History) -> Gap {
+fn gap(history: &History) -> Outage {
     let findings = check(history, None);
     let service = findings.availability_of(Capability::Ingress).unwrap();
     *service.longest().unwrap()

@@ -1,7 +1,7 @@
 //! The expected predictions for the presets and examples.
 
 use components::{Capability, Rule};
-use drill::{AllowedMethods, EXERCISED, Expected, Holders, Prediction, Reads, parse, trials};
+use drill::{ALWAYS_EXERCISED, AllowedMethods, Expected, Holders, Prediction, Reads, parse, trials};
 use model::Cluster;
 
 const ALL: AllowedMethods = AllowedMethods { lab: true, power: true };
@@ -162,7 +162,7 @@ fn only_capabilities_with_a_drill_client_are_predicted() {
         let actual: Vec<Capability> = prediction.capabilities.iter().map(|p| p.capability).collect();
         // Rancher's servers have a page behind the gateways.
         let additional = [("rancher-1.6", Capability::Control), ("rainbond-5.1-split", Capability::Storage)];
-        let used = |c: &Capability| EXERCISED.contains(c) || additional.contains(&(name, *c));
+        let used = |c: &Capability| ALWAYS_EXERCISED.contains(c) || additional.contains(&(name, *c));
         let expected: Vec<Capability> = rules.iter().map(|(c, _)| *c).filter(used).collect();
         assert_eq!(actual, expected, "{name}");
     }

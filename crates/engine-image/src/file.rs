@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use ring::digest::{Context, SHA256};
 use wire::Note;
-use wire::engines::{CONTENTS, Image};
+use wire::engines::{Image, PACKAGE_LIST_FILE};
 
 use crate::Error;
 use crate::signature::{self, Key};
@@ -67,7 +67,7 @@ impl ImageFile {
         let read = || {
             for entry in tar::Archive::new(zstd::Decoder::new(File::open(&self.path)?)?).entries()? {
                 let entry = entry?;
-                if entry.path()? == Path::new(CONTENTS) {
+                if entry.path()? == Path::new(PACKAGE_LIST_FILE) {
                     return io::read_to_string(entry.take(MAX_DESCRIPTION_BYTES.into()));
                 }
             }

@@ -29,7 +29,7 @@ impl Key {
                 atomic_file::create_dir_all(parent, 0o700)
                     .map_err(Error::file("cannot create the directory", parent))?;
             }
-            atomic_file::create_new(path, generated.as_ref(), atomic_file::PRIVATE)
+            atomic_file::create_new(path, generated.as_ref(), atomic_file::PRIVATE_MODE)
                 .map_err(Error::file("cannot write", path))?;
         }
         let key = fs::read(path).map_err(Error::file("cannot read", path))?;

@@ -20,7 +20,7 @@ pub struct Incarnation {
 
 /// A brick's record of one peer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Link {
+pub struct PeerRecord {
     pub peer: Incarnation,
     pub count: u64,
     pub contact: Contact,
@@ -56,7 +56,7 @@ pub struct Ledger {
     pub incarnation: Incarnation,
     pub excluded: Option<Exclusion>,
     /// By the peer's position in the volume.
-    pub links: BTreeMap<usize, Link>,
+    pub links: BTreeMap<usize, PeerRecord>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,12 +71,12 @@ pub struct Brick {
 }
 
 impl Brick {
-    fn link(&self, place: usize) -> Link {
+    fn peer_record(&self, place: usize) -> PeerRecord {
         self.ledger.links.get(&place).copied().unwrap_or_default()
     }
 
     fn count_with(&self, peer: &Self) -> u64 {
-        let link = self.link(peer.place);
+        let link = self.peer_record(peer.place);
         if link.peer == peer.ledger.incarnation { link.count } else { 0 }
     }
 
@@ -86,13 +86,13 @@ impl Brick {
         if self.ledger.epoch != peer.ledger.epoch {
             return self.ledger.epoch < peer.ledger.epoch;
         }
-        let peer_is_superseded = self.link(peer.place).peer > peer.ledger.incarnation;
-        peer.link(self.place).peer > self.ledger.incarnation
+        let peer_is_superseded = self.peer_record(peer.place).peer > peer.ledger.incarnation;
+        peer.peer_record(self.place).peer > self.ledger.incarnation
             || (!peer_is_superseded && peer.count_with(self) > self.count_with(peer).saturating_add(1))
     }
 
     fn served_without(&self, peer: &Self) -> bool {
-        self.ledger.epoch == peer.ledger.epoch && self.link(peer.place).contact != Contact::Confirmed
+        self.ledger.epoch == peer.ledger.epoch && self.peer_record(peer.place).contact != Contact::Confirmed
     }
 
     fn is_included(&self) -> bool {
@@ -103,7 +103,7 @@ impl Brick {
     pub fn advance_counter(&mut self, peer: &Self) {
         if self.serving && self.is_included() && peer.is_included() && !self.is_behind(peer) && !peer.is_behind(self) {
             let count = self.count_with(peer).max(peer.count_with(self).saturating_add(1));
-            let link = Link { peer: peer.ledger.incarnation, count, contact: Contact::Confirmed };
+            let link = PeerRecord { peer: peer.ledger.incarnation, count, contact: Contact::Confirmed };
             self.ledger.links.insert(peer.place, link);
         }
     }
@@ -188,7 +188,7 @@ impl SetView {
     pub fn rolled_back(&self) -> Vec<usize> {
         let is_stale = |(place, peer): &(&usize, &Peer)| match peer {
             Peer::Unreachable => false,
-            Peer::Untracked | Peer::Downgraded => self.own.link(**place).count > 1,
+            Peer::Untracked | Peer::Downgraded => self.own.peer_record(**place).count > 1,
             Peer::Tracked(brick) => brick.is_behind(&self.own),
         };
         self.peers.iter().filter(|_| self.own.is_included()).filter(is_stale).map(|(place, _)| *place).collect()
@@ -261,8 +261,9 @@ impl SetView {
     pub fn recovery(&self) -> Option<Recovery> {
         let (own, exclusion) = (&self.own, self.own.ledger.excluded?);
         let sources: Vec<_> = self.tracked_peers().filter(|peer| peer.is_included()).collect();
-        let known = self.tracked_peers().map(|peer| peer.link(own.place).peer).fold(own.ledger.incarnation, Ord::max);
-        if sources.iter().any(|peer| peer.link(own.place).peer.generation > own.ledger.incarnation.generation) {
+        let known =
+            self.tracked_peers().map(|peer| peer.peer_record(own.place).peer).fold(own.ledger.incarnation, Ord::max);
+        if sources.iter().any(|peer| peer.peer_record(own.place).peer.generation > own.ledger.incarnation.generation) {
             return Some(Recovery::Replaced);
         }
         if !self.unreachable().is_empty() {

@@ -12,7 +12,7 @@
 
 mod action;
 pub mod bricks;
-pub mod coordination;
+pub mod etcd_leadership;
 pub mod galera;
 mod local;
 mod node;
@@ -25,5 +25,5 @@ pub use action::{Action, Event, OperatorCommand, RecordUpdate, Role, Task, TaskO
 pub use local::{BinaryLog, LocalState, Server, ServerStatus, Source};
 pub use node::{Lease, Node, NodeState, StopBlocker};
 pub use position::{Gtid, ParsePositionError, Position};
-pub use record::{DataDirectory, EtcdFacts, Leader, LeaseTerms, Member, Record, Report};
+pub use record::{DataDirectory, EtcdFacts, Leader, LeaseParameters, Member, Record, Report};
 pub use settings::{OnReplicaLoss, Settings, Timing};

@@ -102,7 +102,7 @@ pub struct Report {
     /// The parameters of the lease that this host holds. If set, the report is a heartbeat, and the host accepts
     /// challenges.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub leads: Option<LeaseTerms>,
+    pub leads: Option<LeaseParameters>,
     /// When the heartbeat was sent, on the holder's clock. Only differences within an epoch are meaningful.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent: Option<Duration>,
@@ -114,7 +114,7 @@ pub struct Report {
 /// When the holder of a lease may be deposed. The holder publishes this, because hosts have different settings while a
 /// change of `timing` is rolled out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct LeaseTerms {
+pub struct LeaseParameters {
     pub epoch: u64,
     /// How long after its last heartbeat the holder may be deposed.
     pub ttl: Duration,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::LeaseTerms;
+use crate::LeaseParameters;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -77,8 +77,8 @@ impl Timing {
     };
 
     /// The parameters that the lease holder of this epoch publishes in its heartbeats.
-    pub fn terms(&self, epoch: u64) -> LeaseTerms {
-        LeaseTerms { epoch, ttl: self.ttl, suspicion: 2 * self.renew }
+    pub fn lease_parameters(&self, epoch: u64) -> LeaseParameters {
+        LeaseParameters { epoch, ttl: self.ttl, suspicion: 2 * self.renew }
     }
 
     /// Whether a lease that ends on this host at `until` has missed a renewal.

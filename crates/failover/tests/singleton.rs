@@ -95,7 +95,7 @@ impl World {
         let (storage, host) = (self.can_write(index), &mut self.hosts[index]);
         let records = (!host.is_partitioned).then(|| self.etcd.read());
         let holds = records.as_ref().is_some_and(|records| records.holder.is_some());
-        if holds && host.controller.term().is_some_and(|term| term.lease == self.etcd.lease.0) {
+        if holds && host.controller.lease().is_some_and(|term| term.lease == self.etcd.lease.0) {
             self.etcd.lease.1 = self.now + LEASE_TTL;
             host.controller.on_renewed(host.clock);
         }
@@ -113,7 +113,7 @@ impl World {
             stop_reason: ending,
         };
         let order = host.controller.step(facts);
-        host.action = order.map(|order| (order, records, host.controller.term().map_or(0, |term| term.revision)));
+        host.action = order.map(|order| (order, records, host.controller.lease().map_or(0, |term| term.revision)));
     }
 
     fn act(&mut self, index: usize, (order, seen, term): (ControllerAction, Option<Records>, u64)) {
@@ -140,7 +140,7 @@ impl World {
             }
             ControllerAction::Exit => {
                 (host.controller, host.stop_reason) =
-                    (LeaseController::new(name, STOP_TIMEOUT, host.controller.term(), host.clock), None)
+                    (LeaseController::new(name, STOP_TIMEOUT, host.controller.lease(), host.clock), None)
             }
             ControllerAction::Claim | ControllerAction::PublishServing | ControllerAction::Release => {}
         }

@@ -26,7 +26,7 @@ fn damaged_archive_error(_: io::Error) -> io::Error {
     io::Error::other("damaged archive")
 }
 
-pub fn no_chart() -> io::Error {
+pub fn no_chart_error() -> io::Error {
     io::Error::other("no chart metadata")
 }
 
@@ -54,7 +54,7 @@ impl ChartFiles {
         }
         let roots = files.keys().filter(|path| path.ends_with(METADATA_FILE)).filter_map(|path| path.parent());
         let rank = |root: &&Path| (!directory.is_some_and(|it| root.ends_with(it)), root.components().count());
-        let root = roots.min_by_key(rank).ok_or_else(no_chart)?.to_owned();
+        let root = roots.min_by_key(rank).ok_or_else(no_chart_error)?.to_owned();
         let inside = |(path, bytes): (PathBuf, _)| Some((path.strip_prefix(&root).ok()?.to_owned(), bytes));
         Ok(Self(files.into_iter().filter_map(inside).collect()))
     }

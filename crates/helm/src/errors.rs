@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     /// The redacted excerpt, with `#` for each secret.
-    fn quote(values: &Value, stderr: &str) -> String {
+    fn redact(values: &Value, stderr: &str) -> String {
         let mut secrets = Secrets::default();
         secrets.add("values", values);
         secrets.redacted_excerpt(stderr).replace(REDACTED, "#")
@@ -104,7 +104,7 @@ mod tests {
             (json!("{{tok3n}}"), r#"invalid map key: {"tok3n":nil}"#, r##"invalid map key: {"#":nil}"##),
             (json!({ "db": { "password": "abc" } }), "got abc", "got #"),
         ] {
-            assert_eq!(quote(&values, stderr), expected);
+            assert_eq!(redact(&values, stderr), expected);
         }
     }
 
@@ -115,7 +115,7 @@ mod tests {
             "Error: YAML parse error on c/templates/secret.yaml: line 13: got true, want false",
             "Error: execution error at (c/templates/_passwords.tpl:13:3): no host name",
         ] {
-            assert_eq!(quote(&values, stderr), stderr);
+            assert_eq!(redact(&values, stderr), stderr);
         }
     }
 
@@ -123,8 +123,8 @@ mod tests {
     fn the_error_is_shown_without_warnings_and_advice() {
         let warnings = "level=WARN msg=\"this chart is deprecated\"\n".repeat(50);
         let stderr = format!("{warnings}Error: a.yaml\n  nil pointer\n\nUse --debug flag to render out invalid YAML\n");
-        assert_eq!(quote(&Value::Null, &stderr), "Error: a.yaml nil pointer");
-        let long = quote(&Value::Null, &format!("Error: a.yaml {}cause", "word ".repeat(1000)));
+        assert_eq!(redact(&Value::Null, &stderr), "Error: a.yaml nil pointer");
+        let long = redact(&Value::Null, &format!("Error: a.yaml {}cause", "word ".repeat(1000)));
         assert!(long.starts_with("Error: a.yaml") && long.ends_with("cause") && long.len() < 1100, "{long}");
     }
 }

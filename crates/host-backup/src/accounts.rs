@@ -4,11 +4,11 @@ use host_database::mariadb::{SYSTEM_SCHEMAS, Session, literal, quote};
 use host_system::Error;
 use wire::backup::SchemaUsers;
 
-use super::live;
+use super::live_server;
 
 /// The users of each live schema that has tables.
 pub(super) fn users_by_schema() -> Result<SchemaUsers, Error> {
-    let mut session = live::session()?;
+    let mut session = live_server::session()?;
     let schemas: Vec<String> = session.rows(&format!(
         "SELECT DISTINCT table_schema FROM information_schema.tables \
          WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('{}')",
@@ -28,7 +28,7 @@ pub(super) fn users_by_schema() -> Result<SchemaUsers, Error> {
 /// Gives the live accounts of these users the passwords and privileges that they have on the restored server.
 pub(super) fn restore(restored: &mut Session, users: &[String]) -> Result<(), Error> {
     for user in users {
-        let mut live = live::session()?;
+        let mut live = live_server::session()?;
         let query = format!("SELECT Host FROM mysql.global_priv WHERE User = {} AND Host <> ''", literal(user));
         for host in restored.rows::<String>(&query)? {
             let account = format!("{}@{}", quote(user), quote(&host));

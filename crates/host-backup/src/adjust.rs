@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote, sequences};
 use host_system::Error;
 use import::lexer::rename_schemas;

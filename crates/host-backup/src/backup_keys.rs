@@ -42,7 +42,7 @@ pub(super) fn adopt_legacy_backups(context: &Context, identity: &Secret) -> Resu
         let Some(name) = BackupName::parse(&listed.record.name) else { continue };
         if find_object_key(context, &name.object_name("age"), identity)?.is_some() {
             let record = BackupRecord { cluster: Some(cluster.clone()), ..listed.record };
-            let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Damaged(e.to_string()))?;
+            let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Other(e.to_string()))?;
             context.target.put(&name.object_name("json"), &bytes)?;
         }
     }

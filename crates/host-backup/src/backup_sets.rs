@@ -27,7 +27,7 @@ pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
 
 /// Stores a set's record and removes those of outdated sets. Their backups expire by their own retention.
 pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
-    let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Damaged(error.to_string()))?;
+    let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Other(error.to_string()))?;
     context.target.put(&object_name(&set.name, context.cluster_id()), &bytes)?;
     let all = list(context)?;
     expired(&all, set.reason)

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use failover::Position;
 use host_database::agent;
-use host_database::galera::{Divergence, failed_log, writer};
+use host_database::galera::{Divergence, binlog_failure, writer};
 use host_database::mariadb::{DATA_DIR, Session};
 use host_database::replication::{divergence, source_login};
 use host_system::Error;
 use wire::Note;
 
-use super::{live, peer_logs, progress};
+use super::{live_server, peer_logs, progress};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -40,10 +40,10 @@ pub(super) fn catch_up() -> Result<Completeness, Error> {
     if peer_logs::is_replicated() {
         return catch_up_with_primary();
     }
-    let mut session = live::session()?;
+    let mut session = live_server::session()?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? == Some(1) {
-        if failed_log::has_failed(&mut session)? {
-            return Err(Error::Noted(failed_log::note()));
+        if binlog_failure::has_failed(&mut session)? {
+            return Err(Error::Noted(binlog_failure::note()));
         }
         // Wait for Galera's apply queue. Writing the backup's canary row would do so too, but a read-only member skips
         // that.
@@ -66,7 +66,7 @@ fn catch_up_with_primary() -> Result<Completeness, Error> {
     let (mut target, mut last_applied, mut stalled_for) = (None, None, Duration::ZERO);
     loop {
         let polled_at = Instant::now();
-        let (writable, source, applied) = live::read_across_role_change(|session| {
+        let (writable, source, applied) = live_server::read_across_role_change(|session| {
             let source = session.named_rows("SHOW SLAVE STATUS")?.pop().unwrap_or_default();
             let applied = position(session, "gtid_slave_pos");
             Ok((session.is_writable()?, source, applied))

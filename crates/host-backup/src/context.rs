@@ -11,8 +11,8 @@ use rustix::fs::{FlockOperation, flock};
 use serde::de::DeserializeOwned;
 use wire::Note;
 use wire::backup::{
-    BackupConfig, BackupRecord, BackupStatus, CONFIG, CREDENTIALS, Credentials, FailedVerification, ListedBackup,
-    STATUS, Verification,
+    BackupConfig, BackupRecord, BackupStatus, CONFIG_PATH, CREDENTIALS_PATH, Credentials, FailedVerification,
+    ListedBackup, STATUS_PATH, Verification,
 };
 
 use super::target::Target;
@@ -29,10 +29,10 @@ pub(super) struct Context {
 impl Context {
     /// Reads the files that the `backup` component wrote.
     pub fn load() -> Result<Self, Error> {
-        let config: BackupConfig = read(Path::new(CONFIG))?;
-        let credentials: Credentials = read(Path::new(CREDENTIALS))?;
+        let config: BackupConfig = read(Path::new(CONFIG_PATH))?;
+        let credentials: Credentials = read(Path::new(CREDENTIALS_PATH))?;
         // The directory in which this host's backups were last seen.
-        let last_directory = host_system::json_file::read(STATUS).and_then(|status: BackupStatus| status.place);
+        let last_directory = host_system::json_file::read(STATUS_PATH).and_then(|status: BackupStatus| status.place);
         let target = Target::open(&config, &credentials, last_directory.as_deref())?;
         Ok(Self { config, credentials, target })
     }
@@ -40,7 +40,10 @@ impl Context {
     /// Decides which backups are this cluster's. `proven` means that its key has already identified those of its
     /// backups that have no cluster ID.
     pub fn ownership(&self, proven: bool) -> Ownership<'_> {
-        Ownership { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
+        Ownership {
+            cluster: self.credentials.cluster.as_deref(),
+            may_own_unlabelled: !proven && !self.credentials.inherited,
+        }
     }
 
     /// Empty if the credentials have no cluster ID.
@@ -74,12 +77,12 @@ impl Context {
 
     /// The start times of this cluster's complete and running backups.
     pub fn start_times(&self) -> Result<Vec<i64>, Error> {
-        let complete = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
+        let complete = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety_backup());
         let mut begun: Vec<i64> = complete.map(|b| b.record.begun_s).collect();
         for name in backups_with(&self.target.list("base/")?, "begun") {
             // The marker is gone if the backup has just ended.
             let owner = self.target.get(&name.object_name("begun"), MAX_RECORD_BYTES).unwrap_or_default();
-            if owner == self.marker_content() || owner.is_empty() {
+            if owner == self.begun_marker_content() || owner.is_empty() {
                 begun.push(name.started_s);
             }
         }
@@ -87,7 +90,7 @@ impl Context {
     }
 
     /// The content of a `begun` marker: the cluster that is taking or removing the backup.
-    pub fn marker_content(&self) -> &[u8] {
+    pub fn begun_marker_content(&self) -> &[u8] {
         self.credentials.cluster.as_deref().unwrap_or_default().as_bytes()
     }
 
@@ -105,7 +108,7 @@ impl Context {
 
     fn read_json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
         let bytes = self.target.get(object, MAX_RECORD_BYTES)?;
-        serde_json::from_slice(&bytes).map_err(|e| Error::Damaged(format!("{object} is damaged: {e}")))
+        serde_json::from_slice(&bytes).map_err(|e| Error::Other(format!("{object} is damaged: {e}")))
     }
 }
 
@@ -123,7 +126,7 @@ fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
         std::io::ErrorKind::NotFound => Error::Noted(Note::new("backup-not-here")),
         _ => Error::file("cannot read", path)(e),
     })?;
-    serde_json::from_slice(&bytes).map_err(|e| Error::Damaged(format!("{} is damaged: {e}", path.display())))
+    serde_json::from_slice(&bytes).map_err(|e| Error::Other(format!("{} is damaged: {e}", path.display())))
 }
 
 /// Takes the lock that allows one backup or restore per host. It is released on drop, or when the process exits.

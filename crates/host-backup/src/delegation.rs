@@ -13,9 +13,9 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::AWAITS_WRITER;
 
-use super::publication::{Change, Outcome};
 use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, StagingSchemas};
-use super::{live, progress};
+use super::table_swap::{Change, Outcome};
+use super::{live_server, progress};
 
 // Special values of a load's owner. They must not be host names, because that host would treat the load as its own
 // abandoned one.
@@ -35,7 +35,7 @@ pub(super) fn delegate(staged: &StagingSchemas, host: &str) -> Outcome {
     let mut handover = Handover { staged, host, seen: None, seen_since: Instant::now(), was_offered: false };
     let mut last_success = Instant::now();
     loop {
-        match live::session().and_then(|mut session| handover.advance(&mut session)) {
+        match live_server::session().and_then(|mut session| handover.advance(&mut session)) {
             Ok(Some(outcome)) => return outcome,
             Ok(None) => last_success = Instant::now(),
             // The writer may still be working, so nothing is rolled back.
@@ -78,13 +78,13 @@ impl Handover<'_> {
 }
 
 fn find(session: &mut Session, staged: &StagingSchemas) -> Result<LoadRecord, Error> {
-    staged.find(session)?.ok_or_else(|| Error::Damaged("the record of the restore is missing".to_owned()))
+    staged.find(session)?.ok_or_else(|| Error::Other("the record of the restore is missing".to_owned()))
 }
 
 /// Applies the offered change, if this member is the writer.
 pub(super) fn publish() -> Result<(), Error> {
-    let Some(host) = writer::local_name_if_writer(&mut live::brief_session()?)? else { return Ok(()) };
-    let mut session = live::long_session()?;
+    let Some(host) = writer::local_name_if_writer(&mut live_server::brief_session()?)? else { return Ok(()) };
+    let mut session = live_server::long_session()?;
     // The offer may not have reached this member yet.
     writer::wait_until_applied(&mut session)?;
     let offer = staged::list_loads(&mut session)?
@@ -102,7 +102,7 @@ pub(super) fn publish() -> Result<(), Error> {
         _ => Err(Note::new("restore-writer-lost")),
     };
     // The next writer has taken over if this member was cut off.
-    let mut session = live::long_session()?;
+    let mut session = live_server::long_session()?;
     if find(&mut session, staged)?.host != owner {
         return Ok(());
     }

@@ -29,7 +29,7 @@ impl<'a> Marker<'a> {
         let Context { config, credentials, .. } = self.context;
         // A new cluster may be restored from a snapshot of its predecessor's etcd.
         let cluster = credentials.cluster.as_ref().filter(|_| !config.etcd.is_empty())?;
-        let client = host_etcd::Client::new(&components::etcd_access_of_agent(&config.etcd)).ok()?;
+        let client = host_etcd::Client::new(&components::etcd_agent_access(&config.etcd)).ok()?;
         Some((client, format!("quorate/backups/{cluster}/{}", self.kind)))
     }
 

@@ -17,7 +17,7 @@ use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, shared_mount};
 use retry::Retry;
 use secret::Secret;
-use wire::backup::{FilesVerified, ListedFiles, MISSED_PATHS_FILE};
+use wire::backup::{FilesVerification, ListedFiles, MISSED_PATHS_FILE};
 use wire::transfer::Kind;
 use wire::{Note, code};
 
@@ -52,14 +52,14 @@ pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
         .collect())
 }
 
-fn verification(context: &Context, stored: &FileBackups, backup: &Snapshot) -> Option<FilesVerified> {
+fn verification(context: &Context, stored: &FileBackups, backup: &Snapshot) -> Option<FilesVerification> {
     serde_json::from_slice(
         &context.target.get(&object_name(stored.verified.get(backup)?, VERIFIED_SUFFIX), 1 << 10).ok()?,
     )
     .ok()
 }
 
-fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
+fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerification>) -> ListedFiles {
     ListedFiles {
         name: backup.name(),
         begun_s: backup.taken_s,
@@ -125,7 +125,7 @@ pub(super) fn take(
     let missed = archived.and_then(|missed| marker_removed.map(|()| missed))?;
 
     let read = identity.map(|identity| read_back(context, &new, identity, &[])).transpose()?;
-    let verified = read.map(|ArchiveSummary { entries, bytes, .. }| FilesVerified { entries, bytes, missed });
+    let verified = read.map(|ArchiveSummary { entries, bytes, .. }| FilesVerification { entries, bytes, missed });
     if let Some(verified) = &verified {
         target.put(&object_name(&new, VERIFIED_SUFFIX), &serde_json::to_vec(verified).unwrap_or_default())?;
     }
@@ -158,7 +158,7 @@ fn archive(
             [&["--create", "--sparse", &root], excluded, &["--null", "--no-unquote", "--files-from=-"]].concat();
         let mut tar = tar::start(&arguments, Stdio::piped(), Stdio::piped())?;
         let (mut input, mut stream) =
-            tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
+            tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Other("cannot open the pipes to tar".to_owned()))?;
         std::thread::spawn(move || input.write_all(&Vec::from_iter(paths).join(&0)));
         io::copy(&mut stream, &mut meter.wrap(ProgressWriter(&mut sealer)))
             .map_err(|error| target.wrap_error(&error))?;
@@ -189,8 +189,7 @@ fn archive(
 /// Streams a backup into tar and waits for it. Returns the size of the archive.
 fn pipe_into_tar(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: ChildProcess) -> Result<u64, Error> {
     let name = object_name(backup, ARCHIVE_SUFFIX);
-    let mut input =
-        ProgressWriter(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
+    let mut input = ProgressWriter(tar.stdin().ok_or_else(|| Error::Other("cannot open the stdin of tar".to_owned()))?);
     let opened = encryption::decrypt(context.target.read(&name)?, &name, identity, &mut input);
     let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(EncryptionError::Io));
     drop(input);

@@ -17,18 +17,17 @@ mod encrypted_objects;
 mod etcd_marker;
 mod files;
 mod grants;
-mod live;
+mod live_server;
 mod load;
 mod load_cleanup;
 mod peer_logs;
 mod prepared;
 pub mod probe;
 mod progress;
-mod publication;
 mod replay;
 mod restore;
 mod restore_status;
-mod safety;
+mod safety_backup;
 mod schema;
 mod schema_objects;
 mod scratch;
@@ -39,6 +38,7 @@ mod snapshots;
 mod staged;
 mod status;
 mod table_list;
+mod table_swap;
 mod tables;
 mod take;
 mod tar;
@@ -51,7 +51,7 @@ use context::Context;
 pub use files::StalenessCheck;
 use host_system::Error;
 pub use snapshots::{open as open_snapshot, open_pki};
-pub use staged::{load_in_progress as load_under_way, probe_interrupted as loads_cut_off};
+pub use staged::{load_in_progress, probe_interrupted as probe_interrupted_loads};
 pub(crate) use status::inherit as inherit_status;
 pub(crate) use target::unavailable_reason;
 pub use timers::{run_archive_timer, run_backup_timer, run_files_timer, run_snapshot_timer};
@@ -81,7 +81,7 @@ fn handle_with_context(
     let context = Context::load()?;
     Ok(match request {
         BackupRequest::Maker => {
-            let state = live::server_state(&context.config.host);
+            let state = live_server::server_state(&context.config.host);
             BackupReply::Maker { serves: state.is_serving, writes: state.is_writer, behind: state.is_behind }
         }
         BackupRequest::Take { identity, etcd } => {
@@ -130,7 +130,7 @@ fn handle_with_context(
         }
         BackupRequest::CheckRestore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
-            restore::precheck(&context, &publication::LoadRequest { backup, until, load }, &identity, will_promote)?;
+            restore::precheck(&context, &table_swap::LoadRequest { backup, until, load }, &identity, will_promote)?;
             BackupReply::RestoreChecked
         }
         BackupRequest::Search { filter, identity } => {

@@ -4,22 +4,22 @@
 //! ([`super::staged`]), verified there, and swapped with the live tables at the very end ([`super::publication`]).
 
 use host_database::galera::writer;
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{SOCKET, Session, literal};
 use host_database::replication::restore_events;
 use host_database::swap::{self, Swap};
 use host_system::Error;
 use wire::Note;
-use wire::backup::{Load, LoadScope, Restored};
+use wire::backup::{Load, LoadScope, RestoreResult};
 
 use super::context::Context;
 use super::prepared::{PreparedLoad, take_sequence_defaults};
-use super::publication::{Change, LoadRequest, Outcome, SchemaChange, TableMove};
 use super::schema::{SchemaScope, charset_of, comment_of, require_charset};
 use super::schema_objects::SchemaObjects;
 use super::scratch::ScratchServer;
 use super::staged::{HeartbeatGuard, StagingSchemas};
-use super::{adjust, copy, delegation, grants, live, load_cleanup, progress, tables};
+use super::table_swap::{Change, LoadRequest, Outcome, SchemaChange, TableMove};
+use super::{adjust, copy, delegation, grants, live_server, load_cleanup, progress, tables};
 
 /// Rejects an impossible load before anything is restored. `will_promote` means that this host becomes the primary once
 /// the data is ready to load.
@@ -29,12 +29,12 @@ pub(super) fn check_or_resume(
     context: &Context,
     request: &LoadRequest,
     will_promote: bool,
-) -> Result<Option<Restored>, Error> {
-    if load_cleanup::can_be_completed(&mut live::session()?, request)? {
-        live::await_promotion(will_promote)?;
+) -> Result<Option<RestoreResult>, Error> {
+    if load_cleanup::can_be_completed(&mut live_server::session()?, request)? {
+        live_server::await_promotion(will_promote)?;
     }
     // A promotion ends the existing sessions.
-    let mut session = live::session()?;
+    let mut session = live_server::session()?;
     require_writable(&mut session, will_promote)?;
     if session.is_writable()?
         && let Some(resumed) = load_cleanup::resolve_interrupted_loads(context, request)?
@@ -47,7 +47,7 @@ pub(super) fn check_or_resume(
 
 /// Runs the checks of [`check_or_resume`] without changing anything.
 pub(super) fn precheck(load: &Load, will_promote: bool) -> Result<(), Error> {
-    let mut session = live::session()?;
+    let mut session = live_server::session()?;
     require_writable(&mut session, will_promote)?;
     // Undoing an interrupted load may free the destination.
     if super::staged::list_loads(&mut session)?.is_empty() { require_vacant(&mut session, load) } else { Ok(()) }
@@ -66,19 +66,19 @@ pub(super) fn load(
     context: &Context,
     (scratch, server): (&ScratchServer, &mut Session),
     (request, will_promote): (&LoadRequest, bool),
-    mut restored: Restored,
-) -> Result<Restored, Error> {
+    mut restored: RestoreResult,
+) -> Result<RestoreResult, Error> {
     let name = display_name(&request.load);
     let prepared = match &request.load.piece {
         LoadScope::Tables(list) => tables::prepare(scratch, server, list, request.load.replace)?,
         schemas => prepare_schemas(scratch, server, &schemas.schemas())?,
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
-    live::await_promotion(will_promote)?;
+    live_server::await_promotion(will_promote)?;
     if let Some(resumed) = load_cleanup::resolve_interrupted_loads(context, request)? {
         return Ok(resumed);
     }
-    let mut session = live::long_session()?;
+    let mut session = live_server::long_session()?;
     require_vacant(&mut session, &request.load)?;
     restored.loaded = Some(name.clone());
     restored.left_out.clone_from(&prepared.skipped_views);
@@ -118,7 +118,7 @@ pub(super) fn load(
     match outcome {
         Outcome::Completed => {}
         Outcome::RolledBack(cause) => {
-            live::long_session().and_then(|mut session| staged.remove(&mut session))?;
+            live_server::long_session().and_then(|mut session| staged.remove(&mut session))?;
             return Err(failure("backup-load-undone", cause));
         }
         Outcome::Interrupted(cause) => return Err(failure("backup-load-cut-off", cause)),
@@ -130,7 +130,7 @@ pub(super) fn load(
         let replaced_schemas = || {
             (0..change.schema_changes.len()).map(|index| staged.replaced_schema(index)).collect::<Vec<_>>().join(", ")
         };
-        Ok(Restored { kept: (!change.outgoing.is_empty()).then(replaced_schemas), ..change.restored })
+        Ok(RestoreResult { kept: (!change.outgoing.is_empty()).then(replaced_schemas), ..change.restored })
     })
 }
 
@@ -161,7 +161,7 @@ fn prepare_schemas(
         let scope = SchemaScope { socket: &socket, schema, tables: None };
         prepared.warnings.extend(adjust::drop_broken_triggers(server, &scope)?);
         prepared.warnings.extend(adjust::advance_sequences(server, schema)?);
-        prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
+        prepared.warnings.extend(adjust::missing_definers(server, &mut live_server::session()?, schema, None)?);
         let (after, left_out) = SchemaObjects::read(server, &scope)?;
         prepared.skipped_views.extend(left_out);
         let tables = tables::names(server, schema)?;
@@ -200,7 +200,7 @@ fn prepare_schemas(
 fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &PreparedLoad) -> Result<Change, Error> {
     let mut change = Change {
         request: request.clone(),
-        restored: Restored::default(),
+        restored: RestoreResult::default(),
         incoming: prepared.incoming.clone(),
         outgoing: vec![],
         schema_changes: prepared.schema_changes.clone(),

@@ -5,12 +5,12 @@ use host_database::galera::writer;
 use host_database::mariadb::Session;
 use host_system::Error;
 use wire::Note;
-use wire::backup::Restored;
+use wire::backup::RestoreResult;
 
 use super::context::Context;
-use super::publication::{Change, LoadRequest};
 use super::staged::{LoadRecord, Phase, StagingSchemas, drop_orphans, list_loads};
-use super::{grants, live, progress, ship};
+use super::table_swap::{Change, LoadRequest};
+use super::{grants, live_server, progress, ship};
 
 /// Whether an earlier run of the same request has swapped the tables, and only needs to be completed.
 pub(super) fn can_be_completed(session: &mut Session, request: &LoadRequest) -> Result<bool, Error> {
@@ -25,8 +25,11 @@ fn is_unreported_run_of(session: &mut Session, record: &LoadRecord, request: &Lo
 
 /// Completes every interrupted load whose tables are live, and rolls back the others. Returns the result of the one
 /// that matches `request`, if it was completed.
-pub(super) fn resolve_interrupted_loads(context: &Context, request: &LoadRequest) -> Result<Option<Restored>, Error> {
-    let mut session = live::long_session()?;
+pub(super) fn resolve_interrupted_loads(
+    context: &Context,
+    request: &LoadRequest,
+) -> Result<Option<RestoreResult>, Error> {
+    let mut session = live_server::long_session()?;
     let mut result = None;
     for record in list_loads(&mut session)? {
         progress::start_stage("settle");
@@ -48,7 +51,7 @@ pub(super) fn resolve_interrupted_loads(context: &Context, request: &LoadRequest
         match change {
             Some(change) if is_live => {
                 let restored = finish(context, &record.staged, &change)?;
-                result = result.or(is_retry.then_some(Restored { ended: true, ..restored }));
+                result = result.or(is_retry.then_some(RestoreResult { ended: true, ..restored }));
             }
             _ => record.staged.remove(&mut session)?,
         }
@@ -60,11 +63,11 @@ pub(super) fn resolve_interrupted_loads(context: &Context, request: &LoadRequest
 /// Completes or rolls back interrupted swaps without access to the backups. The replaced tables are kept until a later
 /// restore can verify their backup.
 pub(super) fn resolve_interrupted_swaps() -> Result<Vec<Note>, Error> {
-    let mut session = live::brief_session()?;
+    let mut session = live_server::brief_session()?;
     if !session.is_writable()? || writer::is_another_member_writer(&mut session)? {
         return Ok(vec![]);
     }
-    let (mut session, mut notes) = (live::long_session()?, Vec::new());
+    let (mut session, mut notes) = (live_server::long_session()?, Vec::new());
     for record in list_loads(&mut session)?.into_iter().filter(|record| record.phase == Phase::Changing) {
         // No host name, because this process does not hold the lock that excludes a restore on this host.
         if !record.is_abandoned(&mut session, "")? {
@@ -82,8 +85,8 @@ pub(super) fn resolve_interrupted_swaps() -> Result<Vec<Note>, Error> {
 }
 
 /// Once the loaded tables are live, builds the result and drops the replaced data if it is recoverable.
-pub(super) fn finish(context: &Context, staged: &StagingSchemas, change: &Change) -> Result<Restored, Error> {
-    let mut session = live::long_session()?;
+pub(super) fn finish(context: &Context, staged: &StagingSchemas, change: &Change) -> Result<RestoreResult, Error> {
+    let mut session = live_server::long_session()?;
     let mut restored = change.restored.clone();
     for key in change.keys.iter().chain(&change.own_keys) {
         restored.dangling.extend(key.dangling(&mut session)?);

@@ -1,11 +1,11 @@
 //! The result of preparing the restored server for loading schemas or tables into the live database.
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 use wire::Note;
 
-use super::publication::{SchemaChange, SequenceDefault, TableMove};
+use super::table_swap::{SchemaChange, SequenceDefault, TableMove};
 
 /// The tables to copy from the restored server, and the metadata that the swap needs.
 #[derive(Default)]

@@ -7,7 +7,7 @@ use std::path::Path;
 use backup::{Freshness, binlogs_stale_since, format_timestamp, freshness};
 use net::probes::ProbeResult;
 use wire::Note;
-use wire::backup::{BackupHistory, BackupStatus, STATUS};
+use wire::backup::{BackupHistory, BackupStatus, STATUS_PATH};
 use wire::transfer::Kind;
 
 /// The agent's systemd unit hides these directories, so the probe relies on the timers' status for them.
@@ -37,11 +37,11 @@ fn fail_if_diverged(result: ProbeResult, diverged: bool) -> ProbeResult {
 }
 
 pub fn snapshots(directory: Option<&Path>) -> ProbeResult {
-    probe_status_file(Path::new(STATUS), directory, evaluate_snapshots)
+    probe_status_file(Path::new(STATUS_PATH), directory, evaluate_snapshots)
 }
 
 pub fn files(interval_s: u64, directory: Option<&Path>) -> ProbeResult {
-    probe_status_file(Path::new(STATUS), directory, |status, now_s| evaluate_files(status, interval_s, now_s))
+    probe_status_file(Path::new(STATUS_PATH), directory, |status, now_s| evaluate_files(status, interval_s, now_s))
 }
 
 fn probe_status_file(

@@ -33,7 +33,7 @@ pub(super) fn start_upload(kind: Kind, estimate: Option<u64>) -> Meter {
 }
 
 /// Sets the byte count, for work that another process does and reports.
-pub(super) fn set(bytes: u64) {
+pub(super) fn set_bytes(bytes: u64) {
     BYTES.store(bytes, Ordering::Relaxed);
 }
 

@@ -88,7 +88,7 @@ pub(super) fn verify_readable(context: &Context, logs: &[Binlog], keys: &Secret)
         let opened =
             context.target.read(&object).map(|from| encryption::decrypt(from, &object, &identity, &mut filter));
         let read = match opened? {
-            Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
+            Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Other(e.to_string())),
             Err(error) => Err(encrypted_objects::encryption_error(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
@@ -100,7 +100,7 @@ pub(super) fn verify_readable(context: &Context, logs: &[Binlog], keys: &Secret)
 fn position(scratch: &ScratchServer, record: &BackupRecord) -> Position {
     // Renamed in MariaDB 11.1.
     let names = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
-    let text = names.iter().find_map(|n| fs::read_to_string(scratch.data().join(n)).ok()).unwrap_or_default();
+    let text = names.iter().find_map(|n| fs::read_to_string(scratch.data_dir().join(n)).ok()).unwrap_or_default();
     let mut position = Position::parse(&text);
     if position.gtid.is_empty() {
         position.gtid.clone_from(&record.gtid);
@@ -118,7 +118,7 @@ struct RelayLog {
 impl RelayLog {
     /// The path at which the server expects the dummy source's first relay log.
     fn file(scratch: &ScratchServer, log: &Binlog) -> PathBuf {
-        scratch.data().join(format!("{}-log{}.000001", RELAY_LOG_PREFIX, log.sequence))
+        scratch.data_dir().join(format!("{}-log{}.000001", RELAY_LOG_PREFIX, log.sequence))
     }
 
     fn start(session: &mut Session, log: &Binlog, path: PathBuf) -> Result<Self, Error> {
@@ -151,7 +151,7 @@ impl RelayLog {
             }
             let offset: u64 = field("relay_log_pos").parse().unwrap_or_default();
             let is_current_file = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));
-            progress::set(bytes_before + if is_current_file { offset.min(self.bytes) } else { self.bytes });
+            progress::set_bytes(bytes_before + if is_current_file { offset.min(self.bytes) } else { self.bytes });
             require_reserve()?;
             if !is_current_file || offset >= self.bytes || field("slave_sql_running_state").contains(END_OF_LOG_STATE) {
                 break;

@@ -7,14 +7,15 @@ use host_database::mariadb::time_zone;
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, Load, RecoveryTarget, Restored};
+use wire::backup::{BackupRecord, Load, RecoveryTarget, RestoreResult};
 
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
-use super::publication::LoadRequest;
 use super::scratch::ScratchServer;
+use super::table_swap::LoadRequest;
 use super::{
-    accounts, backup_keys, check, encrypted_objects, live, load, load_cleanup, now_s, replay, safety, ship, table_list,
+    accounts, backup_keys, check, encrypted_objects, live_server, load, load_cleanup, now_s, replay, safety_backup,
+    ship, table_list,
 };
 
 /// A test restore applies at most this many logs of 128 MiB. It only checks that they continue from the backup, and
@@ -31,7 +32,7 @@ struct RestoreJob<'a> {
 }
 
 /// Runs a test restore, including the binary logs that follow the backup. Nothing is loaded.
-pub(super) fn test_restore(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
+pub(super) fn test_restore(context: &Context, name: &str, identity: &Secret) -> Result<RestoreResult, Error> {
     run(
         context,
         &RestoreJob { backup: name, until: &RecoveryTarget::Latest, keys: identity, load: None, is_test: true },
@@ -45,7 +46,7 @@ pub(super) fn restore(
     until: &RecoveryTarget,
     identity: &Secret,
     load: Option<(&Load, bool)>,
-) -> Result<Restored, Error> {
+) -> Result<RestoreResult, Error> {
     run(context, &RestoreJob { backup: name, until, keys: identity, load, is_test: false })
 }
 
@@ -60,7 +61,7 @@ pub(super) fn precheck(
     let (parsed, listed) = context.find_backup(&request.backup)?;
     backup_keys::find_backup_key(context, &parsed, keys)?;
     load::precheck(&request.load, will_promote)?;
-    if load_cleanup::can_be_completed(&mut live::session()?, request)? {
+    if load_cleanup::can_be_completed(&mut live_server::session()?, request)? {
         return Ok(());
     }
     table_list::require_requested_tables(context, &parsed, &request.until, &request.load, keys)?;
@@ -71,7 +72,7 @@ pub(super) fn precheck(
     if find_gap()?.is_some() {
         ship_current_log(context);
         if let Some(gap) = find_gap()? {
-            return Err(gap_error(&listed.record, &request.until, gap));
+            return Err(unreachable_target_error(&listed.record, &request.until, gap));
         }
     }
     ScratchServer::check_space(listed.record.raw_bytes).map(drop)
@@ -84,7 +85,7 @@ fn ship_current_log(context: &Context) {
     }
 }
 
-fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
+fn run(context: &Context, job: &RestoreJob<'_>) -> Result<RestoreResult, Error> {
     let started = Instant::now();
     let RestoreJob { backup: name, until, keys, load: wanted, is_test: trial } = *job;
     let (parsed, listed) = context.find_backup(name)?;
@@ -92,7 +93,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let request = wanted.map(|(load, will_promote)| {
         (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, will_promote)
     });
-    let with_duration = |restored: Restored| Restored {
+    let with_duration = |restored: RestoreResult| RestoreResult {
         took_ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
         ..restored
     };
@@ -108,7 +109,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     }
     // Take and verify the safety backup before any live data is replaced.
     let mut safety_backup = match &request {
-        Some((request, _)) if request.load.replace => Some(safety::SafetyBackup::take(context, keys)?),
+        Some((request, _)) if request.load.replace => Some(safety_backup::SafetyBackup::take(context, keys)?),
         _ => None,
     };
     if *until != RecoveryTarget::Backup {
@@ -120,13 +121,13 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         // Without usable logs, only the backup is tested.
         Err(_) if trial => vec![],
         Ok(logs) if trial => logs.into_iter().take(MAX_TEST_RESTORE_LOGS).collect(),
-        logs => logs.map_err(|gap| gap_error(&listed.record, until, gap))?,
+        logs => logs.map_err(|gap| unreachable_target_error(&listed.record, until, gap))?,
     };
 
     let scratch = ScratchServer::new(listed.record.raw_bytes)?;
     progress::start_stage_with_total("unpack", listed.record.raw_bytes);
     let mut unpacking = scratch.unpack()?;
-    let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of mbstream".to_owned()))?;
+    let mut input = unpacking.stdin().ok_or_else(|| Error::Other("cannot open the stdin of mbstream".to_owned()))?;
     let object = parsed.object_name("age");
     let opened = encryption::decrypt(context.target.read(&object)?, &object, identity, &mut ProgressWriter(&mut input));
     drop(input);
@@ -147,7 +148,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let (reached, logs_read) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
     progress::start_stage("check");
     let checked = check::check(&mut session)?;
-    let mut restored = Restored {
+    let mut restored = RestoreResult {
         backup: name.to_owned(),
         host: context.config.host.clone(),
         schemas: checked.schemas,
@@ -162,12 +163,12 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
             .record
             .time_zone
             .clone()
-            .filter(|zone| time_zone::pinned().is_some_and(|own| time_zone::differ(zone, &own))),
-        ..Restored::default()
+            .filter(|zone| time_zone::pinned_zone().is_some_and(|own| time_zone::differ(zone, &own))),
+        ..RestoreResult::default()
     };
     if let Some((request, will_promote)) = &request {
         let loaded = load::load(context, (&scratch, &mut session), (request, *will_promote), restored);
-        safety::retain_if_needed(safety_backup.as_mut(), &loaded);
+        safety_backup::retain_if_needed(safety_backup.as_mut(), &loaded);
         restored = loaded.map_err(|error| table_list::explain_missing(context, &parsed, &request.load, keys, error))?;
         accounts::restore(&mut session, &request.load.accounts)?;
     }
@@ -176,7 +177,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     Ok(with_duration(restored))
 }
 
-fn gap_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarget) -> Error {
+fn unreachable_target_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarget) -> Error {
     let note = Note::new(match gap {
         UnreachableTarget::BeforeBackup => "backup-before",
         UnreachableTarget::NoLogs => "backup-no-binlogs",

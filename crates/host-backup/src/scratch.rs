@@ -45,8 +45,8 @@ impl ScratchServer {
         Instance::claim(NAME).map(drop)
     }
 
-    pub fn data(&self) -> PathBuf {
-        self.instance.data()
+    pub fn data_dir(&self) -> PathBuf {
+        self.instance.data_dir()
     }
 
     pub fn socket(&self) -> String {
@@ -55,15 +55,15 @@ impl ScratchServer {
 
     /// Starts `mbstream`, which extracts its stdin into the data directory.
     pub fn unpack(&self) -> Result<ChildProcess, Error> {
-        let data = self.data().display().to_string();
+        let data = self.data_dir().display().to_string();
         ChildProcess::start("mbstream", &["-x", "-C", &data], &[], Stdio::piped(), Stdio::null())
     }
 
     /// Makes the copy consistent and starts a server on it.
     pub fn start(&self) -> Result<Session, Error> {
-        let data = self.data().display().to_string();
+        let data = self.data_dir().display().to_string();
         command::run_checked("mariabackup", &["--prepare", &format!("--target-dir={data}")], PREPARE_TIMEOUT)?;
-        chown_to_mysql(&self.data())?;
+        chown_to_mysql(&self.data_dir())?;
         let mut options = vec![
             format!("--innodb-buffer-pool-size={}M", buffer_pool_mib()),
             "--key-buffer-size=8M".to_owned(),

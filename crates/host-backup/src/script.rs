@@ -13,7 +13,7 @@ use host_system::command::ChildProcess;
 use import::lexer::{self, Token};
 use wire::sql::quoted_string;
 
-use super::live::LOCK_WAIT_S;
+use super::live_server::LOCK_WAIT_S;
 use super::schema::{SchemaScope, charset_clause, charset_of};
 
 /// The prefix of the lines that set the schema collation with which the following programs were created.

@@ -12,7 +12,7 @@ use retry::Retry;
 use wire::Note;
 
 use super::context::{self, Context};
-use super::{encrypted_objects, live, peer_logs};
+use super::{encrypted_objects, live_server, peer_logs};
 
 /// How long to wait for a restarted server to catch up.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -33,7 +33,7 @@ pub(super) fn ship(context: &Context) -> Result<Option<i64>, Error> {
 }
 
 fn ship_local_logs(context: &Context) -> Result<Option<i64>, Error> {
-    let mut session = live::session()?;
+    let mut session = live_server::session()?;
     let retry = Retry::new(CATCH_UP_TIMEOUT, CATCH_UP_TIMEOUT / 20);
     while !binlogs::is_current(&mut session)? {
         if !retry.pause() {

@@ -46,7 +46,7 @@ fn latest_time_mut(status: &mut BackupStatus, instance: EtcdInstance) -> &mut Op
 /// Takes a snapshot if it is this host's turn, or unconditionally with `force`.
 pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Result<(), Error> {
     let (candidates, access) = match instance {
-        EtcdInstance::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
+        EtcdInstance::Cluster => (&context.config.makers, components::etcd_agent_access(&context.config.etcd)),
         EtcdInstance::Kubernetes => (&context.config.masters, host_etcd::kubernetes_access()),
     };
     let has_kubernetes = (instance == EtcdInstance::Cluster) == context.config.shared_etcd;
@@ -78,7 +78,7 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
     let client = host_etcd::Client::new(&access).map_err(|t| failed(&t))?;
     // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
-    if host_etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
+    if host_etcd::snapshot::may_be_corrupt(&client).map_err(|t| failed(&t))? {
         return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm_note())));
     }
     let has_pki = has_kubernetes
@@ -117,7 +117,7 @@ fn is_bootstrapped() -> bool {
 fn read_pki_bundle() -> Result<Secret, Error> {
     let read = |name| {
         let text = read_pki(name).map(|text| (name, text));
-        text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
+        text.ok_or_else(|| Error::Other(format!("{PKI}/{name} cannot be read")))
     };
     let mut files = SNAPSHOT_PKI_FILES.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
     files.extend(read_pki(KEYRING).map(|text| (KEYRING, text)));

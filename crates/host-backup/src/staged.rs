@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wire::Note;
 
-use super::{live, now_s, restore_status};
+use super::{live_server, now_s, restore_status};
 
 const LOADING_PREFIX: &str = "quorate_loading_";
 const REPLACED_PREFIX: &str = "quorate_replaced_";
@@ -127,7 +127,7 @@ impl StagingSchemas {
 
     /// Atomically records the change, so that another host can resume it.
     pub fn write_change(&self, session: &mut Session, is_swapped: bool, change: &impl Serialize) -> Result<(), Error> {
-        let text = serde_json::to_string(change).map_err(|e| Error::Damaged(e.to_string()))?;
+        let text = serde_json::to_string(change).map_err(|e| Error::Other(e.to_string()))?;
         let characters: Vec<char> = text.chars().collect();
         let mark = self.marker_table(is_swapped);
         let insert = |(index, chunk): (usize, &[char])| {
@@ -188,10 +188,10 @@ impl HeartbeatGuard {
         let (stop, stopped) = channel();
         let marks = [staged.marker_table(false), staged.marker_table(true)];
         // Opened at once, because clients that wait for the swap may use up the connections.
-        let mut cached_session = live::session().ok();
+        let mut cached_session = live_server::session().ok();
         let beats = move || {
             while stopped.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let Some(mut session) = cached_session.take().or_else(|| live::session().ok()) else { continue };
+                let Some(mut session) = cached_session.take().or_else(|| live_server::session().ok()) else { continue };
                 // The marker is in one of the two schemas, or is being moved.
                 let beat = |mark| session.execute(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
                 let is_lost =
@@ -255,7 +255,7 @@ impl LoadRecord {
         let mark = self.staged.marker_table(self.is_swapped);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
         serde_json::from_str(&parts.concat())
-            .map_err(|e| Error::Damaged(format!("the record of an interrupted load in {mark} is damaged: {e}")))
+            .map_err(|e| Error::Other(format!("the record of an interrupted load in {mark} is damaged: {e}")))
     }
 }
 
@@ -287,7 +287,7 @@ pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, Sessi
                         heartbeat_age_s: silent_s,
                     });
                 }
-                Ok(None) | Err(SessionError::Missing(_)) => {}
+                Ok(None) | Err(SessionError::NoSuchTable(_)) => {}
                 Err(error) => return Err(error),
             }
         }

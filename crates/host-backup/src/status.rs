@@ -5,20 +5,20 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use host_system::{Error, store};
-use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS};
+use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS_PATH};
 
 use super::context::{self, Context};
 use super::etcd_marker::Marker;
 use super::{files, now_s};
 
 fn read() -> Option<BackupStatus> {
-    host_system::json_file::read(STATUS)
+    host_system::json_file::read(STATUS_PATH)
 }
 
 /// Writes the first status of a host that takes over the backups of a cluster, so that their loss is reported before
 /// its first timer fires. Does nothing without root privileges.
 pub(crate) fn inherit() {
-    if !Path::new(STATUS).exists()
+    if !Path::new(STATUS_PATH).exists()
         && let Ok(context) = Context::load()
         && (Marker::database(&context).exists() || Marker::files(&context).exists())
         && let Err(error) = update(&context, |_| ())
@@ -99,11 +99,11 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     }
     status.gone = context.target.unavailable_reason();
     status.place = context.target.existing_directory().or(status.place);
-    let path = Path::new(STATUS);
+    let path = Path::new(STATUS_PATH);
     let directory = path.parent().unwrap_or(Path::new(wire::STATE_DIR));
     fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;
     fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
         .map_err(Error::file("cannot set the permissions of", directory))?;
-    let bytes = serde_json::to_vec_pretty(&status).map_err(|e| Error::Damaged(e.to_string()))?;
+    let bytes = serde_json::to_vec_pretty(&status).map_err(|e| Error::Other(e.to_string()))?;
     store::replace(path, &bytes, 0o644)
 }

@@ -11,17 +11,17 @@ use wire::backup::{Load, LoadScope, RecoveryTarget};
 use wire::{Note, code};
 
 use super::context::Context;
-use super::{backup_keys, encrypted_objects, live};
+use super::{backup_keys, encrypted_objects, live_server};
 
-pub(super) const OBJECT_KIND: &str = "tables";
+pub(super) const OBJECT_SUFFIX: &str = "tables";
 /// The maximum number of backups to search, newest first.
 const SEARCH_LIMIT: usize = 60;
 
 /// Stores the list of the tables that are about to be backed up.
 pub(super) fn write(context: &Context, name: &BackupName) -> Result<(), Error> {
-    let tables = read_live(&mut live::session()?)?;
-    let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Damaged(e.to_string()))?;
-    encrypted_objects::write_encrypted(context, &name.object_name(OBJECT_KIND), &mut bytes.as_slice())
+    let tables = read_live(&mut live_server::session()?)?;
+    let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Other(e.to_string()))?;
+    encrypted_objects::write_encrypted(context, &name.object_name(OBJECT_SUFFIX), &mut bytes.as_slice())
 }
 
 fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error> {
@@ -34,7 +34,7 @@ fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error>
 
 /// The backup's tables. `None` if there is no list, or the keys do not decrypt it.
 fn read_table_list(context: &Context, name: &BackupName, keys: &Secret) -> Option<BTreeSet<(String, String)>> {
-    let object = name.object_name(OBJECT_KIND);
+    let object = name.object_name(OBJECT_SUFFIX);
     let identity = backup_keys::find_object_key(context, &object, keys).ok()??;
     let mut bytes = Vec::new();
     encryption::decrypt(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, literal, quote};
 use host_database::swap;
 use host_system::Error;
@@ -14,11 +14,11 @@ use wire::Note;
 use wire::backup::LoadTable;
 
 use super::prepared::{PreparedLoad, take_sequence_defaults};
-use super::publication::{SchemaChange, TableMove};
 use super::schema::{SchemaScope, require_charset};
 use super::schema_objects::SchemaObjects;
 use super::scratch::ScratchServer;
-use super::{adjust, live};
+use super::table_swap::{SchemaChange, TableMove};
+use super::{adjust, live_server};
 
 /// The schema of the restored server into which the tables are moved. It may exist in a backup taken during a load.
 const COLLECTION_SCHEMA: &str = "quorate_gathered";
@@ -103,7 +103,7 @@ pub(super) fn prepare(
                 prepared.warnings.extend(adjust::drop_broken_triggers(server, &scope)?);
                 prepared.warnings.extend(adjust::missing_definers(
                     server,
-                    &mut live::session()?,
+                    &mut live_server::session()?,
                     schema,
                     Some(replacing),
                 )?);

@@ -18,7 +18,7 @@ use super::catch_up::Completeness;
 use super::context::Context;
 use super::encrypted_objects::encryption_error;
 use super::progress::{self, ProgressWriter};
-use super::{backup_keys, backup_sets, live, now_s, restore, table_list};
+use super::{backup_keys, backup_sets, live_server, now_s, restore, table_list};
 
 /// A temporary directory for mariabackup's metadata. No data is written here.
 const METADATA_DIR: &str = "/run/quorate/backup";
@@ -50,10 +50,10 @@ pub(super) fn take_unverified(
     progress::start_stage("copy");
     // Writing the `begun` marker first checks that the target is available, and stops other hosts from starting a
     // backup too.
-    context.target.put(&name.object_name("begun"), context.marker_content())?;
+    context.target.put(&name.object_name("begun"), context.begun_marker_content())?;
     let written = write_backup(context, &name, completeness, held_until_s);
     if written.is_err() {
-        let _ = context.target.remove(&name.object_name(table_list::OBJECT_KIND));
+        let _ = context.target.remove(&name.object_name(table_list::OBJECT_SUFFIX));
     }
     let marker_removed = context.target.remove(&name.object_name("begun"));
     let record = written?;
@@ -65,9 +65,9 @@ pub(super) fn take_unverified(
 pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result<Verification, Error> {
     let (parsed, _) = context.find_backup(name)?;
     let restored = match restore::test_restore(context, name, identity) {
-        Err(error) if is_damage(&error, &parsed.object_name("age")) => {
+        Err(error) if is_backup_damaged(&error, &parsed.object_name("age")) => {
             let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
-            let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Damaged(e.to_string()))?;
+            let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Other(e.to_string()))?;
             context.target.put(&parsed.object_name("failed"), &bytes)?;
             return Err(error);
         }
@@ -80,14 +80,14 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
         tables: restored.schemas.iter().map(|s| s.tables).sum(),
         rows: restored.schemas.iter().map(|s| s.rows).sum(),
     };
-    let bytes = serde_json::to_vec_pretty(&verification).map_err(|e| Error::Damaged(e.to_string()))?;
+    let bytes = serde_json::to_vec_pretty(&verification).map_err(|e| Error::Other(e.to_string()))?;
     context.target.put(&parsed.object_name("verified"), &bytes)?;
     restore::verify_logs_before(context, &parsed, identity)?;
     Ok(verification)
 }
 
 /// Whether a test restore failed because of the backup itself, and not because of a full disk or a busy host.
-fn is_damage(error: &Error, object: &str) -> bool {
+fn is_backup_damaged(error: &Error, object: &str) -> bool {
     let codes = [
         wire::code::BACKUP_TAMPERED,
         wire::code::BACKUP_CANARY_MISSING,
@@ -105,9 +105,9 @@ fn write_backup(
     completeness: Completeness,
     held_until_s: Option<i64>,
 ) -> Result<BackupRecord, Error> {
-    let mut session = live::session()?;
-    let server = live::version(&mut session)?;
-    let canary = live::write_canary(&mut session, &name.to_string())?;
+    let mut session = live_server::session()?;
+    let server = live_server::version(&mut session)?;
+    let canary = live_server::write_canary(&mut session, &name.to_string())?;
     drop(session);
     // The table list is useful, but its failure must not prevent the backup.
     if let Err(error) = table_list::write(context, name) {
@@ -125,7 +125,7 @@ fn write_backup(
     let target = format!("--target-dir={METADATA_DIR}");
     let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &metadata_option, &target];
     let mut copy = ChildProcess::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
-    let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
+    let mut stream = copy.stdout().ok_or_else(|| Error::Other("cannot open the stdout of mariabackup".to_owned()))?;
     let mut meter = progress::start_upload(Kind::DatabaseBackup, data_size(Path::new(DATA_DIR)));
     let copied = io::copy(&mut stream, &mut meter.wrap(ProgressWriter(&mut sealer)));
     // If mariabackup failed, its error is the cause. If the target failed, mariabackup only reports a broken pipe.
@@ -154,9 +154,9 @@ fn write_backup(
         held_until_s,
         without_primary: completeness == Completeness::ReceivedOnly,
         diverged: host_database::galera::may_differ(),
-        time_zone: host_database::mariadb::time_zone::pinned(),
+        time_zone: host_database::mariadb::time_zone::pinned_zone(),
     };
-    let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Damaged(e.to_string()))?;
+    let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Other(e.to_string()))?;
     if let Err(error) = context.target.put(&name.object_name("json"), &bytes) {
         let _ = context.target.remove(&object_name);
         return Err(error);
@@ -175,9 +175,9 @@ fn parse_gtid(description: &str) -> String {
 
 /// Removes one of this cluster's backups. The `begun` marker identifies the remains of an interrupted removal.
 pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> {
-    context.target.put(&name.object_name("begun"), context.marker_content())?;
+    context.target.put(&name.object_name("begun"), context.begun_marker_content())?;
     // The record is removed first: without it, the rest no longer counts as a backup.
-    ["json", "verified", "failed", table_list::OBJECT_KIND, "age", "begun"]
+    ["json", "verified", "failed", table_list::OBJECT_SUFFIX, "age", "begun"]
         .iter()
         .try_for_each(|kind| context.target.remove(&name.object_name(kind)))
 }
@@ -203,7 +203,7 @@ pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Erro
         // This host takes one backup at a time, so any other marker of its own is left from an interruption.
         if let Some((name, "begun")) = BackupName::from_object_name(&object)
             && name.host == context.config.host
-            && context.target.get(&object, 1 << 10).unwrap_or_default() == context.marker_content()
+            && context.target.get(&object, 1 << 10).unwrap_or_default() == context.begun_marker_content()
         {
             if complete.contains(&name.to_string().as_str()) {
                 context.target.remove(&object)?;

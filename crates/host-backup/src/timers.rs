@@ -13,20 +13,20 @@ use wire::backup::FailedBackup;
 
 use super::catch_up::catch_up;
 use super::context::{self, Context};
-use super::{files, live, now_s, ship, snapshots, status, take};
+use super::{files, live_server, now_s, ship, snapshots, status, take};
 
 /// A backup that is still unverified after this long is verified by any host that has the key.
 const VERIFY_AFTER_S: i64 = 30 * 60;
 /// How long to wait for each preferred host to start the file backup, and for the mount to appear after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
-const NOT_DUE: &str =
+const NOT_DUE_MESSAGE: &str =
     "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
 
 /// Takes a scheduled backup, unless a host with a shorter delay has started one.
 pub fn run_backup_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        let state = live::server_state(&context.config.host);
+        let state = live_server::server_state(&context.config.host);
         let Some(delay) = backup::start_delay(&context.config.makers, &context.config.host, state) else {
             return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
         };
@@ -34,14 +34,14 @@ pub fn run_backup_timer() -> ExitCode {
         status::run_recorded_backup(&context, || {
             let due = || context.start_times().map(|begun| backup::is_due(now_s(), context.config.interval_s, begun));
             if !due()? {
-                return Ok(NOT_DUE.to_owned());
+                return Ok(NOT_DUE_MESSAGE.to_owned());
             }
             let completeness = catch_up()?;
             let _lock = context::lock_database()?;
             if !due()? {
-                return Ok(NOT_DUE.to_owned());
+                return Ok(NOT_DUE_MESSAGE.to_owned());
             }
-            let (created, removed) = take::take(&context, completeness, identity()?.as_ref())?;
+            let (created, removed) = take::take(&context, completeness, private_key()?.as_ref())?;
             let warning = if created.record.without_primary {
                 "; the primary was unreachable, so recent writes may be missing"
             } else {
@@ -68,7 +68,7 @@ pub fn run_archive_timer() -> ExitCode {
         let last = context.backups()?.into_iter().rfind(|b| !b.of_another);
         let late =
             last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > VERIFY_AFTER_S);
-        if let (Some(late), Some(identity), Ok(_lock)) = (late, identity()?, context::try_lock_database()) {
+        if let (Some(late), Some(identity), Ok(_lock)) = (late, private_key()?, context::try_lock_database()) {
             status::run_recorded_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
         Ok(shipped.map_or_else(
@@ -99,7 +99,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _lock = context::try_lock_files()?;
-            let created = files::take(&context, identity()?.as_ref(), ensure_current)?;
+            let created = files::take(&context, private_key()?.as_ref(), ensure_current)?;
             Ok(format!(
                 "{} created, {}",
                 created.name,
@@ -114,7 +114,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
 }
 
 /// The private key, if this host stores the cluster's secrets.
-fn identity() -> Result<Option<Secret>, Error> {
+fn private_key() -> Result<Option<Secret>, Error> {
     Ok(Store::new(STATE_DIR).state()?.and_then(|s| s.secrets.backup).map(|b| b.identity))
 }
 

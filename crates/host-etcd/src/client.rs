@@ -70,7 +70,7 @@ impl Client {
     /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
     pub fn with_preference(access: &EtcdAccess, preference: &EndpointPreference) -> Result<Self, EtcdError> {
         let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
-        let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
+        let agent = mtls::new_client(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
     }
 

@@ -29,14 +29,14 @@ const STARTUP_HASH_TIMEOUT: Duration = Duration::from_secs(20);
 /// Enough for all members to hash a full database on slow disks, one after another.
 const HASH_TIMEOUT: Duration = Duration::from_secs(1800);
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
-const UPGRADE_POLL: Duration = Duration::from_secs(5);
+const UPGRADE_POLL_INTERVAL: Duration = Duration::from_secs(5);
 const INTERVAL: Duration = Duration::from_secs(60);
 const MAX_INTERVAL: Duration = Duration::from_secs(600);
 /// The pause after a comparison is this multiple of its duration, so a large database is hashed less often.
 const PAUSE_FACTOR: u32 = 100;
 /// From this database size on, hashing can take a significant part of the shortest lease's TTL.
 const LARGE_BYTES: u64 = 64 << 20;
-const LARGE_INTERVAL: Duration = Duration::from_secs(3600);
+const LARGE_DB_INTERVAL: Duration = Duration::from_secs(3600);
 /// Messages with which etcd exits when its data is inconsistent, rolled back or unreadable.
 const FATAL_MESSAGES: [&str; 6] = [
     "found data inconsistency with peers",
@@ -67,7 +67,7 @@ enum Verdict {
 /// Before each start, enables etcd's initial corruption check if the peers are intact and the database is small.
 pub fn pre_start(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
-    let _ = fs::remove_file(&member.initial_check);
+    let _ = fs::remove_file(&member.initial_check_file);
     let voters = member.peers.len() + 1;
     let has_data = member.damage_marker.parent().is_some_and(std::path::Path::exists);
     if !has_data {
@@ -82,7 +82,7 @@ pub fn pre_start(unit: &str) -> Result<(), Error> {
         peers.values().filter(|peer| !peer.leaderless() && !peer.has_corrupt_alarm()).count() > voters / 2
     };
     if has_intact_peers {
-        file::write_flag(&member.initial_check, &format!("ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK={check}\n"))?;
+        file::write_flag(&member.initial_check_file, &format!("ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK={check}\n"))?;
     }
     Ok(())
 }
@@ -90,7 +90,7 @@ pub fn pre_start(unit: &str) -> Result<(), Error> {
 /// After each exit of the member, quarantines it if its log shows damaged data and its peers were intact.
 pub fn post_stop(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
-    let has_intact_peers = member.initial_check.exists();
+    let has_intact_peers = member.initial_check_file.exists();
     if !has_intact_peers || env::var("SERVICE_RESULT").is_ok_and(|result| result == "success") {
         return Ok(());
     }
@@ -112,7 +112,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
         let started = Instant::now();
         let (verdict, hashed_large) = compare(&member).unwrap_or_default();
         match verdict {
-            Some(Verdict::Intact) if hashed_large => (pause, suspected) = (LARGE_INTERVAL, false),
+            Some(Verdict::Intact) if hashed_large => (pause, suspected) = (LARGE_DB_INTERVAL, false),
             Some(Verdict::Intact) => {
                 (pause, suspected) = ((started.elapsed() * PAUSE_FACTOR).clamp(INTERVAL, MAX_INTERVAL), false);
             }
@@ -148,7 +148,7 @@ fn sleep_or_upgrade(pause: Duration) -> Result<(), Error> {
     let started = Instant::now();
     while !binary_was_replaced() {
         let Some(remaining) = pause.checked_sub(started.elapsed()) else { return Ok(()) };
-        thread::sleep(remaining.min(UPGRADE_POLL));
+        thread::sleep(remaining.min(UPGRADE_POLL_INTERVAL));
     }
     let arguments: Vec<_> = env::args().skip(1).collect();
     command::exec(wire::PROGRAM, &arguments).map(drop)
@@ -163,7 +163,7 @@ pub(super) fn damage_note(unit: &str) -> Option<Note> {
 fn load(unit: &str) -> Result<LocalEtcdMember, Error> {
     chroot::leave();
     LocalEtcdMember::load(unit, |path| fs::read_to_string(path).ok())
-        .ok_or_else(|| Error::Damaged(format!("cannot read the configuration of {unit}; run `quorate apply`")))
+        .ok_or_else(|| Error::Other(format!("cannot read the configuration of {unit}; run `quorate apply`")))
 }
 
 /// Finds one of [`FATAL_MESSAGES`] in the log. Skips warnings about slow requests, which quote arbitrary keys.

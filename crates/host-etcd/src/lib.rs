@@ -12,8 +12,8 @@ mod leadership;
 mod membership;
 mod probe;
 mod purge;
+mod readdress;
 mod redirect;
-mod relocation;
 mod reply;
 mod retries;
 pub mod snapshot;
@@ -29,12 +29,12 @@ pub use reply::{Entry, Range, Status};
 pub use txn::{Change, Compare, Txn, TxnOutcome};
 
 fn settings() -> String {
-    std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default()
+    std::fs::read_to_string(components::ETCD_ENV_FILE).unwrap_or_default()
 }
 
 /// The endpoint and certificates of the local member of Quorate's etcd. Only root can use them.
 pub fn local_access() -> EtcdAccess {
-    components::etcd_access(&[components::etcd_own_address(&settings())])
+    components::etcd_access(&[components::etcd_local_address(&settings())])
 }
 
 /// The endpoint and certificates of the local member of the Kubernetes etcd, on a control plane node.
@@ -44,5 +44,5 @@ pub fn kubernetes_access() -> EtcdAccess {
 
 /// The data directory of this host's own member.
 fn data_dir() -> &'static std::path::Path {
-    std::path::Path::new(components::etcd_own_data(&settings()))
+    std::path::Path::new(components::etcd_local_data_dir(&settings()))
 }

@@ -13,7 +13,7 @@ use host_system::{Error, network};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
-use super::relocation::{rename_host, start_redirected, update_peers};
+use super::readdress::{rename_host, start_redirected, update_peers};
 use super::retries::{change_error, request_deadline, retry_change};
 use super::snapshot::{activate_restored, restore, set_aside};
 use super::{Client, EtcdAccess, EtcdError};
@@ -44,7 +44,7 @@ fn extend_start_timeout(unit: &str, is_extended: bool) -> Result<(), Error> {
 
 /// Like [`change`], for the Kubernetes etcd.
 pub fn change_kubernetes_etcd(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    let member = (components::ETCD_UNITS[1], Path::new(components::reserved::KUBE_ETCD_DATA));
+    let member = (components::ETCD_UNITS[1], Path::new(components::reserved::KUBE_ETCD_DATA_DIR));
     let changed = change_in(&components::kube_etcd_access(endpoints), member, name, change);
     changed.map_err(|error| Error::Noted(Note::for_kube_etcd(&error.note())))
 }

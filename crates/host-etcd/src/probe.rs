@@ -52,7 +52,7 @@ pub fn member(address: SocketAddr, access: &EtcdAccess, expected: &[String]) -> 
         seen.note = seen.note.map(with_kube_unit).as_ref().map(Note::for_kube_etcd);
         seen.readings.entry(wire::LEADS.to_owned()).and_modify(|value| value.insert_str(0, "kube-"));
     } else if !seen.ok && Path::new(components::ETCD_LOCAL_ONLY).exists() {
-        seen.note = Some(components::etcd_own_local_only(&super::settings()));
+        seen.note = Some(components::etcd_local_only_note(&super::settings()));
     }
     seen
 }

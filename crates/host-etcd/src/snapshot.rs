@@ -112,13 +112,13 @@ pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let mut reply = stage(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
     // Only a warning, because this snapshot may be the last copy of the data.
     if let SnapshotReply::Kept { warning, .. } = &mut reply {
-        *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm_note);
+        *warning = may_be_corrupt(client).unwrap_or(false).then(corrupt_alarm_note);
     }
     Ok(reply)
 }
 
 /// Whether a snapshot could contain damaged data.
-pub fn is_suspect(client: &Client) -> Result<bool, EtcdError> {
+pub fn may_be_corrupt(client: &Client) -> Result<bool, EtcdError> {
     Ok(client.status(Instant::now() + STATUS_TIMEOUT)?.has_corrupt_alarm())
 }
 
@@ -143,7 +143,7 @@ pub fn write(offset: u64, data: &str) -> Result<SnapshotReply, Error> {
         remove_orphans();
     }
     let path = staging_path();
-    let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
+    let data = STANDARD.decode(data).map_err(|e| Error::Other(e.to_string()))?;
     let mut file = open(&path, offset == 0)?;
     file.seek(SeekFrom::Start(offset))
         .and_then(|_| file.write_all(&data))
@@ -220,7 +220,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
 /// revision that they saw. A higher, compacted revision makes them list again instead of keeping objects that the
 /// snapshot lacks.
 fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
-    if data != Path::new(components::reserved::KUBE_ETCD_DATA) {
+    if data != Path::new(components::reserved::KUBE_ETCD_DATA_DIR) {
         return None;
     }
     let help = run_checked(tool, &["snapshot", "restore", "--help"], DEFAULT_TIMEOUT).ok()?;
@@ -240,7 +240,7 @@ fn bump_towards_clock(revision: u64, since_epoch: Duration) -> u128 {
 
 /// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.
 fn restore_tool(data: &Path) -> String {
-    let is_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA);
+    let is_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA_DIR);
     match host_system::upstream::configured_etcd().filter(|_| is_kubernetes) {
         Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
         None if run_checked("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),

@@ -25,7 +25,7 @@ impl Control {
     }
 
     /// Fails once the import was aborted or the lease was lost. Long operations call it before each change.
-    pub fn checkpoint(&self) -> Result<(), Error> {
+    pub fn check_cancelled(&self) -> Result<(), Error> {
         if self.is_cancelled() { Err(Error::Noted(Note::new(INTERRUPTED))) } else { Ok(()) }
     }
 

@@ -14,7 +14,7 @@ use crate::freeze::{self, Settings};
 use crate::job::Freeze;
 use crate::record::{self, PLAN};
 use crate::requests::unix_ms;
-use crate::worker::Run;
+use crate::worker::ActiveImport;
 use crate::{publish, source};
 
 /// Writes are stopped once a round of catching up is this short.
@@ -25,12 +25,12 @@ const MAX_ROUNDS_WITHOUT_GAIN: u32 = 10;
 const EXTRA_COMPARE_BUDGET: Duration = Duration::from_secs(1);
 const MAX_REFRESHES: u32 = 2;
 
-impl Run<'_> {
+impl ActiveImport<'_> {
     pub fn verify(&mut self) -> Result<(), Error> {
         freeze::require_standalone(&mut source::open_short(self.source()?)?)?;
         self.refresh_for_cutover()?;
         for refreshes in 0.. {
-            self.converge()?;
+            self.catch_up_until_close()?;
             let unexpected = self.unexpectedly_stale();
             if self.time_to_compare(&unexpected).is_some_and(|time| time <= EXTRA_COMPARE_BUDGET) {
                 break;
@@ -46,12 +46,12 @@ impl Run<'_> {
         self.job.freeze = Some(Freeze {
             resume: settings.restore_statements(),
             since_unix_ms: unix_ms(),
-            to_compare: self.suspect.clone(),
+            to_compare: self.diverged.clone(),
         });
         self.enter(Phase::CuttingOver)
     }
 
-    fn converge(&mut self) -> Result<(), Error> {
+    fn catch_up_until_close(&mut self) -> Result<(), Error> {
         let (mut shortest, mut rounds) = (Duration::MAX, 0);
         while shortest > CAUGHT_UP_THRESHOLD {
             let started = Instant::now();

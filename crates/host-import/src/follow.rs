@@ -18,7 +18,7 @@ use wire::database::import::{Position, TableId};
 
 use crate::record::{self, Cursor, POSITION, STALE};
 use crate::statement::{self, Effect};
-use crate::worker::Run;
+use crate::worker::ActiveImport;
 use crate::{row_event, source};
 
 /// Several of the source's transactions share one on the target, up to these limits.
@@ -94,7 +94,7 @@ impl Follower {
     }
 }
 
-impl Run<'_> {
+impl ActiveImport<'_> {
     /// Applies the log up to `end`, which is the end of a transaction. Afterwards every table is either stale or at `end`.
     pub fn follow(&mut self, end: &Cursor) -> Result<(), Error> {
         loop {
@@ -140,7 +140,7 @@ impl Run<'_> {
         let (started, mut bytes) = (Instant::now(), 0);
         self.session.execute("BEGIN")?;
         while !follower.cursor.position.has_reached(end) {
-            self.control.checkpoint()?;
+            self.control.check_cancelled()?;
             let event = follower.next()?;
             bytes += event.data().len();
             if self.apply(follower, &event)? && (bytes > BATCH_BYTES || started.elapsed() > BATCH_TIME) {
@@ -255,7 +255,7 @@ impl Run<'_> {
             // A lock conflict does not mean that the event is invalid.
             Err(error) if error.is_lock_conflict() => Err(error.into()),
             Err(SessionError::Refused(error)) => Err(FollowError::Rejected(table.clone(), error.to_string())),
-            Err(SessionError::Missing(error)) => Err(FollowError::Rejected(table.clone(), error)),
+            Err(SessionError::NoSuchTable(error)) => Err(FollowError::Rejected(table.clone(), error)),
             result => Ok(result.map(drop)?),
         }
     }

@@ -12,7 +12,7 @@ use crate::source::{self, Channel};
 
 /// The time for open commits and table locks to end, and for killed sessions to roll back.
 const FREEZE_TIMEOUT: Duration = Duration::from_secs(10);
-const CLIENTS: &str = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
+const CLIENTS_QUERY: &str = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
      AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump')";
 
 /// The source's variables that decide who can write.
@@ -106,7 +106,7 @@ pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
 /// Refuses a frozen source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
 pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
     // On MySQL 8, `XA RECOVER` would need a privilege of its own.
-    if lists_prepared(&innodb_status(session).map_err(freeze_error)?) {
+    if has_prepared_transaction(&innodb_status(session).map_err(freeze_error)?) {
         return Err(Error::Noted(Note::new("import-job-source-prepared")));
     }
     Ok(())
@@ -128,7 +128,7 @@ fn uncommitted_ages(report: &str) -> impl Iterator<Item = u64> {
     writers.filter_map(|entry| entry.split_once(" sec")?.0.rsplit(' ').next()?.parse().ok())
 }
 
-fn lists_prepared(report: &str) -> bool {
+fn has_prepared_transaction(report: &str) -> bool {
     report.lines().any(|line| line.starts_with("---TRANSACTION ") && line.contains("(PREPARED)"))
 }
 
@@ -136,7 +136,7 @@ fn lists_prepared(report: &str) -> bool {
 fn kill_client_sessions(session: &mut Session) -> Result<(), SessionError> {
     // Fails without the PROCESS privilege, without which the process list would show only this account's sessions.
     session.execute("SHOW ENGINE INNODB STATUS")?;
-    let clients: Vec<u64> = session.column(CLIENTS)?;
+    let clients: Vec<u64> = session.column(CLIENTS_QUERY)?;
     for id in &clients {
         match session.execute(&format!("KILL CONNECTION {id}")) {
             // The session has already ended.
@@ -145,7 +145,7 @@ fn kill_client_sessions(session: &mut Session) -> Result<(), SessionError> {
         }
     }
     let retry = Retry::new(FREEZE_TIMEOUT, Duration::from_millis(10));
-    while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
+    while session.column::<u64>(CLIENTS_QUERY)?.iter().any(|id| clients.contains(id)) {
         if !retry.pause() {
             return Err(SessionError::unexpected("a client's transaction is still rolling back"));
         }
@@ -180,7 +180,7 @@ mod tests {
             ("---TRANSACTION 538, ACTIVE (PREPARED) 1 sec recovered trx\n", true),
             ("---TRANSACTION 539, ACTIVE 3 sec\nSELECT '(PREPARED)'\n", false),
         ] {
-            assert_eq!(lists_prepared(report), expected, "{report}");
+            assert_eq!(has_prepared_transaction(report), expected, "{report}");
         }
     }
 

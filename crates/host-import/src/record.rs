@@ -65,7 +65,7 @@ fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) ->
     );
     let (text, token, version, age_seconds): (String, _, _, _) = match session.first(&query) {
         Ok(Some(row)) => row,
-        Ok(None) | Err(SessionError::Missing(_)) => return Ok(None),
+        Ok(None) | Err(SessionError::NoSuchTable(_)) => return Ok(None),
         Err(error) => return Err(error.into()),
     };
     let value = serde_json::from_str(&text)
@@ -84,7 +84,7 @@ pub(crate) fn write(session: &mut Session, token: u64, name: &str, value: &impl 
 }
 
 fn json(value: &impl Serialize) -> Result<String, Error> {
-    serde_json::to_string(value).map(|text| literal(&text)).map_err(|error| Error::Damaged(error.to_string()))
+    serde_json::to_string(value).map(|text| literal(&text)).map_err(|error| Error::Other(error.to_string()))
 }
 
 fn replaced_error() -> Error {
@@ -169,7 +169,7 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
 }
 
 /// Stores an operator's command in the job, and interrupts the worker so that it reloads the job.
-pub(crate) fn submit_order(session: &mut Session, id: &str, order: WorkerCommand) -> Result<(), Error> {
+pub(crate) fn submit_command(session: &mut Session, id: &str, order: WorkerCommand) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: job, token, .. } = require(job, id)?;
         if let Some(next) = job.after_command(order).map_err(Error::Noted)? {

@@ -15,7 +15,7 @@ use crate::record::{self, Cursor, PLAN};
 use crate::rows;
 use crate::source::{self, Snapshot};
 use crate::staging::Staging;
-use crate::worker::Run;
+use crate::worker::ActiveImport;
 
 const MAX_DEFAULT_JOBS: usize = 8;
 
@@ -26,7 +26,7 @@ pub(crate) fn require_no_errors(plan: &Plan) -> Result<(), Error> {
     }
 }
 
-impl Run<'_> {
+impl ActiveImport<'_> {
     /// Synchronizes the stale (out-of-date) tables with a new snapshot, and with `verify` all others too.
     pub fn refresh(&mut self, verify: bool) -> Result<(), Error> {
         let follows = self.plan.check.follows && !self.job.options.once;
@@ -163,7 +163,7 @@ impl Run<'_> {
         if !diverged.is_empty() {
             let names: Vec<_> = diverged.iter().map(ToString::to_string).collect();
             self.job.status.outcome.notes.push(Note::new("import-job-repaired").with("tables", names.join(", ")));
-            self.suspect.extend(diverged);
+            self.diverged.extend(diverged);
         }
         if pairs.len() == self.tables.len() {
             (self.job.status.outcome.tables, self.job.status.outcome.rows) = (pairs.len() as u64, report.rows);

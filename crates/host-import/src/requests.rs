@@ -54,7 +54,7 @@ pub fn handle_request_for(
             load::handle_dump_request(target, request, is_abandoned).map(|()| ImportReply::Accepted)
         }
         ImportRequest::Order { id, order } => {
-            record::submit_order(&mut target.writer()?, &id, order)?;
+            record::submit_command(&mut target.writer()?, &id, order)?;
             status(target)
         }
     }

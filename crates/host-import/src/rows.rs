@@ -51,7 +51,7 @@ fn describe(fault: TableError) -> Note {
 
 impl Monitor for Control {
     fn checkpoint(&self) -> Result<(), Error> {
-        self.checkpoint()
+        self.check_cancelled()
     }
 
     fn advance(&self, tables: u64, bytes: u64) {

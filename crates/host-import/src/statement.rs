@@ -15,7 +15,7 @@ pub(crate) enum Effect {
     AllTables,
 }
 
-const HARMLESS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
+const HARMLESS_KEYWORDS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
 const DDL_KEYWORDS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
 /// A longer statement is not treated as a managed server's heartbeat.
 const MAX_TOKENS: usize = 500;
@@ -34,7 +34,7 @@ pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Eff
     } else if first.is("SET") && second_is(&["STATEMENT"]) {
         let rest = code.find(|token| token.is("FOR")).map(|token| &statement[token.end()..]);
         rest.map_or(Effect::AllTables, |rest| effect(rest.as_bytes(), default_schema, plan))
-    } else if is_any(&first, &HARMLESS)
+    } else if is_any(&first, &HARMLESS_KEYWORDS)
         || (first.is("SET") && second_is(&["PASSWORD", "DEFAULT"]))
         || changes_only_system_table(&first, code.clone(), default_schema)
     {

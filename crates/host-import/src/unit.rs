@@ -12,8 +12,8 @@ use wire::STATE_DIR;
 use wire::database::external::ExternalServer;
 
 /// The assignment's file in the state directory, whose files only root can read.
-const ASSIGNMENT: &str = "import.json";
-const WANTS: &str = "/etc/systemd/system/multi-user.target.wants";
+const ASSIGNMENT_FILE: &str = "import.json";
+const WANTS_DIR: &str = "/etc/systemd/system/multi-user.target.wants";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Assignment {
@@ -34,22 +34,22 @@ pub(crate) fn start(assignment: &Assignment) -> Result<(), Error> {
     }
     // Stop first, so that an interruption cannot leave an old worker running with files that look current.
     stop()?;
-    Store::new(STATE_DIR).write(ASSIGNMENT, assignment)?;
+    Store::new(STATE_DIR).write(ASSIGNMENT_FILE, assignment)?;
     store::replace(&path(), text.as_bytes(), 0o644)?;
     unit::enable(IMPORT_UNIT, true)?;
-    File::open(WANTS).and_then(|directory| directory.sync_all()).map_err(Error::file("cannot sync", WANTS))?;
+    File::open(WANTS_DIR).and_then(|directory| directory.sync_all()).map_err(Error::file("cannot sync", WANTS_DIR))?;
     systemd::reload()?;
     unit::systemctl("start", IMPORT_UNIT)
 }
 
 pub(crate) fn load() -> Result<Option<Assignment>, Error> {
-    Store::new(STATE_DIR).read(ASSIGNMENT)
+    Store::new(STATE_DIR).read(ASSIGNMENT_FILE)
 }
 
 /// Deletes the credentials and the unit without stopping it: the caller is the worker, which then exits.
 pub(crate) fn remove() -> Result<(), Error> {
-    store::remove_if_present(&Path::new(STATE_DIR).join(ASSIGNMENT))?;
-    store::remove_if_present(&Path::new(WANTS).join(IMPORT_UNIT))?;
+    store::remove_if_present(&Path::new(STATE_DIR).join(ASSIGNMENT_FILE))?;
+    store::remove_if_present(&Path::new(WANTS_DIR).join(IMPORT_UNIT))?;
     if path().exists() {
         store::remove_if_present(&path())?;
         systemd::reload()?;

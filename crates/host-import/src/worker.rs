@@ -80,11 +80,11 @@ fn work_if_lease_available(
     }
     drop(session);
     let Some(lease) = Lease::take(target, id, seen.version, false)? else { return Ok(false) };
-    Run::load(target, source, &lease)?.drive().map(|()| true)
+    ActiveImport::load(target, source, &lease)?.drive().map(|()| true)
 }
 
 /// The worker's state while it holds one lease.
-pub(crate) struct Run<'w> {
+pub(crate) struct ActiveImport<'w> {
     pub target: &'w Target,
     source: Option<&'w ExternalServer>,
     pub token: u64,
@@ -103,7 +103,7 @@ pub(crate) struct Run<'w> {
     /// Tables that binlog events have changed since their last comparison.
     pub unverified: BTreeSet<TableId>,
     /// Tables that differed from the source although their binlog events were applied.
-    pub suspect: BTreeSet<TableId>,
+    pub diverged: BTreeSet<TableId>,
     /// Tables for which the target has rejected an event. A second rejection defers them to the cutover.
     pub rejected: BTreeSet<TableId>,
     pub compare_time: BTreeMap<TableId, Duration>,
@@ -111,7 +111,7 @@ pub(crate) struct Run<'w> {
     pub up_to_date_at: Instant,
 }
 
-impl<'w> Run<'w> {
+impl<'w> ActiveImport<'w> {
     fn load(target: &'w Target, source: Option<&'w ExternalServer>, lease: &Lease) -> Result<Self, Error> {
         let mut session = target.bulk_writer()?;
         let (job, plan): (Job, Plan) =
@@ -131,7 +131,7 @@ impl<'w> Run<'w> {
             follower: None,
             monitor: None,
             unverified: BTreeSet::new(),
-            suspect: BTreeSet::new(),
+            diverged: BTreeSet::new(),
             rejected: BTreeSet::new(),
             compare_time: BTreeMap::new(),
             refreshed_at: Instant::now(),
@@ -142,7 +142,7 @@ impl<'w> Run<'w> {
     fn drive(&mut self) -> Result<(), Error> {
         let mut failures = 0;
         while !self.job.status.phase.is_finished() {
-            self.control.checkpoint()?;
+            self.control.check_cancelled()?;
             match self.advance() {
                 Ok(()) => failures = 0,
                 Err(error) if HANDOVER_ERRORS.contains(&error.note().code.as_str()) => return Err(error),

@@ -80,7 +80,7 @@ pub(super) fn namespaced_name(object: &Value) -> [&str; 2] {
     ["namespace", "name"].map(|key| object["metadata"][key].as_str().unwrap_or_default())
 }
 
-pub(super) fn secret_file(secret: &Value, name: &str) -> String {
+pub(super) fn secret_value(secret: &Value, name: &str) -> String {
     let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
     String::from_utf8(bytes).unwrap_or_default()
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use host_system::Error;
 use net::hash;
-use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS};
+use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS_PATH};
 use pki::Intermediate;
 use pki::kubernetes::{find_ca_by_key, valid_until};
 use secret::Secret;
@@ -58,7 +58,7 @@ pub(super) fn fingerprint() -> String {
 
 /// Whether the ConfigMap still lists a retired CA. API servers add CAs to it, but remove only expired ones.
 pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
-    let map = api.get(&format!("{SYSTEM_CONFIG_MAPS}/{CLIENT_CA_CONFIG_MAP}"))?.unwrap_or_default();
+    let map = api.get(&format!("{SYSTEM_CONFIG_MAPS_PATH}/{CLIENT_CA_CONFIG_MAP}"))?.unwrap_or_default();
     let has_retired_ca = |(key, stem): (&str, &str)| {
         !certificates(map["data"][key].as_str().unwrap_or_default()).is_subset(&certificates(&trusted(stem)))
     };
@@ -69,6 +69,6 @@ pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
 pub(super) fn unpublish_retired(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), trusted(stem).into())).collect();
     retry_until(API_TIMEOUT, || {
-        api.merge_patch(&format!("{SYSTEM_CONFIG_MAPS}/{CLIENT_CA_CONFIG_MAP}"), &json!({ "data": data }))
+        api.merge_patch(&format!("{SYSTEM_CONFIG_MAPS_PATH}/{CLIENT_CA_CONFIG_MAP}"), &json!({ "data": data }))
     })
 }

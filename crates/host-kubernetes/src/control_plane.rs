@@ -17,14 +17,14 @@ use wire::kubernetes::{AUDIT_LOGS, CURRENT, ControlPlaneNode, KUBELET};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
-use super::static_pod::{self, PODS, REVISION};
+use super::static_pod::{self, PODS, REVISION_LABEL};
 use super::{
     MANIFESTS, api, ca, create_directory, credentials, encryption, read, release, retry_until, rollout, state_file,
     write, write_if_changed,
 };
 
 /// Symlinks that make kubectl work for root. Existing files are not replaced.
-pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
+pub(super) const KUBECTL_LINK: &str = "/usr/local/bin/kubectl";
 pub(super) const ROOT_KUBECONFIG: &str = "/root/.kube/config";
 /// `apply` renews these one-year certificates with a third of their validity left, like Quorate's own.
 const RENEW_BEFORE: time::Duration = time::Duration::days(120);
@@ -79,7 +79,7 @@ pub(super) fn manifest(pod: &str) -> PathBuf {
 }
 
 fn with_revision_label(manifest: &str, revision: &str) -> String {
-    manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
+    manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION_LABEL}: {revision}\n"), 1)
 }
 
 fn is_renewal_due(node: &ControlPlaneNode, now: OffsetDateTime) -> bool {
@@ -129,7 +129,7 @@ impl ControlPlaneRecord {
 
     /// Whether the configuration enables encryption. Older ones ignore the keys.
     fn encrypts(&self) -> bool {
-        self.master.kubeadm.contains(wire::encryption::FLAG)
+        self.master.kubeadm.contains(wire::encryption::API_SERVER_FLAG)
     }
 
     pub fn encryption(&self) -> EncryptionFacts {
@@ -257,7 +257,7 @@ fn prepare(node: &ControlPlaneNode, write_key: &WriteKey) -> Result<ControlPlane
         credentials::renew(node, now)?;
     }
     for (path, target) in [
-        (KUBECTL, release::version_dir(CURRENT).join("kubectl")),
+        (KUBECTL_LINK, release::version_dir(CURRENT).join("kubectl")),
         (ROOT_KUBECONFIG, credentials::ADMIN_KUBECONFIG.into()),
     ] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);

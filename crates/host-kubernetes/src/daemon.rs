@@ -52,7 +52,7 @@ pub fn run_daemon(run_delegated_probes: fn()) {
         repeat_every(api_connections::INTERVAL, |node| connections.reset_stale(&node.other_masters), || true);
     });
     thread::spawn(run_delegated_probes);
-    thread::spawn(|| repeat(|node| super::serving::approve_requests(node).map_err(Error::Noted), || true));
+    thread::spawn(|| repeat(|node| super::serving_certificates::approve_requests(node).map_err(Error::Noted), || true));
     thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     repeat(maintain_certificates, || {

@@ -10,7 +10,7 @@ use serde_json::Value;
 use wire::Note;
 
 use super::api::readiness;
-use super::roles::{CONTROL_PLANE, taints};
+use super::roles::{CONTROL_PLANE_LABEL, taints};
 use super::{api, retry_until};
 
 pub(super) const COREDNS_PATH: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
@@ -58,7 +58,7 @@ pub(super) fn spread_dns(api: &Api, should_wait: bool) {
             .filter(|node| node["metadata"]["name"] != pod["spec"]["nodeName"])
             .collect();
         // A new node is tainted until some seconds after it is ready.
-        if others.iter().any(|node| taints(node).all(|taint| taint["key"] == CONTROL_PLANE)) {
+        if others.iter().any(|node| taints(node).all(|taint| taint["key"] == CONTROL_PLANE_LABEL)) {
             return super::drain::evict_pod(api, pod).map(drop);
         }
         if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }

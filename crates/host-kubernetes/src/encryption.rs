@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use components::reserved::{ETCD_DATA, KUBE_ETCD_DATA};
+use components::reserved::{ETCD_DATA_DIRS, KUBE_ETCD_DATA_DIR};
 use host_system::store::Store;
 use host_system::{Error, lock};
 use net::kubernetes::Api;
@@ -19,11 +19,11 @@ use wire::kubernetes::{ENCRYPTION_CONFIG, PKI};
 use super::{ADDONS_RECORD, api, retry_until, write_if_changed};
 
 /// The ConfigMap that records which key encrypts all Secrets. A restore resets it together with the Secrets.
-pub(super) const RECORD: &str = "quorate-encryption";
+pub(super) const KEY_CONFIG_MAP: &str = "quorate-encryption";
 pub(super) const API_TIMEOUT: Duration = Duration::from_secs(30);
 
 fn etcd_directories() -> impl Iterator<Item = &'static Path> {
-    [KUBE_ETCD_DATA].into_iter().chain(ETCD_DATA).map(Path::new)
+    [KUBE_ETCD_DATA_DIR].into_iter().chain(ETCD_DATA_DIRS).map(Path::new)
 }
 
 fn read_keyring(path: PathBuf) -> Keyring {
@@ -96,7 +96,7 @@ pub(super) fn is_configured(write_key: Option<&str>) -> bool {
 }
 
 pub(super) fn recorded_key(api: &Api) -> Result<Option<String>, Note> {
-    api.read_config_map(RECORD)
+    api.read_config_map(KEY_CONFIG_MAP)
 }
 
 /// Records that all Secrets use `key`, so that they need no rewrite. Skipped if add-ons exist: then the data is from an
@@ -104,7 +104,7 @@ pub(super) fn recorded_key(api: &Api) -> Result<Option<String>, Note> {
 pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
     let record = || {
         let api = api::admin(address, Duration::from_secs(5))?;
-        if api.read_config_map(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write_config_map(RECORD, key) }
+        if api.read_config_map(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write_config_map(KEY_CONFIG_MAP, key) }
     };
     // Without the record, the next `apply` rewrites the Secrets.
     if let Err(error) = retry_until(API_TIMEOUT, record) {

@@ -22,7 +22,7 @@ pub(crate) struct Untainted {
     /// Kubernetes should have tainted these.
     pub stalled: Vec<String>,
     /// Kubernetes suspends or slows eviction on purpose, because too many nodes are not ready.
-    pub withheld: Vec<String>,
+    pub throttled: Vec<String>,
 }
 
 pub(crate) fn untainted(api: &Api, nodes: &[Value]) -> Result<Untainted, Note> {
@@ -61,7 +61,7 @@ fn overdue(nodes: &[Value], lease: &Value) -> Option<Untainted> {
     let is_overdue = |node: &Value| last_transition(node).is_some_and(|lost| renewed - lost.max(start) > timeout);
     let mut untainted = Untainted::default();
     for node in nodes.iter().filter(|node| lacks_taint(node) && is_overdue(node)) {
-        let names = if is_withheld(node, nodes) { &mut untainted.withheld } else { &mut untainted.stalled };
+        let names = if is_withheld(node, nodes) { &mut untainted.throttled } else { &mut untainted.stalled };
         names.push(namespaced_name(node)[1].to_owned());
     }
     Some(untainted)
@@ -129,7 +129,7 @@ mod tests {
             let nodes: Vec<_> = states.chars().enumerate().map(|(index, state)| node(index, state, lost_s)).collect();
             let lease = json!({ "spec": { "acquireTime": ago(leader_s), "renewTime": ago(0) } });
             let found = overdue(&nodes, &lease).unwrap();
-            assert_eq!([found.stalled.concat(), found.withheld.concat()], [stalled, withheld], "{case}");
+            assert_eq!([found.stalled.concat(), found.throttled.concat()], [stalled, withheld], "{case}");
         }
     }
 }

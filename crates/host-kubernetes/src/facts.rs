@@ -47,7 +47,7 @@ pub fn facts() -> NodeFacts {
         kubelet_runs: host_system::systemd::unit(KUBELET).active == "active",
         switching: CordonReason::Upgrade.is_active(),
         enrolled: is_enrolled(),
-        self_signed: super::serving::is_self_signed(),
+        self_signed: super::serving_certificates::is_self_signed(),
         whole: record.as_ref().is_some_and(ControlPlaneRecord::is_converged),
         encryption: record.as_ref().map(ControlPlaneRecord::encryption).unwrap_or_default(),
         authorities: ca::fingerprint(),

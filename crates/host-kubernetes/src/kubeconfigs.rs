@@ -20,9 +20,9 @@ use super::{api, ca, state_file, write_if_changed};
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// The key of both the label with the ID and the annotation with the [`AccessGrant`].
 const KEY: &str = "quorate.dev/kubeconfig";
-const CERTIFICATE: &str = "quorate.dev/certificate";
+const CERTIFICATE_ANNOTATION: &str = "quorate.dev/certificate";
 /// A directory with an empty file for each revoked ID.
-const REVOKED: &str = "revoked-kubeconfigs";
+const REVOKED_DIR: &str = "revoked-kubeconfigs";
 /// How long a revocation is enforced: longer than any certificate is valid.
 const RETENTION: Duration = Duration::from_secs((LEAF_DAYS.unsigned_abs() + 1) * 86_400);
 
@@ -53,7 +53,7 @@ fn grant_of(binding: &Value) -> Option<AccessGrant> {
 
 /// Whether the binding's certificate is unexpired and from a CA that the API servers trust.
 fn is_valid(binding: &Value) -> bool {
-    let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
+    let certificate = binding["metadata"]["annotations"][CERTIFICATE_ANNOTATION].as_str().unwrap_or_default();
     let until = pki::split_certificates(&ca::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
     until.is_some_and(|until| until > OffsetDateTime::now_utc())
 }
@@ -70,7 +70,7 @@ fn create(api: &Api, grant: &AccessGrant, certificate: &str) -> Result<(), Note>
     let now_ms = host_system::clock::now_ms();
     let has_expired = |binding: &&Value| grant_of(binding).is_some_and(|it| it.expires_ms < now_ms);
     bindings(api)?.iter().filter(has_expired).try_for_each(|binding| delete(api, binding))?;
-    let annotations = json!({ KEY: json!(grant).to_string(), CERTIFICATE: certificate });
+    let annotations = json!({ KEY: json!(grant).to_string(), CERTIFICATE_ANNOTATION: certificate });
     let binding = json!({
         "metadata": { "name": grant.group(), "labels": { KEY: grant.id }, "annotations": annotations },
         "roleRef": { "apiGroup": RBAC, "kind": "ClusterRole", "name": grant.role },
@@ -97,7 +97,7 @@ pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
             Err(Note::new("kubeconfig-unknown").with("id", id))
         }
         AccessRequest::Revoke { id } => {
-            write_if_changed(&state_file(REVOKED).join(id), b"", 0o600)?;
+            write_if_changed(&state_file(REVOKED_DIR).join(id), b"", 0o600)?;
             delete_revoked(&api, std::slice::from_ref(id)).map(|()| vec![])
         }
     };
@@ -110,7 +110,7 @@ pub(super) fn enforce_revocations() -> Result<(), Error> {
         let revoked = file.metadata().and_then(|metadata| metadata.modified());
         revoked.ok().is_none_or(|at| at + RETENTION > SystemTime::now())
     };
-    let files = fs::read_dir(state_file(REVOKED)).into_iter().flatten().flatten().filter(is_recent);
+    let files = fs::read_dir(state_file(REVOKED_DIR)).into_iter().flatten().flatten().filter(is_recent);
     let ids: Vec<_> = files.filter_map(|file| file.file_name().into_string().ok()).collect();
     if ids.is_empty() {
         Ok(())

@@ -11,7 +11,7 @@ use wire::kubernetes::{NodeLabels, ObservedLabels, Taint};
 use super::api::{items, node_path};
 use super::{api, retry_until};
 
-const RECORD: &str = "quorate.dev/labels-and-taints";
+const RECORD_ANNOTATION: &str = "quorate.dev/labels-and-taints";
 /// The first node of a new cluster may still be registering.
 const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(240);
 
@@ -25,7 +25,7 @@ fn is_equal_taint(present: &Value, taint: &Taint) -> bool {
 }
 
 pub(super) fn observe(node: &Value) -> ObservedLabels {
-    let record = node["metadata"]["annotations"][RECORD].as_str();
+    let record = node["metadata"]["annotations"][RECORD_ANNOTATION].as_str();
     let recorded: NodeLabels = record.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
     let mut present = recorded.clone();
     present.labels.retain(|key, value| node["metadata"]["labels"][key] == *value);
@@ -45,7 +45,7 @@ fn patch(node: &Value, wanted: &NodeLabels) -> Value {
     // The list of taints is replaced as a whole, so the patch must fail if a controller has changed it.
     let version = &node["metadata"]["resourceVersion"];
     json!({
-        "metadata": { "labels": labels, "annotations": { RECORD: record }, "resourceVersion": version },
+        "metadata": { "labels": labels, "annotations": { RECORD_ANNOTATION: record }, "resourceVersion": version },
         "spec": { "taints": taints },
     })
 }
@@ -68,7 +68,7 @@ mod tests {
         let recorded =
             json!({ "labels": { "old": "1", "lost": "1" }, "taints": [taint("old", ""), taint("kept", "1")] });
         let node = json!({
-            "metadata": { "labels": { "old": "1", "foreign": "1" }, "annotations": { RECORD: recorded.to_string() } },
+            "metadata": { "labels": { "old": "1", "foreign": "1" }, "annotations": { RECORD_ANNOTATION: recorded.to_string() } },
             "spec": { "taints": [{ "key": "old", "effect": "NoSchedule" }, taint("foreign", "1"), taint("kept", "edited")] },
         });
         assert_eq!(json!(observe(&node).present), json!({ "labels": { "old": "1" }, "taints": [taint("old", "")] }));
@@ -76,6 +76,6 @@ mod tests {
         let changed = patch(&node, &serde_json::from_value(wanted).unwrap());
         assert_eq!(changed["metadata"]["labels"], json!({ "old": null, "lost": null, "new": "2" }));
         assert_eq!(changed["spec"]["taints"], json!([taint("foreign", "1"), taint("kept", "2")]));
-        assert_eq!(patch(&node, &NodeLabels::default())["metadata"]["annotations"], json!({ RECORD: null }));
+        assert_eq!(patch(&node, &NodeLabels::default())["metadata"]["annotations"], json!({ RECORD_ANNOTATION: null }));
     }
 }

@@ -1,6 +1,6 @@
 //! A lease that lets one control plane node act at a time. A ConfigMap records its holder.
 
-use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS};
+use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS_PATH};
 use serde_json::{Value, json};
 use wire::Note;
 
@@ -12,7 +12,7 @@ pub struct Lease {
 
 impl Lease {
     fn path(&self) -> String {
-        format!("{SYSTEM_CONFIG_MAPS}/{}", self.name)
+        format!("{SYSTEM_CONFIG_MAPS_PATH}/{}", self.name)
     }
 
     fn is_current(&self, held: &Value) -> bool {
@@ -29,7 +29,7 @@ impl Lease {
     pub fn acquire(&self, api: &Api, node: &str) -> Result<Option<String>, Note> {
         let data = json!({ "master": node, "since": host_system::clock::now_ms().to_string() });
         let own = json!({ "metadata": { "name": self.name }, "data": data });
-        if api.request("POST", SYSTEM_CONFIG_MAPS, Some(("json", &own)), &[409])?.is_some() {
+        if api.request("POST", SYSTEM_CONFIG_MAPS_PATH, Some(("json", &own)), &[409])?.is_some() {
             return Ok(None);
         }
         let Some(mut held) = api.get(&self.path())? else { return Ok(Some("-".to_owned())) };

@@ -33,15 +33,15 @@ mod pod_network;
 mod probe;
 mod probe_pods;
 mod quota;
+mod readdress;
 mod release;
-mod relocation;
 mod reset;
 mod restart;
 mod roles;
 mod rollout;
 mod scheduler_probe;
 mod secret_rewrite;
-mod serving;
+mod serving_certificates;
 mod stale_mounts;
 mod static_pod;
 mod stop;
@@ -70,9 +70,9 @@ pub use drain::evict_pod;
 pub use facts::facts;
 pub use fencing::node::fence;
 pub use images::pull_all as pull_images;
-pub use kubeconfigs::answer as answer_kubeconfig;
+pub use kubeconfigs::answer as handle_kubeconfig_request;
 pub use lease::Lease;
-pub use locality::localize;
+pub use locality::prefer_local_endpoints;
 pub use node::{drain_for_maintenance, end_maintenance};
 pub use placement::read as read_placement;
 pub use probe::probe;
@@ -117,7 +117,7 @@ pub fn perform(work: &NodeOperation, purge_history: PurgeHistory) -> Result<(), 
         NodeOperation::Halt { .. } => stop::halt(),
         NodeOperation::Suspend { suspension, .. } => suspension::suspend(suspension),
         NodeOperation::Resume { .. } => suspension::resume(),
-        NodeOperation::Readdress { master, .. } => relocation::readdress(master.as_ref()),
+        NodeOperation::Readdress { master, .. } => readdress::readdress(master.as_ref()),
         NodeOperation::Leave { node } => drain::remove_node(node),
     }
 }

@@ -21,7 +21,7 @@ fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
 }
 
 /// Applies the preference to a namespace's Services and to DNS. Scales CoreDNS to 3 if there are at least 3 nodes.
-pub fn localize(api: &Api, namespace: &str) -> Result<(), Note> {
+pub fn prefer_local_endpoints(api: &Api, namespace: &str) -> Result<(), Note> {
     let services = format!("/api/v1/namespaces/{namespace}/services");
     for service in api.list(&services)? {
         prefer_same_node(api, &format!("{services}/{}", super::api::namespaced_name(&service)[1]))?;

@@ -16,7 +16,7 @@ use wire::kubernetes::{ManifestBatch, ManifestUpdate};
 use super::{api, credentials, release, retry_until};
 
 /// Stores the applied digests. It is a Secret, because a digest allows guessing a password in a manifest offline.
-const RECORD: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";
+const DIGESTS_SECRET_PATH: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";
 /// Allows CRDs to be established, and a manifest's webhooks to start.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(120);
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
@@ -32,15 +32,15 @@ const PERMANENT_ERRORS: [&str; 7] = [
 ];
 
 pub(super) fn applied(api: &Api) -> Result<BTreeMap<String, String>, Note> {
-    let record = api.get(RECORD)?.unwrap_or_default();
-    Ok(serde_json::from_str(&api::secret_file(&record, "digests")).unwrap_or_default())
+    let record = api.get(DIGESTS_SECRET_PATH)?.unwrap_or_default();
+    Ok(serde_json::from_str(&api::secret_value(&record, "digests")).unwrap_or_default())
 }
 
 fn record(api: &Api, digests: &BTreeMap<String, String>) -> Result<(), Error> {
     let data = json!({ "digests": STANDARD.encode(json!(digests).to_string()) });
     let secret =
         json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "quorate-manifests" }, "data": data });
-    retry_until(APPLY_TIMEOUT, || api.apply(RECORD, &secret))
+    retry_until(APPLY_TIMEOUT, || api.apply(DIGESTS_SECRET_PATH, &secret))
 }
 
 /// The error for a failed batch, and whether it is permanent.
@@ -88,7 +88,7 @@ fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
 
 pub(super) fn apply(update: Option<&Secret>, forget: &[String]) -> Result<(), Error> {
     let update: Option<ManifestUpdate> = update.and_then(|text| serde_json::from_str(text.expose()).ok());
-    let update = update.ok_or_else(|| Error::Damaged("the step is missing the manifests to apply".to_owned()))?;
+    let update = update.ok_or_else(|| Error::Other("the step is missing the manifests to apply".to_owned()))?;
     let api = api::admin_client().map_err(Error::Noted)?;
     let mut digests = retry_until(APPLY_TIMEOUT, || applied(&api))?;
     // The dry run ignores transient errors: objects in a new namespace or of a new CRD cannot be checked yet.

@@ -20,8 +20,8 @@ use super::api::{check_node_ready, kubelet_version, node_path};
 use super::control_plane::{self, ControlPlaneRecord};
 use super::drain::{API_TIMEOUT, drain_node, set_cordoned};
 use super::{
-    api, ca, healthz, read, release, replace_symlink, retry_until, serving, settings, state_file, stop, write,
-    write_if_changed,
+    api, ca, healthz, read, release, replace_symlink, retry_until, serving_certificates, settings, state_file, stop,
+    write, write_if_changed,
 };
 
 /// A kubelet certificate with less validity left is reissued. The kubelet normally renews it much earlier itself.
@@ -94,10 +94,12 @@ impl CordonReason {
 }
 
 pub(super) fn is_enrolled() -> bool {
-    [(KUBELET_IDENTITY, CLIENT_CA), (serving::CURRENT, CA)].into_iter().all(|(file, stem)| {
-        let until = ca::valid_until_if_current(&fs::read_to_string(file).unwrap_or_default(), stem);
-        until.is_some_and(|until| until - OffsetDateTime::now_utc() >= RENEW_BEFORE)
-    })
+    [(KUBELET_IDENTITY, CLIENT_CA), (serving_certificates::CURRENT_CERTIFICATE_LINK, CA)].into_iter().all(
+        |(file, stem)| {
+            let until = ca::valid_until_if_current(&fs::read_to_string(file).unwrap_or_default(), stem);
+            until.is_some_and(|until| until - OffsetDateTime::now_utc() >= RENEW_BEFORE)
+        },
+    )
 }
 
 /// Installs the kubelet's client and serving certificates. With `rolling`, waits until the kubelet is healthy.
@@ -106,12 +108,12 @@ pub(super) fn enrol(
     rolling: bool,
 ) -> Result<(), Error> {
     let (client, server) =
-        certificates.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
+        certificates.ok_or_else(|| Error::Other("the step is missing the certificate to install".to_owned()))?;
     // The kubelet requires a symlink, which it points to each new certificate.
     let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
     write_if_changed(&file, format!("{}{}", client.chain, client.key.expose()).as_bytes(), 0o600)?;
     replace_symlink(Path::new(KUBELET_IDENTITY), &file)?;
-    serving::install(server)?;
+    serving_certificates::install(server)?;
     if host_system::systemd::unit(KUBELET).active == "active" {
         systemctl("restart", KUBELET)?;
     }

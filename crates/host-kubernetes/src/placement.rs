@@ -9,15 +9,15 @@ use host_system::command;
 use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
-use wire::placement::{Access, DEADLINE_S, Inventory, PAGE_LIMIT_S, Reading, Source};
+use wire::placement::{Access, DEADLINE_S, Inventory, PAGE_TIMEOUT_S, Reading, Source};
 
 use super::api;
 
 const PAGE_SIZE: usize = 500;
-const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_LIMIT_S);
-const BUDGETS: &str = "/apis/policy/v1/poddisruptionbudgets";
+const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_TIMEOUT_S);
+const BUDGETS_PATH: &str = "/apis/policy/v1/poddisruptionbudgets";
 /// The disruption budgets' path before Kubernetes 1.21.
-const BETA_BUDGETS: &str = "/apis/policy/v1beta1/poddisruptionbudgets";
+const BETA_BUDGETS_PATH: &str = "/apis/policy/v1beta1/poddisruptionbudgets";
 
 type Get<'a> = &'a dyn Fn(&str) -> Result<Value, Note>;
 
@@ -55,11 +55,11 @@ fn collect(source: &Source, deadline: Instant, get: Get<'_>) -> Result<Inventory
     list(get, "/api/v1/nodes", deadline, |node| collector.add_node(node))?;
     // RKE leaves only a kubelet's credentials on its nodes, which may list neither volumes nor budgets.
     if let Err(why) = list(get, "/api/v1/persistentvolumes", deadline, |volume| collector.add_volume(volume)) {
-        collector.add_gap(Note::new("placement-no-volumes").with_note("why", &why));
+        collector.add_list_error(Note::new("placement-no-volumes").with_note("why", &why));
     }
     let mut budgets = |path| list(get, path, deadline, |budget| collector.add_budget(budget));
-    if let Err(why) = budgets(BUDGETS).or_else(|why| budgets(BETA_BUDGETS).map_err(|_| why)) {
-        collector.add_gap(Note::new("placement-no-budgets").with_note("why", &why));
+    if let Err(why) = budgets(BUDGETS_PATH).or_else(|why| budgets(BETA_BUDGETS_PATH).map_err(|_| why)) {
+        collector.add_list_error(Note::new("placement-no-budgets").with_note("why", &why));
     }
     list(get, "/api/v1/pods", deadline, |pod| collector.add_pod(pod))?;
     Ok(collector.finish())
@@ -104,7 +104,7 @@ mod tests {
             json!({ "metadata": { "namespace": "a", "name": format!("p{n}") }, "spec": { "containers": containers } })
         };
         match resource {
-            "/api/v1/nodes" | BETA_BUDGETS => Ok(json!({ "metadata": {}, "items": [] })),
+            "/api/v1/nodes" | BETA_BUDGETS_PATH => Ok(json!({ "metadata": {}, "items": [] })),
             "/api/v1/pods" => {
                 let next = (first + PAGE_SIZE < PODS).then(|| (first + PAGE_SIZE).to_string());
                 let items: Vec<_> = (first..first + PAGE_SIZE).map(pod).collect();

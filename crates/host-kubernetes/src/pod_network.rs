@@ -17,7 +17,7 @@ use super::probe_pods::{DNS_SERVICE, NAME, PORT};
 use super::settings;
 
 /// The number of nodes that each node probes, so that the cost grows linearly with the cluster.
-const PEERS: usize = 6;
+const PEER_COUNT: usize = 6;
 const TIMEOUT: Duration = Duration::from_millis(600);
 /// Timeout for rechecking a peer that has just responded.
 const RECHECK_TIMEOUT: Duration = Duration::from_millis(60);
@@ -77,7 +77,7 @@ fn ready_pods(endpoints: &Value) -> Pods {
 /// The next [`PEER_COUNT`] nodes in a ring, so that every node is probed by the same number of nodes.
 fn peers<'p>(pods: &'p Pods, node: &str) -> Vec<(&'p str, IpAddr)> {
     let all = pods.iter().map(|(name, address)| (name.as_str(), *address));
-    all.clone().filter(|(name, _)| *name > node).chain(all.filter(|(name, _)| *name < node)).take(PEERS).collect()
+    all.clone().filter(|(name, _)| *name > node).chain(all.filter(|(name, _)| *name < node)).take(PEER_COUNT).collect()
 }
 
 /// Runs in the pod's network namespace. Returns whether each peer responded, and whether DNS did.
@@ -125,7 +125,7 @@ mod tests {
     fn every_node_probes_and_is_probed_by_the_same_number_of_peers() {
         for size in [1, 2, 7, 100] {
             let pods: Pods = (0..size).map(|n| (format!("node{n}"), IpAddr::from([10, 244, n, 2]))).collect();
-            let expected = PEERS.min(pods.len() - 1);
+            let expected = PEER_COUNT.min(pods.len() - 1);
             for node in pods.keys() {
                 let probes = |source: &&String| peers(&pods, source).iter().any(|(name, _)| name == node);
                 assert_eq!([peers(&pods, node).len(), pods.keys().filter(probes).count()], [expected; 2], "{node}");

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use host_system::{Error, command};
 use wire::kubernetes::{
-    BINARIES, CURRENT, PAUSE, RELEASES, Release, binary_path, images, list_images_arguments, minor,
+    BINARIES, CURRENT, PAUSE_IMAGE, RELEASES, Release, binary_path, images, list_images_arguments, minor,
 };
 
 use super::download::{download, fetch_error, with_retries};
@@ -13,7 +13,7 @@ use super::{create_directory, read, replace_symlink, write, write_if_changed};
 
 /// The record of an installed release. It is written last, so it marks the release as complete.
 const RELEASE_RECORD: &str = "release.json";
-pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian();
+pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian_name();
 
 pub(super) fn version_dir(version: &str) -> PathBuf {
     Path::new(RELEASES).join(version)
@@ -62,7 +62,7 @@ pub(super) fn keep_only(kept: &[&str]) {
 fn kubelet_env(release: &Release) -> String {
     let minor = minor(&release.version).unwrap_or(u32::MAX);
     let remote = (minor < 24).then(|| "--container-runtime=remote".to_owned());
-    let pause = (minor < 35).then(|| format!("--pod-infra-container-image={}/{PAUSE}", release.repository));
+    let pause = (minor < 35).then(|| format!("--pod-infra-container-image={}/{PAUSE_IMAGE}", release.repository));
     // Kubelets before 1.27 query the EC2 metadata service at startup, and wait for it.
     format!(
         "AWS_EC2_METADATA_DISABLED=true\nOF_RELEASE={}\n",

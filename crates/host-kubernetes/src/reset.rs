@@ -45,7 +45,7 @@ pub fn reset() -> Result<(), Error> {
     for mount in mounts::all().iter().rev().filter(|mount| is_pod_mount(&mount.point)) {
         run_best_effort("umount", &["--lazy", &mount.point.to_string_lossy()]);
     }
-    for link in [control_plane::KUBECTL, control_plane::ROOT_KUBECONFIG] {
+    for link in [control_plane::KUBECTL_LINK, control_plane::ROOT_KUBECONFIG] {
         if fs::read_link(link)
             .is_ok_and(|target| target.starts_with(RELEASES) || target == Path::new(credentials::ADMIN_KUBECONFIG))
         {
@@ -59,12 +59,17 @@ pub fn reset() -> Result<(), Error> {
     let _ = fs::remove_dir(crate::MANIFESTS);
     crate::upstream::remove_all_but_runtime()?;
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in
-        [KUBERNETES_STATE_DIR, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
-            .map(Path::new)
-            .into_iter()
-            .chain(identity)
-            .filter(|it| it.exists())
+    for directory in [
+        KUBERNETES_STATE_DIR,
+        GENERATED_FILES,
+        OPERATOR_FILES,
+        "/run/quorate-pods",
+        crate::fencing::volume_link::VOLUME_LINK_DIR,
+    ]
+    .map(Path::new)
+    .into_iter()
+    .chain(identity)
+    .filter(|it| it.exists())
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }

@@ -6,12 +6,12 @@ use serde_json::{Value, json};
 use wire::Note;
 
 use super::control_plane::ControlPlaneRecord;
-use super::encryption::{API_TIMEOUT, RECORD};
+use super::encryption::{API_TIMEOUT, KEY_CONFIG_MAP};
 use super::{api, retry_until};
 
 /// Secrets can have 1 MiB each, and a page must fit the client's response limit.
 const PAGE_SIZE: usize = 40;
-const WRITERS: usize = 4;
+const WRITER_THREADS: usize = 4;
 
 /// Removes old revisions from etcd's database files. The argument is true if Kubernetes uses the cluster's etcd instead
 /// of its own.
@@ -38,10 +38,10 @@ pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<
     let paths = retry_until(API_TIMEOUT, || secret_paths(api))?;
     std::thread::scope(|scope| {
         let rewrite_all = |part: &[Value]| part.iter().filter_map(Value::as_str).try_for_each(|it| rewrite(api, it));
-        let parts = paths.chunks(paths.len().div_ceil(WRITERS).max(1));
+        let parts = paths.chunks(paths.len().div_ceil(WRITER_THREADS).max(1));
         let writers: Vec<_> = parts.map(|part| scope.spawn(move || rewrite_all(part))).collect();
         writers.into_iter().try_for_each(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
     purge_history(record.master.shares_etcd())?;
-    retry_until(API_TIMEOUT, || api.write_config_map(RECORD, key))
+    retry_until(API_TIMEOUT, || api.write_config_map(KEY_CONFIG_MAP, key))
 }

@@ -10,9 +10,9 @@ use super::ctr;
 
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// Changing this label replaces the pod, which makes it load new certificates and files.
-pub(super) const REVISION: &str = "quorate.dev/revision";
-const UID: &str = "io.kubernetes.pod.uid";
-const LOGS: &str = "/var/log/pods";
+pub(super) const REVISION_LABEL: &str = "quorate.dev/revision";
+const POD_UID_LABEL: &str = "io.kubernetes.pod.uid";
+const POD_LOG_DIR: &str = "/var/log/pods";
 
 pub(super) struct StaticPod {
     name: &'static str,
@@ -25,15 +25,15 @@ impl StaticPod {
     /// Fails until the kubelet has created the sandbox, which it does once the previous pod has ended.
     pub fn find(name: &'static str, revision: &str) -> Result<Self, Note> {
         let find = || {
-            let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={name}");
+            let filter = format!("labels.\"{REVISION_LABEL}\"=={revision},labels.component=={name}");
             let listed = ctr::output(&["containers", "list", "--quiet", &filter])?;
             let sandbox = ctr::output(&["containers", "info", listed.split_whitespace().next()?])?;
             let sandbox: Value = serde_json::from_str(&sandbox).ok()?;
-            let [uid, pod] = [UID, "io.kubernetes.pod.name"].map(|label| sandbox["Labels"][label].as_str());
+            let [uid, pod] = [POD_UID_LABEL, "io.kubernetes.pod.name"].map(|label| sandbox["Labels"][label].as_str());
             Some(Self {
                 name,
                 uid: uid?.to_owned(),
-                logs: format!("{LOGS}/kube-system_{}_{}/{name}", pod?, uid?).into(),
+                logs: format!("{POD_LOG_DIR}/kube-system_{}_{}/{name}", pod?, uid?).into(),
             })
         };
         find().ok_or_else(|| Note::new("kubernetes-pod-awaited").with("pod", name))
@@ -47,7 +47,7 @@ impl StaticPod {
     }
 
     fn is_running(&self) -> Option<bool> {
-        let filter = format!("labels.\"{UID}\"=={},labels.\"io.cri-containerd.kind\"==container", self.uid);
+        let filter = format!("labels.\"{POD_UID_LABEL}\"=={},labels.\"io.cri-containerd.kind\"==container", self.uid);
         let containers = ctr::output(&["containers", "list", "--quiet", &filter])?;
         Some(ctr::output(&["tasks", "list", "--quiet"])?.split_whitespace().any(|task| containers.contains(task)))
     }

@@ -5,12 +5,12 @@ use std::fs;
 use std::path::Path;
 
 use host_system::{Error, store, systemd};
-use wire::kubernetes::{SUSPENSION, Suspension};
+use wire::kubernetes::{SUSPENSION_DROP_IN, Suspension};
 
 use super::{heartbeat, release, settings, stop, write_if_changed};
 
 pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
-    write_if_changed(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;
+    write_if_changed(Path::new(SUSPENSION_DROP_IN), suspension.drop_in().as_bytes(), 0o644)?;
     systemd::reload()?;
     if release::current().is_none() {
         return Ok(());
@@ -30,7 +30,7 @@ pub(super) fn resume() -> Result<(), Error> {
 }
 
 pub(super) fn remove() -> Result<(), Error> {
-    let path = Path::new(SUSPENSION);
+    let path = Path::new(SUSPENSION_DROP_IN);
     if !path.exists() {
         return Ok(());
     }

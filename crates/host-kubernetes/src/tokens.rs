@@ -15,13 +15,13 @@ use wire::Note;
 use wire::kubernetes::{CA, FORMER_CAS, TOKEN_SIGNING_KEYS};
 use wire::registry::abbreviated_list;
 
-use super::api::{items, namespaced_name, secret_file};
+use super::api::{items, namespaced_name, secret_value};
 use super::ca::{read, trusted};
 use super::outdated_pods::{OutdatedPods, is_recreated, pods};
 use super::{api, retry_until};
 
 /// The ConfigMap with a [`TokenRollout`].
-const RECORD: &str = "quorate-tokens";
+const ROLLOUT_CONFIG_MAP: &str = "quorate-tokens";
 const SECRETS: &str = "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token";
 const ROOT_CA_CONFIG_MAPS: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
 /// `kubeadm join` uses it to discover the API servers.
@@ -38,11 +38,11 @@ pub(super) struct TokenRollout {
 
 impl TokenRollout {
     pub fn read(api: &Api) -> Result<Option<Self>, Note> {
-        Ok(api.read_config_map(RECORD)?.and_then(|text| serde_json::from_str(&text).ok()))
+        Ok(api.read_config_map(ROLLOUT_CONFIG_MAP)?.and_then(|text| serde_json::from_str(&text).ok()))
     }
 
     pub fn write(&self, api: &Api) -> Result<(), Note> {
-        api.write_config_map(RECORD, &json!(self).to_string())
+        api.write_config_map(ROLLOUT_CONFIG_MAP, &json!(self).to_string())
     }
 }
 
@@ -75,7 +75,7 @@ fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
     let (ca, keys) = (trusted(CA), read(TOKEN_SIGNING_KEYS[1]).unwrap_or_default());
     let (secrets, mut outdated) = (api.list(SECRETS)?, Vec::new());
     for secret in &secrets {
-        let ([namespace, name], token) = (namespaced_name(secret), secret_file(secret, "token"));
+        let ([namespace, name], token) = (namespaced_name(secret), secret_value(secret, "token"));
         let signed = is_signed_by(&token, &keys);
         if !signed && !token.is_empty() {
             // The token controller replaces a missing token.
@@ -86,7 +86,7 @@ fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
             );
             api.request("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
         }
-        outdated.extend((!signed || secret_file(secret, "ca.crt") != ca).then(|| format!("{namespace}/{name}")));
+        outdated.extend((!signed || secret_value(secret, "ca.crt") != ca).then(|| format!("{namespace}/{name}")));
     }
     let maps = api.list(ROOT_CA_CONFIG_MAPS)?;
     outdated.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *ca).map(|map| namespaced_name(map).join("/")));

@@ -10,7 +10,7 @@ use host_system::store::{OriginalState, Store};
 use host_system::upstream::{in_use, installed, is_needed};
 use host_system::{Error, command};
 use wire::kubernetes::RELEASES;
-use wire::upstream::{Asset, Install, KIND, Project};
+use wire::upstream::{Asset, Install, Project, RESOURCE_KIND};
 use wire::{Change, Difference, Note};
 
 use super::download::{open_through, save_verified, with_retries};
@@ -30,7 +30,7 @@ pub fn observe(Install { project, version, .. }: &Install) -> Difference {
 /// Installs into a staging directory, which is renamed only when the release is verified, complete and runs here.
 pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Error> {
     let Install { project, version, from, .. } = install;
-    store.record_original(cluster, &format!("{KIND}:{}", project.name()), || Ok(OriginalState::Nothing))?;
+    store.record_original(cluster, &format!("{RESOURCE_KIND}:{}", project.name()), || Ok(OriginalState::Nothing))?;
     for other in installed(*project).into_iter().filter(|other| !is_needed(*project, other)) {
         remove_directory(Path::new(&project.directory(&other)))?;
     }
@@ -102,7 +102,7 @@ fn download(Install { project, from, proxy, .. }: &Install, asset: &Asset, direc
     let open = |path: &str| open_through(&format!("{from}/{path}"), proxy.as_ref());
     let mut checksums = String::new();
     open(&asset.checksums)
-        .and_then(|file| file.take(Asset::CHECKSUMS_LIMIT).read_to_string(&mut checksums))
+        .and_then(|file| file.take(Asset::MAX_CHECKSUMS_BYTES).read_to_string(&mut checksums))
         .map_err(|error| io::Error::other(format!("its checksum file: {error}")))?;
     let sum = asset.checksum(&checksums).ok_or_else(|| io::Error::other("its checksum file does not list it"))?;
     if *project == Project::Runc {

@@ -21,13 +21,13 @@ use wire::registry::abbreviated_list;
 
 use super::api::namespaced_name;
 use super::control_plane::ControlPlaneRecord;
-use super::fencing::{gate, lock};
+use super::fencing::{lock, volume_link};
 use super::lease::Lease;
 use super::{api, retry_until};
 
-const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
-const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
-const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
+const CLASSES_PATH: &str = "/apis/storage.k8s.io/v1/storageclasses";
+const CLAIMS_PATH: &str = "/api/v1/persistentvolumeclaims";
+const VOLUMES_API_PATH: &str = "/api/v1/persistentvolumes";
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 const DEFAULT_CLASS_ANNOTATIONS: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
@@ -42,7 +42,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// All storage classes with their provisioners, and the names of those that Quorate created.
 pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
-    let all = api.list(CLASSES)?;
+    let all = api.list(CLASSES_PATH)?;
     let name_and_provisioner =
         |class: &Value| Some((namespaced_name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
     let own = all.iter().filter(|class| {
@@ -56,7 +56,7 @@ pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<S
 
 /// The shared storage mount point of a volume that Quorate created.
 fn mount_of(volume: &Value) -> Option<&str> {
-    if let Some((_, storage)) = gate::of_volume(volume) {
+    if let Some((_, storage)) = volume_link::of_volume(volume) {
         return Some(storage);
     }
     let path = volume["spec"]["hostPath"]["path"]
@@ -67,7 +67,7 @@ fn mount_of(volume: &Value) -> Option<&str> {
 
 pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note> {
     let mut all = BTreeMap::<String, Vec<String>>::new();
-    for pair in api.list_reduced(ALL_VOLUMES, |volume| json!([mount_of(&volume), namespaced_name(&volume)[1]]))? {
+    for pair in api.list_reduced(VOLUMES_API_PATH, |volume| json!([mount_of(&volume), namespaced_name(&volume)[1]]))? {
         if let Some((mount, name)) = pair[0].as_str().zip(pair[1].as_str()) {
             all.entry(mount.to_owned()).or_default().push(name.to_owned());
         }
@@ -76,14 +76,15 @@ pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note>
 }
 
 fn unfenced_claim(volume: &Value) -> Option<String> {
-    let is_unfenced = mount_of(volume).is_some() && gate::is_exclusive(volume) && gate::of_volume(volume).is_none();
+    let is_unfenced =
+        mount_of(volume).is_some() && volume_link::is_exclusive(volume) && volume_link::of_volume(volume).is_none();
     let claim = ["namespace", "name"].map(|key| volume["spec"]["claimRef"][key].as_str().unwrap_or_default());
     (is_unfenced && volume["status"]["phase"] == "Bound").then(|| claim.join("/"))
 }
 
 /// The claims of the `ReadWriteOnce` volumes that an earlier release created without a fencing symlink.
 pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
-    let claims = api.list_reduced(ALL_VOLUMES, |volume| json!(unfenced_claim(&volume)))?;
+    let claims = api.list_reduced(VOLUMES_API_PATH, |volume| json!(unfenced_claim(&volume)))?;
     Ok(claims.iter().filter_map(Value::as_str).map(str::to_owned).collect())
 }
 
@@ -93,16 +94,16 @@ pub(super) fn create_class(name: &str) -> Result<(), Error> {
     retry_until(TIMEOUT, || {
         let is_default =
             |class: &Value| DEFAULT_CLASS_ANNOTATIONS.iter().any(|key| class["metadata"]["annotations"][key] == "true");
-        let becomes_default = !api.list(CLASSES)?.iter().any(is_default);
+        let becomes_default = !api.list(CLASSES_PATH)?.iter().any(is_default);
         let metadata = json!({ "name": name, "labels": { MANAGED_BY[0]: MANAGED_BY[1] }, "annotations": { DEFAULT_CLASS_ANNOTATIONS[0]: becomes_default.to_string() } });
         let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
-        api.request("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
+        api.request("POST", CLASSES_PATH, Some(("json", &class)), &[409]).map(drop)
     })
 }
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    retry_until(TIMEOUT, || api.request("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
+    retry_until(TIMEOUT, || api.request("DELETE", &format!("{CLASSES_PATH}/{name}"), None, &[404]).map(drop))
 }
 
 fn is_pending(claim: &Value) -> bool {
@@ -111,7 +112,7 @@ fn is_pending(claim: &Value) -> bool {
 }
 
 fn pending_claims(api: &Api) -> Result<Vec<Value>, Note> {
-    let kept = api.list_reduced(CLAIMS, |claim| if is_pending(&claim) { claim } else { Value::Null })?;
+    let kept = api.list_reduced(CLAIMS_PATH, |claim| if is_pending(&claim) { claim } else { Value::Null })?;
     Ok(kept.into_iter().filter(Value::is_object).collect())
 }
 
@@ -138,9 +139,9 @@ fn reference(claim: &Value) -> Value {
 
 fn volume(claim: &Value, storage: &Path) -> Value {
     let mut annotations = json!({ PROVISIONED_BY: PROVISIONER });
-    let path = if gate::is_exclusive(claim) {
-        annotations[gate::STORAGE] = json!(storage);
-        gate::volume_path(uid(claim), &directory(claim))
+    let path = if volume_link::is_exclusive(claim) {
+        annotations[volume_link::STORAGE_MOUNT_ANNOTATION] = json!(storage);
+        volume_link::volume_path(uid(claim), &directory(claim))
     } else {
         storage.join(VOLUMES).join(directory(claim))
     };
@@ -193,12 +194,12 @@ fn provision(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     // Any user in a pod may write. The parent directory's mode keeps the host's users out.
     create_directory(&volumes_dir, 0o700).and_then(|()| create_directory(&path, 0o777))?;
     let volume = volume(claim, storage);
-    api.request("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
+    api.request("POST", VOLUMES_API_PATH, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
 /// Whether no claim has changed since the resource version `since`.
 fn is_unchanged(api: &Api, since: &str) -> bool {
-    let events = api.send("GET", &format!("{CLAIMS}?watch=1&timeoutSeconds=1&resourceVersion={since}"), None);
+    let events = api.send("GET", &format!("{CLAIMS_PATH}?watch=1&timeoutSeconds=1&resourceVersion={since}"), None);
     events.is_ok_and(|(status, events)| status == 200 && events.is_empty())
 }
 
@@ -216,7 +217,7 @@ pub(super) fn provision_pending(node: &Node, idle_version: &mut IdleVersion) -> 
         return Ok(());
     }
     lock::prepare(&api).map_err(Error::Noted)?;
-    let list = api.get(&format!("{CLAIMS}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
+    let list = api.get(&format!("{CLAIMS_PATH}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
     let current_version =
         list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
     let (mut outcome, mut idle) = (Ok(()), true);
@@ -289,7 +290,7 @@ mod tests {
     fn only_quorate_volumes_report_a_storage_mount() {
         for (mode, gated) in [("ReadWriteOnce", true), ("ReadWriteOncePod", true), ("ReadWriteMany", false)] {
             let mut volume = volume(&claim(&json!({ "accessModes": [mode] })), Path::new("/srv/shared"));
-            assert_eq!((mount_of(&volume), gate::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));
+            assert_eq!((mount_of(&volume), volume_link::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));
             volume["metadata"]["annotations"] = json!({});
             assert_eq!(mount_of(&volume), None);
         }

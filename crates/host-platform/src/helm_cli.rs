@@ -20,7 +20,7 @@ const CHART: &str = "chart";
 const VALUES: &str = "values.json";
 const PLUGINS: &str = "plugins";
 /// The file with the stateful hooks that the post-renderer has removed from Helm's output.
-const DIVERTED: &str = "diverted.json";
+const STATEFUL_HOOKS_FILE: &str = "diverted.json";
 /// Extra time for rendering, and for Helm to record its own timeout.
 const TIMEOUT_MARGIN: Duration = Duration::from_secs(120);
 
@@ -88,7 +88,7 @@ impl<'a> Helm<'a> {
             &timeout_flag,
         ];
         self.run("upgrade", &flags, timeout + TIMEOUT_MARGIN)?;
-        read(DIVERTED)
+        read(STATEFUL_HOOKS_FILE)
     }
 }
 
@@ -108,7 +108,7 @@ pub fn post_render() -> Result<(), Note> {
         objects::parse_and_patch(&io::read_to_string(io::stdin()).map_err(pipe_error)?, &release.patches)?;
     objects.retain(|object| !object.is_hook_of_kind(&[CRD]));
     let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of_kind(stateful));
-    write(DIVERTED, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;
+    write(STATEFUL_HOOKS_FILE, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;
     io::stdout()
         .write_all(objects::to_yaml_stream(kept).as_bytes())
         .and_then(|()| io::stdout().flush())

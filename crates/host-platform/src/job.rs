@@ -105,7 +105,7 @@ fn reference(object: &Value) -> Value {
 impl<'a> Run<'a> {
     /// Validates the release and pulls its images, without changing anything in Kubernetes.
     fn check(&self) -> Result<CheckedRelease<'a>, Note> {
-        self.state.admit(self.definition, self.job)?;
+        self.state.ensure_safe(self.definition, self.job)?;
         let chart = self.fetch_chart()?;
         let helm = Helm::new(self.job, &self.release, &chart, self.definition.profile(), self.client)?;
         let objects = helm.render(&self.release)?;
@@ -185,7 +185,7 @@ impl<'a> Run<'a> {
         let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
         let attempt = || {
             let pods = || workloads::check_rolled_out(&client.api, definition.profile().namespace);
-            host_kubernetes::localize(&client.api, definition.profile().namespace)?;
+            host_kubernetes::prefer_local_endpoints(&client.api, definition.profile().namespace)?;
             // Prefer a pod's start failure to the error of the platform operator that waits for it.
             definition.converge(&self.release, client).map_or_else(|why| pods().and(Err(why)), |()| pods())?;
             definition.create_accounts(self.job, client, &http)?;

@@ -13,10 +13,10 @@ use wire::platform::Job;
 pub(crate) const UNIT: &str = "quorate-release.service";
 /// On tmpfs and readable only by root, because the files contain passwords.
 const DIRECTORY: &str = "/run/quorate-release";
-pub(crate) const JOB: &str = "job.json";
-pub(crate) const STAGE: &str = "stage.json";
+pub(crate) const JOB_FILE: &str = "job.json";
+pub(crate) const STAGE_FILE: &str = "stage.json";
 /// The file with the job's result: whether anything was changed, or the error.
-pub(crate) const OUTCOME: &str = "outcome.json";
+pub(crate) const OUTCOME_FILE: &str = "outcome.json";
 
 pub(crate) fn path(name: &str) -> PathBuf {
     Path::new(DIRECTORY).join(name)
@@ -37,13 +37,13 @@ pub(crate) fn read<T: DeserializeOwned>(name: &str) -> Result<T, Note> {
 }
 
 pub(crate) fn load_job() -> Result<Job, Note> {
-    read(JOB)
+    read(JOB_FILE)
 }
 
 pub(crate) fn publish_stage(stage: &Note) {
-    if read::<Note>(STAGE).ok().as_ref() != Some(stage) {
+    if read::<Note>(STAGE_FILE).ok().as_ref() != Some(stage) {
         tracing::info!("{stage}");
-        let _ = write(STAGE, stage);
+        let _ = write(STAGE_FILE, stage);
     }
 }
 

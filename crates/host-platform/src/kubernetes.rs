@@ -100,7 +100,7 @@ impl Kubernetes for Client {
     }
 
     fn generate_ca(&self, common_name: &str) -> Result<(String, Secret), Note> {
-        let ca = pki::kubernetes::new_authority(common_name, OffsetDateTime::now_utc());
+        let ca = pki::kubernetes::new_ca(common_name, OffsetDateTime::now_utc());
         ca.map(|ca| (ca.certificate, ca.key)).map_err(|error| Note::new("certificate-not-issued").with("error", error))
     }
 }

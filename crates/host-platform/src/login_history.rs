@@ -7,7 +7,7 @@ use wire::platform::login;
 
 /// A login hashes a password and writes an audit record, so a working platform is probed rarely.
 const INTERVAL_MS: u64 = 30_000;
-const UNSTEADY_INTERVAL_MS: u64 = 2000;
+const TOLERATED_FAILURE_INTERVAL_MS: u64 = 2000;
 const FAILED_INTERVAL_MS: u64 = 10_000;
 /// Maximum age of a result that a CLI command accepts. It also limits the logins that polling causes.
 const FRESH_MS: u64 = 5000;
@@ -65,7 +65,7 @@ struct Failures {
 }
 
 impl LoginHistory {
-    pub fn after(previous: Option<&Self>, url: &str, attempt: Attempt, now_ms: u64) -> Self {
+    pub fn with_attempt(previous: Option<&Self>, url: &str, attempt: Attempt, now_ms: u64) -> Self {
         let previous = previous.filter(|it| it.is_current(now_ms)).map(|it| &it.state);
         let state = match (attempt, previous) {
             (Attempt::Succeeded, _) => State::Works,
@@ -106,7 +106,7 @@ impl LoginHistory {
 
     pub fn is_due(&self, now_ms: u64, is_requested: bool) -> bool {
         let interval_ms = match &self.state {
-            State::Failing(failures) if self.tolerates(failures) => UNSTEADY_INTERVAL_MS,
+            State::Failing(failures) if self.tolerates(failures) => TOLERATED_FAILURE_INTERVAL_MS,
             // Without a release, an attempt only reads a Secret, which is cheap.
             State::NotInstalled if is_requested => 0,
             _ if is_requested => FRESH_MS,
@@ -126,7 +126,7 @@ impl LoginHistory {
             _ if !self.is_current(now_ms) => return ProbeResult::failed(Note::new(login::UNCHECKED)),
             State::Works => return ProbeResult::passed(),
             State::LacksReplica { pod, since_ms } => {
-                let is_starting = now_ms.saturating_sub(*since_ms) < login::START_S * 1000;
+                let is_starting = now_ms.saturating_sub(*since_ms) < login::START_TIMEOUT_S * 1000;
                 let note = Note::new(if is_starting { login::STARTING } else { login::UNREADY });
                 return ProbeResult {
                     note: Some(note.with("pod", pod).with("namespace", namespace)),
@@ -139,7 +139,7 @@ impl LoginHistory {
         let note = |code| Note::new(code).with_note("why", &failures.why);
         if self.tolerates(failures) {
             ProbeResult { note: Some(note(login::UNSTEADY)), ..ProbeResult::passed() }
-        } else if now_ms.saturating_sub(failures.api_since_ms) < login::START_S * 1000 {
+        } else if now_ms.saturating_sub(failures.api_since_ms) < login::START_TIMEOUT_S * 1000 {
             ProbeResult::failed(note(login::FAILED).with("namespace", namespace))
         } else {
             let minutes = now_ms.saturating_sub(failures.since_ms) / 60_000;
@@ -163,7 +163,7 @@ mod tests {
                 'n' => Attempt::NotInstalled,
                 _ => Attempt::Failed { why: Note::new("refused"), has_api: letter == 'x' },
             };
-            history = Some(LoginHistory::after(history.as_ref(), "https://a", attempt, number * step_s * 1000));
+            history = Some(LoginHistory::with_attempt(history.as_ref(), "https://a", attempt, number * step_s * 1000));
         }
         let history = history.unwrap();
         let ended_ms = history.ended_ms;

@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use host_system::{Error, json_file};
 use net::probes::{PROBE_TIMEOUT, ProbeResult};
-use platforms::release::{Definition, Http, LOGIN_RESULT, MONITOR, Session};
+use platforms::release::{Definition, Http, LOGIN_RESULT_FILE, MONITOR_USER, Session};
 use retry::Retry;
 use secret::Secret;
 use wire::Note;
@@ -31,7 +31,7 @@ fn now_ms() -> u64 {
 }
 
 fn published(url: &str) -> Option<LoginHistory> {
-    json_file::read::<LoginHistory>(LOGIN_RESULT).filter(|history| history.url == url)
+    json_file::read::<LoginHistory>(LOGIN_RESULT_FILE).filter(|history| history.url == url)
 }
 
 pub fn probe(check: &Check) -> ProbeResult {
@@ -77,7 +77,8 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
         Some(Err(why)) => Attempt::Failed { why: why.clone(), has_api: is_installed.is_ok() },
     };
     let _ = fs::remove_file(REQUEST_FILE);
-    let stored = json_file::publish(LOGIN_RESULT, &LoginHistory::after(previous.as_ref(), url, attempt, now_ms()));
+    let stored =
+        json_file::publish(LOGIN_RESULT_FILE, &LoginHistory::with_attempt(previous.as_ref(), url, attempt, now_ms()));
     if let Some(Ok(session)) = session {
         let _ = definition.log_out(&http, url, &session);
     }
@@ -95,6 +96,6 @@ fn unready_replica(definition: &dyn Definition) -> Option<String> {
 fn log_in(definition: &dyn Definition, http: Http<'_>, url: &str, password_file: &Path) -> Result<Session, Note> {
     let password =
         fs::read_to_string(password_file).map_err(|error| Error::file("cannot read", password_file)(error).note())?;
-    let account = Account { user: MONITOR.to_owned(), password: Secret::new(password.trim_end().to_owned()) };
+    let account = Account { user: MONITOR_USER.to_owned(), password: Secret::new(password.trim_end().to_owned()) };
     definition.log_in(http, url, &account)
 }

@@ -1,6 +1,6 @@
 //! The node daemon's repair of an installed platform.
 
-use platforms::release::{Replicas, spread};
+use platforms::release::{SpreadDeployment, spread};
 use wire::Note;
 use wire::platform::Check;
 
@@ -19,6 +19,6 @@ pub fn repair(check: &Check) -> Result<(), Note> {
     if !crate::latest_login(check).ok {
         return Ok(());
     }
-    let replicas = [vec![Replicas::DNS], definition.replicas()].concat();
+    let replicas = [vec![SpreadDeployment::DNS], definition.replicas()].concat();
     spread(&replicas, &client).map(drop)
 }

@@ -100,7 +100,7 @@ impl State {
     }
 
     /// Refuses a job that could damage the platform's data or interfere with another Helm.
-    pub fn admit(&self, definition: &dyn Definition, job: &Job) -> Result<(), Note> {
+    pub fn ensure_safe(&self, definition: &dyn Definition, job: &Job) -> Result<(), Note> {
         let Some(revision) = &self.revision else { return Ok(()) };
         if let Some(installed) = self.version.as_ref().filter(|installed| **installed != job.release.version)
             && job.upgrade_from.as_ref() != Some(installed)
@@ -115,7 +115,7 @@ impl State {
         }
         let profile = definition.profile();
         let is_guarded = |pointer: &&str| self.is_manual_revision() || !job.confirmed.iter().any(|it| it == pointer);
-        let guarded: Vec<_> = profile.data_values.iter().copied().filter(is_guarded).collect();
+        let guarded: Vec<_> = profile.data_value_pointers.iter().copied().filter(is_guarded).collect();
         let Some(pointer) = changed_data_value(&revision.release, &self.desired(job).values, &guarded) else {
             return Ok(());
         };
@@ -141,7 +141,7 @@ fn changed_data_value<'p>(stored: &Value, desired: &Value, pointers: &[&'p str])
 
 pub(crate) fn job_of(update: &Update) -> Result<Job, Note> {
     let job = update.job.as_ref().and_then(|text| serde_json::from_str(text.expose()).ok());
-    job.ok_or_else(|| host_system::Error::Damaged("the step is missing the platform's values".to_owned()).note())
+    job.ok_or_else(|| host_system::Error::Other("the step is missing the platform's values".to_owned()).note())
 }
 
 fn is_control_plane() -> bool {

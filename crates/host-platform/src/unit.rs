@@ -6,7 +6,7 @@ use host_system::{command, systemd};
 use wire::Note;
 use wire::platform::Update;
 
-use crate::job_files::{JOB, OUTCOME, STAGE, UNIT, clear, load_job, read, write};
+use crate::job_files::{JOB_FILE, OUTCOME_FILE, STAGE_FILE, UNIT, clear, load_job, read, write};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -16,7 +16,7 @@ fn is_running() -> bool {
 
 /// The stage of the job that runs on this host.
 pub(crate) fn stage() -> Option<Note> {
-    is_running().then(|| read(STAGE).unwrap_or_else(|_| Note::new("platform-stage-chart")))
+    is_running().then(|| read(STAGE_FILE).unwrap_or_else(|_| Note::new("platform-stage-chart")))
 }
 
 fn await_end() {
@@ -30,14 +30,14 @@ pub fn apply(update: &Update) -> Result<bool, Note> {
     let job = crate::state::job_of(update)?;
     await_end();
     clear();
-    write(JOB, &job)?;
+    write(JOB_FILE, &job)?;
     let (unit, limit) = (format!("--unit={UNIT}"), format!("--property=RuntimeMaxSec={}", update.limit_s()));
     let args = ["--quiet", "--collect", &unit, &limit, wire::PROGRAM, "platform-release"];
     let outcome = command::run_checked("systemd-run", &args, command::DEFAULT_TIMEOUT)
         .map_err(|error| error.note())
         .and_then(|_| {
             await_end();
-            read::<Result<bool, Note>>(OUTCOME)?
+            read::<Result<bool, Note>>(OUTCOME_FILE)?
         });
     clear();
     outcome
@@ -48,6 +48,6 @@ pub fn run() -> Result<(), Note> {
     let outcome = crate::job::run(&load_job()?);
     // The helper may have exited, so the job's files, which contain passwords, are removed here.
     clear();
-    write(OUTCOME, &outcome)?;
+    write(OUTCOME_FILE, &outcome)?;
     outcome.map(drop)
 }

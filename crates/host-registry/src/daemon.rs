@@ -15,10 +15,10 @@ use host_system::Error;
 use host_system::clock::now_ms;
 use host_system::probes::has_address;
 use net::probes::PROBE_TIMEOUT;
-use net::registry::PeerFacts;
+use net::registry::BootstrapHostState;
 use wire::registry::{
-    ActiveSelection, DIRECTORY, DaemonStatus, Digest, Generation, NameRouting, Revision, SERVING_FLAG, STATUS,
-    Settings, UPLOADS,
+    ActiveSelection, DIRECTORY, DaemonStatus, Digest, Generation, NameRouting, Revision, SERVING_FLAG, STATUS_FILENAME,
+    Settings, UPLOADS_FILE,
 };
 use wire::{Note, PROGRAM};
 
@@ -26,8 +26,8 @@ use super::blobs::BlobStore;
 use super::dns_failover::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, connect, newest_generation, publish, read, repair, requested_switchover, runtime_path, scrub,
-    settings, status, take_out_of_service, witness,
+    NEWEST_GENERATION_FILE, OUT_OF_SERVICE_FILE, connect, newest_generation, publish, read, repair,
+    requested_switchover, runtime_path, scrub, settings, status, take_out_of_service, witness,
 };
 
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
@@ -57,18 +57,18 @@ const ACTIVE_HOST_FILE: &str = "choice.json";
 /// In the blob store: the revision that this host must reach before it serves again.
 const REQUIRED_REVISION_FILE: &str = "required-revision.json";
 /// The maximum number of damaged items that are reported by name.
-const MAX_NAMED: usize = 6;
+const MAX_REPORTED_NAMES: usize = 6;
 
 /// State shared between the threads.
 #[derive(Default)]
 struct SharedState {
     status: DaemonStatus,
     /// The peer's generation, if it is newer.
-    wanted: Option<Generation>,
+    newer_generation: Option<Generation>,
     /// The digest of the peer's upload list.
     peer_uploads: Option<Digest>,
     /// The peer's [`Revision::uploads`].
-    peer_count: u64,
+    peer_upload_count: u64,
     /// Whether the two upload lists have been compared since the daemon started.
     uploads_compared: bool,
     /// Whether uploads that this host has lost are being copied.
@@ -82,7 +82,7 @@ struct Timers {
     started: Instant,
     peer_served: Option<Instant>,
     /// The time of the last successful fetch from the peer, and its status then.
-    fetched: Option<(Instant, PeerFacts)>,
+    fetched: Option<(Instant, BootstrapHostState)>,
     /// Since when this host has been damaged while the peer is intact.
     damaged_since: Option<Instant>,
 }
@@ -115,8 +115,8 @@ pub fn run_daemon(serve_uploads: fn() -> std::io::Result<()>) -> Result<(), Erro
 fn query_peer(
     settings: &Settings,
     address: IpAddr,
-    fetched: &mut Option<(Instant, PeerFacts)>,
-) -> Option<(PeerFacts, bool)> {
+    fetched: &mut Option<(Instant, BootstrapHostState)>,
+) -> Option<(BootstrapHostState, bool)> {
     let client = connect(&settings.service, address, PROBE_TIMEOUT);
     let last = fetched.take();
     let facts = client.query_state().ok()?;
@@ -161,7 +161,8 @@ impl Daemon {
         let peer_status = peer.as_ref().map(|seen| &seen.status);
         let (own, replicated) = self.revisions(peer_status, &reports);
         let peer_count = peer_status.map_or(0, |peer_status| peer_status.revision.uploads);
-        let withheld = read(runtime_path(WITHHELD)).or_else(|| revision::staleness(own, peer_status, replicated));
+        let withheld =
+            read(runtime_path(OUT_OF_SERVICE_FILE)).or_else(|| revision::staleness(own, peer_status, replicated));
         let withheld = withheld.or_else(|| untrusted.then(|| Note::new("bootstrap-witnesses-untrusted")));
         let withheld = withheld.or_else(|| in_boot_grace.then(|| Note::new("bootstrap-unsure")));
         // Comparing the lists also detects uploads that no revision has counted, such as those of an earlier release.
@@ -207,9 +208,9 @@ impl Daemon {
                     replicated,
                     ..status
                 },
-                wanted,
+                newer_generation: wanted,
                 peer_uploads,
-                peer_count,
+                peer_upload_count: peer_count,
                 uploads_compared: state.uploads_compared,
                 copying_uploads: state.copying_uploads,
                 peer_unresponsive_since: state.peer_unresponsive_since,
@@ -218,13 +219,17 @@ impl Daemon {
         };
         if status().as_ref() != Some(&current_status) {
             tracing::info!(newest, behind, peer_serves, on_standby, damaged = current_status.damaged_count);
-            publish(runtime_path(STATUS), &current_status)?;
+            publish(runtime_path(STATUS_FILENAME), &current_status)?;
         }
         Ok(())
     }
 
     /// The newest known generation number, and the peer's generation if it must still be fetched.
-    fn compare_generations(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
+    fn compare_generations(
+        &self,
+        peer: Option<&BootstrapHostState>,
+        witnessed: Option<u64>,
+    ) -> (u64, Option<Generation>) {
         let own = self.store.current();
         let newer = |other: &Generation| own.as_ref().is_none_or(|own| other.rank() > own.rank());
         // The second host of a push has the generation staged, and must keep serving until it has activated it too.
@@ -235,7 +240,7 @@ impl Daemon {
         // Also use the number in memory, because a full disk may have prevented saving it.
         let (known, reported) = (newest_generation(), reported.max(self.state().status.newest));
         if reported > known {
-            let _ = publish(self.store.root.join(NEWEST), &reported);
+            let _ = publish(self.store.root.join(NEWEST_GENERATION_FILE), &reported);
         }
         (reported.max(known), wanted)
     }
@@ -272,7 +277,7 @@ impl Daemon {
             NameRouting::Vip(address) if has_address(address) => dns_failover::move_to(known, me, now_ms()),
             NameRouting::Vip(_) | NameRouting::Outside => known,
             NameRouting::Dns { .. } => {
-                let fetched = connect(&settings.service, settings.me.address, PROBE_TIMEOUT).fetch();
+                let fetched = connect(&settings.service, settings.me.address, PROBE_TIMEOUT).query_and_check();
                 let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), requested_switchover());
                 let round = Round {
                     me,
@@ -327,17 +332,17 @@ impl Daemon {
         let mut damaged = self.store.damaged();
         // The peer must not be stopped until this host has copied its uploads.
         let none_yet = self.state().peer_uploads.is_some() && self.store.uploads_size() == 0;
-        damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
+        damaged.extend(none_yet.then(|| UPLOADS_FILE.to_owned()));
         let count = damaged.len();
-        damaged.truncate(MAX_NAMED);
+        damaged.truncate(MAX_REPORTED_NAMES);
         let status = &mut self.state().status;
         (status.damaged, status.damaged_count) = (damaged, count);
         count > 0
     }
 
     /// Merges the peer's uploads if they have changed, or if the local list is lost.
-    fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
-        let peer_count = self.state().peer_count;
+    fn sync_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
+        let peer_count = self.state().peer_upload_count;
         let (peer_digest, own) = (self.state().peer_uploads.clone(), self.store.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.store.uploads().is_none());
         let lags = peer_count > self.store.revision().uploads;
@@ -358,13 +363,13 @@ impl Daemon {
         while let Ok(settings) = settings() {
             let started = Instant::now();
             let (damaged, scan_time) = (self.count_damage(), started.elapsed());
-            let wanted = self.state().wanted.clone();
+            let wanted = self.state().newer_generation.clone();
             let repaired = match (&wanted, self.store.current()) {
                 (Some(wanted), _) => repair::catch_up(&self.store, &settings, wanted),
                 (None, Some(current)) if damaged => repair::fetch_content(&self.store, &settings, &current.content),
                 (None, _) => Ok(()),
             };
-            let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
+            let repaired = repaired.and(self.sync_uploads(&settings, damaged, &mut seen));
             let succeeded = repaired.is_ok();
             self.state().status.unmended = repaired.err().map(|error| error.note());
             if let Some(previous) = wanted.and_then(|wanted| wanted.previous).filter(|_| succeeded) {
@@ -408,8 +413,9 @@ impl Daemon {
                     }
                     // Retry once, because the peer's daemon may have made the same update concurrently.
                     let update = || dns_failover::update_record(&service.name, target, server, (ttl_s, &key));
-                    let note =
-                        Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
+                    let note = Note::new(wire::code::BOOTSTRAP_NAME_NOT_ROUTED)
+                        .with("name", &service.name)
+                        .with("server", server);
                     let dns_error = update().or_else(|_| update()).err().map(|error| note.with("error", error));
                     self.state().status.unpointed = dns_error;
                     last = Some((target, Instant::now()));

@@ -11,7 +11,7 @@ use std::time::Duration;
 use host_system::command;
 use host_system::store::replace;
 use secret::Secret;
-use wire::registry::{ActiveSelection, RECORD};
+use wire::registry::{ActiveSelection, DNS_RECORD_FILE};
 
 use super::runtime_path;
 
@@ -56,7 +56,8 @@ fn record_type(address: IpAddr) -> &'static str {
 
 /// Saves the record, so that a BIND starting on this host does not return the primary's address after a failover.
 pub(super) fn save_for_bind(address: IpAddr) {
-    let _ = replace(&runtime_path(RECORD), format!("@ {} {address}\n", record_type(address)).as_bytes(), 0o644);
+    let _ =
+        replace(&runtime_path(DNS_RECORD_FILE), format!("@ {} {address}\n", record_type(address)).as_bytes(), 0o644);
 }
 
 /// Updates the record if it is wrong. The update fails if the record has changed since it was read.

@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use host_system::Error;
 use net::hash;
 use wire::Note;
-use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, abbreviated_list};
+use wire::registry::{Catalogue, Content, Digest, GENERATION_FILENAME, Generation, Uploads, abbreviated_list};
 
 use super::blobs::{BlobStore, entries};
 use super::{publish, read, tree};
 
-const CURRENT: &str = "current";
+const CURRENT_LINK: &str = "current";
 /// The name under which a damaged catalogue is reported.
 const CATALOGUE: &str = "catalogue";
 
@@ -25,12 +25,12 @@ pub(super) fn incomplete_error(names: &[String]) -> Error {
 impl BlobStore {
     /// The generation that is served.
     pub fn current(&self) -> Option<Generation> {
-        read(self.root.join(CURRENT).join(GENERATION))
+        read(self.root.join(CURRENT_LINK).join(GENERATION_FILENAME))
     }
 
     /// Whether a generation is active, even if it cannot be read.
     pub(super) fn has_active_generation(&self) -> bool {
-        self.root.join(CURRENT).is_symlink()
+        self.root.join(CURRENT_LINK).is_symlink()
     }
 
     fn generations(&self) -> PathBuf {
@@ -80,7 +80,7 @@ impl BlobStore {
     }
 
     pub(super) fn is_staged(&self, generation: &Generation) -> bool {
-        read::<Generation>(self.directory(generation).join(GENERATION)).as_ref() == Some(generation)
+        read::<Generation>(self.directory(generation).join(GENERATION_FILENAME)).as_ref() == Some(generation)
     }
 
     fn link(&self, generation: &Generation, directory: &Path) -> Result<(), Error> {
@@ -123,8 +123,10 @@ impl BlobStore {
         }
         let (new, target) = (self.generations().join("new"), self.directory(generation));
         let _ = fs::remove_dir_all(&new);
-        let staged =
-            self.link(generation, &new).and_then(|()| publish(new.join(GENERATION), generation)).and_then(|()| {
+        let staged = self
+            .link(generation, &new)
+            .and_then(|()| publish(new.join(GENERATION_FILENAME), generation))
+            .and_then(|()| {
                 let _ = fs::remove_dir_all(&target);
                 // Sync all links before the directory counts as staged.
                 let synced = rustix::fs::syncfs(&lock).map_err(std::io::Error::from);
@@ -144,10 +146,10 @@ impl BlobStore {
         }
         self.require_complete(&generation.content)?;
         if !self.is_staged(generation) {
-            return Err(incomplete_error(&[GENERATION.to_owned()]));
+            return Err(incomplete_error(&[GENERATION_FILENAME.to_owned()]));
         }
         self.link_all_uploads(generation)?;
-        let (place, next, current) = (self.directory(generation), self.root.join("next"), self.root.join(CURRENT));
+        let (place, next, current) = (self.directory(generation), self.root.join("next"), self.root.join(CURRENT_LINK));
         let _ = fs::remove_file(&next);
         File::open(self.generations())
             .and_then(|generations| generations.sync_all())
@@ -155,7 +157,9 @@ impl BlobStore {
             .and_then(|()| fs::rename(&next, &current))
             .and_then(|()| lock.sync_all())
             .map_err(Error::file("cannot replace", current))?;
-        for other in entries(&self.generations()).filter(|other| *other != place && other.join(GENERATION).exists()) {
+        for other in
+            entries(&self.generations()).filter(|other| *other != place && other.join(GENERATION_FILENAME).exists())
+        {
             let _ = fs::remove_dir_all(other);
         }
         self.collect_garbage(BTreeSet::new());

@@ -23,7 +23,8 @@ use host_system::Error;
 use host_system::json_file::{publish, read};
 use net::registry::Client;
 use wire::registry::{
-    BootstrapReply, BootstrapRequest, CA_FILE, DIRECTORY, DaemonStatus, RUNTIME, SETTINGS, STATUS, Service, Settings,
+    BootstrapReply, BootstrapRequest, CA_FILE, DIRECTORY, DaemonStatus, RUNTIME, SETTINGS, STATUS_FILENAME, Service,
+    Settings,
 };
 use wire::{Note, STATE_DIR};
 
@@ -31,11 +32,11 @@ pub use blobs::BlobStore;
 pub use probe::probe;
 
 /// The file with the newest known generation number, in [`STATE_DIR`] of any host and in the blob store.
-const NEWEST: &str = "bootstrap-generation";
+const NEWEST_GENERATION_FILE: &str = "bootstrap-generation";
 /// The file in [`RUNTIME`] that names the host to which the operator has requested a switchover.
-const SWITCHOVER: &str = "order";
+const SWITCHOVER_FILE: &str = "order";
 /// The file in [`RUNTIME`] with the reason why this host does not serve until the next boot.
-const WITHHELD: &str = "withheld";
+const OUT_OF_SERVICE_FILE: &str = "withheld";
 /// A switchover request expires, in case the operator's command was interrupted.
 const SWITCHOVER_TTL: Duration = Duration::from_secs(20);
 
@@ -53,24 +54,26 @@ fn connect(service: &Service, address: IpAddr, timeout: Duration) -> Client {
 }
 
 fn status() -> Option<DaemonStatus> {
-    read(runtime_path(STATUS))
+    read(runtime_path(STATUS_FILENAME))
 }
 
 /// The newest generation that this host knows of, from a push, from its daemon or as a witness.
 fn newest_generation() -> u64 {
-    let recorded = [STATE_DIR, DIRECTORY].into_iter().filter_map(|directory| read(Path::new(directory).join(NEWEST)));
+    let recorded = [STATE_DIR, DIRECTORY]
+        .into_iter()
+        .filter_map(|directory| read(Path::new(directory).join(NEWEST_GENERATION_FILE)));
     recorded.fold(witness::recorded().generation, u64::max)
 }
 
 /// Writes `why` to a file that makes the daemon stop serving, and returns it.
 fn take_out_of_service(why: Note) -> Note {
-    let _ = publish(runtime_path(WITHHELD), &why);
+    let _ = publish(runtime_path(OUT_OF_SERVICE_FILE), &why);
     why
 }
 
 fn requested_switchover() -> Option<String> {
-    let age = fs::metadata(runtime_path(SWITCHOVER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
-    read::<Option<String>>(runtime_path(SWITCHOVER))?.filter(|_| age < SWITCHOVER_TTL)
+    let age = fs::metadata(runtime_path(SWITCHOVER_FILE)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    read::<Option<String>>(runtime_path(SWITCHOVER_FILE))?.filter(|_| age < SWITCHOVER_TTL)
 }
 
 /// The blob directory, if it has blobs. They are kept when the cluster is destroyed.
@@ -78,7 +81,7 @@ pub fn data_directory() -> Option<&'static str> {
     BlobStore::new(DIRECTORY).stored_blobs().next().map(|_| DIRECTORY)
 }
 
-pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
+pub fn handle_request(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
     let store = BlobStore::new(DIRECTORY);
     if !matches!(request, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
         settings()?;
@@ -110,9 +113,9 @@ pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
             store.activate(&generation, |current| generation.number > current.number)?
         }
         BootstrapRequest::Pushed(number) => {
-            publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest_generation()))?
+            publish(Path::new(STATE_DIR).join(NEWEST_GENERATION_FILE), &number.max(newest_generation()))?
         }
-        BootstrapRequest::Order(host) => publish(runtime_path(SWITCHOVER), &host)?,
+        BootstrapRequest::Order(host) => publish(runtime_path(SWITCHOVER_FILE), &host)?,
     }
     Ok(BootstrapReply::Done)
 }

@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use components::registry::resolvers::{RESOLV_CONF, RESOLVED_UPSTREAM, direct, effective};
 use host_system::clock::now_ms;
-use host_system::probes::names;
+use host_system::probes::hosts_file;
 use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use net::{dns, web};
 use wire::registry::{
-    ANSWERED_BY, Check, DAMAGED, DaemonStatus, NO_REVERSE_DNS, ON_STANDBY, PUSHED, SERVED, Service, abbreviated_list,
+    ANSWERED_BY, Check, DAMAGED, DaemonStatus, NO_REVERSE_DNS, ON_STANDBY, PUSHED, SERVED_GENERATION, Service,
+    abbreviated_list,
 };
 use wire::transfer::Kind;
 use wire::{Note, code};
@@ -46,9 +47,9 @@ pub fn probe(check: &Check) -> ProbeResult {
 }
 
 fn probe_serving(service: &Service, address: IpAddr) -> ProbeResult {
-    match connect(service, address, PROBE_TIMEOUT).fetch() {
+    match connect(service, address, PROBE_TIMEOUT).query_and_check() {
         Ok(seen) => ProbeResult::passed()
-            .with_reading(SERVED, seen.generation_number())
+            .with_reading(SERVED_GENERATION, seen.generation_number())
             .with_reading(ANSWERED_BY, seen.status.host),
         Err(note) => ProbeResult::failed(note),
     }
@@ -66,7 +67,7 @@ fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> Probe
         [RESOLV_CONF, RESOLVED_UPSTREAM].map(|path| std::fs::read_to_string(path).unwrap_or_default());
     let in_use = effective(&resolv_conf, &upstream);
     let missing: Vec<_> = resolvers.iter().filter(|resolver| !in_use.contains(resolver)).copied().collect();
-    if by_dns && names::is_listed(&service.name) {
+    if by_dns && hosts_file::is_listed(&service.name) {
         result.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
     } else if result.ok && !missing.is_empty() && missing.len() < resolvers.len() {
         result.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));

@@ -17,7 +17,7 @@ use super::{connect, newest_generation, publish, read};
 
 pub const ROUTE: &str = "/bootstrap";
 /// Prefix of a file in the blob store, followed by an address. The file exists once that witness has signed a report.
-const HAS_SIGNED: &str = "witness-signed-";
+const SIGNED_MARKER_PREFIX: &str = "witness-signed-";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
@@ -54,7 +54,7 @@ pub(super) fn fetch(address: IpAddr) -> Result<Report, NoReport> {
     let (agent, challenge) = (SocketAddr::new(address, AGENT_PORT), Challenge::random(ROUTE));
     let (status, body) =
         http::get(&format!("http://{agent}{}", challenge.path())).map_err(|_| NoReport::Unreachable)?;
-    let marker = PathBuf::from(format!("{DIRECTORY}/{HAS_SIGNED}{address}"));
+    let marker = PathBuf::from(format!("{DIRECTORY}/{SIGNED_MARKER_PREFIX}{address}"));
     let verify = |report: &SignedReport| challenge.verify(&signed::credentials(), address, report);
     accept((status, &body), &marker, verify, || http::metrics(agent))
 }

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 use host_system::command;
 use host_system::probes::unit;
-use net::probes::{PROBE_TIMEOUT, ProbeResult, http, nfs, session};
-use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, name_from_unit, spare_name, spec_file};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, health_check, http, nfs};
+use wire::service::{Check, DRAINING, RUNTIME, SLOW, Spec, name_from_unit, spare_name, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
 use crate::condition::{CheckHistory, Condition, Outcome};
@@ -56,7 +56,9 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
             };
             return Err(Note::new("service-command-fails").with("command", argv.join(" ")).with("said", message));
         }
-        Check::Session { address, tls, exchange } => return session::check_session(*address, tls.as_ref(), exchange),
+        Check::Session { address, tls, exchange } => {
+            return health_check::check_session(*address, tls.as_ref(), exchange);
+        }
         Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, unit_name)),
         Check::Runs => unit_name.map(unit::probe_active),
     };
@@ -111,7 +113,7 @@ pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
     if spec.unit.is_some() && runtime_file(name, "out").exists() {
         // Discard the previous process's history.
         histories().remove(name);
-        return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).with_reading(DRAINS, "yes");
+        return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).with_reading(DRAINING, "yes");
     }
     let marker = Path::new(SEEN_DIR).join(format!("service-{name}"));
     let has_never_passed = spec.unit.is_none() && !marker.exists();
@@ -130,7 +132,7 @@ pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
         Err(why) => match condition {
             Condition::Delayed if is_agent => ProbeResult::passed(),
             Condition::Delayed | Condition::Slow => {
-                unhealthy(&why).with_reading(SLOW, "yes").with_reading(DRAINS, "yes")
+                unhealthy(&why).with_reading(SLOW, "yes").with_reading(DRAINING, "yes")
             }
             Condition::Hung => unhealthy(&why).with_reading(SLOW, "yes"),
             Condition::Healthy | Condition::Failed => unhealthy(&why),

@@ -13,8 +13,8 @@ use std::path::Path;
 
 use host_system::Error;
 use host_system::json_file::read_required;
-use wire::storage::{WATCH, WatcherConfig};
+use wire::storage::{WATCH_CONFIG, WatcherConfig};
 
 fn read_config(dir: &str) -> Result<WatcherConfig, Error> {
-    read_required(&Path::new(dir).join(WATCH))
+    read_required(&Path::new(dir).join(WATCH_CONFIG))
 }

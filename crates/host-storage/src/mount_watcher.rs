@@ -14,7 +14,7 @@ use wire::Note;
 use wire::storage::{MOUNT_DIR, WatcherConfig};
 
 use super::read_config;
-use crate::glusterfs::{client, names};
+use crate::glusterfs::{client, hosts_file};
 
 /// The prefix of the probe files, followed by the host's name. They are in the volume's root, because a directory that
 /// several hosts create at once can end up in split-brain.
@@ -43,17 +43,17 @@ fn io_failure(code: &str, error: &io::Error) -> MountStatus {
 
 /// Probes a GlusterFS mount. Writes the probe file only if `due`.
 fn probe_volume(watch: &WatcherConfig, due: bool) -> MountStatus {
-    let names = names::restore_entries();
+    let names = hosts_file::restore_entries();
     let Some(mount) = mount_point() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write_probe_file(&mount, &watch.host)) {
         return names.map_or_else(|| io_failure("mount-fails", &error), failed);
     }
     let unreached = client::unreached_hosts(&mount, &watch.bricks);
     let lost_locks = client::lost_locks(&mount, &watch.bricks);
-    MountStatus { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
+    MountStatus { at: clock::now(), failure: quorum_loss(watch, &unreached), unreached, lost_locks, names, disk: None }
 }
 
-fn lost_set(watch: &WatcherConfig, unreached: &[String]) -> Option<Note> {
+fn quorum_loss(watch: &WatcherConfig, unreached: &[String]) -> Option<Note> {
     watch.sets.iter().find_map(|set| {
         let missing: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
         (set.bricks.len() - missing.len() < set.quorum)

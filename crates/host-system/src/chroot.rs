@@ -27,7 +27,7 @@ pub enum HostMount<'a> {
 
 /// Enters the host's mount namespace if the unit has an image's `/usr`, so that a hook can run the host's binaries.
 pub fn leave() {
-    if !Path::new("/").join(wire::engines::CONTENTS).exists() {
+    if !Path::new("/").join(wire::engines::PACKAGE_LIST_FILE).exists() {
         return;
     }
     if let Err(error) = enter_host_mounts() {

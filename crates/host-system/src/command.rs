@@ -16,7 +16,7 @@ use wire::upstream::Project;
 
 use crate::{Error, accounts};
 
-const NOBODY: u32 = 65_534;
+const NOBODY_ID: u32 = 65_534;
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Timeout for ordinary commands.
@@ -59,7 +59,7 @@ pub fn run_argv_with_input_file(argv: &[String], input: Option<&Path>, limit: Du
 /// Like [`run_argv`], but drops privileges to the agent's account if the caller is root. Use it for programs that other
 /// users may be able to modify.
 pub fn run_argv_unprivileged(argv: &[String], limit: Duration) -> Result<Output, Error> {
-    let number = |file| accounts::id_of(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+    let number = |file| accounts::id_of(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY_ID);
     run_argv_as(
         argv,
         None,
@@ -75,7 +75,7 @@ fn run_argv_as(
     limit: Duration,
 ) -> Result<Output, Error> {
     let Some((program, args)) = argv.split_first() else {
-        return Err(Error::Damaged("the command is empty".to_owned()));
+        return Err(Error::Other("the command is empty".to_owned()));
     };
     run_with_input(
         program,

@@ -51,7 +51,7 @@ pub fn probe_free_space(directory: &Path) -> ProbeResult {
 
 /// Whether a directory is known to have run out of blocks or inodes.
 pub fn is_full(directory: &Path) -> bool {
-    usage_of_mount(directory).is_some_and(|disk| disk.full() || disk.inodes.is_some_and(Inodes::exhausted))
+    usage_of_mount(directory).is_some_and(|disk| disk.is_full() || disk.inodes.is_some_and(Inodes::are_exhausted))
 }
 
 /// Writes one block to an unnamed file in the directory, and waits until it is on disk.
@@ -74,14 +74,14 @@ pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {
             .with("mount", disk.mount.display())
             .with("free", inodes.free)
     };
-    let mut seen = if disk.full() {
+    let mut seen = if disk.is_full() {
         ProbeResult::failed(note("disk-full"))
-    } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.exhausted()) {
+    } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.are_exhausted()) {
         ProbeResult::failed(inode_note(wire::code::DISK_INODES_EXHAUSTED, inodes))
     } else if disk.is_nearly_full() {
         ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::passed() }
     } else {
-        let scarce = disk.inodes.filter(|inodes| inodes.scarce());
+        let scarce = disk.inodes.filter(|inodes| inodes.are_low());
         ProbeResult { note: scarce.map(|inodes| inode_note("disk-inodes-scarce", inodes)), ..ProbeResult::passed() }
     };
     if let Some(inodes) = disk.inodes {

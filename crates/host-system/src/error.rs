@@ -16,7 +16,7 @@ pub enum Error {
     RecoveryFailed(String),
     /// Any other failure, as plain text.
     #[error("{0}")]
-    Damaged(String),
+    Other(String),
     /// A failure with a message code, which the CLI can translate.
     #[error("{0}")]
     Noted(Note),

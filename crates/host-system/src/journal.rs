@@ -21,7 +21,7 @@ const ROTATE_AT: u64 = 4 << 20;
 pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<(), Error> {
     let _guard = store.lock();
     let entry = JournalEntry { run: run.to_owned(), step: step.to_owned(), at_ms: now_ms(), outcome };
-    let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Damaged(e.to_string()))?;
+    let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Other(e.to_string()))?;
     line.push(b'\n');
     let path = store.root().join(FILE_NAME);
     fs::create_dir_all(store.root()).map_err(Error::file("cannot create the directory", store.root()))?;

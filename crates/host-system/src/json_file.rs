@@ -13,7 +13,7 @@ pub fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
 }
 
 pub fn read_required<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
-    read(path).ok_or_else(|| Error::Damaged(format!("{} cannot be read", path.display())))
+    read(path).ok_or_else(|| Error::Other(format!("{} cannot be read", path.display())))
 }
 
 /// Writes a world-readable file, because the agent runs under its own account.

@@ -12,7 +12,7 @@ use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, pidfd_getfd, pidfd_open}
 use crate::{Error, command, procfs};
 
 /// How long VRRP advertisements are listened for: a little more than the usual interval of one second.
-const VRRP_LISTEN: Duration = Duration::from_millis(1100);
+const VRRP_LISTEN_TIME: Duration = Duration::from_millis(1100);
 
 /// States of a TCP socket, as the kernel's table has them.
 pub const ESTABLISHED: &str = "01";
@@ -180,7 +180,7 @@ pub fn listen_for_vrids(local_address: Option<IpAddr>) -> Option<Vec<u8>> {
     let interface = if let Some(IpAddr::V4(address)) = local_address { address } else { Ipv4Addr::UNSPECIFIED };
     let _ = sockopt::set_ip_add_membership(&raw, &group, &interface);
     sockopt::set_socket_timeout(&raw, sockopt::Timeout::Recv, Some(Duration::from_millis(100))).ok()?;
-    let deadline = Instant::now() + VRRP_LISTEN;
+    let deadline = Instant::now() + VRRP_LISTEN_TIME;
     let mut ids = Vec::new();
     let mut packet = [0u8; 256];
     while Instant::now() < deadline {

@@ -20,7 +20,7 @@ const MAX_BODY_BYTES: usize = 64 * 1024;
 /// `TCP_USER_TIMEOUT` of the MTU probe. It counts from the first retransmission, so the kernel sends the segment about
 /// three times.
 const UNACKNOWLEDGED_MS: u32 = 200;
-const RESPONSE_LIMIT: Duration = Duration::from_secs(1);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Covers jumbo frames, and fits into the agent's request buffer.
 const MAX_SEGMENT: u32 = 12_000;
 
@@ -76,7 +76,7 @@ pub fn probe() -> ProbeResult {
 /// Only a missing acknowledgement from the peer's kernel counts, so a slow agent is not mistaken for a black hole.
 pub fn drops_full_segment(agent: SocketAddr) -> io::Result<bool> {
     let mut stream = TcpStream::connect_timeout(&agent, REQUEST_TIMEOUT)?;
-    stream.set_read_timeout(Some(RESPONSE_LIMIT))?;
+    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
     setsockopt(&stream, sockopt::TcpUserTimeout, &UNACKNOWLEDGED_MS)?;
     let size = getsockopt(&stream, sockopt::TcpMaxSeg)?.min(MAX_SEGMENT) as usize;
     let (head, end) = ("GET /healthz HTTP/1.0\r\nPadding: ", "\r\n\r\n");

@@ -8,17 +8,17 @@ use rustix::fs::{XattrFlags, fsetxattr, lgetxattr};
 
 use crate::{Error, command};
 
-const ENFORCE: &str = "/sys/fs/selinux/enforce";
-const ATTRIBUTE: &str = "security.selinux";
+const ENFORCE_FILE: &str = "/sys/fs/selinux/enforce";
+const LABEL_XATTR: &str = "security.selinux";
 const RELABEL_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub(crate) fn is_enabled() -> bool {
-    Path::new(ENFORCE).exists()
+    Path::new(ENFORCE_FILE).exists()
 }
 
 /// The value of [`wire::Facts::selinux`].
 pub fn mode() -> &'static str {
-    match fs::read_to_string(ENFORCE).as_deref().map(str::trim) {
+    match fs::read_to_string(ENFORCE_FILE).as_deref().map(str::trim) {
         Ok("1") => "enforcing",
         Ok(_) => "permissive",
         Err(_) if equivalence_file().is_some() => "disabled",
@@ -39,7 +39,7 @@ fn policy_name(config: &str) -> &str {
 
 pub(crate) fn label(path: &Path) -> Option<String> {
     let mut value = [0_u8; 512];
-    let length = lgetxattr(path, ATTRIBUTE, &mut value[..]).ok()?;
+    let length = lgetxattr(path, LABEL_XATTR, &mut value[..]).ok()?;
     Some(String::from_utf8_lossy(value.get(..length)?).trim_end_matches('\0').to_owned())
 }
 
@@ -71,7 +71,7 @@ fn image_settings_for(version: &str) -> Vec<String> {
 pub(crate) fn copy_label(from: &Path, to: &File) {
     if let Some(label) = label(from).filter(|_| !from.is_symlink()) {
         // A filesystem with a single label refuses this, and does not need it.
-        let _ = fsetxattr(to, ATTRIBUTE, format!("{label}\0").as_bytes(), XattrFlags::empty());
+        let _ = fsetxattr(to, LABEL_XATTR, format!("{label}\0").as_bytes(), XattrFlags::empty());
     }
 }
 

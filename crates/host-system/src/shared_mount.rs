@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
-use wire::storage::{LOST_LOCKS, MOUNT_HOLD_FILE, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOURCE};
+use wire::storage::{LOST_LOCKS, MOUNT_HOLD_FILE, MOUNT_SOURCE, MOUNT_UNIT, MOUNT_WATCH_UNIT};
 use wire::{BEHIND, Disk, Note};
 
 use crate::json_file::read;
@@ -65,7 +65,7 @@ pub fn last_attempt() -> Option<MountAttempt> {
 
 /// Whether this is a mount of the shared storage, or of a directory in it.
 pub fn is_shared(mount: &Mount) -> bool {
-    mount.source.strip_prefix("glusterfs:") == Some(SOURCE)
+    mount.source.strip_prefix("glusterfs:") == Some(MOUNT_SOURCE)
 }
 
 pub fn is_own_mount(mount: &Mount) -> bool {

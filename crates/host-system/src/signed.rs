@@ -20,7 +20,7 @@ use crate::Error;
 use crate::tls::TlsFiles;
 
 /// Separates these signatures from the TLS handshakes that use the same key.
-const CONTEXT: &str = "quorate signed agent report, version 1";
+const SIGNATURE_CONTEXT: &str = "quorate signed agent report, version 1";
 
 /// The certificate, key and trusted roots of this host's agent.
 pub fn credentials() -> TlsFiles {
@@ -58,7 +58,7 @@ impl Challenge {
     }
 
     fn message(&self, report: &str) -> Vec<u8> {
-        serde_json::json!([CONTEXT, self.route, self.nonce, report]).to_string().into_bytes()
+        serde_json::json!([SIGNATURE_CONTEXT, self.route, self.nonce, report]).to_string().into_bytes()
     }
 
     pub fn sign(&self, trust: &TlsFiles, report: &impl Serialize) -> Result<SignedReport, Error> {
@@ -97,7 +97,7 @@ impl Challenge {
 }
 
 fn cannot_sign(error: impl std::fmt::Display) -> Error {
-    Error::Damaged(format!("cannot sign a report with the agent's key: {error}"))
+    Error::Other(format!("cannot sign a report with the agent's key: {error}"))
 }
 
 #[cfg(test)]

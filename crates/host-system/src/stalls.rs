@@ -26,7 +26,7 @@ pub struct StallDetector {
     previous: Option<u64>,
     /// When the last stalls were seen, newest first.
     stalls: VecDeque<Duration>,
-    since: Option<Duration>,
+    stalling_since: Option<Duration>,
 }
 
 impl StallDetector {
@@ -38,8 +38,8 @@ impl StallDetector {
         }
         let reached_threshold = self.stalls.get(STALL_THRESHOLD - 1).is_some_and(|oldest| now < *oldest + WINDOW);
         let is_recent = self.stalls.front().is_some_and(|newest| now < *newest + RECOVERY_DELAY);
-        self.since = self.since.or(reached_threshold.then_some(now)).filter(|_| is_recent);
-        self.since.map(|since| now.saturating_sub(since))
+        self.stalling_since = self.stalling_since.or(reached_threshold.then_some(now)).filter(|_| is_recent);
+        self.stalling_since.map(|since| now.saturating_sub(since))
     }
 }
 

@@ -161,7 +161,7 @@ impl Store {
     }
 
     /// Removes a resource from the manifest after it was reverted.
-    pub fn disown(&self, key: &str) -> Result<(), Error> {
+    pub fn remove_from_manifest(&self, key: &str) -> Result<(), Error> {
         let _guard = self.lock();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
         manifest.entries.retain(|e| e.key != key);
@@ -258,14 +258,14 @@ impl Store {
         match fs::read(&path) {
             Ok(bytes) => serde_json::from_slice(&bytes)
                 .map(Some)
-                .map_err(|e| Error::Damaged(format!("{} is damaged: {e}", path.display()))),
+                .map_err(|e| Error::Other(format!("{} is damaged: {e}", path.display()))),
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(None),
             Err(e) => Err(Error::File { what: "cannot read", path, source: e }),
         }
     }
 
     pub fn write<T: Serialize>(&self, name: &str, value: &T) -> Result<(), Error> {
-        let bytes = serde_json::to_vec_pretty(value).map_err(|e| Error::Damaged(e.to_string()))?;
+        let bytes = serde_json::to_vec_pretty(value).map_err(|e| Error::Other(e.to_string()))?;
         self.write_bytes(name, &bytes)
     }
 
@@ -293,7 +293,7 @@ pub fn replace_with(
     finish: impl FnOnce(&fs::File) -> Result<(), Error>,
 ) -> Result<(), Error> {
     // The file stays private until it is complete, and then gets its mode regardless of the umask.
-    let replacement = atomic_file::Replacement::with_content(path, bytes, atomic_file::PRIVATE)
+    let replacement = atomic_file::Replacement::with_content(path, bytes, atomic_file::PRIVATE_MODE)
         .map_err(Error::file("cannot write", path))?;
     let file = replacement.file();
     file.set_permissions(fs::Permissions::from_mode(mode)).map_err(Error::file("cannot protect", path))?;

@@ -106,5 +106,5 @@ pub fn is_peer_valid_for(connection: &ServerConnection, address: IpAddr) -> bool
 }
 
 fn certificate_error(error: impl std::fmt::Display) -> Error {
-    Error::Damaged(format!("the agent's certificates: {error}"))
+    Error::Other(format!("the agent's certificates: {error}"))
 }

@@ -25,7 +25,7 @@ pub struct Meter {
     file: Option<File>,
     done: u64,
     total: Option<u64>,
-    published: Instant,
+    published_at: Instant,
 }
 
 impl Meter {
@@ -36,14 +36,14 @@ impl Meter {
 
     fn with_file(path: &Path, total: Option<u64>) -> Self {
         let file = File::options().create(true).truncate(false).write(true).mode(0o644).open(path).ok();
-        let mut meter = Self { file, done: 0, total, published: Instant::now() };
+        let mut meter = Self { file, done: 0, total, published_at: Instant::now() };
         meter.publish();
         meter
     }
 
     pub fn add(&mut self, bytes: u64) {
         self.done = self.done.saturating_add(bytes);
-        if self.published.elapsed() >= PUBLISH_INTERVAL {
+        if self.published_at.elapsed() >= PUBLISH_INTERVAL {
             self.publish();
         }
     }
@@ -54,7 +54,7 @@ impl Meter {
     }
 
     fn publish(&mut self) {
-        self.published = Instant::now();
+        self.published_at = Instant::now();
         // A probe may briefly hold the lock, so every update tries to acquire it.
         if let Some(file) = self.file.as_ref().filter(|file| file.try_lock().is_ok()) {
             // A fixed width replaces the previous record in one write.
@@ -94,8 +94,8 @@ impl<T: Write> Write for Metered<'_, T> {
 /// Adds the progress of this host's running transfer, if any, to a probe result.
 pub fn add_progress(result: ProbeResult, kind: Kind) -> ProbeResult {
     let Some((done, total)) = read(&path(kind)) else { return result };
-    let result = result.with_reading(&kind.done_reading(), done);
-    if total > 0 { result.with_reading(&kind.total_reading(), total) } else { result }
+    let result = result.with_reading(&kind.done_key(), done);
+    if total > 0 { result.with_reading(&kind.total_key(), total) } else { result }
 }
 
 fn read(path: &Path) -> Option<(u64, u64)> {

@@ -15,8 +15,8 @@ const CONTAINERD_UNIT: &str = "containerd.service";
 pub fn in_use(project: Project) -> Option<String> {
     let (unit, selected) = match project {
         Project::Etcd => (ETCD_UNIT, configured_etcd()),
-        Project::Containerd => (CONTAINERD_UNIT, linked(project)),
-        Project::Runc | Project::CniPlugins | Project::Helm => return linked(project),
+        Project::Containerd => (CONTAINERD_UNIT, linked_version(project)),
+        Project::Runc | Project::CniPlugins | Project::Helm => return linked_version(project),
     };
     if installed(project).is_empty() && selected.is_none() {
         return None;
@@ -30,7 +30,7 @@ pub fn is_needed(project: Project, version: &str) -> bool {
         let text = fs::read_to_string(Path::new(unit::DIRECTORY).join(file));
         text.is_ok_and(|text| text.contains(&project.directory(version)))
     };
-    [in_use(project), linked(project)].iter().flatten().any(|used| used == version)
+    [in_use(project), linked_version(project)].iter().flatten().any(|used| used == version)
         || references_version(ETCD_UNIT)
         || references_version(&format!("{CONTAINERD_UNIT}.d/quorate.conf"))
 }
@@ -42,7 +42,7 @@ pub fn installed(project: Project) -> Vec<String> {
 }
 
 /// The target version of the project's symlink. For containerd, that is the version it was last started with.
-fn linked(project: Project) -> Option<String> {
+fn linked_version(project: Project) -> Option<String> {
     project.version_of(&fs::read_link(project.link()).ok()?)
 }
 

@@ -58,7 +58,7 @@ impl Vip {
     }
 
     fn to_error(&self, error: &std::io::Error) -> Error {
-        Error::Damaged(format!("{}/{} on {}: {error}", self.address, self.prefix, self.interface))
+        Error::Other(format!("{}/{} on {}: {error}", self.address, self.prefix, self.interface))
     }
 }
 
@@ -73,7 +73,7 @@ fn lifetime_seconds(remaining: Duration) -> u32 {
 /// request and a reply because some devices accept only one. IPv6 uses an unsolicited neighbour advertisement (RFC 4861
 /// section 7.2.6), which the kernel itself sends only if `ndisc_notify` is set.
 pub fn announce(vip: &Vip) -> Result<(), Error> {
-    let failed = |e: nix::Error| Error::Damaged(format!("announcing {} on {}: {e}", vip.address, vip.interface));
+    let failed = |e: nix::Error| Error::Other(format!("announcing {} on {}: {e}", vip.address, vip.interface));
     let link = link_address(&vip.interface).map_err(failed)?;
     let Some(hardware) = link.addr() else { return Err(failed(nix::Error::EADDRNOTAVAIL)) };
     let socket = socket(AddressFamily::Packet, SockType::Raw, SockFlag::SOCK_CLOEXEC, None).map_err(failed)?;

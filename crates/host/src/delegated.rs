@@ -18,9 +18,9 @@ use crate::probes::{self, delegated_login};
 /// The interval between probe rounds. Each round opens a connection from every node to an API server.
 const INTERVAL: Duration = Duration::from_secs(30);
 /// How often to check whether a CLI command has requested a platform login probe.
-const LOGIN_POLL: Duration = Duration::from_millis(200);
+const LOGIN_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval at which the login probe's configuration is reloaded.
-const LOGIN_RELOAD: Duration = Duration::from_secs(2);
+const LOGIN_RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 const REPAIR_INTERVAL: Duration = Duration::from_secs(60);
 
 fn configured_probes() -> Vec<Probe> {
@@ -29,25 +29,25 @@ fn configured_probes() -> Vec<Probe> {
     text.and_then(|text| serde_json::from_slice::<Config>(&text).ok()).map(|config| config.others).unwrap_or_default()
 }
 
-fn repeat_logins() {
+fn run_login_probe_loop() {
     loop {
         let (probes, loaded) = (configured_probes(), Instant::now());
         let Some(check) = probes.iter().find_map(|probe| delegated_login(&probe.kind)) else {
-            std::thread::sleep(LOGIN_RELOAD);
+            std::thread::sleep(LOGIN_RELOAD_INTERVAL);
             continue;
         };
-        while loaded.elapsed() < LOGIN_RELOAD {
+        while loaded.elapsed() < LOGIN_RELOAD_INTERVAL {
             if let Err(error) = host_platform::log_in_if_due(check) {
                 tracing::warn!("cannot probe the platform's login: {error}");
                 // Without a published result, the next login would be due at once.
                 std::thread::sleep(INTERVAL);
             }
-            std::thread::sleep(LOGIN_POLL);
+            std::thread::sleep(LOGIN_POLL_INTERVAL);
         }
     }
 }
 
-fn repeat_repairs() {
+fn run_pod_repair_loop() {
     loop {
         std::thread::sleep(REPAIR_INTERVAL);
         let probes = configured_probes();
@@ -61,8 +61,8 @@ fn repeat_repairs() {
 
 /// Runs until the process exits.
 pub fn run() {
-    std::thread::spawn(repeat_logins);
-    std::thread::spawn(repeat_repairs);
+    std::thread::spawn(run_login_probe_loop);
+    std::thread::spawn(run_pod_repair_loop);
     loop {
         for probe in configured_probes().iter().filter(|probe| delegated_login(&probe.kind).is_none()) {
             if let Err(error) = publish(probe) {

@@ -27,7 +27,9 @@ use wire::{
     StepRequest, StepResult, code, frame,
 };
 
-use crate::{facts, faults, in_progress, maintenance, probes, resources, revert, rollback, uninstall, validation};
+use crate::{
+    facts, faults, maintenance, probes, resources, revert, rollback, uninstall, updates_in_progress, validation,
+};
 
 /// How long running requests may take to finish after a disconnect, before the run lock is released.
 const DISCONNECT_GRACE_PERIOD: Duration = Duration::from_secs(3);
@@ -118,7 +120,7 @@ fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, B
         Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
         Err(e) => return Err(e.into()),
     }
-    let (mut rest, mut head) = (input.take(frame::payload_len(prefix)? as u64), Vec::new());
+    let (mut rest, mut head) = (input.take(frame::frame_len(prefix)? as u64), Vec::new());
     rest.read_until(0, &mut head)?;
     let mut tail = Vec::with_capacity(usize::try_from(rest.limit())?);
     rest.read_to_end(&mut tail)?;
@@ -203,7 +205,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             host_service::hooks::await_drained(&ports, Duration::from_secs(limit_s.into()));
             Reply::Noted
         }
-        Request::Access(request) => Reply::Access(host_kubernetes::answer_kubeconfig(&request)?),
+        Request::Access(request) => Reply::Access(host_kubernetes::handle_kubeconfig_request(&request)?),
         Request::Begin { token, begun } => {
             lock::check_fencing_token(store, token)?;
             progress::record_run_start(store, begun)?;
@@ -282,7 +284,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             }?;
             Reply::Engines { bytes, whole }
         }
-        Request::Bootstrap(request) => Reply::Bootstrap(host_registry::answer(request)?),
+        Request::Bootstrap(request) => Reply::Bootstrap(host_registry::handle_request(request)?),
         Request::History(request) => history::handle_request(store, request)?.map_or(Reply::Noted, Reply::History),
         Request::Upload(request) => Reply::Upload(host_system::resources::upload::handle_request(store, request)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
@@ -316,7 +318,7 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
 fn forward_to_agent(request: &AgentRequest) -> Reply {
     // A running load of restored tables would lose the server that it writes to.
     if matches!(request, AgentRequest::Switchover { .. })
-        && let Some(what) = host_backup::load_under_way()
+        && let Some(what) = host_backup::load_in_progress()
     {
         return Reply::Database(AgentReply::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
@@ -376,7 +378,7 @@ fn run_step(
     lock::check_fencing_token(store, step.token)?;
     journal::append(store, &step.run, &step.step, Outcome::Intent)?;
     pause_for_test(step, Breakpoint::BeforeAction);
-    let outcome = apply_all(store, step, progress, changed).map_err(|error| attribute_to_settings(step, error));
+    let outcome = apply_all(store, step, progress, changed).map_err(|error| blame_server_settings(step, error));
     // If the lock was lost, the staged files belong to the next run.
     if step.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
         && lock::check_fencing_token(store, step.token).is_ok()
@@ -393,7 +395,7 @@ fn run_step(
 }
 
 /// Attributes a server's failure to start to the settings, if this step contains them.
-fn attribute_to_settings(step: &StepRequest, error: Error) -> Error {
+fn blame_server_settings(step: &StepRequest, error: Error) -> Error {
     let why = error.note();
     let has_settings = step.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
     if has_settings && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
@@ -409,8 +411,8 @@ fn apply_all(
     changed: &mut Vec<String>,
 ) -> Result<(), Error> {
     let mut fingerprints = BTreeMap::new();
-    let replacements = std::path::Path::new(in_progress::DIRECTORY);
-    while in_progress::has_other_run(replacements, step.token) {
+    let replacements = std::path::Path::new(updates_in_progress::DIRECTORY);
+    while updates_in_progress::has_other_run(replacements, step.token) {
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
@@ -419,7 +421,7 @@ fn apply_all(
     let _setting_up = image::batch::wait_or_register(&step.resources);
     let mut transaction = revert::Transaction::begin(store, step)?;
     let applied = if step.rolls_back {
-        let _replacing = in_progress::begin(replacements, step.token)?;
+        let _replacing = updates_in_progress::begin(replacements, step.token)?;
         // A failure of one unit does not skip the others.
         let mut apply = |part: StepRequest| {
             let mut done = BTreeMap::new();

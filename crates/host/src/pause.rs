@@ -15,7 +15,7 @@ use host_system::{Error, history, json_file, pause, processes, store};
 use wire::database::pause::Pause;
 use wire::{AGENT_PORT, Note};
 
-use crate::probes::haproxy::{self, Server, UNCHECKED};
+use crate::probes::haproxy::{self, STATE_NO_CHECK, Server};
 
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER_SOCKET: &str = "/run/haproxy-master.sock";
@@ -75,7 +75,8 @@ fn pin_commands<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>,
         return Err(successor.name);
     }
     // A new HAProxy process has yet to check whether another server is the writer.
-    if own.iter().all(|server| server.state == UNCHECKED) || others.iter().any(|it| !it.state.starts_with("DOWN")) {
+    if own.iter().all(|server| server.state == STATE_NO_CHECK) || others.iter().any(|it| !it.state.starts_with("DOWN"))
+    {
         return Ok(vec![]);
     }
     let drain = others.iter().map(|server| format!("set server {BACKEND}/{} state drain", server.name));
@@ -87,7 +88,7 @@ fn pin_commands<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>,
 fn unpin(servers: &[Server<'_>]) -> Result<(), Error> {
     // Mark a former writer down now. Failing its checks would take longer than the election of a successor, and both
     // would have sessions meanwhile.
-    for server in servers.iter().filter(|server| server.state == UNCHECKED && !is_writer(server)) {
+    for server in servers.iter().filter(|server| server.state == STATE_NO_CHECK && !is_writer(server)) {
         execute(&format!("set server {BACKEND}/{} health down", server.name))?;
     }
     for Server { name, .. } in servers {

@@ -54,7 +54,7 @@ fn answer(query: &FactQuery) -> Fact {
             Fact::ServerSettings(mariadb::settings::find_rejection(path, content))
         }
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::foreign_servers::find_conflict(*from_image)),
-        FactQuery::InheritedOptions => Fact::Obstacle(mariadb::inherited::options()),
+        FactQuery::InheritedOptions => Fact::Obstacle(mariadb::inherited_options::options()),
         FactQuery::ServiceCheck { name, check, published } => {
             Fact::Obstacle(host_service::check_refusal(name, check, published))
         }

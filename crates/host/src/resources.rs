@@ -164,7 +164,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
                 | Resource::SqlWriterTable
         )
     {
-        return Err(Error::Damaged(why.clone()));
+        return Err(Error::Other(why.clone()));
     }
     if !difference.is_change() {
         match resource {
@@ -241,7 +241,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::TakeBack { .. } => perform_action(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
             let value =
-                value.as_ref().ok_or_else(|| Error::Damaged(format!("the step is missing the secret {secret}")))?;
+                value.as_ref().ok_or_else(|| Error::Other(format!("the step is missing the secret {secret}")))?;
             let content = with_secret(around.as_deref(), value);
             file::apply(store, cluster, path, content.expose().as_bytes(), owner, group, *mode)
         }
@@ -257,7 +257,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::SqlWriterTable => sql::apply_writer_table(store, cluster),
         Resource::Command { name, shows, wanted, sets, unsets, secret, value } => {
             if let (Some(secret), None) = (secret, value) {
-                return Err(Error::Damaged(format!("the step is missing the secret {secret}")));
+                return Err(Error::Other(format!("the step is missing the secret {secret}")));
             }
             command::apply(
                 store,
@@ -286,7 +286,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
 }
 
 /// The files that applying a resource would write.
-pub fn candidates(resource: &Resource) -> Vec<Candidate> {
+pub fn candidate_files(resource: &Resource) -> Vec<Candidate> {
     let public = |text: &String, mode| (Secret::new(text.clone()), mode);
     let contents = match resource {
         Resource::File { content, mode, .. } => vec![public(content, *mode)],
@@ -308,7 +308,10 @@ pub fn candidates(resource: &Resource) -> Vec<Candidate> {
 
 /// The content of a file that holds a secret.
 fn with_secret(around: Option<&str>, secret: &Secret) -> Secret {
-    around.map_or_else(|| secret.clone(), |text| Secret::new(text.replace(wire::resource::SECRET, secret.expose())))
+    around.map_or_else(
+        || secret.clone(),
+        |text| Secret::new(text.replace(wire::resource::SECRET_PLACEHOLDER, secret.expose())),
+    )
 }
 
 /// Performs an action: a resource without state to compare or revert.
@@ -320,9 +323,9 @@ fn perform_action(resource: &Resource) -> Result<(), Error> {
         Resource::SqlLogin { host, port, user, password } => {
             host_database::mariadb::wait_for_login((host, *port), user, password.as_ref())
         }
-        Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
+        Resource::GaleraLead { anew: false, .. } => galera::set_safe_to_bootstrap(),
         Resource::GaleraLead { anew: true, .. } => galera::reset_cluster_identity(),
-        Resource::Growth(growth) => glusterfs::growth::perform(growth),
+        Resource::Growth(growth) => glusterfs::expansion::perform(growth),
         Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
         Resource::EtcdMember { member, through, change, of_kubernetes: false } => {
             host_etcd::change(member, through, change)

@@ -23,7 +23,8 @@ const DIRECTORY: &str = "/run/quorate-previous";
 /// A unit that systemd has started this often within one step is in a crash loop.
 const CRASH_LOOP_STARTS: usize = 4;
 /// Failures that new files can cause. After a timeout the unit may still be copying data, so it is left alone.
-const REVERTED_FAILURES: [&str; 4] = [code::UNIT_FAILED, code::STEP_STUCK, code::CONFIG_REJECTED, code::RELOAD_IGNORED];
+const REVERTIBLE_FAILURE_CODES: [&str; 4] =
+    [code::UNIT_FAILED, code::STEP_STUCK, code::CONFIG_REJECTED, code::RELOAD_IGNORED];
 
 /// Files that this run removed as leftovers. A restored configuration may refer to them.
 static REMOVED: Mutex<Vec<SavedFile>> = Mutex::new(Vec::new());
@@ -240,7 +241,7 @@ impl<'a> Transaction<'a> {
     /// Reverts the step if it failed. `changed` has the keys of the resources that the step has applied.
     pub fn finish(self, outcome: Result<(), Error>, changed: &[String]) -> Result<(), Error> {
         let outcome = match outcome {
-            Err(error) if self.units.is_empty() || !REVERTED_FAILURES.contains(&error.note().code.as_str()) => {
+            Err(error) if self.units.is_empty() || !REVERTIBLE_FAILURE_CODES.contains(&error.note().code.as_str()) => {
                 return Err(error);
             }
             other => other.map_err(|error| Error::Noted(self.revert(&error.note(), changed))),

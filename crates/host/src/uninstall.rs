@@ -46,10 +46,10 @@ pub fn uninstall(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec
     for entry in agent.into_iter().chain(units.into_iter().rev()).chain(rest.into_iter().rev()) {
         if revert_entry(store, &entry)? {
             removed.push(entry.key.clone())
-        } else if !can_move(&entry.key) && !is_absent_unit(&entry.key) {
+        } else if !is_virtual_ip(&entry.key) && !is_absent_unit(&entry.key) {
             kept.push(entry.key.clone())
         }
-        store.disown(&entry.key)?;
+        store.remove_from_manifest(&entry.key)?;
     }
     for path in components::all().iter().flat_map(|component| component.descriptor().data_directories) {
         if Path::new(path).exists() {
@@ -71,7 +71,7 @@ pub fn uninstall(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec
 }
 
 /// Whether the resource is a virtual IP, which may have moved to another host. It is then not reported as kept.
-fn can_move(key: &str) -> bool {
+fn is_virtual_ip(key: &str) -> bool {
     key.starts_with("address:")
 }
 
@@ -96,7 +96,7 @@ pub fn revert_leftover(store: &Store, key: &str) -> Result<bool, Error> {
     }
     key.strip_prefix("file:").into_iter().for_each(crate::revert::save_leftover);
     let reverted = revert_entry(store, &entry)?;
-    store.disown(key)?;
+    store.remove_from_manifest(key)?;
     Ok(reverted)
 }
 
@@ -123,7 +123,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             // Stopping the fencing service leaves its firewall rules in place.
             if name == wire::singleton::FENCE_UNIT {
-                host_service::singleton::fence::lift()?;
+                host_service::singleton::fence::remove_rules()?;
             }
             // A service outlives the timer that started it.
             if let Some(service) = name.strip_suffix(".timer").map(|stem| format!("{stem}.service"))
@@ -175,7 +175,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("mountPoint", before) => {
             Ok(host_storage::mount_point::revert(Path::new(name), *before == OriginalState::Nothing))
         }
-        (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
+        (wire::upstream::RESOURCE_KIND, _) => host_kubernetes::upstream::remove(name),
         ("openings", _) => host_system::firewall::revert(store),
         // Without the agent, this nftables table would keep the database's client port closed.
         ("gate", OriginalState::Nothing) => Ok(command::run(

@@ -17,7 +17,7 @@ pub struct Validation {
 
 impl Validation {
     pub fn new(resources: &[Resource]) -> Self {
-        let files = resources.iter().flat_map(resources::candidates);
+        let files = resources.iter().flat_map(resources::candidate_files);
         let files = files.filter(|file| validators::for_file(&file.path).is_some()).collect();
         Self { files, commands_run: BTreeSet::new() }
     }

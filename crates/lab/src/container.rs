@@ -57,7 +57,7 @@ exit "$code"
 const FUSE: &str = "/dev/fuse";
 
 /// Joins the cgroup in the first argument, and executes the remaining arguments.
-const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
+const JOIN_CGROUP_SCRIPT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 
 /// Starts a host, detached from this process. Does not wait for it to boot.
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
@@ -65,7 +65,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let cgroup = Cgroup::of_lab(&names.bridge())?.with_extra_dirs(state.nested.as_deref()).host(host.index);
     // A dead host leaves its services' cgroups behind.
     cgroup.remove()?;
-    network::remove_link(&names.link(host.index))?;
+    network::remove_link(&names.first_interface(host.index))?;
     let cgroup_dirs = cgroup.create()?;
     // With redirect_dir a rename of a directory works as on a plain disk.
     let saved = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper);
@@ -96,7 +96,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     command.arg("--");
     links::append_nspawn(&mut command, names, host)?;
     command.arg("--directory").arg(&disk.mount).arg("--quiet");
-    command.arg(format!("--machine={}", names.machine(host.index)));
+    command.arg(format!("--machine={}", names.machine_name(host.index)));
     command.arg(format!("--hostname={}", host.name));
     command.arg(format!("--network-bridge={}", names.bridge()));
     command.args(["--register=no", "--keep-unit", "--link-journal=no", "--console=pipe"]);
@@ -137,7 +137,7 @@ pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str
     }
     let leader = cgroup.init_pid().ok_or_else(|| wrong_state("dead", "start it first"))?;
     let mut command = new_command("sh");
-    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
+    command.args(["-c", JOIN_CGROUP_SCRIPT, "visit"]).arg(cgroup.create_exec_group()?);
     // nsenter must not be the command's parent: it would stop with its child and never continue. A host that shuts down
     // briefly stops all its processes, and would then wait forever. So `timeout` is the parent, without a limit.
     command.args(["nsenter", "--target", &leader.to_string(), "--all", "--no-fork", "--"]);

@@ -59,7 +59,7 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
     }
     // A lab that could not be removed may still need the saved disks.
     if first_error.is_none() {
-        remove_dir_if_exists(&site.saved())?;
+        remove_dir_if_exists(&site.snapshot_dir())?;
     }
     first_error.map_or(Ok(removed), Err)
 }

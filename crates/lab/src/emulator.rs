@@ -9,7 +9,7 @@ pub(crate) struct Emulator {
     /// The options for the machine type and the CPU model.
     pub(crate) hardware: [&'static str; 4],
     /// Whether each processor has its own thread: `multi` or `single`.
-    pub(crate) threads: &'static str,
+    pub(crate) thread_mode: &'static str,
     /// The kernel's name for the serial port.
     pub(crate) console: &'static str,
 }
@@ -25,14 +25,14 @@ impl Emulator {
                 hardware: ["-machine", "q35", "-cpu", "Westmere,+rdrand"],
                 // In QEMU 7.2, one thread can keep a translation of code that another has just changed. Linux patches
                 // its own x86 code through a temporary breakpoint, so that processor would trap forever.
-                threads: "single",
+                thread_mode: "single",
                 console: "ttyS0",
             },
             Architecture::Aarch64 => Self {
                 program: "qemu-system-aarch64",
                 package: "qemu-system-arm",
                 hardware: ["-machine", "virt", "-cpu", "cortex-a72"],
-                threads: "multi",
+                thread_mode: "multi",
                 console: "ttyAMA0",
             },
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use wire::fault::FLAP;
+use wire::fault::FLAP_CYCLE;
 
 use crate::Result;
 use crate::command::{new_command, run};
@@ -103,7 +103,7 @@ fn impairment_chains(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String
 
 /// The rules of a flapping link. Two expiring set elements are the timers, so no process has to switch the rules.
 fn flapping_rules(name: &str) -> String {
-    let (down, cycle) = (FLAP.0.as_secs(), (FLAP.0 + FLAP.1).as_secs());
+    let (down, cycle) = (FLAP_CYCLE.0.as_secs(), (FLAP_CYCLE.0 + FLAP_CYCLE.1).as_secs());
     format!(
         "  set {name}_cycle {{ type mark; flags dynamic,timeout; timeout {cycle}s; }}
   set {name}_down {{ type mark; flags dynamic,timeout; timeout {down}s; }}

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use wire::fault::STALL;
+use wire::fault::STALL_CYCLE;
 
 use crate::{Error, Lab, Result};
 
@@ -24,7 +24,7 @@ impl Lab {
         let check = r#"systemctl is-active -q -- "$1" || { echo "$1 is not running" >&2; exit 1; }"#;
         self.run_checked(host, &["sh", "-c", check, "sh", unit])?;
         let signal = |name: &str| format!(r#"systemctl kill -s {name} -- "$TARGET""#);
-        let (stopped, running) = (STALL.0.as_secs_f32(), STALL.1.as_secs_f32());
+        let (stopped, running) = (STALL_CYCLE.0.as_secs_f32(), STALL_CYCLE.1.as_secs_f32());
         let script =
             format!("while :; do {}; sleep {stopped}; {}; sleep {running}; done", signal("STOP"), signal("CONT"));
         self.start_fault(host, unit, duration, &script, &signal("CONT"))

@@ -5,8 +5,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::derived::Recipe;
-use crate::{Architecture, Release, Result, Site, root};
+use crate::derived_cache::Recipe;
+use crate::{Architecture, Release, Result, Site, rootfs};
 
 const UNPACK_SCRIPT: &str = include_str!("kernel.sh");
 
@@ -18,9 +18,10 @@ pub struct Kernel {
 }
 
 /// Returns the cached kernel, and fetches it if necessary. `root` is a root filesystem of this machine's architecture.
-/// If the kernel's architecture differs, `root` must be the `bare` variant of [`root::ensure`].
+/// If the kernel's architecture differs, `root` must be the `bare` variant of [`rootfs::ensure`].
 pub fn ensure(site: &Site, root: &Path, release: Release, architecture: Architecture) -> Result<Kernel> {
-    let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK_SCRIPT)));
+    let entry =
+        site.cache.join(format!("kernel-{}", rootfs::recipe_hash(release, architecture.debian_name(), UNPACK_SCRIPT)));
     let doing = "fetching the kernel of emulated hosts";
     Recipe { operation: doing, release, architecture, base: root.to_owned(), script: UNPACK_SCRIPT.to_owned() }
         .ensure(site, &entry)?;

@@ -13,7 +13,7 @@
 //! |---|---|
 //! | [`options`] | a lab's specification |
 //! | [`site`] | the state and cache directories |
-//! | [`root`] | the Debian tree that all hosts share: recipe, cache |
+//! | [`rootfs`] | the Debian tree that all hosts share: recipe, cache |
 //! | `system`, `derived_cache` | the root filesystems of profiles and of ARM hosts, derived from that tree |
 //! | [`names`] | resource names, derived from the lab's name |
 //! | [`network`] | bridges and interfaces |
@@ -37,7 +37,7 @@ pub mod cgroup;
 pub mod command;
 pub mod container;
 mod containment;
-mod derived;
+mod derived_cache;
 pub mod disk;
 pub mod down;
 mod emulator;
@@ -56,7 +56,7 @@ mod profile;
 mod readdress;
 pub mod ready;
 mod release;
-pub mod root;
+pub mod rootfs;
 pub mod saved;
 pub mod site;
 pub mod state;

@@ -42,13 +42,13 @@ impl Names {
     }
 
     /// The systemd-nspawn or QEMU machine name of the host with this index, counted from 1.
-    pub fn machine(&self, index: usize) -> String {
+    pub fn machine_name(&self, index: usize) -> String {
         format!("{PREFIX}{}-{index:03}", self.tag)
     }
 
     /// This machine's end of a container's veth pair on the first network, as systemd-nspawn names it.
-    pub fn link(&self, index: usize) -> String {
-        format!("vb-{}", self.machine(index))
+    pub fn first_interface(&self, index: usize) -> String {
+        format!("vb-{}", self.machine_name(index))
     }
 
     /// The MAC address of a virtual machine's network interface.
@@ -64,11 +64,11 @@ impl Names {
 
     /// This machine's end of the host's veth pair or TAP device on the network with this number.
     pub fn host_interface(&self, index: usize, network: usize) -> String {
-        if network == 0 { self.link(index) } else { format!("v{network}-{}", self.machine(index)) }
+        if network == 0 { self.first_interface(index) } else { format!("v{network}-{}", self.machine_name(index)) }
     }
 
     /// Whether an interface is a host interface or an additional bridge of this lab.
-    pub fn owns_link(&self, interface: &str) -> bool {
+    pub fn owns_interface(&self, interface: &str) -> bool {
         first_bridge_of(interface) == Some(self.bridge().as_str())
     }
 }
@@ -106,7 +106,7 @@ mod tests {
     fn interface_names_have_at_most_15_characters() {
         let names = Names::new(Path::new("/var/lib/quorate-lab"), "a-lab-with-a-rather-long-name");
         assert_eq!(names.bridge().len(), 8);
-        assert_eq!(names.link(250).len(), 15);
+        assert_eq!(names.first_interface(250).len(), 15);
         assert_eq!(names.host_interface(250, 9).len(), 15);
     }
 
@@ -123,10 +123,10 @@ mod tests {
         for foreign in ["qlab", "qlabtest", "qlab12345", "docker0", "br0", "qlabABCD", "virbr0"] {
             assert_eq!(Names::from_bridge_name(foreign), None, "{foreign}");
         }
-        assert!(names.owns_link(&names.link(1)));
-        assert!(names.owns_link(&names.host_interface(1, 2)) && names.owns_link(&names.bridge_of(2)));
-        assert!(!names.owns_link("vb-node1"));
-        assert!(!names.owns_link(&names.bridge()));
+        assert!(names.owns_interface(&names.first_interface(1)));
+        assert!(names.owns_interface(&names.host_interface(1, 2)) && names.owns_interface(&names.bridge_of(2)));
+        assert!(!names.owns_interface("vb-node1"));
+        assert!(!names.owns_interface(&names.bridge()));
     }
 
     #[test]

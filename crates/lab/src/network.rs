@@ -63,7 +63,7 @@ pub fn interfaces() -> Vec<String> {
 /// Removes the lab's bridges and remaining interfaces, if any.
 pub fn remove(names: &Names) -> Result<()> {
     let bridge = names.bridge();
-    interfaces().iter().filter(|i| names.owns_link(i) || **i == bridge).try_for_each(|i| remove_link(i))
+    interfaces().iter().filter(|i| names.owns_interface(i) || **i == bridge).try_for_each(|i| remove_link(i))
 }
 
 /// Removes an interface if it exists. The kernel removes a dead host's interface asynchronously, and until then its

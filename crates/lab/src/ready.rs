@@ -27,7 +27,7 @@ const BANNER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A host's boot progress.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Stage {
+enum BootStage {
     Launching,
     Booting,
     Listening,
@@ -43,7 +43,7 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
     let deadline = deadline + Duration::from_secs(hosts.len() as u64);
     let launch = LAUNCH_TIMEOUT + Duration::from_secs(hosts.len() as u64 / 4);
     let cgroup = Cgroup::of_lab(&names.bridge())?;
-    let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
+    let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), BootStage::Launching)).collect();
     while !waiting.is_empty() {
         for (host, cgroup, stage) in &mut waiting {
             let limit = if host.kind == HostKind::Vm { deadline.max(vm::BOOT_TIMEOUT) } else { deadline };
@@ -51,13 +51,13 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
             let reachable = !(faults::is_isolated(host, cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
             *stage = boot_stage(host, cgroup, reachable, *stage, start.elapsed() < launch);
             let why = match stage {
-                Stage::Ready => continue,
-                Stage::Dead => "it exited",
+                BootStage::Ready => continue,
+                BootStage::Dead => "it exited",
                 _ if start.elapsed() < limit => continue,
-                Stage::Launching => "its systemd did not start",
-                Stage::Booting if host.kind == HostKind::Vm => "it accepts no connection on port 22",
-                Stage::Booting => "its sshd does not listen yet",
-                Stage::Listening => "its sshd listens but sends no banner",
+                BootStage::Launching => "its systemd did not start",
+                BootStage::Booting if host.kind == HostKind::Vm => "it accepts no connection on port 22",
+                BootStage::Booting => "its sshd does not listen yet",
+                BootStage::Listening => "its sshd listens but sends no banner",
             };
             let console = Disk::of(dir, host.index).console;
             let output = fs::read_to_string(&console).unwrap_or_default();
@@ -70,7 +70,7 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
                 console,
             });
         }
-        waiting.retain(|(.., stage)| *stage != Stage::Ready);
+        waiting.retain(|(.., stage)| *stage != BootStage::Ready);
         if !waiting.is_empty() {
             thread::sleep(POLL_INTERVAL);
         }
@@ -80,16 +80,16 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
 
 /// Determines a host's boot stage. Connects to a container only once its socket table shows that sshd listens, because
 /// a packet to an unconfigured address would only be retried after a full second.
-fn boot_stage(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
+fn boot_stage(host: &HostState, cgroup: &Cgroup, reachable: bool, before: BootStage, may_launch: bool) -> BootStage {
     if !cgroup.is_populated() {
-        return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
+        return if before == BootStage::Launching && may_launch { BootStage::Launching } else { BootStage::Dead };
     }
     if host.kind != HostKind::Vm && !cgroup.init_pid().is_some_and(|leader| is_listening(leader, 22)) {
-        return Stage::Booting;
+        return BootStage::Booting;
     }
     match reachable.then(|| probe_ssh(SocketAddr::from((host.address, 22)))) {
-        None => Stage::Ready,
-        Some(Stage::Booting) if host.kind != HostKind::Vm => Stage::Listening,
+        None => BootStage::Ready,
+        Some(BootStage::Booting) if host.kind != HostKind::Vm => BootStage::Listening,
         Some(stage) => stage,
     }
 }
@@ -105,11 +105,11 @@ fn has_listener(table: &[TcpNetEntry], port: u16) -> bool {
 }
 
 /// Connects to sshd and waits for its banner.
-fn probe_ssh(address: SocketAddr) -> Stage {
-    let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) else { return Stage::Booting };
+fn probe_ssh(address: SocketAddr) -> BootStage {
+    let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) else { return BootStage::Booting };
     let mut start = [0; 4];
     let received = stream.set_read_timeout(Some(BANNER_TIMEOUT)).and_then(|()| stream.read_exact(&mut start));
-    if received.is_ok() && &start == b"SSH-" { Stage::Ready } else { Stage::Listening }
+    if received.is_ok() && &start == b"SSH-" { BootStage::Ready } else { BootStage::Listening }
 }
 
 #[cfg(test)]
@@ -130,8 +130,8 @@ mod tests {
             first.write_all(b"SSH-2.0-OpenSSH\r\n").unwrap();
             listener.accept().unwrap().0.write_all(b"Exceeded MaxStartups\r\n").unwrap();
         });
-        assert_eq!(probe_ssh(address), Stage::Ready);
-        assert_eq!(probe_ssh(address), Stage::Listening);
+        assert_eq!(probe_ssh(address), BootStage::Ready);
+        assert_eq!(probe_ssh(address), BootStage::Listening);
         server.join().unwrap();
     }
 

@@ -10,7 +10,7 @@ use crate::error::IoContext;
 pub(crate) const STATE_FILE: &str = "lab.json";
 /// The directory of snapshots. It is not a valid lab name, so it cannot collide with a lab's directory.
 const SAVED_DIR: &str = ".saved";
-const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
+const MACHINE_LOCK_FILE: &str = "/run/quorate-lab.lock";
 
 /// The state and cache directories. Tests use their own, to avoid conflicts with other labs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ impl Site {
     /// machine-wide lock, because labs of different sites also share subnets and bridge names.
     pub(crate) fn lock(&self) -> Result<[File; 2]> {
         create_dir(&self.state, 0o755)?;
-        let machine = Path::new(MACHINE_LOCK);
+        let machine = Path::new(MACHINE_LOCK_FILE);
         let file = File::create(machine).doing("cannot create", machine)?;
         file.lock().doing("cannot lock", machine)?;
         Ok([file, lock_dir(&self.state)?])
@@ -48,7 +48,7 @@ impl Site {
     }
 
     /// The directory of lab snapshots. It is removed when all labs are taken down.
-    pub fn saved(&self) -> PathBuf {
+    pub fn snapshot_dir(&self) -> PathBuf {
         self.state.join(SAVED_DIR)
     }
 

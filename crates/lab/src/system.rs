@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::derived::Recipe;
+use crate::derived_cache::Recipe;
 use crate::kernel::{self, Kernel};
-use crate::{Architecture, Error, Options, Profile, Release, Result, Site, root};
+use crate::{Architecture, Error, Options, Profile, Release, Result, Site, rootfs};
 
 const FOREIGN_ARCH_SCRIPT: &str = include_str!("foreign.sh");
 
@@ -20,30 +20,30 @@ pub(crate) struct System {
 impl System {
     /// The root filesystem, which is built now if the cache lacks it.
     pub(crate) fn root(self, site: &Site) -> Result<PathBuf> {
-        let base = root::ensure(site, self.release, self.bare)?;
-        let Some((recipe, entry)) = self.derived(site, &base) else { return Ok(base) };
+        let base = rootfs::ensure(site, self.release, self.bare)?;
+        let Some((recipe, entry)) = self.derived_root(site, &base) else { return Ok(base) };
         // Mark the cache entry as used before building it, so that no other process prunes it.
-        root::mark_used(&entry)?;
+        rootfs::mark_used(&entry)?;
         recipe.ensure(site, &entry)?;
         Ok(entry)
     }
 
     /// The kernel of a virtual machine with this system.
     pub(crate) fn kernel(self, site: &Site) -> Result<Kernel> {
-        kernel::ensure(site, &root::ensure(site, self.release, self.bare)?, self.release, self.architecture)
+        kernel::ensure(site, &rootfs::ensure(site, self.release, self.bare)?, self.release, self.architecture)
     }
 
     fn is_built(self, site: &Site) -> bool {
-        let base = root::path(site, self.release, self.bare);
-        base.is_dir() && self.derived(site, &base).is_none_or(|(_, entry)| entry.is_dir())
+        let base = rootfs::path(site, self.release, self.bare);
+        base.is_dir() && self.derived_root(site, &base).is_none_or(|(_, entry)| entry.is_dir())
     }
 
     /// The build recipe and cache path of a root filesystem derived from `base`. `None` if `base` is used unchanged.
-    fn derived(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
+    fn derived_root(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
         let Self { release, architecture, .. } = self;
         let script =
             if architecture == Architecture::NATIVE { self.profile.script()? } else { FOREIGN_ARCH_SCRIPT.to_owned() };
-        let hash = root::recipe_hash(release, &base.file_name().unwrap_or_default().to_string_lossy(), &script);
+        let hash = rootfs::recipe_hash(release, &base.file_name().unwrap_or_default().to_string_lossy(), &script);
         let doing = "adapting the lab's root filesystem";
         let recipe = Recipe { operation: doing, release, architecture, base: base.to_owned(), script };
         Some((recipe, site.cache.join(format!("root-{hash}"))))

@@ -154,7 +154,7 @@ impl Lab {
     }
 
     /// Cancels the jobs that would end a network impairment. After a manual repair, they would end the next one early.
-    pub fn cancel_heals(&self) -> Result<()> {
+    pub fn cancel_impairment_undo_jobs(&self) -> Result<()> {
         for path in self.pending_undo_jobs().iter().map(|id| job_path(&self.dir, id)) {
             let Ok(order) = File::open(&path) else { continue };
             if let Ok(UndoJob { what: Undo::Heal(Cut::Impaired { .. }), .. }) = serde_json::from_reader(&order) {

@@ -67,7 +67,7 @@ fn niceness(hosts: usize) -> String {
 }
 
 /// Joins the cgroup in the first argument, and executes the remaining arguments.
-const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
+const JOIN_CGROUP_SCRIPT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 
 /// The files of one emulated host.
 struct Files {
@@ -113,14 +113,15 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     host.networks().try_for_each(|number| network::create_tap(names, host.index, number))?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
-    let Emulator { program: emulator, hardware, threads, console, .. } = Emulator::of(state.emulation.architecture);
+    let Emulator { program: emulator, hardware, thread_mode: threads, console, .. } =
+        Emulator::of(state.emulation.architecture);
     let mut command = new_command("sh");
     command.args(["-c", LAUNCH_SCRIPT, "launch"]).args(cgroup.create()?).args([
         "--",
         &niceness(state.hosts.len()),
         emulator,
     ]);
-    command.args(["-name", &names.machine(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
+    command.args(["-name", &names.machine_name(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
     command.args(hardware).args(["-accel", &format!("tcg,thread={threads},tb-size=512")]);
     command
         .args(["-smp", &host.size.processors.to_string(), "-m", &host.size.mib.to_string(), "-kernel"])
@@ -171,7 +172,7 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
         return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: state_name, hint });
     }
     let mut command = new_command("sh");
-    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
+    command.args(["-c", JOIN_CGROUP_SCRIPT, "visit"]).arg(cgroup.create_exec_group()?);
     let known = Files::of(lab_dir, host).known_hosts;
     command.arg("ssh").arg("-i").arg(key_file(lab_dir)).args([
         "-F",

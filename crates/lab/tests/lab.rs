@@ -281,7 +281,7 @@ fn concurrent_labs_are_independent() {
 #[test]
 fn a_lab_starts_from_saved_disks() {
     let (_dir, site) = site();
-    let saved = site.saved().join("one");
+    let saved = site.snapshot_dir().join("one");
     let sh = |lab: &Lab, script: &str| lab.exec("node2", &["sh", "-c", script]).unwrap().stdout;
     // The subnet that other labs choose last, because it is briefly free between these two labs.
     let hosts = Hosts::Count(2, Some("10.89.255.0/24".parse().unwrap()));
@@ -297,7 +297,7 @@ fn a_lab_starts_from_saved_disks() {
     let inspect = "cat /root/word; ls /etc/motd /srv; cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub";
     let saved_content = sh(&first, inspect);
     assert_eq!(saved_content, format!("kept\n/srv:\nmoved\n{identity}"));
-    assert!(matches!(first.save(&site.saved().join("two")), Err(Error::CannotSave(_))));
+    assert!(matches!(first.save(&site.snapshot_dir().join("two")), Err(Error::CannotSave(_))));
 
     let from_saved = || Options { hosts: Hosts::Saved(saved.clone()), ..options(&site, "second", 0) };
     assert!(matches!(Lab::up(from_saved()), Err(Error::SubnetTaken { .. })), "its addresses are in use");
@@ -313,7 +313,7 @@ fn a_lab_starts_from_saved_disks() {
     assert_eq!(site.lab_names(), ["second"]);
     let _lock = lock_down_all();
     assert_eq!(lab::down_all(&site).unwrap(), ["second"]);
-    assert!(!site.saved().exists());
+    assert!(!site.snapshot_dir().exists());
 }
 
 #[test]
@@ -344,7 +344,7 @@ fn leftovers_of_a_killed_process_are_removed() {
         .unwrap();
     let names = Names::new(&site.state, "orphan");
     // Once the second host has its interface, the lab is partly created.
-    let has_interface = || Path::new("/sys/class/net").join(names.link(2)).exists();
+    let has_interface = || Path::new("/sys/class/net").join(names.first_interface(2)).exists();
     assert!(
         Retry::new(Duration::from_secs(300), Duration::from_millis(2)).until_true(has_interface),
         "the lab did not start"

@@ -110,7 +110,7 @@ fn check_vm_commands_and_faults(vm_architecture: Architecture) {
     assert_eq!(unflushed("node2"), "1048576", "a container's page cache is this machine's");
 
     // Removal leaves nothing behind.
-    let link = Path::new("/sys/class/net").join(Names::new(&site.state, "emulated").link(1));
+    let link = Path::new("/sys/class/net").join(Names::new(&site.state, "emulated").first_interface(1));
     assert!(link.exists());
     drop(lab);
     assert!(!link.exists() && !site.lab_dir("emulated").exists());

@@ -409,7 +409,7 @@ mod tests {
             name: "whole".to_owned(),
             ok: true,
             note: None,
-            readings: [(wire::registry::SERVED.to_owned(), "0".to_owned())].into(),
+            readings: [(wire::registry::SERVED_GENERATION.to_owned(), "0".to_owned())].into(),
             took_ms: 0,
         };
         let reports = std::collections::BTreeMap::from([(model::HostName::from("node1"), vec![report])]);

@@ -17,5 +17,5 @@ pub struct Console {
 impl Console {
     pub const DEFAULT_PORT: u16 = 9350;
     /// The name of the console's generated password among the cluster's secrets.
-    pub const PASSWORD: &str = "console/password";
+    pub const PASSWORD_SECRET: &str = "console/password";
 }

@@ -33,7 +33,7 @@ pub struct Install {
 impl Install {
     /// The default version of Helm. Quorate needs the post-renderers of version 4, which also receive hooks.
     pub const DEFAULT_HELM_VERSION: Version = Version(4, 2, 0);
-    pub const TIMEOUT_S: u64 = 1800;
+    pub const DEFAULT_TIMEOUT_S: u64 = 1800;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

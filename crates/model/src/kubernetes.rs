@@ -93,13 +93,13 @@ impl Kubernetes {
     pub const MINORS: RangeInclusive<u32> = 20..=37;
     pub const PORT: u16 = 6443;
     pub const KUBELET_PORT: u16 = 10250;
-    pub const CONTROLLERS_PORT: u16 = 10257;
+    pub const CONTROLLER_MANAGER_PORT: u16 = 10257;
     pub const SCHEDULER_PORT: u16 = 10259;
     /// The pod failover time of new clusters, which is also the minimum.
-    pub const FAILOVER_S: u64 = 60;
+    pub const DEFAULT_FAILOVER_S: u64 = 60;
     /// The official sources of the Kubernetes binaries and images.
     pub const BINARIES_URL: &str = "https://dl.k8s.io/release";
-    pub const IMAGES: &str = "registry.k8s.io";
+    pub const DEFAULT_IMAGE_REPOSITORY: &str = "registry.k8s.io";
 
     /// The roles of the hosts that run pods. Rainbond's gateways and builders are pods too.
     pub fn worker_roles(platform: Option<Platform>) -> &'static [Role] {

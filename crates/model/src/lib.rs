@@ -6,6 +6,7 @@
 
 mod availability;
 mod backup;
+mod bootstrap;
 mod capability;
 mod charset;
 mod check;
@@ -28,9 +29,7 @@ mod platform;
 mod preset;
 mod problem;
 mod raw;
-mod registry;
 pub mod reserved;
-mod scanner;
 mod schema;
 mod service;
 mod service_network;
@@ -45,9 +44,11 @@ mod units;
 mod upstream;
 mod values;
 mod yaml;
+mod yaml_errors;
 
 pub use availability::{Availabilities, Availability};
 pub use backup::{Backup, BackupDestination, FilesBackup, Schedule, Snapshots};
+pub use bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 pub use capability::Capability;
 pub use charset::Charset;
 pub use check::is_database_name;
@@ -68,7 +69,6 @@ pub use platform::{InstallationMedia, Platform, PlatformKind, bootstrap_ports};
 pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
 pub use raw::one_or_more;
-pub use registry::{Bootstrap, BootstrapDns, DnsServer};
 pub use schema::schema;
 pub use service::{
     ACCOUNT_SECRET, BackendTls, BackendTrust, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount,

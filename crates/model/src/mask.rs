@@ -7,10 +7,10 @@ use crate::problem::Problem;
 use crate::typos::source::Source;
 
 /// The keys of a secret source.
-const SOURCES: [&str; 3] = ["env", "file", "prompt"];
+const SECRET_SOURCE_KEYS: [&str; 3] = ["env", "file", "prompt"];
 
 /// Lower-case prefixes of keys whose values are secrets.
-const SECRET_KEYS: [&str; 12] = [
+const SECRET_KEY_PREFIXES: [&str; 12] = [
     "pass",
     "pwd",
     "api_key",
@@ -26,7 +26,7 @@ const SECRET_KEYS: [&str; 12] = [
 ];
 
 /// Additional prefixes under `notify`, because chat bots and mail providers have their own terms for secrets.
-const NOTIFY_SECRET_KEYS: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
+const NOTIFY_SECRET_KEY_PREFIXES: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
 
 /// Replaces every likely secret with `*`, byte for byte, so that offsets stay valid.
 #[must_use]
@@ -117,7 +117,8 @@ fn mask(text: &str) -> String {
         notify = notify
             .filter(|at| indent > *at || !is_content_line)
             .or(lower.trim_start().starts_with("notify:").then_some(indent));
-        let key_prefixes = [&SECRET_KEYS[..], if notify.is_some() { &NOTIFY_SECRET_KEYS } else { &[] }].concat();
+        let key_prefixes =
+            [&SECRET_KEY_PREFIXES[..], if notify.is_some() { &NOTIFY_SECRET_KEY_PREFIXES } else { &[] }].concat();
         let secret_start = |from| secret_start(&lower, from, &key_prefixes);
         let mut done = 0;
         // A webhook URL is a credential.
@@ -207,7 +208,7 @@ fn is_source(entry: &str) -> bool {
     let name = entry.strip_prefix("env:").and_then(|rest| rest.split(['}', ',']).next()?.split(" #").next());
     let is_invalid_name =
         |name: &str| !name.trim().trim_matches(['"', '\'']).chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-    SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(is_invalid_name)
+    SECRET_SOURCE_KEYS.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(is_invalid_name)
 }
 
 /// The range of the password in `scheme://user:password@host`. The scheme is optional.

@@ -7,6 +7,7 @@
 //! keys of which validation requires exactly one.
 
 mod backup;
+mod bootstrap;
 mod console;
 mod control_plane;
 mod database;
@@ -17,7 +18,6 @@ mod load_balancing;
 mod node_sources;
 mod notify;
 mod platform;
-mod registry;
 mod service;
 mod storage;
 mod time;
@@ -25,6 +25,7 @@ mod time;
 use std::collections::BTreeMap;
 
 pub(crate) use backup::*;
+pub(crate) use bootstrap::{Bootstrap, BootstrapDns};
 pub(crate) use console::Console;
 pub(crate) use control_plane::{Audit, KubeComponent, Oidc};
 pub(crate) use database::*;
@@ -36,7 +37,6 @@ pub(crate) use load_balancing::{Lvs, Tls};
 pub(crate) use node_sources::{ImageRegistry, Upstream};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
-pub(crate) use registry::{Bootstrap, BootstrapDns};
 use schemars::JsonSchema;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};

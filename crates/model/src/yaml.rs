@@ -11,7 +11,7 @@ use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
 use serde_saphyr::{Error, ExternalMessageSource, Location, Spanned};
 
 use crate::problem::{Problem, Span};
-use crate::{codes, scanner, suggest};
+use crate::{codes, suggest, yaml_errors};
 
 /// Largest file that is read, in bytes: a hundred hosts need about 20 KiB.
 pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
@@ -216,7 +216,7 @@ fn problem(error: &Error, text: &str) -> Problem {
         Error::UnknownAnchor { .. } => codes::YAML_ALIAS.at(place),
         Error::ExternalMessage { source, .. } => {
             let detail = match source.as_ref() {
-                ExternalMessageSource::Parser(error) => scanner::error_keyword(error.kind()),
+                ExternalMessageSource::Parser(error) => yaml_errors::error_keyword(error.kind()),
                 _ => "other",
             };
             codes::YAML_SYNTAX.at(place).arg("detail", detail)
@@ -293,13 +293,13 @@ fn suggested_value(kind: &str, written: &str) -> Option<String> {
             let words: Vec<&str> = written.split([',', ' ']).filter(|w| !w.is_empty()).collect();
             Some(format!("[{}]", words.join(", ")))
         }
-        "number" => decimal(written),
+        "number" => normalize_decimal(written),
         _ => None,
     }
 }
 
 /// Normalises a number that has leading zeros or underscores.
-pub(crate) fn decimal(written: &str) -> Option<String> {
+pub(crate) fn normalize_decimal(written: &str) -> Option<String> {
     let digits = written.replace('_', "");
     let number = digits.trim_start_matches('0');
     let number = if number.is_empty() { "0" } else { number };

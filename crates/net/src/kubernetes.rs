@@ -12,7 +12,7 @@ use crate::{http, mtls, sanitize_line, web};
 const PAGE_ITEMS: usize = 500;
 /// The maximum response size. It must fit a page of nodes, including their image lists.
 const MAX_BODY: u64 = 64 << 20;
-pub const SYSTEM_CONFIG_MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
+pub const SYSTEM_CONFIG_MAPS_PATH: &str = "/api/v1/namespaces/kube-system/configmaps";
 
 #[derive(Clone)]
 pub struct Api {
@@ -146,12 +146,12 @@ impl Api {
     pub fn write_config_map(&self, name: &str, text: &str) -> Result<(), Note> {
         let map =
             json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name }, "data": { "value": text } });
-        self.apply(&format!("{SYSTEM_CONFIG_MAPS}/{name}"), &map)
+        self.apply(&format!("{SYSTEM_CONFIG_MAPS_PATH}/{name}"), &map)
     }
 
     pub fn read_config_map(&self, name: &str) -> Result<Option<String>, Note> {
         Ok(self
-            .get(&format!("{SYSTEM_CONFIG_MAPS}/{name}"))?
+            .get(&format!("{SYSTEM_CONFIG_MAPS_PATH}/{name}"))?
             .and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
     }
 }

@@ -8,7 +8,7 @@ use ureq::tls::{Certificate, ClientCert, PemItem, PrivateKey, RootCerts, TlsConf
 use crate::http;
 
 /// A client that authenticates with `chain` and `key`, and trusts only `roots`. `timeout` is the default per request.
-pub fn connect(
+pub fn new_client(
     roots: &[Certificate<'static>],
     chain: &[Certificate<'static>],
     key: PrivateKey<'static>,

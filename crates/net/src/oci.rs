@@ -6,16 +6,16 @@ use serde::{Deserialize, Serialize};
 use wire::registry::{Digest, Image};
 use wire::{Architecture, Note, code};
 
-pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
-pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
+pub const INDEX_MEDIA_TYPE: &str = "application/vnd.oci.image.index.v1+json";
+pub const MANIFEST_MEDIA_TYPE: &str = "application/vnd.oci.image.manifest.v1+json";
 /// The config media type of the manifest whose layers are a bundle's files.
 pub const FILES_MEDIA_TYPE: &str = "application/vnd.quorate.files.v1+json";
 /// Annotation keys for an image's name in an OCI layout, and for a file's path.
 pub const NAME_ANNOTATION: &str = "org.opencontainers.image.ref.name";
 pub const TITLE_ANNOTATION: &str = "org.opencontainers.image.title";
 /// Annotations of a bundle's index.
-pub const CREATED: &str = "dev.quorate.created";
-pub const PLATFORMS: &str = "dev.quorate.platforms";
+pub const CREATED_ANNOTATION: &str = "dev.quorate.created";
+pub const PLATFORMS_ANNOTATION: &str = "dev.quorate.platforms";
 /// Size limits: for an image manifest, as in registries, and for an index or the manifest of all files.
 pub const MAX_MANIFEST_BYTES: u64 = 4 << 20;
 pub const MAX_INDEX_BYTES: u64 = 64 << 20;
@@ -94,7 +94,8 @@ impl std::fmt::Display for Platform {
 /// Normalizes a platform to its OCI name. Also accepts the architecture names of `uname`.
 pub fn normalize_platform(written: &str) -> String {
     let written = written.trim().to_ascii_lowercase();
-    let name = Architecture::ALL.into_iter().fold(written, |name, known| name.replace(known.name(), known.debian()));
+    let name =
+        Architecture::ALL.into_iter().fold(written, |name, known| name.replace(known.name(), known.debian_name()));
     if name.contains('/') { name } else { format!("linux/{name}") }
 }
 
@@ -110,7 +111,7 @@ impl Manifest {
     pub fn for_image(config: Descriptor, layers: Vec<Descriptor>) -> Self {
         Self {
             schema_version: 2,
-            media_type: MANIFEST.to_owned(),
+            media_type: MANIFEST_MEDIA_TYPE.to_owned(),
             config: Some(config),
             layers: Some(layers),
             ..Self::default()
@@ -136,8 +137,8 @@ impl Manifest {
     /// The media type, which is inferred if the field is missing.
     pub fn effective_media_type(&self) -> &str {
         match (self.media_type.as_str(), &self.manifests) {
-            ("", Some(_)) => INDEX,
-            ("", None) => MANIFEST,
+            ("", Some(_)) => INDEX_MEDIA_TYPE,
+            ("", None) => MANIFEST_MEDIA_TYPE,
             (declared, _) => declared,
         }
     }

@@ -8,7 +8,9 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use ureq::Body;
 use ureq::http::Response;
-use wire::registry::{ANONYMOUS, DaemonStatus, Digest, GENERATION, Generation, STATUS, Service, UPLOADS, Uploads};
+use wire::registry::{
+    ANONYMOUS, DaemonStatus, Digest, GENERATION_FILENAME, Generation, STATUS_FILENAME, Service, UPLOADS_FILE, Uploads,
+};
 use wire::{Note, code};
 
 use super::oci::{MAX_INDEX_BYTES, MAX_MANIFEST_BYTES};
@@ -30,12 +32,12 @@ pub struct Client {
 
 /// The state that a bootstrap host reports.
 #[derive(Clone, Debug, PartialEq)]
-pub struct PeerFacts {
+pub struct BootstrapHostState {
     pub status: DaemonStatus,
     pub generation: Option<Generation>,
 }
 
-impl PeerFacts {
+impl BootstrapHostState {
     pub fn generation_number(&self) -> u64 {
         self.generation.as_ref().map_or(0, |generation| generation.number)
     }
@@ -95,14 +97,14 @@ impl Client {
         Ok(self.body(&format!("quorate/{name}"), None)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 
-    pub fn query_state(&self) -> Result<PeerFacts, Note> {
+    pub fn query_state(&self) -> Result<BootstrapHostState, Note> {
         // The status is read first, so that it is never newer than the active generation.
-        let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_DAEMON))?;
-        Ok(PeerFacts { status, generation: self.json(GENERATION)? })
+        let status = self.json(STATUS_FILENAME)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_DAEMON))?;
+        Ok(BootstrapHostState { status, generation: self.json(GENERATION_FILENAME)? })
     }
 
     /// Checks that the host serves one sample of each kind of content. `seen` comes from [`Self::query_state`].
-    pub fn check_serving(&self, seen: &PeerFacts) -> Result<(), Note> {
+    pub fn check_serving(&self, seen: &BootstrapHostState) -> Result<(), Note> {
         if seen.status.behind {
             let note = Note::new(code::BOOTSTRAP_BEHIND).with("host", &seen.status.host);
             return Err(note.with("has", seen.generation_number()).with("newest", seen.status.newest));
@@ -124,7 +126,7 @@ impl Client {
     ///
     /// # Errors
     /// If any request fails.
-    pub fn fetch(&self) -> Result<PeerFacts, Note> {
+    pub fn query_and_check(&self) -> Result<BootstrapHostState, Note> {
         let seen = self.query_state()?;
         match self.check_serving(&seen) {
             // Another generation may have been activated in between.
@@ -137,7 +139,7 @@ impl Client {
 
     /// The file that lists the host's uploads, if it has one.
     pub fn upload_list(&self) -> Result<Option<Vec<u8>>, Note> {
-        let path = format!("quorate/{UPLOADS}");
+        let path = format!("quorate/{UPLOADS_FILE}");
         let mut response = self.get(&path, None)?;
         match response.status().as_u16() {
             200 => {

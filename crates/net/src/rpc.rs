@@ -5,7 +5,7 @@ use std::io::{self, Read, Write};
 /// Marks the last fragment of a record. All records here have a single fragment.
 const LAST_FRAGMENT: u32 = 1 << 31;
 /// The maximum size of a received record.
-const MAX_RECORD: u32 = 1 << 16;
+const MAX_RECORD_BYTES: u32 = 1 << 16;
 /// The words after a reply's XID: `REPLY`, `MSG_ACCEPTED`, an empty verifier and `SUCCESS`.
 const SUCCESS_REPLY: [u32; 5] = [1, 0, 0, 0, 0];
 
@@ -33,7 +33,7 @@ fn receive(stream: &mut impl Read) -> io::Result<[u32; 6]> {
     let mut mark = [0; 4];
     stream.read_exact(&mut mark)?;
     let mut record = Vec::new();
-    stream.take((u32::from_be_bytes(mark) & !LAST_FRAGMENT).min(MAX_RECORD).into()).read_to_end(&mut record)?;
+    stream.take((u32::from_be_bytes(mark) & !LAST_FRAGMENT).min(MAX_RECORD_BYTES).into()).read_to_end(&mut record)?;
     let first: Vec<u32> = record.as_chunks().0.iter().take(6).map(|word| u32::from_be_bytes(*word)).collect();
     first.try_into().map_err(|_| io::ErrorKind::InvalidData.into())
 }

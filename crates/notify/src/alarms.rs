@@ -19,13 +19,13 @@ const OUTAGE_HOLD_S: u64 = 15;
 const REBOOT_HOLD_S: u64 = 60;
 /// The maximum number of hosts that one line lists.
 const MAX_LISTED_HOSTS: usize = 20;
-const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
-const PROBE_OK: &str = "quorate_probe_ok";
+const MAINTENANCE_ALERT: &str = "QuorateHostInMaintenance";
+const PROBE_OK_METRIC: &str = "quorate_probe_ok";
 
 /// Reading alerts that mean that clients are not served.
 const OUTAGES: [&str; 2] = [code::REPLICATION_NO_PRIMARY, "service-inactive"];
 /// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
-const AUXILIARY: [&str; 2] = ["notify-down", "watchdog-down"];
+const AUXILIARY_DAEMON_ALERTS: [&str; 2] = ["notify-down", "watchdog-down"];
 /// Reading alerts for which `status` prints a remark but still reports a healthy cluster.
 const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
 /// Reading alerts that fire whenever their member or its group is down.
@@ -49,7 +49,7 @@ pub struct Alarm {
     /// The alarm's line in a notification, unless another line covers it.
     note: Option<Note>,
     /// The name and value of an argument of `note`. Alarms with the same note share a line that lists their values.
-    listed: Option<(&'static str, String)>,
+    list_argument: Option<(&'static str, String)>,
 }
 
 impl Alarm {
@@ -70,14 +70,14 @@ pub struct Evaluator<'c> {
     /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
     /// The names of the alarms for members and ports that the next configuration removes.
-    retired: BTreeSet<String>,
+    silenced: BTreeSet<String>,
 }
 
 impl<'c> Evaluator<'c> {
     pub fn new(cluster: &'c Cluster, established: BTreeSet<String>) -> Result<Self, Error> {
         // Use the conditions without maintenance silences, because `Round` handles maintenance for each host.
         let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
-        errors.into_iter().next().map_or(Ok(Self { cluster, rules, established, retired: BTreeSet::new() }), Err)
+        errors.into_iter().next().map_or(Ok(Self { cluster, rules, established, silenced: BTreeSet::new() }), Err)
     }
 
     /// Silences the members and ports that `next` removes. They can stop long before `apply` restarts this notifier.
@@ -86,7 +86,7 @@ impl<'c> Evaluator<'c> {
             let ports = components::published(cluster);
             alerts(cluster).iter().map(Alert::name).chain(ports.iter().map(port_alarm_name)).collect()
         };
-        self.retired = &names(self.cluster) - &names(next);
+        self.silenced = &names(self.cluster) - &names(next);
     }
 
     /// Returns the firing alarms. `changing` means that an `apply` is unfinished.
@@ -96,7 +96,7 @@ impl<'c> Evaluator<'c> {
             cluster: self.cluster,
             metrics,
             changing,
-            previous,
+            previously_established: previous,
             established: BTreeSet::new(),
             down: BTreeSet::new(),
             alarms: Alarms::new(),
@@ -113,7 +113,7 @@ impl<'c> Evaluator<'c> {
         for (alert, firing) in &readings {
             round.check_reading(alert, firing);
         }
-        round.alarms.retain(|name, _| !self.retired.contains(name));
+        round.alarms.retain(|name, _| !self.silenced.contains(name));
         self.established = round.established;
         round.alarms
     }
@@ -128,7 +128,7 @@ struct Round<'a> {
     cluster: &'a Cluster,
     metrics: &'a Metrics,
     changing: bool,
-    previous: BTreeSet<String>,
+    previously_established: BTreeSet<String>,
     established: BTreeSet<String>,
     /// The components whose `Lost` alert fires.
     down: BTreeSet<String>,
@@ -141,13 +141,13 @@ impl Round<'_> {
     }
 
     fn is_healthy(&self, component: &str, host: &HostName) -> bool {
-        let probes = self.metrics.values(PROBE_OK, &[("component", component), (INSTANCE, host.as_str())]);
+        let probes = self.metrics.values(PROBE_OK_METRIC, &[("component", component), (INSTANCE, host.as_str())]);
         !probes.is_empty() && probes.iter().all(|ok| *ok > 0.0)
     }
 
     /// Records the state of an outage condition. Returns whether its subject is still being deployed.
     fn track(&mut self, condition: String, fires: bool) -> bool {
-        let established = !fires || self.previous.contains(&condition);
+        let established = !fires || self.previously_established.contains(&condition);
         self.established.extend(established.then_some(condition));
         self.changing && !established
     }
@@ -156,7 +156,8 @@ impl Round<'_> {
         if deploying {
             // Use another name, so that the outage is still reported if it outlasts the change.
             let note = Some(Note::new("event-deploying"));
-            let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_HOLD_S), note, listed: None };
+            let alarm =
+                Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_HOLD_S), note, list_argument: None };
             self.alarms.insert("QuorateDeploying".to_owned(), alarm);
         } else {
             self.alarms.insert(name, alarm);
@@ -166,8 +167,8 @@ impl Round<'_> {
     /// Records that maintenance of this host degrades the cluster, which causes no message by itself.
     fn raise_maintenance(&mut self, host: &str) {
         let (note, listed) = (Some(Note::new("event-maintenance")), Some(("hosts", host.to_owned())));
-        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note, listed };
-        self.alarms.insert(format!("{IN_MAINTENANCE}:{host}"), alarm);
+        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note, list_argument: listed };
+        self.alarms.insert(format!("{MAINTENANCE_ALERT}:{host}"), alarm);
     }
 
     fn check_members(&mut self, members: &[(&Alert, bool)]) {
@@ -202,7 +203,7 @@ impl Round<'_> {
             let listed = Some(("hosts", host.to_string()));
             self.raise(
                 format!("QuorateHostUnreachable:{host}"),
-                Alarm { severity: Severity::Degraded, hold_s, note: Some(note), listed },
+                Alarm { severity: Severity::Degraded, hold_s, note: Some(note), list_argument: listed },
                 false,
             );
         }
@@ -211,7 +212,7 @@ impl Round<'_> {
     fn member_alarm(&self, alert: &Alert) -> Alarm {
         let mut failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
         let explained = failed.all(|host| !self.metrics.responds(host) || self.in_maintenance(host.as_str()));
-        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), listed: None };
+        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), list_argument: None };
         match alert.level {
             _ if alert.outage => {
                 Alarm { severity: Severity::Outage, hold_s: Some(alert.hold_s.max(OUTAGE_HOLD_S)), ..alarm }
@@ -220,7 +221,7 @@ impl Round<'_> {
             Level::Lost => alarm,
             Level::NoMargin => Alarm {
                 note: Some(Note::new("event-no-margin")),
-                listed: Some(("componentList", alert.component.clone())),
+                list_argument: Some(("componentList", alert.component.clone())),
                 ..alarm
             },
             Level::Reduced => Alarm { note: None, ..alarm },
@@ -234,21 +235,25 @@ impl Round<'_> {
             let worked = |port: &&u16| {
                 let name = components::listener_probe_name(endpoint, **port);
                 let count = |metric| metrics.values(metric, &[("name", name.as_str())]).len();
-                count(PROBE_OK) > count("quorate_probe_awaited")
+                count(PROBE_OK_METRIC) > count("quorate_probe_awaited")
             };
             let installed = || 2 * endpoint.ports.iter().filter(worked).count() > endpoint.ports.len();
             endpoint.ports_by == Owner::Quorate || (worked(&&address.port) && installed())
         };
         for published in components::published(self.cluster).into_iter().filter(expected) {
-            let results = metrics.values(PROBE_OK, &[("name", published.probe.name.as_str())]);
+            let results = metrics.values(PROBE_OK_METRIC, &[("name", published.probe.name.as_str())]);
             let (name, reached) = (port_alarm_name(&published), results.iter().any(|ok| *ok > 0.0));
             let deploying = self.track(name.clone(), !reached);
             if !reached && !results.is_empty() {
                 let note = Note::new("event-unreached")
                     .with("endpoint", &published.endpoint.name)
                     .with("address", &published.address);
-                let alarm =
-                    Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_HOLD_S), note: Some(note), listed: None };
+                let alarm = Alarm {
+                    severity: Severity::Outage,
+                    hold_s: Some(OUTAGE_HOLD_S),
+                    note: Some(note),
+                    list_argument: None,
+                };
                 self.raise(name, alarm, deploying);
             }
         }
@@ -270,8 +275,8 @@ impl Round<'_> {
             REBOOT_HOLD_S
         });
         // A daemon that `apply` removes from a host can stop long before the agent there stops probing it.
-        let hold_s = (!(self.changing && AUXILIARY.contains(&id.as_str()))).then_some(hold_s);
-        let without_line = Alarm { severity, hold_s: None, note: None, listed: None };
+        let hold_s = (!(self.changing && AUXILIARY_DAEMON_ALERTS.contains(&id.as_str()))).then_some(hold_s);
+        let without_line = Alarm { severity, hold_s: None, note: None, list_argument: None };
         for labels in firing.keys() {
             self.raise(alert.name(), without_line.clone(), deploying);
             let (host, component) =
@@ -291,7 +296,7 @@ impl Round<'_> {
             let note = if host.is_some() { Note::new("event-reading-on") } else { Note::new("event-reading") };
             let note = Some(note.with("component", component).with("watch", &id));
             let listed = host.map(|host| ("hosts", host.clone()));
-            self.raise(name.join(":"), Alarm { severity, hold_s, note, listed }, deploying);
+            self.raise(name.join(":"), Alarm { severity, hold_s, note, list_argument: listed }, deploying);
         }
     }
 
@@ -317,7 +322,7 @@ pub fn message_lines(alarms: &Alarms) -> Vec<Note> {
         groups
             .entry((note.code != code::EVENT_SILENT, std::cmp::Reverse(alarm.severity), note))
             .or_default()
-            .extend(&alarm.listed);
+            .extend(&alarm.list_argument);
     }
     let mut lines = Vec::new();
     for ((.., note), listed) in groups {
@@ -330,7 +335,7 @@ pub fn message_lines(alarms: &Alarms) -> Vec<Note> {
         let names: Vec<_> = alarms.keys().map(String::as_str).collect();
         lines.push(Note::new("event-alerts").with("alerts", names.join(", ")));
     }
-    if alarms.keys().any(|name| name.starts_with(IN_MAINTENANCE)) && alarms.values().all(|a| a.hold_s.is_none()) {
+    if alarms.keys().any(|name| name.starts_with(MAINTENANCE_ALERT)) && alarms.values().all(|a| a.hold_s.is_none()) {
         lines.push(Note::new("event-only-maintenance"));
     }
     lines.extend((!alarms.is_empty()).then(|| Note::new("event-advice")));

@@ -228,7 +228,7 @@ fn a_recovery_during_maintenance_lists_the_host_in_maintenance() {
 
 #[test]
 fn a_symptom_without_a_cause_is_listed_by_its_alert_name() {
-    let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, listed: None };
+    let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, list_argument: None };
     let alarms = Alarms::from([("QuorateVipUnreached".to_owned(), symptom)]);
     assert_eq!(message_lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
 }

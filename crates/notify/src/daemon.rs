@@ -9,7 +9,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
-use components::notify::{Config, DELIVERY_ERROR_FILE, ESTABLISHED_ALERTS_FILE, LEDGER, notifiers, secret_file};
+use components::notify::{
+    Config, DELIVERY_ERROR_FILE, ESTABLISHED_ALERTS_FILE, EVENT_LOG_FILE, notifiers, secret_file,
+};
 use model::{Cluster, HostName};
 use secret::Secret;
 use serde::Serialize;
@@ -27,7 +29,7 @@ use crate::{Error, loop_prevention};
 /// The interval between two rounds.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Seconds for which a cluster that was never healthy counts as being in its first deployment.
-const DEPLOYING_S: u64 = 600;
+const FIRST_DEPLOYMENT_GRACE_S: u64 = 600;
 /// Seconds after which a changed secret is assumed to have reached every notifier.
 const SECRET_PROPAGATION_S: i64 = 10;
 /// An unfinished run that is older than this counts as abandoned.
@@ -58,7 +60,7 @@ pub fn run(
     let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::HostNotConfigured)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
     // A lost or damaged ledger is restored from the other notifiers.
-    let ledger: Ledger = load(LEDGER);
+    let ledger: Ledger = load(EVENT_LOG_FILE);
     let published = Arc::new(Mutex::new(ledger.clone()));
     let served = Arc::clone(&published);
     std::thread::spawn(move || peers::serve(&listener, &served));
@@ -193,7 +195,7 @@ impl Notifier<'_> {
                 || predates_secrets(event)
         });
         let due = match last {
-            None => alarms.is_empty() || (alarms_changed && !changing) || running_s >= DEPLOYING_S,
+            None => alarms.is_empty() || (alarms_changed && !changing) || running_s >= FIRST_DEPLOYMENT_GRACE_S,
             Some(event) => alarms_changed || (needs_test_message && alarms.keys().eq(&event.alerts)),
         };
         let (cluster, severity) = (self.sender.cluster, alarms.values().map(|alarm| alarm.severity).max());
@@ -219,7 +221,7 @@ impl Notifier<'_> {
         if *published != self.ledger {
             published.clone_from(&self.ledger);
             drop(published);
-            save(LEDGER, &self.ledger);
+            save(EVENT_LOG_FILE, &self.ledger);
         }
     }
 }

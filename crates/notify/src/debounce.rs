@@ -19,7 +19,7 @@ pub struct Debouncer {
     /// The start time of each firing alarm.
     firing: HoldTimers<String, u64>,
     /// The time at which each reported alarm cleared.
-    cleared: BTreeMap<String, u64>,
+    cleared_at_s: BTreeMap<String, u64>,
     /// Alarms that last fired without a line in a notification. Their end is reported only once all alarms clear.
     without_line: BTreeSet<String>,
     /// The current alarms, and the time at which that set last changed.
@@ -32,7 +32,7 @@ impl Debouncer {
     pub fn should_notify(&mut self, alarms: &Alarms, notified: &BTreeSet<String>, now_s: u64) -> bool {
         self.firing.update(alarms.keys().cloned(), now_s);
         self.due.update(alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_some()).map(|(name, _)| name.clone()), now_s);
-        self.cleared.retain(|name, _| notified.contains(name) && !alarms.contains_key(name));
+        self.cleared_at_s.retain(|name, _| notified.contains(name) && !alarms.contains_key(name));
         self.without_line.retain(|name| notified.contains(name) && !alarms.contains_key(name));
         if !alarms.keys().eq(&self.steady.0) {
             self.steady = (alarms.keys().cloned().collect(), now_s);
@@ -46,7 +46,7 @@ impl Debouncer {
         for name in
             notified.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.without_line.contains(*name))
         {
-            let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
+            let clear_s = now_s - *self.cleared_at_s.entry(name.clone()).or_insert(now_s);
             is_due |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;
         }
         is_due

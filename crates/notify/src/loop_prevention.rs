@@ -5,7 +5,7 @@ use model::{Channel, Cluster};
 use crate::alarms::Alarms;
 use crate::ledger::Ledger;
 
-const UNDELIVERED: &str = "QuorateNotifyUndelivered";
+const UNDELIVERED_ALERT: &str = "QuorateNotifyUndelivered";
 
 /// Removes the alarm about undelivered messages if it must not cause another message.
 pub fn suppress(alarms: &mut Alarms, cluster: &Cluster, ledger: &Ledger) {
@@ -13,8 +13,8 @@ pub fn suppress(alarms: &mut Alarms, cluster: &Cluster, ledger: &Ledger) {
     let destinations: usize = channels.map(|c| if let Channel::Email(email) = c { email.to.len() } else { 1 }).sum();
     // A single destination would get the alarm only after it has recovered. A channel that accepts the alarm but
     // rejects its resolved notification, as a keyword filter can, would cause an endless loop of both.
-    if destinations < 2 || ledger.last_only_cleared(UNDELIVERED) {
-        alarms.remove(UNDELIVERED);
+    if destinations < 2 || ledger.last_only_cleared(UNDELIVERED_ALERT) {
+        alarms.remove(UNDELIVERED_ALERT);
     }
 }
 
@@ -41,7 +41,7 @@ mod tests {
         metrics.record([("node1".into(), "quorate_probe_ok{component=\"notify\",name=\"delivers\"} 0".to_owned())], 0);
         let mut alarms = Evaluator::new(&cluster, BTreeSet::new()).unwrap().alarms(&metrics, false);
         suppress(&mut alarms, &cluster, &ledger);
-        alarms.contains_key(UNDELIVERED)
+        alarms.contains_key(UNDELIVERED_ALERT)
     }
 
     fn email(to: &str) -> String {
@@ -59,13 +59,13 @@ mod tests {
     #[test]
     fn a_rejected_resolved_notification_does_not_refire_the_delivery_alert() {
         let cases: [(&[&[&str]], bool); 6] = [
-            (&[&[], &[UNDELIVERED]], true),
-            (&[&[UNDELIVERED], &[]], false),
-            (&[&[UNDELIVERED, "Disk"], &["Disk"]], false),
-            (&[&[UNDELIVERED, "Disk"], &[]], true),
-            (&[&[UNDELIVERED], &[], &["Disk"]], true),
+            (&[&[], &[UNDELIVERED_ALERT]], true),
+            (&[&[UNDELIVERED_ALERT], &[]], false),
+            (&[&[UNDELIVERED_ALERT, "Disk"], &["Disk"]], false),
+            (&[&[UNDELIVERED_ALERT, "Disk"], &[]], true),
+            (&[&[UNDELIVERED_ALERT], &[], &["Disk"]], true),
             // The test message for a new URL.
-            (&[&[UNDELIVERED], &[], &[]], true),
+            (&[&[UNDELIVERED_ALERT], &[], &[]], true),
         ];
         let channels = format!("{HOOK}, {}", email("a@example.com"));
         for (history, expected) in cases {

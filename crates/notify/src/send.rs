@@ -34,12 +34,12 @@ pub fn is_url(url: &Secret) -> bool {
 struct DeliveryError {
     why: String,
     /// The channel rejected the content, for example because of a missing keyword or a forbidden word.
-    refused: bool,
+    is_content_rejected: bool,
 }
 
 impl<T: ToString> From<T> for DeliveryError {
     fn from(why: T) -> Self {
-        Self { why: why.to_string(), refused: false }
+        Self { why: why.to_string(), is_content_rejected: false }
     }
 }
 
@@ -84,7 +84,7 @@ impl Sender<'_> {
             while let Some(event) =
                 own.oldest_pending(channel.name()).filter(|_| start.elapsed() < BACKLOG_WINDOW).cloned()
             {
-                if let Err(DeliveryError { why: error, refused }) = send(&event, &mut own.mail) {
+                if let Err(DeliveryError { why: error, is_content_rejected: refused }) = send(&event, &mut own.mail) {
                     // A permanently rejected event must not hide an outage. The latest event lists all firing alerts.
                     let latest =
                         own.substitute(channel.name()).filter(|_| refused && start.elapsed() < SUBSTITUTE_WINDOW);
@@ -164,7 +164,7 @@ impl Sender<'_> {
                         }
                         DeliveryError {
                             why: smtp::with_remedy(error.to_string()),
-                            refused: error.is::<ContentRejected>(),
+                            is_content_rejected: error.is::<ContentRejected>(),
                         }
                     },
                 )
@@ -196,7 +196,7 @@ fn post(
     let text = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().unwrap_or_default();
     let status = response.status().as_u16();
     rejection_error(kind, status, &text)
-        .map_or(Ok(()), |why| Err(DeliveryError { why, refused: !is_retryable(status, &text) }))
+        .map_or(Ok(()), |why| Err(DeliveryError { why, is_content_rejected: !is_retryable(status, &text) }))
 }
 
 fn send_mail(

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use runner::Report;
-use runner::actions::registry::{PushRequest, Survey};
+use runner::actions::registry::{PairStatus, PushRequest};
 use serde::Serialize;
 
 use crate::cluster_file::ClusterFile;
@@ -23,7 +23,7 @@ pub enum Outcome {
     Cancelled,
     Removed(Box<Removed>),
     /// The last phase was the push of a bundle.
-    Pushed(Box<Report>, Box<Survey>),
+    Pushed(Box<Report>, Box<PairStatus>),
 }
 
 /// Applies the file. A file that drops hosts is refused; see [`apply_removing_hosts`].
@@ -70,7 +70,7 @@ pub async fn apply_from_bundle(
     let fleet = session.connect(file).await?;
     registry::check_architectures(session, &file.cluster, &fleet, &bundle).await?;
     // The last run would refuse an unsupported version too, but only after the push has replaced the previous bundle.
-    crate::platform::inputs::complete(session, missing, &mut cluster, &fleet).await?;
+    crate::platform::inputs::check_installed_version(session, missing, &mut cluster, &fleet).await?;
     drop(fleet);
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
     first.steps.except.extend(components::needing_bundle(&file.cluster).into_iter().map(str::to_owned));
@@ -87,7 +87,7 @@ pub async fn apply_from_bundle(
         Some(report) => report,
     };
     let survey = registry::activate(session, file, PushRequest::Bundle { bundle: &bundle, older: false }, None).await?;
-    if first_part && !survey.is_lost() {
+    if first_part && !survey.is_unavailable() {
         return apply(session, file, options).await;
     }
     Ok(Outcome::Pushed(Box::new(report), Box::new(survey)))

@@ -62,7 +62,7 @@ impl Session {
     }
 
     fn track_changes(&self, fleet: Fleet) -> Fleet {
-        fleet.links.values().for_each(|link| link.track(&self.changes));
+        fleet.links.values().for_each(|link| link.track_changes(&self.changes));
         fleet
     }
 
@@ -154,11 +154,11 @@ impl Session {
             return Ok((file.clone(), fleet));
         };
         let base = runner::base_generation(&file.directory);
-        if report_difference && let Some(note) = difference_note(&file.text, base, &state.file, state.generation) {
+        if report_difference && let Some(note) = file_mismatch_notice(&file.text, base, &state.file, state.generation) {
             self.report(Level::Notice, note);
         }
         if report_difference
-            && let Some(note) = pending_move(&cluster, &file.cluster, |host| fleet.links.contains_key(host))
+            && let Some(note) = pending_readdress_notice(&cluster, &file.cluster, |host| fleet.links.contains_key(host))
         {
             self.report(Level::Notice, note);
         }
@@ -195,7 +195,7 @@ impl Session {
 
 /// A notice if `text` differs from the applied file. Each operator has their own SSH settings, so those are ignored.
 /// `base` is the revision that `text` is based on.
-pub(crate) fn difference_note(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
+pub(crate) fn file_mismatch_notice(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
     let base = match base {
         Some(base) if base == generation => "current",
         Some(base) if base < generation => "older",
@@ -206,10 +206,14 @@ pub(crate) fn difference_note(text: &str, base: Option<u64>, applied: &str, gene
 }
 
 /// A notice about hosts that respond at a new address. They would otherwise be reported only as unreachable.
-fn pending_move(applied: &Cluster, file: &Cluster, is_connected: impl Fn(&model::HostName) -> bool) -> Option<Note> {
-    let mut moved = planner::relocation::moves(applied, file);
+fn pending_readdress_notice(
+    applied: &Cluster,
+    file: &Cluster,
+    is_connected: impl Fn(&model::HostName) -> bool,
+) -> Option<Note> {
+    let mut moved = planner::readdress::moves(applied, file);
     moved.retain(|host| host.is_readdressed() && is_connected(&model::HostName::from(host.name.as_str())));
-    (!moved.is_empty()).then(|| Note::new("relocation-pending").with("hosts", wire::relocation::names(&moved)))
+    (!moved.is_empty()).then(|| Note::new("relocation-pending").with("hosts", wire::host_move::names(&moved)))
 }
 
 fn not_applied(state: &ClusterState) -> Failure {
@@ -271,7 +275,8 @@ mod tests {
             ("renamed", &renamed, true, None),
             ("unchanged", &applied, true, None),
         ] {
-            let hosts = pending_move(&applied, file, |_| is_connected).map(|note| note.args["hosts"].clone());
+            let hosts =
+                pending_readdress_notice(&applied, file, |_| is_connected).map(|note| note.args["hosts"].clone());
             assert_eq!(hosts, expected, "{case}");
         }
     }
@@ -285,14 +290,14 @@ mod tests {
             document.to_string()
         };
         assert_ne!(model::parse(&with_login("li")).unwrap(), model::parse(&with_login("wang")).unwrap());
-        assert_eq!(difference_note(&with_login("li"), None, &with_login("wang"), 1), None);
-        assert!(difference_note(model::preset(model::Preset::Single), None, preset, 1).is_some());
+        assert_eq!(file_mismatch_notice(&with_login("li"), None, &with_login("wang"), 1), None);
+        assert!(file_mismatch_notice(model::preset(model::Preset::Single), None, preset, 1).is_some());
     }
 
     #[test]
     fn the_file_mismatch_notice_says_whether_the_base_revision_is_current() {
         for (base, expected) in [(Some(1), "older"), (Some(2), "current"), (Some(3), "unknown"), (None, "unknown")] {
-            assert_eq!(difference_note("mine", base, "theirs", 2).unwrap().args["base"], expected);
+            assert_eq!(file_mismatch_notice("mine", base, "theirs", 2).unwrap().args["base"], expected);
         }
     }
 }

@@ -83,8 +83,8 @@ async fn switch_primary(
     fleet: &Fleet,
     to: Option<&str>,
 ) -> Result<RoleChange, Failure> {
-    session.checkpoint()?;
-    let (from, to) = session.cancellable(runner::actions::database::successor(cluster, fleet, to)).await??;
+    session.check_cancelled()?;
+    let (from, to) = session.cancellable(runner::actions::database::plan_switchover(cluster, fleet, to)).await??;
     send_command(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_TIMEOUT.as_secs()));
@@ -197,7 +197,7 @@ pub(crate) async fn request_switchover(
     fleet: &Fleet,
     to: Option<&str>,
 ) -> Result<(HostName, HostName), Note> {
-    let (from, to) = runner::actions::database::successor(cluster, fleet, to).await?;
+    let (from, to) = runner::actions::database::plan_switchover(cluster, fleet, to).await?;
     send_command(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     Ok((from, to))
 }

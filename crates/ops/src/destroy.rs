@@ -66,7 +66,7 @@ pub async fn clean(
     // Require a majority of the control hosts, because a minority may not know that the host was added.
     let control = runner::state::revision::state_hosts(&applied.cluster);
     if control.iter().filter(|host| fleet.links.contains_key(host)).count() * 2 <= control.len() {
-        return Err(Failure::failed(fleet.explain(Note::new("clean-nobody-tells").with("host", name))));
+        return Err(Failure::failed(fleet.add_connection_errors(Note::new("clean-nobody-tells").with("host", name))));
     }
     drop(fleet);
 
@@ -83,7 +83,7 @@ pub async fn clean(
     let mut fleet = session.connect(&single_host).await?;
     if !fleet.absent.is_empty() {
         let note = Note::new("node-successor-silent").with("host", name).with("address", address);
-        return Err(Failure::failed(fleet.explain(note)));
+        return Err(Failure::failed(fleet.add_connection_errors(note)));
     }
     let note = Note::new("node-clean").with("host", name).with("cluster", &file.cluster.name);
     session.confirm_workflow(&Preview::of(Level::Info, note)).await?;

@@ -46,9 +46,9 @@ pub struct DrillOptions {
     pub trials: Trials,
     pub rounds: usize,
     /// Include trials that are predicted to cause an outage.
-    pub expect_loss: bool,
+    pub allow_outage: bool,
     /// Include resets of hosts.
-    pub allow_power: bool,
+    pub allow_host_reset: bool,
     /// The lab that runs the hosts, if any. It injects faults from outside the hosts.
     pub lab: Option<Box<dyn drill::Lab>>,
     /// The duration of each fault.
@@ -63,7 +63,7 @@ impl DrillOptions {
     /// One round, without outages, resets or a lab.
     pub fn new(trials: Trials) -> Self {
         let interval = Duration::from_millis(Self::DEFAULT_INTERVAL_MS);
-        Self { trials, rounds: 1, expect_loss: false, allow_power: false, lab: None, hold_s: None, interval }
+        Self { trials, rounds: 1, allow_outage: false, allow_host_reset: false, lab: None, hold_s: None, interval }
     }
 }
 
@@ -81,7 +81,8 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
         || components::registry::name_servers(&file.cluster).is_some();
     // The platform's requests reach a lost node until Kubernetes has noticed it.
     let kubernetes = file.cluster.kubernetes.as_ref().filter(|it| it.install.is_some());
-    let platform_hold_s = kubernetes.map(|it| it.failover_s.unwrap_or_default().max(model::Kubernetes::FAILOVER_S));
+    let platform_hold_s =
+        kubernetes.map(|it| it.failover_s.unwrap_or_default().max(model::Kubernetes::DEFAULT_FAILOVER_S));
     let hold_s = options.hold_s.or(platform_hold_s).unwrap_or(if has_slow_failover { 20 } else { 15 });
     let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
     let is_partial = predictions.iter().any(|prediction| prediction.trial.is_partial());
@@ -117,7 +118,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
             },
             pace: Pace::at_most_every(options.interval),
             directory: output_directory,
-            holder: hosts.session.settings.lock_holder(),
+            lock_holder: hosts.session.settings.lock_holder(),
             until: match options.trials {
                 Trials::Soak { minutes, .. } => Some(Instant::now() + Duration::from_secs(u64::from(minutes) * 60)),
                 _ => None,
@@ -139,8 +140,10 @@ fn predict(
     options: &DrillOptions,
     hold_s: u64,
 ) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
-    let (methods, rules) =
-        (AllowedMethods { lab: options.lab.is_some(), power: options.allow_power }, components::capabilities(cluster));
+    let (methods, rules) = (
+        AllowedMethods { lab: options.lab.is_some(), power: options.allow_host_reset },
+        components::capabilities(cluster),
+    );
     let predict =
         |trials: Vec<Trial>| trials.into_iter().map(|trial| Prediction::new(cluster, &rules, trial)).collect();
     let all: Vec<_> = match &options.trials {
@@ -157,7 +160,7 @@ fn predict(
         }
     };
     let is_allowed =
-        |it: &Prediction| options.expect_loss || (!it.expects_loss() && it.lost_services(cluster).is_empty());
+        |it: &Prediction| options.allow_outage || (!it.expects_loss() && it.lost_services(cluster).is_empty());
     let (allowed, omitted): (Vec<_>, Vec<_>) = all.into_iter().partition(is_allowed);
     let why = |it: &Prediction| match it.expects_loss() {
         true => Note::new("drill-expects-loss"),

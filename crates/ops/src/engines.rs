@@ -7,7 +7,7 @@ use model::{Cluster, Engines};
 use planner::preflight::{incompatible_images, signer_refusal};
 use runner::connection::targets::expand_home;
 use runner::images::engines::Source;
-pub use runner::images::engines::{files, missing_files};
+pub use runner::images::engines::{files, missing_file_errors};
 use wire::Note;
 use wire::engines::ImageSet;
 

@@ -57,7 +57,7 @@ pub fn read_key(path: &Path) -> Result<String, Failure> {
 /// Fails if [`replace`] could not create its temporary file next to `path`.
 pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
     let result =
-        path.canonicalize().and_then(|path| Replacement::with_content(&path, b"", atomic_file::PRIVATE)).map(drop);
+        path.canonicalize().and_then(|path| Replacement::with_content(&path, b"", atomic_file::PRIVATE_MODE)).map(drop);
     result.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
 }
 
@@ -84,7 +84,7 @@ pub fn replace(path: &Path, expected: &str, text: &str) -> Result<bool, Failure>
             .filter(|content| textfile::decode(content).is_ok_and(|content| content == expected));
         let Some(present) = present else { return Ok(false) };
         let metadata = std::fs::metadata(&path)?;
-        let next = Replacement::with_content(&path, &textfile::encode_like(&present, text), atomic_file::PRIVATE)?;
+        let next = Replacement::with_content(&path, &textfile::encode_like(&present, text), atomic_file::PRIVATE_MODE)?;
         let file = next.file();
         // Users other than root can preserve only a group that they belong to.
         let _ = fchown(file, Some(metadata.uid()), Some(metadata.gid()))

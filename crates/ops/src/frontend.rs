@@ -134,7 +134,7 @@ pub enum Event<'a> {
     },
     FilesBackedUp(&'a [ListedFiles]),
     SnapshotSelected(&'a ListedSnapshot),
-    PushProgress(runner::actions::registry::Step<'a>),
-    Pushed(&'a runner::actions::registry::Survey),
+    PushProgress(runner::actions::registry::PushEvent<'a>),
+    Pushed(&'a runner::actions::registry::PairStatus),
     Drill(&'a drill::conduct::ProgressEvent),
 }

@@ -6,7 +6,7 @@ use components::{Handover, Site};
 use model::{Cluster, Platform};
 use planner::health::{Health, State};
 use planner::preflight::{Finding, Severity, preflight};
-use planner::slow::SlowHosts;
+use planner::slow_hosts::SlowHosts;
 use runner::Fleet;
 use runner::actions::platform::Regions;
 use wire::Note;

@@ -3,7 +3,7 @@
 //! Runs, dry runs and the checks of later phases all get their [`ApplyOptions`] here, so none of them can omit an
 //! input.
 
-use components::kubernetes::authorities::Authorities;
+use components::kubernetes::authorities::SnapshotPki;
 use runner::{ApplyOptions, Fleet};
 use tokio::sync::mpsc::unbounded_channel;
 use wire::Note;
@@ -53,9 +53,9 @@ async fn load_from(
     let mut fleet = session.connect(file).await?;
     let deployed = current_fleet.as_mut().unwrap_or(&mut fleet);
     inputs.passwords.extend(secrets.complete(deployed).await?);
-    sources.complete(session, &mut inputs.cluster, deployed).await?;
+    sources.resolve_missing(session, &mut inputs.cluster, deployed).await?;
     if let Some(missing) = missing {
-        platform::inputs::complete(session, missing, &mut inputs.cluster, deployed).await?;
+        platform::inputs::check_installed_version(session, missing, &mut inputs.cluster, deployed).await?;
     }
     Ok((inputs, fleet))
 }
@@ -74,16 +74,16 @@ fn validate(session: &Session, file: &ClusterFile, options: &RunOptions, mode: &
         text: file.text.clone(),
         directory: file.directory.clone(),
         selection: options.steps.validate(&file.cluster)?,
-        saved: options.saved_plan.clone(),
+        saved_plan: options.saved_plan.clone(),
         from_generation: options.from_generation,
         recover_with: options.recover_with.clone(),
         engines,
         upgrade: mode.upgrade,
         rotation: mode.rotation.clone(),
-        passwords: mode.authorities.iter().flat_map(Authorities::to_secrets).chain(keys).collect(),
+        passwords: mode.restored_cas.iter().flat_map(SnapshotPki::to_secrets).chain(keys).collect(),
         holder: session.settings.lock_holder(),
         changes: session.changes.clone(),
-        hold: options.hold.clone(),
+        pause_point: options.pause_point.clone(),
         events: unbounded_channel().0,
         stop: session.cancellation.clone(),
     })

@@ -60,7 +60,7 @@ pub use connect::RequiredHosts;
 pub use failure::{Failure, InvalidFile, Kind, Reason};
 pub use frontend::{Answer, Event, Frontend, Phase, SecretOrigin, SecretPrompt};
 pub use preview::{Level, Message, Preview, Question, Section, Tolerance};
-pub use runner::connection::changes::Changes;
+pub use runner::connection::changes::ChangeTracker;
 pub use runner::observe::facts::now_ms;
 pub use session::{IfLocked, Session};
 pub use settings::{Settings, UnknownHostKeys};

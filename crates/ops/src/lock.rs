@@ -50,13 +50,13 @@ impl Session {
         let needs_slow_hosts = require_reachable_majority(cluster, &responsive).is_err()
             && require_reachable_majority(cluster, &fleet).is_ok();
         if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
-            self.checkpoint()?;
+            self.check_cancelled()?;
             let timeout = runner::observe::facts::FACTS_TIMEOUT;
             self.report(Level::Progress, Note::new("lock-waiting").with("seconds", timeout.as_secs()));
             responsive = fleet;
             facts = runner::observe::facts::collect(cluster, &mut responsive, timeout, |_| vec![]).await.facts;
         }
-        self.checkpoint()?;
+        self.check_cancelled()?;
         match RunLockGuard::take(cluster, &responsive, &facts, self.settings.lock_holder(), runner::unique::name(name))
             .await
         {
@@ -95,7 +95,7 @@ fn check_lock_bypass(
 
 /// Whether a host accepted the connection and then timed out. It may still grant the lock to another run.
 fn is_slow(why: &Note) -> bool {
-    why.code == code::HOST_SILENT
+    why.code == code::HOST_UNRESPONSIVE
         || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
         || why.inner("error").is_some_and(|inner| is_slow(&inner))
 }
@@ -111,7 +111,7 @@ mod tests {
         let timeout = |phase: &str| {
             Note::new(code::HOST_UNREACHABLE).with_note("error", &Note::new(code::SSH_TIMEOUT).with("phase", phase))
         };
-        let (offline, slow_login, slow) = (timeout("connect"), timeout("login"), Note::new(code::HOST_SILENT));
+        let (offline, slow_login, slow) = (timeout("connect"), timeout("login"), Note::new(code::HOST_UNRESPONSIVE));
         let (no_majority, held) = ("lock-no-majority", code::LOCK_HELD);
         for (reasons, refusal, if_locked, expected) in [
             (vec![&offline, &offline], no_majority, Refuse, Ok("lock-skipped")),

@@ -190,7 +190,7 @@ async fn hand_over(
         return Err(Note::new("drain-nobody-left").into());
     }
     let previous_roles = maintenance::active_roles(cluster, fleet).await;
-    session.checkpoint()?;
+    session.check_cancelled()?;
     maintenance::store(fleet, &list).await?;
     if let Err(why) = maintenance::drain(cluster, hosts, fleet).await {
         // A host that still has its pods must not look as if it may be stopped.
@@ -254,7 +254,7 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
     // Earlier releases left removed hosts in the maintenance list.
     applied.require_hosts(&hosts.iter().filter(|host| !is_listed(&previous, host)).cloned().collect::<Vec<_>>())?;
     require_any_host(&fleet)?;
-    session.checkpoint()?;
+    session.check_cancelled()?;
     maintenance::store(&mut fleet, &without_hosts(&previous, hosts)).await?;
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }

@@ -45,7 +45,7 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     let extra_queries = |_: &_| image_spaces.iter().copied().flat_map(ImageSpace::queries).collect();
     let (facts, clocks) = query_hosts(cluster, &mut fleet, &passwords, extra_queries).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
-    for note in engines::missing_files(source.as_ref()) {
+    for note in engines::missing_file_errors(source.as_ref()) {
         let has_stored_image = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
         let severity = if has_stored_image { Severity::Info } else { Severity::Error };
         findings.push(Finding { severity, host: None, note: note.clone() });

@@ -39,10 +39,10 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     let (applied, mut fleet) = maintenance::connect(session, file).await?;
     applied.require_hosts(hosts)?;
     if let Some(unreachable) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
-        return Err(Failure::failed(fleet.explain(Note::new("stop-is-off").with("host", unreachable))));
+        return Err(Failure::failed(fleet.add_connection_errors(Note::new("stop-is-off").with("host", unreachable))));
     }
     if hosts.len() > 1 && !fleet.absent.is_empty() {
-        return Err(fleet.explain(Note::new("reboot-needs-all")).into());
+        return Err(fleet.add_connection_errors(Note::new("reboot-needs-all")).into());
     }
     let maintenance_entries = runner::actions::maintenance::entries(&mut fleet).await;
     let mut stoppable: Vec<_> =

@@ -8,7 +8,7 @@ use bundle::Bundle;
 use model::Cluster;
 use runner::Fleet;
 use runner::actions::registry::{self as pair, PreparedPush, PushRequest};
-pub use runner::actions::registry::{Member, Step, Survey};
+pub use runner::actions::registry::{Member, PairStatus, PushEvent};
 use ssh::Limits;
 use wire::registry::{Uploads, abbreviated_list, engine_image};
 use wire::{Architecture, Note};
@@ -30,7 +30,7 @@ pub struct PushOptions {
 }
 
 /// Uploads a bundle to both hosts, and activates it when both copies are complete.
-pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) -> Result<Survey, Failure> {
+pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) -> Result<PairStatus, Failure> {
     let bundle = open_bundle(file, &options.bundle)?;
     activate(
         session,
@@ -42,12 +42,12 @@ pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) 
 }
 
 /// Activates the previous bundle again.
-pub async fn roll_back(session: &Session, file: &ClusterFile, only: Option<&str>) -> Result<Survey, Failure> {
+pub async fn roll_back(session: &Session, file: &ClusterFile, only: Option<&str>) -> Result<PairStatus, Failure> {
     activate(session, file, PushRequest::Rollback, only).await
 }
 
 /// Moves the endpoint to the standby, or back to the primary.
-pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> Result<Survey, Failure> {
+pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> Result<PairStatus, Failure> {
     let (cluster, mut fleet) = connect(session, file, Limits::default()).await?;
     let to = pair::pair(&cluster)?.get(usize::from(to_standby)).copied();
     let to = to.ok_or_else(|| Failure::input(Note::new("bootstrap-no-standby")))?;
@@ -56,7 +56,7 @@ pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> 
 }
 
 /// The state of both hosts. With `verify`, each reachable host first checks the digests of its content.
-pub async fn status(session: &Session, file: &ClusterFile, verify: bool) -> Result<Survey, Failure> {
+pub async fn status(session: &Session, file: &ClusterFile, verify: bool) -> Result<PairStatus, Failure> {
     let (cluster, fleet) = connect(session, file, QUICK_LIMITS).await?;
     let mut damage = Vec::new();
     for host in cluster.bootstrap_hosts().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
@@ -64,7 +64,7 @@ pub async fn status(session: &Session, file: &ClusterFile, verify: bool) -> Resu
         let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
         damage.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
     }
-    let mut survey = pair::survey(&cluster, &fleet).await?;
+    let mut survey = pair::probe_pair(&cluster, &fleet).await?;
     damage.retain(|fault| !survey.faults.contains(fault));
     survey.faults.extend(damage);
     Ok(survey)
@@ -98,7 +98,7 @@ pub(crate) async fn activate(
     file: &ClusterFile,
     content: PushRequest<'_, Bundle>,
     only: Option<&str>,
-) -> Result<Survey, Failure> {
+) -> Result<PairStatus, Failure> {
     let (cluster, fleet) = connect(session, file, Limits::default()).await?;
     // apt on the hosts trusts only the applied signer.
     if signer(&cluster) != signer(&file.cluster) {
@@ -119,8 +119,8 @@ pub(crate) async fn activate(
         }
     }
     let activated = AtomicBool::new(false);
-    let progress = |step: Step<'_>| {
-        activated.fetch_or(matches!(step, Step::Activated), Ordering::SeqCst);
+    let progress = |step: PushEvent<'_>| {
+        activated.fetch_or(matches!(step, PushEvent::Activated), Ordering::SeqCst);
         session.emit(Event::PushProgress(step));
     };
     let push = session.cancellation.run_until_cancelled(pair::execute(&cluster, &fleet, &prepared, &progress));
@@ -159,7 +159,7 @@ fn preview(push: &PreparedPush<'_>) -> Preview {
         preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", abbreviated_list(&push.shadowed_tags)));
     }
     preview.add_cautions(
-        push.without_uploads.iter().map(|host| Note::new("bootstrap-without-uploads").with("host", host)),
+        push.hosts_missing_uploads.iter().map(|host| Note::new("bootstrap-without-uploads").with("host", host)),
     );
     preview
 }

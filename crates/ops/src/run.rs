@@ -112,8 +112,9 @@ async fn run_locked(
 /// Takes the backup before an upgrade. The platform's backup set includes the etcd snapshot that Kubernetes needs.
 async fn back_up(session: &Session, file: &ClusterFile, plan: &Plan, upgrades_platform: bool) -> Result<(), Failure> {
     if upgrades_platform {
-        let taken =
-            session.phase(Phase::SafetyBackup, platform::sets::take_for(session, file, SetReason::Upgrade)).await;
+        let taken = session
+            .phase(Phase::SafetyBackup, platform::backup_sets::take_for(session, file, SetReason::Upgrade))
+            .await;
         taken.map_err(|why| Failure::new(why.kind, Note::new("platform-upgrade-set-failed")).caused_by(why))?;
     } else if needs_snapshot(&file.cluster, plan) {
         let taken = session.phase(Phase::SafetyBackup, backup::request_snapshots(session, file)).await;

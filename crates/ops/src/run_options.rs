@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use components::kubernetes::authorities::Authorities;
+use components::kubernetes::authorities::SnapshotPki;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::select::{Selection, parse_numbers};
@@ -70,7 +70,7 @@ pub struct RunOptions {
     /// Omit the backup set before an upgrade of the platform, and the etcd snapshot before one of Kubernetes.
     pub no_backup: bool,
     /// Where to pause, for tests that kill the process.
-    pub hold: Option<PausePoint>,
+    pub pause_point: Option<PausePoint>,
 }
 
 /// Whether a run's plan needs confirmation.
@@ -93,7 +93,7 @@ pub(crate) struct Mode {
     pub upgrade: bool,
     pub rotation: Rotation,
     /// The CAs from an etcd snapshot, which replace those of Kubernetes.
-    pub authorities: Option<Authorities>,
+    pub restored_cas: Option<SnapshotPki>,
     /// The encryption keys from an etcd snapshot, which are added to those of Kubernetes.
     pub encryption_keys: Option<Keyring>,
     /// Kubernetes is deployed by a second run, so its absence is not reported.

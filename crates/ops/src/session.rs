@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::SecretSource;
-use runner::connection::changes::Changes;
+use runner::connection::changes::ChangeTracker;
 use secret::Secret;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
@@ -37,7 +37,7 @@ pub struct Session {
     pub(crate) cancellation: CancellationToken,
     pub(crate) secrets: Arc<Mutex<Vec<CachedSecret>>>,
     pub(crate) action: Option<Action>,
-    pub(crate) changes: Changes,
+    pub(crate) changes: ChangeTracker,
     pub(crate) if_locked: IfLocked,
     warnings: Arc<Mutex<BTreeSet<Note>>>,
 }
@@ -53,7 +53,7 @@ impl Session {
             cancellation,
             secrets: Arc::default(),
             action: None,
-            changes: Changes::default(),
+            changes: ChangeTracker::default(),
             if_locked: IfLocked::default(),
             warnings: Arc::default(),
         }
@@ -67,7 +67,7 @@ impl Session {
 
     /// Records in `changes` whether this session attempts any change.
     #[must_use]
-    pub fn with_changes(self, changes: Changes) -> Self {
+    pub fn with_changes(self, changes: ChangeTracker) -> Self {
         Self { changes, ..self }
     }
 
@@ -82,7 +82,7 @@ impl Session {
     }
 
     /// Fails if the session is cancelled. Call it only where the workflow can safely be restarted.
-    pub(crate) fn checkpoint(&self) -> Result<(), Failure> {
+    pub(crate) fn check_cancelled(&self) -> Result<(), Failure> {
         if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
     }
 
@@ -125,9 +125,9 @@ impl Session {
 
     /// Fails with `declined` unless the front end confirms.
     pub(crate) async fn confirm(&self, preview: &Preview, question: Question, declined: Note) -> Result<(), Failure> {
-        self.checkpoint()?;
+        self.check_cancelled()?;
         let confirmed = self.frontend.confirm(preview, &question).await;
-        self.checkpoint()?;
+        self.check_cancelled()?;
         if confirmed { Ok(()) } else { Err(Failure::input(declined)) }
     }
 

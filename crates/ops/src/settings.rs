@@ -10,7 +10,7 @@ pub(crate) const QUICK_LIMITS: Limits = Limits {
     // Allows for one lost SYN, which is repeated after a second, and a round trip between continents.
     connect: Duration::from_millis(1300),
     // The kernel of a frozen host still accepts connections.
-    exchange: Duration::from_secs(4),
+    key_exchange: Duration::from_secs(4),
     // After the key exchange, the host is known to run. sshd, PAM and sudo may each wait for DNS or a directory server.
     login: Duration::from_secs(15),
     start: Duration::from_secs(15),

@@ -45,7 +45,8 @@ pub struct Upgraded {
 }
 
 pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<Upgraded, Failure> {
-    let CheckedUpgrade { preview, run, outdated_hosts, unchecked } = check(session, file, options).await?;
+    let CheckedUpgrade { preview, run, outdated_hosts, unreachable_note: unchecked } =
+        check(session, file, options).await?;
     let reboots = options.reboot && !outdated_hosts.is_empty();
     if run.is_some() || reboots {
         session.confirm_workflow(&preview).await?;
@@ -59,7 +60,7 @@ pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOpt
             session.report(Level::Info, Note::new("upgrade-backup"));
             session.phase(Phase::SafetyBackup, backup::back_up_database_and_etcd(session, file)).await?;
         }
-        session.checkpoint()?;
+        session.check_cancelled()?;
         let ended = session.phase(Phase::UpgradeEngines, run::run(session, file, &run, mode)).await?;
         report = Some(ended.filter(Report::is_complete).ok_or_else(|| Note::new("upgrade-unfinished"))?);
     }
@@ -84,7 +85,7 @@ struct CheckedUpgrade {
     run: Option<(RunOptions, Mode)>,
     outdated_hosts: Vec<HostName>,
     /// Set if some of the selected hosts are unreachable.
-    unchecked: Option<Note>,
+    unreachable_note: Option<Note>,
 }
 
 async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<CheckedUpgrade, Failure> {
@@ -93,7 +94,8 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     let excluded: Vec<_> = file.cluster.hosts.iter().map(|host| &host.name).filter(is_excluded).cloned().collect();
     session.require_applied_except_engines(file).await?;
     let has_image = !options.engines.is_empty() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
-    let HostInspection { from_image, outdated, unchecked } = inspect_hosts(session, file, has_image, &excluded).await?;
+    let HostInspection { from_image, outdated, unreachable_note: unchecked } =
+        inspect_hosts(session, file, has_image, &excluded).await?;
     if from_image && !has_image && !options.reboot {
         return Err(Failure::input(Note::new("upgrade-of-image")));
     }
@@ -103,7 +105,7 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     }
     if has_image && !options.reboot && options.engines.is_empty() {
         let source = engines::source(session, &[], &file.path, &mut file.cluster.clone())?;
-        if let Some(note) = runner::images::engines::missing_files(source.as_ref()).first() {
+        if let Some(note) = runner::images::engines::missing_file_errors(source.as_ref()).first() {
             return Err(note.clone().into());
         }
     }
@@ -129,7 +131,7 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     if reboots {
         preview.add(Level::Info, Note::new("upgrade-plan-reboots").with("hosts", comma_separated(&outdated_hosts)));
     }
-    Ok(CheckedUpgrade { preview, run, outdated_hosts, unchecked })
+    Ok(CheckedUpgrade { preview, run, outdated_hosts, unreachable_note: unchecked })
 }
 
 struct HostInspection {
@@ -137,7 +139,7 @@ struct HostInspection {
     from_image: bool,
     /// The hosts that need a reboot, with the reason.
     outdated: Vec<(HostName, String)>,
-    unchecked: Option<Note>,
+    unreachable_note: Option<Note>,
 }
 
 /// Refreshes the package lists, unless the engines come from an image, and finds the hosts that need a reboot.
@@ -173,8 +175,9 @@ async fn inspect_hosts(
         let why = require_output(host, answer(query::reboot()), Note::new("upgrade-reboot-unknown"))?;
         outdated.extend((!why.is_empty()).then(|| (host.clone(), why.to_owned())));
     }
-    let unchecked = (!fleet.absent.is_empty()).then(|| fleet.explain(Note::new("upgrade-hosts-unchecked")));
-    Ok(HostInspection { from_image, outdated, unchecked })
+    let unchecked =
+        (!fleet.absent.is_empty()).then(|| fleet.add_connection_errors(Note::new("upgrade-hosts-unchecked")));
+    Ok(HostInspection { from_image, outdated, unreachable_note: unchecked })
 }
 
 /// A missing answer is an error, not empty output.

@@ -15,7 +15,7 @@ use crate::{name, template};
 
 /// The validity of leaf certificates in days.
 pub const LEAF_DAYS: i64 = template::LEAF_DAYS;
-pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
+pub const CA_DAYS: i64 = template::ROOT_DAYS;
 
 /// The subject of a certificate.
 #[derive(Clone, Copy, Debug)]
@@ -37,9 +37,8 @@ impl<'a> Subject<'a> {
 ///
 /// # Errors
 /// When key generation fails.
-pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let (params, key) =
-        (ca_params(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::generate_key()?);
+pub fn new_ca(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
+    let (params, key) = (ca_params(name::truncate(common_name), now, CA_DAYS, None, 0)?, template::generate_key()?);
     let certificate =
         params.self_signed(&key).map_err(|e| Error::Generation { what: "root certificate", reason: e.to_string() })?;
     Ok(Intermediate { certificate: certificate.pem(), key: Secret::new(key.serialize_pem()) })
@@ -156,7 +155,7 @@ mod tests {
     #[test]
     fn renewal_reuses_the_key_and_adds_no_organization_to_the_subject() {
         let now = OffsetDateTime::now_utc();
-        let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
+        let (ca, other) = (new_ca("demo", now).unwrap(), new_ca("demo", now).unwrap());
         let subject = Subject::client("system:node:a", Some("system:nodes"));
         let first = issue(&ca, subject, None, now).unwrap();
         let second = issue(&ca, subject, Some(&first.key), now + time::Duration::days(358)).unwrap();

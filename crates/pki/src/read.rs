@@ -5,7 +5,7 @@ use x509_parser::pem::Pem;
 use x509_parser::prelude::X509Certificate;
 
 /// The last line of a certificate, including the line break.
-const END: &str = "-----END CERTIFICATE-----\n";
+const PEM_FOOTER: &str = "-----END CERTIFICATE-----\n";
 
 /// The certificates of a PEM text, in its order; `None` when it holds anything else or nothing.
 pub(crate) fn parse_blocks(pem: &str) -> Option<Vec<Pem>> {
@@ -20,7 +20,7 @@ pub fn first_certificate(pem: &str) -> &str {
 
 /// Every certificate of a PEM text, verbatim.
 pub fn split_certificates(pem: &str) -> impl Iterator<Item = &str> {
-    pem.split_inclusive(END)
+    pem.split_inclusive(PEM_FOOTER)
 }
 
 /// The certificate in a block, if it is one and nothing follows it.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use model::HostName;
 
 use crate::health::ClusterReports;
-use crate::slow::timed_out;
+use crate::slow_hosts::timed_out;
 
 /// How long probes must keep timing out before their component counts as down.
 pub const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(20);

@@ -11,14 +11,14 @@ use crate::health::probes;
 use crate::outage::with_dependents;
 use crate::reports::ClusterReports;
 
-pub(crate) const REFUSED: &str = "guard-refused";
+pub(crate) const REFUSED_CODE: &str = "guard-refused";
 pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 /// The refusal while a restore writes into the server that the step would restart.
-const RESTORING: &str = "guard-restoring";
+const RESTORING_CODE: &str = "guard-restoring";
 
 /// Whether the cause of a refusal clears without intervention, however long that takes.
 pub fn clears_by_itself(refusal: &Note) -> bool {
-    refusal.code == RESTORING
+    refusal.code == RESTORING_CODE
 }
 
 fn data_unit(component: &str) -> Option<&'static str> {
@@ -40,17 +40,20 @@ pub fn check_no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<
 /// If no other host could take over even in a healthy cluster, waiting would not help. The step is then allowed, and
 /// the interruption is part of the plan.
 pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
-    let adjusted = crate::leases::reports_for_restart(seen, component, host);
+    let adjusted = crate::degraded_etcd::reports_for_restart(seen, component, host);
     let seen = ClusterReports { reports: adjusted.as_ref().unwrap_or(seen.reports), ..seen };
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
     crate::pause::guard(seen, &|c, h| is_part(c, component) && h == host)?;
-    crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
+    crate::degraded_etcd::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
     let is_restoring =
         |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_IN_PROGRESS);
     if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(is_restoring) {
         let description = report.readings.get(RESTORE_IN_PROGRESS).cloned().unwrap_or_default();
-        return Err(Note::new(RESTORING).with("component", component).with("host", host).with("what", description));
+        return Err(Note::new(RESTORING_CODE)
+            .with("component", component)
+            .with("host", host)
+            .with("what", description));
     }
     let required = requirements(seen.cluster);
     for Requirement { subject, rule, .. } in required.iter().filter(|r| has_backend(seen, r, &required)) {
@@ -76,7 +79,7 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
-            return Err(with_subjects(Note::new(REFUSED), seen.cluster, subject, &|rule| {
+            return Err(with_subjects(Note::new(REFUSED_CODE), seen.cluster, subject, &|rule| {
                 would_lose(seen, rule, component, host)
             })
             .with("component", component)
@@ -128,7 +131,7 @@ pub fn common_hosts_to_probe(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<
 
 /// The note to show while waiting for a refusal to clear.
 pub fn waiting_note(refusal: Note) -> Note {
-    match (refusal.code == REFUSED, refusal.args.get("capability"), refusal.args.get("down")) {
+    match (refusal.code == REFUSED_CODE, refusal.args.get("capability"), refusal.args.get("down")) {
         (true, Some(capability), Some(down)) => {
             let note = Note::new("guard-waits").with("capability", capability);
             let note = refusal.args.get(AFFECTED).into_iter().fold(note, |note, id| note.with(AFFECTED, id));
@@ -151,7 +154,7 @@ pub fn inconclusive_probes(seen: ClusterReports<'_>, component: &str, host: &Hos
     };
     let lost =
         components::capabilities(seen.cluster).iter().flat_map(|(_, rule)| conjuncts(rule)).any(|p| seems_lost(&p));
-    let slow = |r: &ProbeReport| r.component == component && crate::slow::timed_out(r);
+    let slow = |r: &ProbeReport| r.component == component && crate::slow_hosts::timed_out(r);
     let is_uncertain =
         seen.is_up(component, host) || !seen.reports.contains_key(host) || seen.reports.values().flatten().any(slow);
     (lost && is_uncertain).then(|| Note::new("guard-doubts").with("component", component).with("host", host))

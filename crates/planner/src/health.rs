@@ -16,7 +16,7 @@ pub use crate::reports::ClusterReports;
 use crate::reports::{is_link_unconfirmed, is_probed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
-pub(crate) const MAINTENANCE: &str = "maintenance-yields";
+pub(crate) const MAINTENANCE_CODE: &str = "maintenance-yields";
 
 /// The highest failure tolerance that is calculated; anything above it counts as "many".
 pub(crate) const MARGIN_LIMIT: usize = 4;
@@ -105,7 +105,7 @@ pub struct HostHealth {
 impl HostHealth {
     /// Whether the host is reachable, and its only notes are about roles yielded for maintenance or a drain.
     pub fn only_yields_roles(&self) -> bool {
-        self.reached && self.notes.iter().all(|note| note.code == MAINTENANCE)
+        self.reached && self.notes.iter().all(|note| note.code == MAINTENANCE_CODE)
     }
 }
 
@@ -147,7 +147,7 @@ impl Health {
                 host.notes.push(note.clone());
             }
         }
-        let Some((max_margin, why)) = impairment.limit() else { return };
+        let Some((max_margin, why)) = impairment.max_tolerance() else { return };
         let lower = |health: &mut CapabilityHealth| {
             health.state = health.state.max(State::Degraded);
             health.margin = health.margin.map(|margin| margin.min(max_margin));
@@ -169,10 +169,10 @@ impl Health {
             k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
         };
         let works_or_yields = |c: &ComponentHealth| {
-            let yielding = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE).count();
+            let yielding = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE_CODE).count();
             yielding == c.notes.len() && c.healthy + yielding >= c.total
         };
-        let yielding = self.components.iter().any(|c| c.notes.iter().any(|(_, note)| note.code == MAINTENANCE));
+        let yielding = self.components.iter().any(|c| c.notes.iter().any(|(_, note)| note.code == MAINTENANCE_CODE));
         let paused = |c: &CapabilityHealth| c.notes.iter().any(|note| note.code == wire::database::pause::NOTE);
         let works =
             |c: &CapabilityHealth| c.state == State::Healthy || ((yielding || paused(c)) && c.state == State::Degraded);
@@ -288,14 +288,14 @@ fn capability_health(
     (capability, rule): (Capability, &Rule),
     found: Vec<Finding>,
 ) -> CapabilityHealth {
-    let leased = crate::leases::reports_with_leases(seen, capability, rule);
+    let leased = crate::degraded_etcd::reports_with_leases(seen, capability, rule);
     let seen = ClusterReports { reports: leased.as_ref().unwrap_or(seen.reports), ..seen };
     let paused = crate::pause::Paused::find(seen.reports).filter(|pause| pause.affects(rule));
     let without_agents = paused.map(|pause| pause.without_agents(seen.reports));
     let seen = ClusterReports { reports: without_agents.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.is_up(c, h);
-    let failsafe = crate::leases::failsafe_rule(seen, capability, rule);
+    let failsafe = crate::degraded_etcd::failsafe_rule(seen, capability, rule);
     let settled = seen.effective_rule(failsafe.as_ref().unwrap_or(rule));
     let current = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);

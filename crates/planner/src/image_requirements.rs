@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use model::Cluster;
-use wire::engines::ENGINES;
+use wire::engines::IMAGES_DIR;
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Facts, Note};
 
 /// The oldest systemd that supports Quorate's units for an engine image.
 const MIN_SYSTEMD_VERSION: u32 = 239;
 const FAPOLICYD_RULES: &str = "/etc/fapolicyd/rules.d/25-quorate.rules";
-const FAPOLICYD: &str = "fapolicyd.service";
+const FAPOLICYD_UNIT: &str = "fapolicyd.service";
 const MOUNTS: &str = "/proc/self/mounts";
 
 fn systemd_version() -> Query<Output> {
@@ -21,7 +21,7 @@ pub(crate) fn queries() -> [FactQuery; 4] {
     [
         systemd_version().into(),
         query::file(MOUNTS).into(),
-        query::unit(FAPOLICYD).into(),
+        query::unit(FAPOLICYD_UNIT).into(),
         query::file(FAPOLICYD_RULES).into(),
     ]
 }
@@ -40,16 +40,16 @@ fn systemd_version_error(printed: &str) -> Option<Note> {
 
 fn noexec_error(table: &str) -> Option<Note> {
     let mounts = table.lines().filter_map(|line| line.split(' ').nth(1).zip(line.split(' ').nth(3)));
-    let ancestors = mounts.filter(|(point, _)| Path::new(ENGINES).starts_with(point));
+    let ancestors = mounts.filter(|(point, _)| Path::new(IMAGES_DIR).starts_with(point));
     let (point, options) = ancestors.max_by_key(|(point, _)| point.len())?;
     options.split(',').any(|option| option == "noexec").then(|| Note::new("preflight-noexec").with("mount", point))
 }
 
 /// A warning with the rules that a running fapolicyd needs, unless it has all of them.
 pub(crate) fn fapolicyd_warning(cluster: &Cluster, facts: &Facts) -> Option<Note> {
-    facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
+    facts.get(&query::unit(FAPOLICYD_UNIT)).filter(|unit| unit.active == "active")?;
     let directories =
-        [&[ENGINES, wire::engines::BIN_DIR, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
+        [&[IMAGES_DIR, wire::engines::BIN_DIR, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
     let rules = facts.get(&query::file(FAPOLICYD_RULES)).and_then(Option::as_deref).unwrap_or_default();
     if directories.iter().all(|directory| rules.contains(&format!("dir={directory}/"))) {
         return None;
@@ -73,13 +73,13 @@ mod tests {
             let rules = directories.iter().map(|it| format!("allow perm=any all : dir={it}/\n")).collect();
             let unit = UnitFacts { active: "active".to_owned(), ..UnitFacts::default() };
             let answers = [
-                (FactQuery::from(query::unit(FAPOLICYD)).key(), Fact::Unit(unit)),
+                (FactQuery::from(query::unit(FAPOLICYD_UNIT)).key(), Fact::Unit(unit)),
                 (FactQuery::from(query::file(FAPOLICYD_RULES)).key(), Fact::File(Some(rules))),
             ];
             fapolicyd_warning(cluster, &Facts { answers: answers.into(), ..Facts::default() })
                 .map(|note| note.to_string())
         };
-        let all = [ENGINES, wire::engines::BIN_DIR, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
+        let all = [IMAGES_DIR, wire::engines::BIN_DIR, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
         assert!(warning(&plain, &[]).is_some());
         assert_eq!(warning(&plain, &all[..3]), None);
         assert!(warning(&kubernetes, &all[..3]).unwrap().contains(&all.join(" ")));

@@ -72,7 +72,7 @@ pub struct Instance {
 /// The units of a service that Quorate runs.
 pub struct Units {
     /// The unit that runs on every host of the service: the server, or the lease controller of a singleton.
-    pub enabled: String,
+    pub enabled_unit: String,
     pub server: String,
 }
 
@@ -81,7 +81,7 @@ pub fn units(cluster: &Cluster, service: &Service) -> Option<Units> {
         Program::Unit(unit) => unit.clone(),
         _ => wire::service::unit(&service.name),
     };
-    Some(Units { enabled: service_unit(cluster, &service_leaf(&service.name))?, server })
+    Some(Units { enabled_unit: service_unit(cluster, &service_leaf(&service.name))?, server })
 }
 
 /// Queries whether a singleton may run on a host. Unlike its probe, this also identifies an unhealthy active instance.
@@ -109,7 +109,7 @@ pub fn instances(
     let instance = |service: &Service, host: &HostName| {
         let (facts, units) = (facts.get(host), units(seen.cluster, service));
         let active = service.is_singleton() && facts.and_then(|facts| facts.get(&lease_query(service))) == Some(&true);
-        let unit = units.as_ref().map(|units| if active { &units.server } else { &units.enabled });
+        let unit = units.as_ref().map(|units| if active { &units.server } else { &units.enabled_unit });
         let status = facts.zip(unit).and_then(|(facts, unit)| status(facts, unit));
         let state = match status {
             Some(status) => status.state,

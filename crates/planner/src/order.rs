@@ -160,7 +160,7 @@ fn wait_for_replacements(steps: &mut [Step]) {
     for at in 0..steps.len() {
         let step = &steps[at];
         let followed =
-            components::by_id(&step.component).map(|c| c.descriptor().order.after_replacing).unwrap_or_default();
+            components::by_id(&step.component).map(|c| c.descriptor().order.after_upgrade_of).unwrap_or_default();
         let reloads = |run: &Step| {
             run.needs.contains(&step.id)
                 && run.component == step.component

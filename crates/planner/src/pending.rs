@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
+use wire::host_move::HostMove;
 use wire::note::INSTEAD_OF_APPLY;
-use wire::relocation::HostMove;
 use wire::{Note, Progress, StartedRun};
 
 use crate::health::{CapabilityHealth, Health, State};

@@ -23,7 +23,7 @@ impl Health {
 
 fn limit_margin(health: &mut CapabilityHealth, placement: &Placement) {
     if let (Some(margin), Some(full_margin)) = (&mut health.margin, &mut health.full_margin) {
-        health.notes.extend(placement.limit(health.capability, margin, full_margin));
+        health.notes.extend(placement.limit_margins(health.capability, margin, full_margin));
     }
     // Services default to `control`, so its service parts do not belong to the platform.
     let is_platform_part =

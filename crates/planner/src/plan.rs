@@ -152,7 +152,8 @@ impl Step {
         // A group reports facts about other components only once it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()
-            && (self.resources.iter().all(Resource::is_action) || self.resources.iter().any(Resource::changes_members))
+            && (self.resources.iter().all(Resource::is_action)
+                || self.resources.iter().any(Resource::is_etcd_member_change))
     }
 
     /// Whether the step is only half of a change, so the run needs another pass.

@@ -2,16 +2,16 @@
 //! `check --hosts` shows them all; an `apply` that would bootstrap a new cluster stops if there is an error.
 
 mod backup;
-mod blocks;
 mod build_disks;
 mod clocks;
 mod disks;
-mod external;
+mod external_database;
 mod forecast;
 mod image_set;
 mod image_space;
-mod moved;
+mod managed_blocks;
 mod ports;
+mod readdress;
 mod refusals;
 mod single_host;
 mod uniqueness;
@@ -20,16 +20,18 @@ mod versions;
 mod vips;
 
 pub use backup::missing_backup_directory;
-pub use blocks::unterminated_blocks;
 pub use clocks::{certificate_clock_errors, operator_clock_errors};
 pub use components::Severity;
-pub use forecast::{after_removal, after_restore, needs_absent_hosts, project_removal};
+pub use forecast::{after_removal, after_restore, needs_absent_hosts, simulate_removal};
 pub use image_set::{incompatible_images, select_images};
 pub use image_space::ImageSpace;
-pub use moved::{relocation_queries, relocation_refusals};
+pub use managed_blocks::unterminated_blocks;
+pub use readdress::{relocation_queries, relocation_refusals};
 pub use refusals::{applied, host_refusals};
 pub use upgrade::{check_plan_upgrades as upgrades, check_upgrade as upgrade, newer_data_refusal, signer_refusal};
-pub use versions::{available_versions, first_image_refusal, image_refusals, queries as offer, uninstallable};
+pub use versions::{
+    available_versions, first_image_refusal, image_refusals, queries as version_queries, uninstallable,
+};
 
 use std::collections::BTreeMap;
 
@@ -110,7 +112,7 @@ pub fn preflight(
         ports::check(&mut check);
         uniqueness::check_unique_hosts(&mut check);
         clocks::check(&mut check, operator_clock);
-        external::check(&mut check);
+        external_database::check(&mut check);
         vips::check_addresses(&mut check);
         vips::check_vrids(&mut check);
     });
@@ -213,7 +215,7 @@ const EXTERNAL_DENIED: &str = "preflight-external-denied";
 /// repair of the cluster.
 pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, is_deployed: bool) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    external::check(&mut check);
+    external_database::check(&mut check);
     check.findings.retain(|f| f.severity == Severity::Error && (!is_deployed || f.note.code == EXTERNAL_DENIED));
     check.findings
 }

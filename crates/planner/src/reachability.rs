@@ -11,7 +11,7 @@ use components::{
 };
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::platform::login;
-use wire::{HOSTS_ONLY, Note, ProbeReport, code, reading};
+use wire::{HOSTS_ONLY_PREFIX, Note, ProbeReport, code, reading};
 
 use crate::finding::Finding;
 use crate::reports::{ClusterReports, is_link_unconfirmed};
@@ -263,7 +263,7 @@ fn missing_firewall_rules(
     if components::used_by_hosts(seen.cluster, published_port.endpoint) {
         return None;
     }
-    let reading = format!("{HOSTS_ONLY}{}", published_port.address.port);
+    let reading = format!("{HOSTS_ONLY_PREFIX}{}", published_port.address.port);
     let lines =
         |host: &String| seen.reports.get(&HostName::from(host.as_str()))?.iter().find_map(|r| r.readings.get(&reading));
     holders.iter().map(lines).collect::<Option<Vec<_>>>()?.first().map(|lines| (*lines).clone())
@@ -287,8 +287,10 @@ const LINK_SUSPECT: &str = "endpoint-link";
 /// Whether a holder reaches no peer on the service network of this address.
 fn may_be_cut_off(seen: ClusterReports<'_>, published_port: &PublishedPort<'_>, holders: &[String]) -> bool {
     holders.iter().map(|holder| HostName::from(holder.as_str())).any(|host| {
-        let link =
-            published_port.address.literal().and_then(|address| link_leaf_for_vip(seen.cluster, &host, address.ip()));
+        let link = published_port
+            .address
+            .socket_addr()
+            .and_then(|address| link_leaf_for_vip(seen.cluster, &host, address.ip()));
         link.is_some_and(|link| is_link_unconfirmed(seen, &link, &host))
     })
 }
@@ -303,7 +305,7 @@ fn non_firewall_cause(
     let report = |host: &String, name: &str| seen.reports.get(&host.as_str().into())?.iter().find(|r| r.name == name);
     let is_impaired = |host| report(host, wire::network::PROBE).is_some_and(|r| r.note.is_some());
     let connected = |host| {
-        report(host, &published_port.probe.name).is_some_and(|r| r.readings.contains_key(wire::reach::CONNECTED))
+        report(host, &published_port.probe.name).is_some_and(|r| r.readings.contains_key(wire::reachability::CONNECTED))
     };
     let code = if holders.iter().any(is_impaired) || failed.iter().all(is_impaired) {
         "endpoint-network"
@@ -345,8 +347,10 @@ fn port_state(
     let probe = published_port.probe.name.as_str();
     // A host whose service link is down reaches no holder, which is reported as the fault of that link.
     let is_cut_off = |host: &HostName| {
-        let link =
-            published_port.address.literal().and_then(|address| link_leaf_for_vip(seen.cluster, host, address.ip()));
+        let link = published_port
+            .address
+            .socket_addr()
+            .and_then(|address| link_leaf_for_vip(seen.cluster, host, address.ip()));
         link.is_some_and(|link| !seen.is_up(&link, host)) && !holders.iter().any(|holder| holder == host.as_str())
     };
     let probe_ok = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);

@@ -3,7 +3,7 @@
 use model::HostName;
 use wire::{HEALING, Note};
 
-use crate::health::{CapabilityHealth, ComponentHealth, Health, MAINTENANCE, State};
+use crate::health::{CapabilityHealth, ComponentHealth, Health, MAINTENANCE_CODE, State};
 use crate::pending::RUN_IN_PROGRESS;
 
 /// The capabilities, components and hosts that are worse `now` than `before` the reboot of `rebooted`.
@@ -60,7 +60,7 @@ fn notes_on<'c>(component: &'c ComponentHealth, host: &'c HostName) -> impl Iter
 /// Whether the member on the rebooted host works, or has only the faults that it had before.
 fn has_rejoined(previous: Option<&ComponentHealth>, now: &ComponentHealth, host: &HostName) -> bool {
     // Healing and maintenance are temporary, so the next reboot waits for them even if they began before this one.
-    if notes_on(now, host).any(|note| [HEALING, MAINTENANCE].contains(&note.code.as_str())) {
+    if notes_on(now, host).any(|note| [HEALING, MAINTENANCE_CODE].contains(&note.code.as_str())) {
         return false;
     }
     let only_old_notes =

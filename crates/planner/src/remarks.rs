@@ -6,7 +6,7 @@ use std::path::Path;
 use model::{BackupDestination, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
-use crate::leave::added;
+use crate::host_removal::added_hosts;
 use crate::vip_change::{overlap_cluster, previous_if_unfinished};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
@@ -14,7 +14,7 @@ const ADDRESS_MOVES: &str = "plan-address-moves";
 /// The remarks for the change from the last applied cluster (`before`) to the desired one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
-    let added: Vec<_> = added(before, after).into_iter().map(|h| h.name.as_str()).collect();
+    let added: Vec<_> = added_hosts(before, after).into_iter().map(|h| h.name.as_str()).collect();
     if !added.is_empty() {
         remarks.push(Note::new("plan-hosts-added").with("hosts", added.join(", ")));
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{Component, Losses, REDUCED_GROUP_CODE, Rule};
 use model::{Cluster, HostName};
-use wire::{AWAITED, BEHIND, COPY, NOT_JOINED, Note, ProbeReport, code};
+use wire::{AWAITED, BEHIND, HOLDS_COPY, NOT_JOINED, Note, ProbeReport, code};
 
 /// The results of one probe round.
 #[derive(Clone, Copy)]
@@ -78,7 +78,7 @@ impl ClusterReports<'_> {
     fn is_behind(&self, component: &str, host: &HostName) -> bool {
         let mut own = self.reports.get(host).into_iter().flatten();
         let mut lagging = self.reports.values().flatten().flat_map(|r| r.list(BEHIND));
-        own.any(|r| r.component == component && r.readings.contains_key(COPY))
+        own.any(|r| r.component == component && r.readings.contains_key(HOLDS_COPY))
             && lagging.any(|name| name == host.as_str())
     }
 

@@ -51,7 +51,7 @@ pub fn plan(
         if !is_selected && (is_idle || !selected.is_empty()) {
             continue;
         }
-        match obstacle(instance, is_selected) {
+        match skip_reason(instance, is_selected) {
             Some(why) if is_selected => {
                 return Err(Note::new("restart-impossible").with("host", &instance.host).with_note("why", &why));
             }
@@ -70,7 +70,7 @@ pub fn plan(
     let mut steps: Vec<Step> = Vec::new();
     for instance in &targets {
         let needs = steps.last().map(|previous| previous.id.clone()).into_iter().collect();
-        steps.push(Step { needs, ..step(seen, service, &units.enabled, &instance.host) });
+        steps.push(Step { needs, ..step(seen, service, &units.enabled_unit, &instance.host) });
     }
     Ok(Restart {
         plan: Plan {
@@ -96,7 +96,7 @@ fn is_healthy(instance: &Instance) -> bool {
     instance.health == InstanceHealth::Healthy
 }
 
-fn obstacle(instance: &Instance, is_selected: bool) -> Option<Note> {
+fn skip_reason(instance: &Instance, is_selected: bool) -> Option<Note> {
     match instance.state {
         UnitState::Unknown => Some(instance.note.clone().unwrap_or_else(|| Note::new("restart-state-unknown"))),
         UnitState::NotDeployed => Some(Note::new("service-missing").with("service", &instance.service)),
@@ -184,7 +184,7 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
 /// Rewords a step's refusal or failure for a restart. The original messages mention a new version and `apply`.
 pub fn reword_for_restart(note: &Note) -> Note {
     let reworded = match note.code.as_str() {
-        guard::REFUSED => Note::new("restart-refused"),
+        guard::REFUSED_CODE => Note::new("restart-refused"),
         guard::RELIES_ON_MAINTENANCE => Note::new("restart-relies-on-maintenance"),
         "rollback-nothing" => Note::new("restart-unhealthy"),
         "rollback-beside" => Note::new("restart-spare-failed"),

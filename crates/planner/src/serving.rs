@@ -22,7 +22,7 @@ pub struct AgentEvidence<'a> {
     /// The hosts that are online, but whose agent is stopped or starting.
     pub agentless: &'a BTreeSet<HostName>,
     /// The observer's own probes of the endpoints.
-    pub as_client: &'a [ProbeReport],
+    pub endpoint_reports: &'a [ProbeReport],
     /// The hosts whose database is the writer.
     pub writers: BTreeSet<HostName>,
     /// The hosts on which commits are waiting.
@@ -32,7 +32,7 @@ pub struct AgentEvidence<'a> {
 
 pub struct Verdict {
     /// Whether each capability works, and each service as `CAPABILITY/NAME`.
-    pub subjects: BTreeMap<String, bool>,
+    pub up_by_subject: BTreeMap<String, bool>,
     /// The health assessment that `subjects` is derived from.
     pub health: Health,
 }
@@ -98,7 +98,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
             subjects.insert(format!("{id}/{service}"), serves(part) && !blocked);
         }
     }
-    Verdict { subjects, health }
+    Verdict { up_by_subject: subjects, health }
 }
 
 /// Converts the agents' reports to those that the probes of `status` would return.
@@ -132,10 +132,10 @@ fn is_reported_under_other_component(probe: &Probe, status_probes: &[Probe]) -> 
 
 fn health_of(seen: ClusterReports<'_>, evidence: &AgentEvidence<'_>) -> Health {
     // With LVS, only some hosts can probe an endpoint. Losing them is no outage.
-    let all = || seen.reports.values().flatten().chain(evidence.as_client);
+    let all = || seen.reports.values().flatten().chain(evidence.endpoint_reports);
     let ports = components::published(seen.cluster).into_iter().map(|port| port.probe);
     let unprobed = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
-    let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(unprobed).collect();
+    let as_client: Vec<_> = evidence.endpoint_reports.iter().cloned().chain(unprobed).collect();
     let mut health = health_with_operator_probes(seen, &as_client);
     retract_agentless_outages(&mut health, seen, &as_client, evidence);
     health
@@ -172,7 +172,7 @@ fn accepts_writes(cluster: &Cluster, evidence: &AgentEvidence<'_>, health: &Heal
     let ports = components::published(cluster).into_iter();
     let results = ports
         .filter(|port| components::capability_of(port.endpoint) == Capability::Database)
-        .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
+        .filter_map(|port| evidence.endpoint_reports.iter().find(|report| report.name == port.probe.name));
     let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
     let has_agentless_writer = evidence.failover_paused
         && evidence.writers.is_empty()
@@ -215,13 +215,13 @@ fn retract_agentless_outages(
         let confirmed =
             rules.iter().any(|(other, rule)| *other == capability && is_confirmed(capability, rule, &foundation));
         if confirmed {
-            retract(parent, assumed);
+            downgrade_to_degraded(parent, assumed);
         }
         for (part, assumed) in parent.parts.iter_mut().zip(&assumed.parts) {
             let scope =
                 scopes.iter().find(|it| it.subject.capability == capability && it.subject.service == part.service);
             if confirmed || scope.is_some_and(|it| is_confirmed(capability, &it.rule, &it.dependencies)) {
-                retract(part, assumed);
+                downgrade_to_degraded(part, assumed);
             }
         }
     }
@@ -239,7 +239,7 @@ fn has_agentless_instance(evidence: &AgentEvidence<'_>, service: &str) -> bool {
     holders.any(|holder| evidence.agentless.contains(&HostName::from(holder)) && !impaired.contains(holder))
 }
 
-fn retract(observed: &mut CapabilityHealth, assumed: &CapabilityHealth) {
+fn downgrade_to_degraded(observed: &mut CapabilityHealth, assumed: &CapabilityHealth) {
     if observed.state == State::Lost && assumed.state != State::Lost {
         (observed.state, observed.margin) = (State::Degraded, Some(0));
         observed.notes.clone_from(&assumed.notes);

@@ -28,7 +28,7 @@ pub struct Comparisons<'a> {
     pub absent: &'a BTreeMap<HostName, Note>,
     /// The database member whose data the operator chose as authoritative after a full outage.
     pub recover_with: Option<&'a HostName>,
-    pub supply: EngineSource<'a>,
+    pub engine_source: EngineSource<'a>,
 }
 
 /// Plans the steps that make the reachable hosts match the file.
@@ -37,7 +37,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
 }
 
 fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
-    let parts = parts(cluster, seen.facts, seen.recover_with, seen.supply);
+    let parts = parts(cluster, seen.facts, seen.recover_with, seen.engine_source);
     let mut steps: Vec<Step> = Vec::new();
     let mut memberships: BTreeMap<&str, MembershipPlan> = BTreeMap::new();
     for part in &parts {
@@ -73,7 +73,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
         let is_still_listed = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
-        let note = if is_still_listed { Note::new("plan-removal-undone") } else { Note::new(code::REMOVAL_NOT_ENDED) };
+        let note = if is_still_listed { Note::new("plan-removal-undone") } else { Note::new(code::REMOVAL_UNFINISHED) };
         remarks.push(note.with("hosts", state.leaving.join(",")));
     }
     Plan {
@@ -119,7 +119,7 @@ fn is_rolling_change(
     let difference_of =
         |resource: &Resource| comparison_of(seen, &part.host, resource).map(|observed| &observed.difference);
     let descriptor = part.component.descriptor();
-    let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
+    let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.files_installed_on_restart.iter().any(|it| path.as_os_str() == *it));
     if !(descriptor.rolls_back || is_listed || matches!(resource, Resource::ServerSettings { .. })) {
         return difference_of(resource).is_some_and(|difference| resource.is_rolling(difference));
     }
@@ -253,7 +253,7 @@ fn run_step(
     }
     step.disturbs |= follow_up.iter().any(Resource::is_disruptive);
     step.resources.extend_from_slice(follow_up);
-    if step.resources.iter().any(Resource::takes_long) {
+    if step.resources.iter().any(Resource::is_long_running) {
         step.limit_s = CONFIGURE_TIMEOUT_S;
     }
     let kind = |action: &Resource| if action.is_disruptive() { ChangeKind::Restart } else { ChangeKind::Change };

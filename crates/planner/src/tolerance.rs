@@ -25,7 +25,7 @@ pub fn losses_during_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec
     let restarts = |step: &&Step| step.blocked.is_none() && (step.disturbs || has_change(step, ChangeKind::Restart));
     let restarting: Vec<_> = plan.steps.iter().filter(restarts).filter(|step| is_disruptive(step)).collect();
     let mut notes = Vec::new();
-    for (subject, full_rule) in subjects(before) {
+    for (subject, full_rule) in rules_by_subject(before) {
         // A restart is too short for a dynamic quorum to shrink, so only members that are already down reduce it.
         let rule = full_rule.as_settled(&is_up);
         let leaves = rule.leaves();
@@ -62,14 +62,14 @@ pub fn permanent_losses(before: &Cluster, after: &Cluster) -> Vec<Note> {
     if before.hosts.iter().any(|host| host.replaces.as_ref().is_some_and(|former| after.host(former).is_none())) {
         return vec![];
     }
-    let rules = subjects(after);
+    let rules = rules_by_subject(after);
     let lower = |(subject, rule): (Subject, Rule)| {
         let (_, new) = rules.iter().find(|(c, new)| *c == subject && *new != rule)?;
         let old_margin = margin(before, &rule, &|_, _| true, MARGIN_LIMIT)?;
         let new_margin = margin(after, new, &|_, _| true, old_margin).filter(|new_margin| *new_margin < old_margin)?;
         Some(subject.describe(Note::new("plan-tolerance-falls")).with("before", old_margin).with("after", new_margin))
     };
-    subjects(before).into_iter().filter_map(lower).collect()
+    rules_by_subject(before).into_iter().filter_map(lower).collect()
 }
 
 /// The temporary losses of tolerance if hosts leave before their successors have all their roles. `both` is the
@@ -82,7 +82,7 @@ pub fn losses_during_replacement(
     absent: &[&HostName],
 ) -> Vec<Note> {
     let is_up = |_: &str, host: &HostName| !absent.contains(&host);
-    let joint_rules = both.map(subjects).unwrap_or_default();
+    let joint_rules = both.map(rules_by_subject).unwrap_or_default();
     let names = leaving.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
     let lower = |(subject, rule): (Subject, Rule)| {
         let leaves: Vec<_> =
@@ -99,7 +99,7 @@ pub fn losses_during_replacement(
         let note = Note::new("plan-tolerance-replaced").with("host", &names).with("during", during);
         Some(with_tolerances(note, &subject, initial, after, &is_up))
     };
-    subjects(before).into_iter().filter_map(lower).collect()
+    rules_by_subject(before).into_iter().filter_map(lower).collect()
 }
 
 /// Whether a step affects this component on this host. Another engine on the same data counts as the same server.
@@ -122,13 +122,13 @@ fn margin(cluster: &Cluster, rule: &Rule, up: IsUp<'_>, limit: usize) -> Option<
 }
 
 fn with_tolerances(note: Note, subject: &Subject, initial: usize, after: &Cluster, up: IsUp<'_>) -> Note {
-    let rule = subjects(after).into_iter().find(|(c, _)| c == subject);
+    let rule = rules_by_subject(after).into_iter().find(|(c, _)| c == subject);
     let final_margin = rule.and_then(|(_, rule)| margin(after, &rule.as_settled(up), up, MARGIN_LIMIT));
     let final_margin = final_margin.map_or_else(|| "-".to_owned(), |margin| margin.to_string());
     subject.describe(note).with("before", initial).with("after", final_margin)
 }
 
 /// Each capability and service with its rule. A service that is down, or on one host, must not hide the others' losses.
-fn subjects(cluster: &Cluster) -> Vec<(Subject, Rule)> {
+fn rules_by_subject(cluster: &Cluster) -> Vec<(Subject, Rule)> {
     components::scopes(cluster).into_iter().map(|scope| (scope.subject, scope.rule)).collect()
 }

@@ -81,7 +81,7 @@ fn is_assigned(cluster: &Cluster, address: IpAddr) -> bool {
 }
 
 /// A host's probes of the old addresses.
-pub fn probes_of_former(overlap: &Cluster, host: &Host) -> Vec<Probe> {
+pub fn old_vip_probes(overlap: &Cluster, host: &Host) -> Vec<Probe> {
     let is_former = |probe: &Probe| {
         let mut tags = overlap.endpoints.iter().filter(|e| e.former).map(Endpoint::tag);
         tags.any(|tag| probe.name == format!("holds-{tag}") || probe.name.starts_with(&format!("reach-{tag}-")))
@@ -143,7 +143,7 @@ mod tests {
         let after = model::parse(&text.replace(&vip.address.to_string(), "10.88.0.222")).unwrap();
         let overlap = overlap_cluster(&before, &after).unwrap();
         assert!(overlap_steps(&overlap).only.contains(&"agent".to_owned()));
-        let probe_names: Vec<_> = probes_of_former(&overlap, &overlap.hosts[0]).into_iter().map(|p| p.name).collect();
+        let probe_names: Vec<_> = old_vip_probes(&overlap, &overlap.hosts[0]).into_iter().map(|p| p.name).collect();
         assert_eq!(probe_names, ["reach-database-former-3306", "holds-database-former"]);
     }
 }

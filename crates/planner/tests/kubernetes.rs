@@ -43,7 +43,7 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
         observed: &observed,
         absent: &BTreeMap::new(),
         recover_with: None,
-        supply: EngineSource::Packages,
+        engine_source: EngineSource::Packages,
     };
     planner::steps::plan(cluster, seen)
 }
@@ -214,7 +214,7 @@ fn the_etcd_grpc_proxy_starts_after_the_balancer_and_exposes_all_cas() {
         [proxy.preflight().change_refusal(&plain, &grpc), proxy.preflight().change_refusal(&grpc, &none)],
         [None, None]
     );
-    let known = |cluster| components::kubernetes::authorities::replace::known_to(cluster, &["extra".into()]);
+    let known = |cluster| components::kubernetes::authorities::rotation::known_to(cluster, &["extra".into()]);
     assert_eq!(known(&plain), [kubernetes::CLIENT_CA]);
     assert_eq!(known(&grpc), kubernetes::CA_STEMS);
 }
@@ -250,7 +250,7 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
         observed: &observed,
         absent: &absent,
         recover_with: None,
-        supply: EngineSource::Packages,
+        engine_source: EngineSource::Packages,
     };
     let plan = planner::steps::plan(&cluster, seen);
     assert_eq!(planner::check::check(&plan), []);
@@ -362,7 +362,7 @@ fn a_running_kubelet_gets_new_settings_only_with_its_own_restart() {
     let (absent, supply) = (&BTreeMap::new(), EngineSource::Packages);
     let plan = planner::steps::plan(
         &cluster,
-        Comparisons { facts: &facts, observed: &observed, absent, recover_with: None, supply },
+        Comparisons { facts: &facts, observed: &observed, absent, recover_with: None, engine_source: supply },
     );
     assert_eq!(plan.steps.len(), 5);
     for step in &plan.steps {

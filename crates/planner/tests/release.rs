@@ -16,7 +16,7 @@ fn the_helm_release_step_runs_last_and_carries_no_secret() {
     let release = plan.steps.last().unwrap();
     assert_eq!((release.id.as_str(), &release.blocked), ("release/node1/once", &None));
     assert_eq!(release.needs.len(), plan.steps.len() - 1);
-    assert!(release.limit_s > model::Install::TIMEOUT_S);
+    assert!(release.limit_s > model::Install::DEFAULT_TIMEOUT_S);
     assert!(!release.resources.iter().any(wire::Resource::carries_secret));
 }
 

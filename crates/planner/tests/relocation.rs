@@ -6,7 +6,7 @@ use crate::common::World;
 use components::ClusterFacts;
 use model::{Cluster, HostName, Preset};
 use planner::desired::EngineSource;
-use planner::relocation::{moves, plan, refusal};
+use planner::readdress::{moves, plan, refusal};
 use planner::{Plan, check, preflight};
 use wire::{Fact, Note, query};
 

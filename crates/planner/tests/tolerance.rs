@@ -71,7 +71,7 @@ fn tolerance_drops_if_a_host_leaves_before_its_successor_joins() {
 fn tolerance_is_kept_if_the_successor_joins_first() {
     let text = model::preset(Preset::ThreeNode);
     let next = model::edit::with_successor(text, "node3", "node4", "10.88.0.14".parse().unwrap()).unwrap();
-    let (_, both) = planner::leave::with_successors(text, &next).unwrap();
+    let (_, both) = planner::host_removal::with_successors(text, &next).unwrap();
     let after = model::parse(&next).unwrap();
     assert_eq!(losses_during_replacement(&cluster(Preset::ThreeNode), Some(&both), &after, &["node3".into()], &[]), []);
 }

@@ -8,13 +8,13 @@ use wire::Note;
 
 use super::installer::installer_host;
 use super::site::{Handover, Site, quoting_warning, yaml_string};
-use super::{cloudpods_chart, ranges};
+use super::{cloudpods_chart, network_ranges};
 use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
 
 const FILE: &str = "config.yml";
 /// Earlier versions installed each master manually.
-const OLDEST: (u32, u32) = (3, 4);
+const MIN_VERSION: (u32, u32) = (3, 4);
 /// The first version that starts ocboot with a shell script.
 pub(super) const SHELL_SCRIPT_SINCE: (u32, u32) = (3, 11);
 
@@ -44,7 +44,7 @@ pub(super) fn needs_cgroup_v1(platform: Platform) -> bool {
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     let cluster = site.cluster;
-    let Some(((major, minor), patch)) = platform.version.filter(|version| *version >= OLDEST).zip(platform.patch)
+    let Some(((major, minor), patch)) = platform.version.filter(|version| *version >= MIN_VERSION).zip(platform.patch)
     else {
         return Err(Note::new("handover-cloudpods-version"));
     };
@@ -98,7 +98,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
             masters_compute => masters.iter().any(|host| is_compute(host)).to_string(),
             workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
             db_host => yaml_string(&database.host), db_port => yaml_string(database.port), db_user => yaml_string(database.user),
-            ranges => ranges::alternative_to(ranges::OCBOOT, cluster),
+            ranges => network_ranges::alternative_to(network_ranges::OCBOOT, cluster),
             db_password => yaml_string(database.password.expose()),
         },
     );

@@ -8,14 +8,14 @@ use secret::Secret;
 use wire::{Note, shell};
 
 use super::installer::{installer_host, is_node};
-use super::ranges;
+use super::network_ranges;
 use super::site::{Handover, Site, yaml_string};
 use crate::shared::{addresses, render};
 
 const FILE: &str = "clusterConfig.yaml";
 const STANDBY_FILE: &str = "clusterConfig-standby.yaml";
 /// The endpoint to which other clusters send their metrics and logs.
-pub(super) const INSIGHT: &str = "insight";
+pub(super) const INSIGHT_ENDPOINT: &str = "insight";
 
 /// The address that MetalLB announces for an endpoint.
 fn announced_address(cluster: &Cluster, endpoint: &str) -> Option<String> {
@@ -36,8 +36,8 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let endpoint = site.endpoint(model::BOOTSTRAP)?;
     let [images, charts, files, console] = model::bootstrap_ports(&endpoint.ports).unwrap_or_default();
     let offline = cluster.offline.as_ref().ok_or_else(|| Note::new("handover-dce-offline"))?;
-    let balancer = announced_address(cluster, model::PLATFORM).zip(announced_address(cluster, INSIGHT));
-    if balancer.is_none() && cluster.endpoint(INSIGHT).is_some() {
+    let balancer = announced_address(cluster, model::PLATFORM).zip(announced_address(cluster, INSIGHT_ENDPOINT));
+    if balancer.is_none() && cluster.endpoint(INSIGHT_ENDPOINT).is_some() {
         return Err(Note::new("handover-dce-metallb"));
     }
     let node = |host: &Host| {
@@ -53,7 +53,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
         let values = context! {
             cluster => yaml_string(&cluster.name), host => host.name.as_str(), known_as => yaml_string(registry_name), also => yaml_string(alias),
             images, charts, files, console, balancer => balancer.clone(), masters => nodes(&masters), workers => nodes(&workers),
-            ranges => ranges::alternative_to(ranges::DCE, cluster),
+            ranges => network_ranges::alternative_to(network_ranges::DCE, cluster),
             directory => yaml_string(&offline.directory), iso => yaml_string(&offline.iso), packages => yaml_string(&offline.packages),
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))

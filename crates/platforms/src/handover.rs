@@ -9,7 +9,7 @@ use wire::shell;
 use wire::{FactQuery, Note};
 
 use super::installer::{self, installer_host};
-use super::site::{Handover, SSH_KEY, Site};
+use super::site::{Handover, SSH_KEY_FILE, Site};
 use super::{cloudpods, dce, ports, rainbond, rainbond6, rancher, rancher2};
 use crate::shared::{Catalog, placement};
 
@@ -48,7 +48,7 @@ pub(super) fn missing_setting(catalog: Catalog, cluster: &Cluster) -> Option<Not
         return None;
     }
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(catalog.logins(cluster));
-    let names = users.chain(rancher2::secret(cluster));
+    let names = users.chain(rancher2::bootstrap_secret_name(cluster));
     let passwords = names.map(|name| (name.to_owned(), Secret::new(String::new()))).collect();
     let why = prepare_for_platform(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
     Some(Note::new("platform-lacks").with_note("why", &why))
@@ -80,7 +80,7 @@ fn ssh_login_query(cluster: &Cluster, host: &Host) -> Query<Output> {
     // ocboot uses any key that ssh finds; the other installers use `SSH_KEY`.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
     // With `-i`, ssh would fall back to its default keys if this one is missing.
-    let file = format!("IdentityFile={SSH_KEY}");
+    let file = format!("IdentityFile={SSH_KEY_FILE}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
     let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &target, "true"];
     query::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect(), None)
@@ -104,13 +104,13 @@ fn ssh_access_step(site: Site<'_>, file: &str) -> Option<Note> {
             format!("[{}]:{}", host.address, host.ssh.port)
         };
         format!(
-            "{on_installer} cat {SSH_KEY}.pub </dev/null | {on_node} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
+            "{on_installer} cat {SSH_KEY_FILE}.pub </dev/null | {on_node} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
              {on_node} 'sed \"s/^/{known_hosts_name} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {on_installer} 'cat >> /root/.ssh/known_hosts'"
         )
     };
     let commands: Vec<_> = ssh_targets(site.cluster).filter(refused).map(authorize).collect();
     let lines = format!(
-        "{on_installer} 'test -e {SSH_KEY} || ssh-keygen -q -t rsa -N \"\" -f {SSH_KEY}' </dev/null\n{}",
+        "{on_installer} 'test -e {SSH_KEY_FILE} || ssh-keygen -q -t rsa -N \"\" -f {SSH_KEY_FILE}' </dev/null\n{}",
         commands.join("\n")
     );
     (!commands.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))

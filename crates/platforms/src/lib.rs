@@ -21,6 +21,7 @@ pub mod handover;
 pub mod inspection;
 pub mod installer;
 pub mod listeners;
+mod network_ranges;
 pub mod placement;
 mod ports;
 pub mod preflight;
@@ -29,7 +30,6 @@ mod rainbond;
 mod rainbond6;
 pub mod rancher;
 mod rancher2;
-mod ranges;
 pub mod registry;
 pub mod release;
 mod replicas;
@@ -89,7 +89,7 @@ impl Component for Platform {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        rancher2::secret(cluster).into_iter().collect()
+        rancher2::bootstrap_secret_name(cluster).into_iter().collect()
     }
 }
 
@@ -103,7 +103,7 @@ impl Preflight for Platform {
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        rainbond::overwrites_etcd(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
+        rainbond::etcd_overwrite_error(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
     }
 }
 

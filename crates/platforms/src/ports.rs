@@ -10,40 +10,46 @@ use super::{cloudpods, rancher2};
 use crate::component::{Deployable, Port};
 use crate::shared::{Catalog, ids};
 
-const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
+const CONTROL_PLANE_PORTS: [u16; 3] =
+    [Kubernetes::PORT, Kubernetes::CONTROLLER_MANAGER_PORT, Kubernetes::SCHEDULER_PORT];
 /// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.
-const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
-pub(super) const KUBELET: u16 = Kubernetes::KUBELET_PORT;
-const WEB: [u16; 2] = [80, 443];
+const OLD_CONTROL_PLANE_PORTS: [u16; 2] = [10251, 10252];
+pub(super) const KUBELET_PORT: u16 = Kubernetes::KUBELET_PORT;
+const WEB_PORTS: [u16; 2] = [80, 443];
 /// Rainbond's WebSocket, console and API ports (R517-2).
-pub(super) const RAINBOND: [u16; 3] = [6060, RAINBOND_CONSOLE_PORT, 8443];
+pub(super) const RAINBOND_PORTS: [u16; 3] = [6060, RAINBOND_CONSOLE_PORT, 8443];
 /// The gateway's internal ports. Rainbond's operator does not use a node as a gateway if one of them is taken.
-const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
+const RAINBOND_GATEWAY_PORTS: [u16; 3] = [10254, 18080, 18081];
 /// The other ports of the gateway of Rainbond 6: APISIX, its controller, and the controller's embedded etcd.
-const RAINBOND_6_GATEWAY: [u16; 6] = [7080, 8099, 8889, 9009, 9180, 12379];
+const RAINBOND_6_GATEWAY_PORTS: [u16; 6] = [7080, 8099, 8889, 9009, 9180, 12379];
 /// Additional ports that the install script of Rainbond 5.1 requires to be free on a control host.
-const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
+const GRCTL_PORTS: [u16; 4] = [53, 3306, 8888, 9999];
 
 /// The ports that the platform listens on, on this host.
 pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
-    let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
+    let kubernetes =
+        [(is_node(cluster, host), &[KUBELET_PORT][..]), (control, &CONTROL_PLANE_PORTS), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
         // kube-proxy forwards to the pods of Cloudpods, so it needs no host port.
         Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
         Some(PlatformKind::Cloudpods) => {
             let old = !cluster.platform.is_some_and(cloudpods::on_k3s);
-            [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
+            [&kubernetes[..], &[(control, &WEB_PORTS[..]), (control && old, &OLD_CONTROL_PLANE_PORTS)]].concat()
         }
         Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
             let is_version_6 = cluster.platform.is_some_and(Platform::is_rainbond_6);
-            let own: &[u16] = if is_version_6 { &RAINBOND_6_GATEWAY } else { &RAINBOND_GATEWAY };
-            vec![(gateway, &WEB[..]), (gateway, own), (gateway, &RAINBOND)]
+            let own: &[u16] = if is_version_6 { &RAINBOND_6_GATEWAY_PORTS } else { &RAINBOND_GATEWAY_PORTS };
+            vec![(gateway, &WEB_PORTS[..]), (gateway, own), (gateway, &RAINBOND_PORTS)]
         }
         Some(PlatformKind::Rainbond) => {
             let grctl = control && cluster.platform.is_some_and(Platform::is_installed_by_grctl);
-            let own =
-                [(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway || control, &RAINBOND), (grctl, &GRCTL)];
+            let own = [
+                (gateway, &WEB_PORTS[..]),
+                (gateway, &RAINBOND_GATEWAY_PORTS),
+                (gateway || control, &RAINBOND_PORTS),
+                (grctl, &GRCTL_PORTS),
+            ];
             [&kubernetes[..], &own].concat()
         }
         Some(PlatformKind::Dce) => kubernetes.into(),

@@ -7,7 +7,7 @@ use wire::query::{self, Query};
 use wire::{FactQuery, Note};
 
 use super::installer::platform;
-use super::ports::{KUBELET, RAINBOND, port_conflicts, ports, shared_ports};
+use super::ports::{KUBELET_PORT, RAINBOND_PORTS, port_conflicts, ports, shared_ports};
 use super::{prerequisites, registry, versions};
 use crate::component::{Finding, HostFacts, Severity};
 use crate::shared::Catalog;
@@ -64,7 +64,7 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
         let file_notes = super::handover::missing_setting(catalog, host_facts.cluster)
             .into_iter()
             .chain(prerequisites::unmet_in_file(host_facts.cluster))
-            .chain(super::rainbond6::exposed_ports(host_facts.cluster))
+            .chain(super::rainbond6::admin_ports_warning(host_facts.cluster))
             .chain(versions::unsupported_kubernetes(host_facts.cluster));
         found.extend(port_conflicts(catalog, host_facts.cluster).into_iter().chain(file_notes).map(|note| Finding {
             severity: Severity::Warning,
@@ -80,8 +80,8 @@ pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
 fn ports_in_use(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Note> {
     let listening = &host_facts.facts.listening;
     let kubelet =
-        listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
-    let gateway = RAINBOND.iter().all(|port| listening.iter().any(|l| l.port == *port));
+        listening.iter().any(|l| l.port == KUBELET_PORT && (l.process == "kubelet" || l.process.starts_with("k3s")));
+    let gateway = RAINBOND_PORTS.iter().all(|port| listening.iter().any(|l| l.port == *port));
     if gateway || (kubelet && host_facts.cluster.kubernetes.is_none()) {
         return vec![];
     }
@@ -141,6 +141,6 @@ mod tests {
         assert_eq!(warnings(file(forwarding(), "0\n"), &[]), "platform-forwarding");
         assert_eq!(warnings(Some((modules().into(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
         assert_eq!(warnings(None, &[(6443, "socat")]), "platform-port-taken");
-        assert_eq!(warnings(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
+        assert_eq!(warnings(None, &[(6443, "kube-apiserver"), (KUBELET_PORT, "kubelet")]), "", "it is installed");
     }
 }

@@ -66,7 +66,7 @@ fn undersized(host_facts: HostFacts<'_>, code: &str, wanted: u32, wanted_mib: u6
 }
 
 /// The Debian version; `None` on other systems.
-fn debian(host_facts: HostFacts<'_>) -> Option<u32> {
+fn debian_version(host_facts: HostFacts<'_>) -> Option<u32> {
     host_facts.facts.os_version.parse().ok().filter(|_| host_facts.facts.os == "debian")
 }
 
@@ -93,7 +93,7 @@ fn unmet_for_ocboot(host_facts: HostFacts<'_>, platform: Platform) -> [Option<No
     let name = host_facts.facts.hostname.to_lowercase();
     let has_invalid_name = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
     let rename = format!("hostnamectl set-hostname {}", host_facts.host.name);
-    let too_new = debian(host_facts).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
+    let too_new = debian_version(host_facts).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
     [
         // ocboot rounds 5581 MiB up to 6 GiB.
         undersized(host_facts, "platform-cloudpods-small", 4, 5581),
@@ -138,7 +138,7 @@ fn unmet_for_grctl(host_facts: HostFacts<'_>, control: bool) -> [Option<Note>; 5
     [
         undersized(host_facts, "platform-grctl-small", 2, 3500).filter(|_| runs_workloads),
         // grctl installs Ansible with Python 2's pip, which Debian shipped until version 10.
-        (!is_supported || (first && debian(host_facts) > Some(10)))
+        (!is_supported || (first && debian_version(host_facts) > Some(10)))
             .then(|| Note::new("platform-grctl-system").with("system", system)),
         root.filter(|_| first)
             .map(|gib| Note::new("platform-grctl-disk").with("gib", gib).with("wanted", GRCTL_ROOT_GIB)),
@@ -178,7 +178,7 @@ mod tests {
     use crate::versions::unsupported_kubernetes;
 
     const CLOUDPODS: &str = include_str!("../../../examples/cloudpods-3.yaml");
-    const CHART: &str = include_str!("../../../examples/cloudpods-kubernetes.yaml");
+    const CLOUDPODS_ON_KUBERNETES: &str = include_str!("../../../examples/cloudpods-kubernetes.yaml");
     const GRCTL: &str = include_str!("../../../examples/rainbond-5.1-shared.yaml");
     const DCE: &str = include_str!("../../../examples/dce-5.yaml");
     const RANCHER: &str = include_str!("../../../examples/rancher-1.6.yaml");
@@ -190,8 +190,8 @@ mod tests {
         let cluster = model::parse(file).unwrap();
         let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
         let mut facts = Facts { os, os_version, hostname, memory_mib: 8000, ..Facts::default() };
-        answer(&mut facts, processors(), "0-1,4,6\n");
-        answer(&mut facts, root_size(), "1G-blocks\n 30\n");
+        set_fact(&mut facts, processors(), "0-1,4,6\n");
+        set_fact(&mut facts, root_size(), "1G-blocks\n 30\n");
         mutate(&mut facts);
         let notes = unmet_prerequisites(HostFacts {
             cluster: &cluster,
@@ -207,7 +207,7 @@ mod tests {
             .join("; ")
     }
 
-    fn answer(facts: &mut Facts, query: impl Into<FactQuery>, text: &str) {
+    fn set_fact(facts: &mut Facts, query: impl Into<FactQuery>, text: &str) {
         let (query, text) = (query.into(), text.to_owned());
         let fact = match query {
             FactQuery::File(_) => Fact::File(Some(text)),
@@ -223,7 +223,7 @@ mod tests {
         let (old, in_docker_subnet) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
-        let newer = CHART.replace("1.24.17", "1.25.0");
+        let newer = CLOUDPODS_ON_KUBERNETES.replace("1.24.17", "1.25.0");
         let (later, four) = (CLOUDPODS.replace("3.11.9", "3.11.12"), CLOUDPODS.replace("3.11.9", "4.0.3"));
         let (rancher_12, on_23) = (RANCHER_2.replace("2.15.0", "2.12.3"), RAINBOND_6.replace("1.36.4", "1.23.17"));
         let cases: [Case<'_>; 35] = [
@@ -231,30 +231,30 @@ mod tests {
             (&rancher_12, |_| (), "platform-rancher2-kubernetes newest=1.33 version=v1.36.4"),
             (RAINBOND_6, |_| (), ""),
             (&on_23, |_| (), "platform-rainbond6-kubernetes version=v1.23.17"),
-            (CLOUDPODS, |f| answer(f, command_line(), "ro quiet\n"), "platform-cloudpods-reboot host=node1"),
-            (CLOUDPODS, |f| answer(f, command_line(), "ro systemd.unified_cgroup_hierarchy=0\n"), ""),
-            (&later, |f| answer(f, command_line(), "ro quiet\n"), ""),
-            (&four, |f| answer(f, command_line(), "ro quiet\n"), ""),
+            (CLOUDPODS, |f| set_fact(f, command_line(), "ro quiet\n"), "platform-cloudpods-reboot host=node1"),
+            (CLOUDPODS, |f| set_fact(f, command_line(), "ro systemd.unified_cgroup_hierarchy=0\n"), ""),
+            (&later, |f| set_fact(f, command_line(), "ro quiet\n"), ""),
+            (&four, |f| set_fact(f, command_line(), "ro quiet\n"), ""),
             (&later, |f| f.os_version = "13".into(), ""),
             (&four, |f| f.os_version = "13".into(), ""),
             (&four, |f| f.os_version = "14".into(), "platform-cloudpods-debian debian=14 newest=13"),
-            (CHART, |f| f.memory_mib = 3900, ""),
+            (CLOUDPODS_ON_KUBERNETES, |f| f.memory_mib = 3900, ""),
             (&newer, |_| (), "platform-cloudpods-kubernetes version=v1.25.0"),
             (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),
-            (CLOUDPODS, |f| answer(f, processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
+            (CLOUDPODS, |f| set_fact(f, processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
             (CLOUDPODS, |f| f.memory_mib = 3900, "platform-cloudpods-small mib=3900 processors=4"),
             (CLOUDPODS, |f| f.hostname = "LocalHost.localdomain".into(), "set-hostname node1"),
             (CLOUDPODS, |f| f.hostname = "1a".into(), "set-hostname node1"),
             (CLOUDPODS, |f| f.os_version = "13".into(), "platform-cloudpods-debian debian=13 newest=12"),
             (&old, |f| f.os_version = "12".into(), "platform-cloudpods-debian debian=12 newest=11"),
-            (CLOUDPODS, |f| answer(f, nbd(), "a"), "-nbd"),
+            (CLOUDPODS, |f| set_fact(f, nbd(), "a"), "-nbd"),
             (CLOUDPODS, |f| f.selinux = "permissive".into(), "platform-cloudpods-selinux"),
             (GRCTL, |_| (), ""),
             (GRCTL, |f| f.memory_mib = 3499, "platform-grctl-small"),
             (GRCTL, |f| f.os_version = "12".into(), "platform-grctl-system system=debian 12"),
             (GRCTL, |f| f.os = "openEuler".into(), "platform-grctl-system"),
-            (GRCTL, |f| answer(f, root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
-            (GRCTL, |f| answer(f, overcommit(), "2\n"), "platform-grctl-overcommit"),
+            (GRCTL, |f| set_fact(f, root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
+            (GRCTL, |f| set_fact(f, overcommit(), "2\n"), "platform-grctl-overcommit"),
             (&in_docker_subnet, |_| (), "platform-grctl-address"),
             (DCE, |f| f.memory_mib = 1500, ""),
             (DCE, |f| f.memory_mib = 1499, "platform-dce-small"),

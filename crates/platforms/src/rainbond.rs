@@ -10,8 +10,8 @@ use wire::storage::nfs::Export;
 use wire::{Note, shell};
 
 use super::installer::{installer_host, is_node};
-use super::ranges;
-use super::site::{DatabaseLogin, Handover, SSH_KEY, Site, quoting_warning, yaml_string};
+use super::network_ranges;
+use super::site::{DatabaseLogin, Handover, SSH_KEY_FILE, Site, quoting_warning, yaml_string};
 use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
@@ -20,7 +20,7 @@ const PASSWORD_FILE: &str = "database-password";
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 pub(super) const NFS_CLASS: &str = "nfs-client";
 pub(super) const NAMESPACE: &str = "rbd-system";
-pub(super) const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
+pub(super) const CHART_REPO_URL: &str = "https://openchart.goodrain.com/goodrain/rainbond";
 pub(super) const VALUES_TEMPLATE: &str = include_str!("rainbond-values.yaml.j2");
 /// The last release of 5.17.
 pub(super) const LATEST_PATCH: u32 = 3;
@@ -81,7 +81,7 @@ fn roles(host: &Host, names: &[(&[Role], &'static str)]) -> Vec<&'static str> {
 }
 
 /// The error if grctl would overwrite the unit of Quorate's etcd. It can be fixed only before the first `apply`.
-pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
+pub(super) fn etcd_overwrite_error(cluster: &Cluster) -> Option<Note> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 1)))?;
     let shared: Vec<_> =
         cluster.etcd_members().into_iter().filter(|h| is_node(cluster, h)).map(|h| h.name.as_str()).collect();
@@ -93,7 +93,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
     if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
         return Err(Note::new("handover-rainbond-mysql"));
     }
-    if let Some(why) = overwrites_etcd(cluster) {
+    if let Some(why) = etcd_overwrite_error(cluster) {
         return Err(why);
     }
     if let Some(host) = cluster.hosts.iter().find(|h| is_node(cluster, h) && (h.ssh.user != "root" || h.ssh.port != 22))
@@ -126,7 +126,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
         cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
     others.sort_by_key(|host| !host.roles.contains(&Role::Control));
     let add = |host: &&Host| {
-        format!("./grctl node add --iip {} --key {SSH_KEY} --role {} --install", host.address, roles(host))
+        format!("./grctl node add --iip {} --key {SSH_KEY_FILE} --role {} --install", host.address, roles(host))
     };
     let adds: Vec<_> = others.iter().map(add).chain(["./grctl cluster".to_owned()]).collect();
     let members = cluster.with_role(Role::Control).into_iter();
@@ -227,7 +227,7 @@ pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + u
 }
 
 /// The template variables of 5.17.
-fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, Note> {
+fn v5_template_context(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, Note> {
     let (cluster, common) = (site.cluster, chart_context(site)?);
     let is_managed = cluster.kubernetes.is_some();
     let port = if is_managed { model::reserved::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
@@ -235,18 +235,18 @@ fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, N
     Ok(context! {
         six => false, containerd => is_managed, secret => wire::kubernetes::ETCD_SECRET[1],
         class => class.map_or_else(|| NFS_CLASS.to_owned(), yaml_string), version => yaml_string(format!("v5.17.{patch}-release")),
-        ranges => ranges::alternative_to(ranges::RKE, cluster), members => members.map(yaml_string).collect::<Vec<_>>(), ..common
+        ranges => network_ranges::alternative_to(network_ranges::RKE, cluster), members => members.map(yaml_string).collect::<Vec<_>>(), ..common
     })
 }
 
 /// The values for the chart of 5.17, as YAML.
 pub(super) fn values(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<String, Note> {
-    Ok(render(VALUES_TEMPLATE, context_5(site, patch, class)?))
+    Ok(render(VALUES_TEMPLATE, v5_template_context(site, patch, class)?))
 }
 
 fn prepare_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let (cluster, class) = (site.cluster, storage_class(site.cluster));
-    let (first, context) = (installer_host(cluster)?, context_5(site, patch, class)?);
+    let (first, context) = (installer_host(cluster)?, v5_template_context(site, patch, class)?);
     let provisioner = class.is_none().then(|| provisioner_step(site)).transpose()?;
     let is_managed = cluster.kubernetes.is_some();
     let file = |template| Secret::new(render(template, context.clone()));
@@ -268,7 +268,7 @@ fn prepare_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     steps.extend(install_warnings(site));
     // The charts of version 6 do not read these values.
     let install = format!(
-        "helm repo add rainbond {CHARTS}\nhelm install rainbond rainbond/rainbond-cluster --version '<6' -n rbd-system -f values.yaml"
+        "helm repo add rainbond {CHART_REPO_URL}\nhelm install rainbond rainbond/rainbond-cluster --version '<6' -n rbd-system -f values.yaml"
     );
     steps.push(Note::new("handover-helm").with("lines", install));
     steps.push(Note::new("handover-rainbond-one-console"));

@@ -12,11 +12,11 @@ use super::replicas;
 use super::site::{Handover, Site, yaml_string};
 use crate::shared::render;
 
-const VALUES: &str = "rainbond-values.yaml";
+const VALUES_FILE: &str = "rainbond-values.yaml";
 const CLAIM_FILE: &str = "rainbond-console-volume.yaml";
 const CLAIM: &str = "rbd-app-ui-shared";
 const REGISTRY_CLAIM_FILE: &str = "rainbond-registry-volume.yaml";
-pub(super) const CHARTS: &str = "https://chart.rainbond.com";
+pub(super) const CHART_REPO_URL: &str = "https://chart.rainbond.com";
 pub(super) const CONSOLE: &str = "rbd-app-ui";
 pub(super) const CONSOLE_GIB: u32 = 5;
 /// The component of the built-in registry, which serves plain HTTP through the gateway.
@@ -52,7 +52,7 @@ pub(super) fn registry_affinity(nodes: usize) -> Value {
 
 /// Warns of the gateway's two admin ports. No Helm value or patch closes them: Rainbond's operator hard-codes the
 /// command that opens the second one.
-pub(super) fn exposed_ports(cluster: &Cluster) -> Option<Note> {
+pub(super) fn admin_ports_warning(cluster: &Cluster) -> Option<Note> {
     let applies = cluster.install().is_some() && cluster.platform.is_some_and(Platform::is_rainbond_6);
     applies.then(|| Note::new("handover-rainbond6-admin-ports"))
 }
@@ -67,7 +67,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let class = kubernetes.storage_class.as_deref().or(provisioner.as_ref().map(|_| rainbond::NFS_CLASS));
     let class = class.filter(|_| chooses_class);
     let nodes = cluster.workers().len();
-    let mut files = vec![(VALUES, Secret::new(values(site, class)?))];
+    let mut files = vec![(VALUES_FILE, Secret::new(values(site, class)?))];
     let claim = |claim| class.map(|class| Secret::new(shared_claim(cluster, claim, class)));
     let registry_claim = claim(REGISTRY_CLAIM).filter(|_| has_built_in_registry(cluster));
     let registry = registry_claim.map(|claim| {
@@ -85,11 +85,11 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         Note::new("handover-rainbond6-console-storage")
     } else {
         files.extend(claim((CLAIM, CONSOLE_GIB)).map(|claim| (CLAIM_FILE, claim)));
-        Note::new("handover-rainbond6-console").with("lines", replicate_console(nodes))
+        Note::new("handover-rainbond6-console").with("lines", scale_console_commands(nodes))
     };
     let install = format!(
-        "helm repo add rainbond {CHARTS}\n\
-         helm install rainbond rainbond/rainbond --version {} -n {NAMESPACE} --create-namespace -f {VALUES}",
+        "helm repo add rainbond {CHART_REPO_URL}\n\
+         helm install rainbond rainbond/rainbond --version {} -n {NAMESPACE} --create-namespace -f {VALUES_FILE}",
         chart_version(platform)
     );
     let mut steps = vec![Note::new("handover-rainbond6-ready").with("host", &installer_host(cluster)?.name)];
@@ -115,7 +115,7 @@ fn lacks_mirror(cluster: &Cluster) -> bool {
 
 /// The commands that scale the console to two replicas, for which the chart has no value. The operator reverts changes
 /// to the Deployment, but follows the RbdComponent.
-fn replicate_console(nodes: usize) -> String {
+fn scale_console_commands(nodes: usize) -> String {
     let kubectl = format!("kubectl -n {NAMESPACE}");
     let patch = |spec| {
         let patch = shell::quote(&json!({ "spec": spec }).to_string());

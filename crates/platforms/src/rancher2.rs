@@ -18,19 +18,19 @@ use crate::shared::{addresses, render};
 pub(super) const NAMESPACE: &str = "cattle-system";
 /// The name of the Helm release, and therefore of its Deployment and Service.
 pub(super) const RELEASE: &str = "rancher";
-const VALUES: &str = "rancher-values.yaml";
-const SERVICE: &str = "rancher-service.yaml";
+const VALUES_FILE: &str = "rancher-values.yaml";
+const SERVICE_FILE: &str = "rancher-service.yaml";
 /// The `latest` chart repository, because `stable` lacks the first releases of each minor version.
-pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
+pub(super) const CHART_REPO_URL: &str = "https://releases.rancher.com/server-charts/latest";
 pub(super) const PASSWORD_SECRET: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
 /// The first version whose webhook chart has a replica count setting.
 pub(super) const REPLICATED_WEBHOOK_SINCE: (u32, u32) = (2, 15);
 /// The first minor version of Kubernetes that enables `matchLabelKeys` in pod affinity by default.
-const AFFINITY_PER_REVISION: u32 = 31;
+const MATCH_LABEL_KEYS_SINCE: u32 = 31;
 
 /// The name of the generated bootstrap password among the cluster's secrets.
-pub(super) fn secret(cluster: &Cluster) -> Option<&'static str> {
+pub(super) fn bootstrap_secret_name(cluster: &Cluster) -> Option<&'static str> {
     cluster.platform.filter(|platform| platform.is_rancher_2()).map(|_| PASSWORD_SECRET)
 }
 
@@ -81,7 +81,7 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
         cluster => cluster.name.as_str(), hostname => yaml_string(&hostname), password => yaml_string(password.expose()),
         replicas, air_gapped => is_air_gapped(cluster), registry => registry.map(yaml_string),
         webhook => platform.version >= Some(REPLICATED_WEBHOOK_SINCE), fleet => platform.version >= Some((2, 13)),
-        per_revision => kubernetes.minor >= AFFINITY_PER_REVISION,
+        per_revision => kubernetes.minor >= MATCH_LABEL_KEYS_SINCE,
         image => registry.filter(|_| needs_image).map(|address| yaml_string(format!("{address}/rancher/rancher"))),
         proxy => kubernetes.proxy.as_ref().map(yaml_string), no_proxy => yaml_string(no_proxy(cluster, kubernetes, &hostname)),
         namespace => NAMESPACE, release => RELEASE, addresses => addresses.join(", "),
@@ -92,11 +92,11 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     let cluster = site.cluster;
-    let files = [VALUES, SERVICE].into_iter().zip(files(site)?).collect();
+    let files = [VALUES_FILE, SERVICE_FILE].into_iter().zip(files(site)?).collect();
     let endpoint = site.endpoint(model::CONTROL)?;
     let install = format!(
-        "kubectl apply -f {SERVICE}\nhelm repo add rancher-latest {CHARTS}\n\
-         helm install {RELEASE} rancher-latest/rancher --version {} -n {NAMESPACE} -f {VALUES}",
+        "kubectl apply -f {SERVICE_FILE}\nhelm repo add rancher-latest {CHART_REPO_URL}\n\
+         helm install {RELEASE} rancher-latest/rancher --version {} -n {NAMESPACE} -f {VALUES_FILE}",
         chart_version(platform)
     );
     let forward = matches!(endpoint.kind, EndpointKind::External { .. })

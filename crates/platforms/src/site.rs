@@ -10,7 +10,7 @@ use crate::component::HostFacts;
 use crate::shared::addresses;
 
 /// The path of the SSH key with which installers log in to the other hosts.
-pub(super) const SSH_KEY: &str = "/root/.ssh/id_rsa";
+pub(super) const SSH_KEY_FILE: &str = "/root/.ssh/id_rsa";
 
 /// The files and steps for a platform's installer.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -45,8 +45,8 @@ pub fn of_removal(removed: &ops::node::Removed) -> ExitCode {
     removed.report.as_ref().filter(|_| !removed.ca_rotated).map_or(ExitCode::SUCCESS, of_run)
 }
 
-pub fn of_registry(survey: &ops::registry::Survey) -> ExitCode {
-    ExitCode::from(match (survey.is_lost(), survey.faults.is_empty()) {
+pub fn of_registry(survey: &ops::registry::PairStatus) -> ExitCode {
+    ExitCode::from(match (survey.is_unavailable(), survey.faults.is_empty()) {
         (true, _) => LOST,
         (false, false) => DEGRADED,
         (false, true) => DONE,

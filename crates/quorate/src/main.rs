@@ -5,12 +5,12 @@
 mod output;
 
 mod args;
+mod build_id;
 mod cli;
 mod commands;
 mod exit;
 #[cfg_attr(not(target_os = "linux"), path = "linux/unavailable.rs")]
 mod linux;
-mod release;
 mod render;
 mod terminal;
 mod usage;
@@ -134,7 +134,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Lab(args) => linux::run_lab(args, texts),
         Command::Watch { file } => {
             init_logging();
-            commands::notify::watch(&file, texts)
+            commands::watch::watch(&file, texts)
         }
         Command::OnHost(command) => linux::run_on_host(command),
     }

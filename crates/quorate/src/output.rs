@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 /// The error that closed standard output.
-static CLOSED: OnceLock<Error> = OnceLock::new();
+static STDOUT_ERROR: OnceLock<Error> = OnceLock::new();
 
 macro_rules! print {
     ($($text:tt)*) => { $crate::output::out(format_args!($($text)*)) };
@@ -32,10 +32,10 @@ macro_rules! eprintln {
 
 /// Writes to standard output, unless it is closed.
 pub fn out(text: Arguments<'_>) {
-    if CLOSED.get().is_none()
+    if STDOUT_ERROR.get().is_none()
         && let Err(error) = anstream::stdout().lock().write_fmt(text)
     {
-        let _ = CLOSED.set(error);
+        let _ = STDOUT_ERROR.set(error);
     }
 }
 
@@ -47,9 +47,9 @@ pub fn err(text: Arguments<'_>) {
 /// Whether standard output is closed. A closed pipe is detected without a write.
 pub fn is_closed() -> bool {
     if has_no_reader(std::io::stdout().as_fd()) {
-        let _ = CLOSED.set(ErrorKind::BrokenPipe.into());
+        let _ = STDOUT_ERROR.set(ErrorKind::BrokenPipe.into());
     }
-    CLOSED.get().is_some()
+    STDOUT_ERROR.get().is_some()
 }
 
 /// Without a reader, a pipe reports `POLLERR`, and a socket or terminal `POLLHUP`. `poll` always reports both events.
@@ -62,9 +62,9 @@ fn has_no_reader(output: BorrowedFd<'_>) -> bool {
 /// The error that truncated the output, such as a full disk. A closed pipe is not an error.
 pub fn write_error() -> Option<&'static Error> {
     if let Err(error) = std::io::stdout().flush() {
-        let _ = CLOSED.set(error);
+        let _ = STDOUT_ERROR.set(error);
     }
-    CLOSED.get().filter(|e| e.kind() != ErrorKind::BrokenPipe)
+    STDOUT_ERROR.get().filter(|e| e.kind() != ErrorKind::BrokenPipe)
 }
 
 /// Logs to standard error without timestamps, which the journal adds.

@@ -9,17 +9,17 @@ use planner::health::{ComponentHealth, Health, HostHealth, State};
 use wire::Note;
 
 use crate::phrases;
-use crate::status::{is_running, maintenance_remarks, merge_similar, possibly_lost};
+use crate::status::{implies_host_is_up, maintenance_remarks, merge_similar, possibly_lost};
 
 /// The code of the remark that the host that collected the health may itself be isolated.
-pub const ISOLATED: &str = "advice-maybe-isolated";
+pub const ISOLATED_CODE: &str = "advice-maybe-isolated";
 /// The code of the remark that the web console's host list differs from the one that was applied last.
-pub const OUTDATED: &str = "advice-console-outdated";
+pub const OUTDATED_CODE: &str = "advice-console-outdated";
 /// The code of the remark that the history shows an ongoing network partition.
-pub const PARTITIONED: &str = "advice-partitioned";
+pub const PARTITIONED_CODE: &str = "advice-partitioned";
 
 /// The codes of findings that announce an automatic failover, which needs a quorum.
-const TAKEOVERS: [&str; 1] = [wire::code::AGENT_NO_WRITER];
+const FAILOVER_CODES: [&str; 1] = [wire::code::AGENT_NO_WRITER];
 /// The components that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
 /// The maximum number of host findings that are listed. Each host's page lists all of its findings.
@@ -42,7 +42,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     let missing =
         unreachable.iter().filter(|host| health.state == State::Lost || !in_maintenance.contains(host.host.as_str()));
     let (running, down): (Vec<&HostHealth>, Vec<&HostHealth>) =
-        missing.copied().partition(|host| host.notes.iter().any(is_running));
+        missing.copied().partition(|host| host.notes.iter().any(implies_host_is_up));
     let names = |hosts: &[&HostHealth]| {
         let names: Vec<_> = hosts.iter().map(|host| host.host.to_string()).collect();
         phrases::list(texts, &names, MAX_NAMES)
@@ -64,7 +64,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     // While hosts are unreachable, a finding that suggests no command is only a symptom.
     let is_cause = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
     let has_quorum = !health.components.iter().any(has_lost_quorum);
-    let is_useful = |it: &Advice| is_cause(it) && (has_quorum || !TAKEOVERS.contains(&it.note.code.as_str()));
+    let is_useful = |it: &Advice| is_cause(it) && (has_quorum || !FAILOVER_CODES.contains(&it.note.code.as_str()));
     let mut capabilities: Vec<_> = health.capabilities.iter().collect();
     capabilities.sort_by_key(|capability| Reverse(capability.state));
     let mut listed = BTreeSet::new();
@@ -77,7 +77,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     all.extend(findings(health, texts).into_iter().filter(is_useful).take(MAX_FINDINGS));
 
     // These remedies discard data, and an outdated web console may name the wrong hosts.
-    if health.remarks.iter().any(|note| note.code == OUTDATED) {
+    if health.remarks.iter().any(|note| note.code == OUTDATED_CODE) {
         return all;
     }
     all.extend(possibly_lost(health).map(|host| {
@@ -92,7 +92,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
 
 /// Whether a remark limits how far the other advice can be trusted. Such remarks are listed first.
 pub fn is_caveat(remark: &Note) -> bool {
-    [ISOLATED, OUTDATED, PARTITIONED].contains(&remark.code.as_str())
+    [ISOLATED_CODE, OUTDATED_CODE, PARTITIONED_CODE].contains(&remark.code.as_str())
 }
 
 fn has_lost_quorum(group: &ComponentHealth) -> bool {

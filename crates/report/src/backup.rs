@@ -1,7 +1,7 @@
 //! The results of a backup and of a restore.
 
 use messages::{Texts, format_utc};
-use wire::backup::{ListedBackup, Restored};
+use wire::backup::{ListedBackup, RestoreResult};
 use wire::transfer::format_size;
 
 use crate::{Line, Tone};
@@ -11,7 +11,7 @@ fn seconds(ms: u64) -> String {
 }
 
 /// The result of a backup. `removed` lists the backups that retention has deleted.
-pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Line> {
+pub fn backup_result(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Line> {
     let record = &backup.record;
     let arguments = [
         ("backup", record.name.clone()),
@@ -33,7 +33,7 @@ pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Li
 }
 
 /// The result of a restore, without the sizes of the schemas.
-pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
+pub fn restore_result(restored: &RestoreResult, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut add =
         |tone, id: &str, arguments: &[(&'static str, String)]| lines.push(Line::new(tone, id, arguments, texts));

@@ -31,7 +31,7 @@ pub fn minutes(minutes: f64) -> String {
         m if m < 0.01 => "< 0.01".to_owned(),
         m if m < 10.0 => format!("{m:.2}"),
         m if m < 100.0 => format!("{m:.1}"),
-        m => grouped(&format!("{m:.0}")),
+        m => group_digits(&format!("{m:.0}")),
     }
 }
 
@@ -66,7 +66,7 @@ pub fn milliseconds(ms: f64) -> String {
 }
 
 /// Separates groups of three digits with narrow no-break spaces.
-pub fn grouped(digits: &str) -> String {
+pub fn group_digits(digits: &str) -> String {
     let count = digits.chars().count();
     if count < 5 || !digits.chars().all(|c| c.is_ascii_digit()) {
         return digits.to_owned();
@@ -103,6 +103,9 @@ mod tests {
 
     #[test]
     fn long_numbers_get_thousands_separators() {
-        assert_eq!(["1234", "12345", "1234567"].map(grouped), ["1234", "12\u{202f}345", "1\u{202f}234\u{202f}567"]);
+        assert_eq!(
+            ["1234", "12345", "1234567"].map(group_digits),
+            ["1234", "12\u{202f}345", "1\u{202f}234\u{202f}567"]
+        );
     }
 }

@@ -32,7 +32,7 @@ pub fn summary(placement: &Placement) -> Vec<Note> {
 }
 
 /// Like [`summary`], for use below a list of all workloads: it omits the hint on how to list them.
-pub fn summary_of_list(placement: &Placement) -> Vec<Note> {
+pub fn summary_without_hint(placement: &Placement) -> Vec<Note> {
     summarize(placement, Note::new("placement-totals"))
 }
 

@@ -72,17 +72,19 @@ pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: 
 pub fn possibly_lost(health: &Health) -> Option<&HostName> {
     // During an outage, the advice on the outage comes first. A host in maintenance is expected to return.
     let has_maintenance = maintenance_remarks(health).next().is_some();
-    let removed =
-        health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
-    let unreachable = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(is_running))?;
+    let removed = health
+        .owed
+        .iter()
+        .any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_UNFINISHED].contains(&note.code.as_str()));
+    let unreachable = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(implies_host_is_up))?;
     (health.state != State::Lost && !has_maintenance && !removed).then_some(&unreachable.host)
 }
 
 /// Whether a connection error shows that the host is powered on: it is stalled, or the port, the key or the account is
 /// wrong.
-pub(crate) fn is_running(why: &Note) -> bool {
-    [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
+pub(crate) fn implies_host_is_up(why: &Note) -> bool {
+    [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_UNRESPONSIVE, code::HOST_ERROR]
         .contains(&why.code.as_str())
         || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
-        || why.inner("error").is_some_and(|inner| is_running(&inner))
+        || why.inner("error").is_some_and(|inner| implies_host_is_up(&inner))
 }

@@ -36,7 +36,7 @@ fn examples() -> Vec<(String, Cluster)> {
 }
 
 /// The five-node example, extended to this many hosts in 20 racks.
-fn large(hosts: usize) -> Cluster {
+fn large_cluster(hosts: usize) -> Cluster {
     let mut cluster = example("five-node.yaml");
     let model = cluster.hosts[1].clone();
     for number in cluster.hosts.len()..hosts {
@@ -57,7 +57,7 @@ fn large(hosts: usize) -> Cluster {
 }
 
 fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> String {
-    let options = SurveyOptions { without: without.to_vec(), ..SurveyOptions::default() };
+    let options = SurveyOptions { failed_hosts: without.to_vec(), ..SurveyOptions::default() };
     let survey = survey(cluster, &options).unwrap();
     let trees: Vec<_> = components::capabilities(cluster)
         .into_iter()
@@ -286,7 +286,7 @@ fn html_reports_escape_names_from_the_cluster_file() {
 
 #[test]
 fn the_page_for_a_thousand_hosts_is_valid_and_small() {
-    let page = survive_page(&large(1000), &[], "en");
+    let page = survive_page(&large_cluster(1000), &[], "en");
     assert_valid_page("large", &page);
     assert!(page.len() < 600_000, "{} bytes", page.len());
 }
@@ -311,8 +311,8 @@ fn write_pages_for_manual_review() {
         }
         let five = example("five-node.yaml");
         write(format!("survive-without-{language}"), survive_page(&five, &["node1".into()], language));
-        write(format!("survive-large-{language}"), survive_page(&large(1000), &[], language));
-        write(format!("survive-thirty-{language}"), survive_page(&large(30), &[], language));
+        write(format!("survive-large-{language}"), survive_page(&large_cluster(1000), &[], language));
+        write(format!("survive-thirty-{language}"), survive_page(&large_cluster(30), &[], language));
         let texts = Texts::choose(Some(language));
         write(format!("drill-failed-{language}"), drill_page::page(&failed_report(), &texts));
         let passed = ["node1", "node2", "node3"].map(|h| trial(1, h, false));

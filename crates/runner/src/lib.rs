@@ -43,7 +43,7 @@ pub enum Error {
     #[error("the hosts are not ready")]
     NotReady(Vec<planner::preflight::Finding>),
     #[error("the plan is invalid and was not applied: {0}")]
-    Flawed(String),
+    InvalidPlan(String),
 }
 
 impl From<wire::Note> for Error {

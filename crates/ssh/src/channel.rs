@@ -18,7 +18,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::{CancellationToken, DropGuard, WaitForCancellationFutureOwned};
 use wire::Note;
 
-use crate::guard::KeepOpen;
+use crate::keep_open::KeepOpen;
 
 /// The length of the tail of stderr that is kept for error messages.
 const MAX_STDERR_BYTES: usize = 64 * 1024;

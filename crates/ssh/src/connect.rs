@@ -17,7 +17,7 @@ use crate::agent::PendingSignatures;
 use crate::auth::log_in;
 use crate::channel::with_timeout;
 use crate::error::{Error, Phase, external_note};
-use crate::guard::Guarded;
+use crate::keep_open::CancellableStream;
 use crate::session::Session;
 use crate::target::{Auth, Limits, Target};
 use crate::trust::Trust;
@@ -123,19 +123,19 @@ impl Connector {
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let lost = Arc::new(Mutex::new(None));
-        let verifier = Verifier { target: target.clone(), trust: self.trust.clone(), lost: lost.clone() };
+        let verifier = Verifier { target: target.clone(), trust: self.trust.clone(), disconnect_reason: lost.clone() };
         // Dropped on every early return and with this future, so an incomplete connection never outlives its timeout.
-        let (stream, keep_open) = Guarded::new(stream, via.as_ref().map(Session::keep_open));
+        let (stream, keep_open) = CancellableStream::new(stream, via.as_ref().map(Session::keep_open));
 
         let connecting = client::connect_stream(Arc::new(self.config(target)), stream, verifier);
-        let mut handle: Handle<Verifier> = match with_timeout(self.limits.exchange, connecting).await {
+        let mut handle: Handle<Verifier> = match with_timeout(self.limits.key_exchange, connecting).await {
             Some(Ok(handle)) => handle,
             Some(Err(HandshakeError::Transport(error))) => return Err(*error),
             Some(Err(HandshakeError::Ssh(error))) => {
                 let (host, address) = (target.host.clone(), target.endpoint());
                 return Err(Error::Handshake { host, address, reason: protocol_error_note(&error) });
             }
-            None => return Err(timeout(target, Phase::Connect, self.limits.exchange)),
+            None => return Err(timeout(target, Phase::Connect, self.limits.key_exchange)),
         };
         let pending = PendingSignatures::default();
         {

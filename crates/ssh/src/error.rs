@@ -215,10 +215,10 @@ pub enum SudoReason {
 
 impl Error {
     /// Whether the host is unreachable, which does not stop work on the other hosts.
-    pub fn is_absent(&self) -> bool {
+    pub fn is_offline(&self) -> bool {
         match self {
             Self::Unreachable { .. } | Self::Timeout { .. } | Self::Lost { .. } => true,
-            Self::Bastion { source, .. } | Self::WithSshConfig { source, .. } => source.is_absent(),
+            Self::Bastion { source, .. } | Self::WithSshConfig { source, .. } => source.is_offline(),
             _ => false,
         }
     }

@@ -13,7 +13,7 @@ use crate::error::{Error, Phase};
 use crate::session::Session;
 
 /// The maximum payload of a frame, in bytes.
-pub const MAX_FRAME: usize = 64 * 1024 * 1024;
+pub const MAX_FRAME_BYTES: usize = 64 * 1024 * 1024;
 
 /// A running helper on one host.
 pub struct HelperPipe {
@@ -58,13 +58,13 @@ impl HelperPipe {
         let traffic = Arc::new(Counters::default());
         traffic.received.store(leftover.len() as u64, Ordering::Relaxed);
         let link = HelperChannel { session, control: exec.control, traffic };
-        let codec = LengthDelimitedCodec::builder().max_frame_length(MAX_FRAME).new_codec();
+        let codec = LengthDelimitedCodec::builder().max_frame_length(MAX_FRAME_BYTES).new_codec();
         let receiver = HelperReceiver { link: link.clone(), stdout: exec.stdout, buffer: leftover, codec };
         Self { sender: HelperSender { link }, receiver, uploaded }
     }
 
     /// The size of the binary's upload in bytes, if one was necessary.
-    pub fn uploaded(&self) -> Option<u64> {
+    pub fn uploaded_bytes(&self) -> Option<u64> {
         self.uploaded
     }
 
@@ -116,8 +116,8 @@ impl HelperSender {
     /// Sends `head` and `tail` as one frame, without copying `tail`.
     pub async fn send_parts(&mut self, head: Vec<u8>, tail: Vec<u8>) -> Result<(), Error> {
         let (host, bytes) = (|| self.link.session.target().host.clone(), head.len() + tail.len());
-        let Some(length) = u32::try_from(bytes).ok().filter(|_| bytes <= MAX_FRAME) else {
-            let reason = Note::new("ssh-frame-large").with("bytes", bytes).with("limit", MAX_FRAME);
+        let Some(length) = u32::try_from(bytes).ok().filter(|_| bytes <= MAX_FRAME_BYTES) else {
+            let reason = Note::new("ssh-frame-large").with("bytes", bytes).with("limit", MAX_FRAME_BYTES);
             return Err(Error::Frame { host: host(), reason });
         };
         let mut packet = BytesMut::with_capacity(4 + head.len());

@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::channel::{Exec, with_timeout};
 use crate::error::{Error, Phase, external_note};
-use crate::guard::KeepOpen;
+use crate::keep_open::KeepOpen;
 use crate::target::{Limits, Target};
 use crate::verifier::Verifier;
 
@@ -21,7 +21,7 @@ struct Inner {
     handle: Handle<Verifier>,
     target: Target,
     limits: Limits,
-    lost: Arc<Mutex<Option<Note>>>,
+    disconnect_reason: Arc<Mutex<Option<Note>>>,
     round_trip: Option<Duration>,
     _via: Option<Session>,
     keep_open: Arc<KeepOpen>,
@@ -37,7 +37,7 @@ impl Session {
         via: Option<Session>,
         keep_open: Arc<KeepOpen>,
     ) -> Self {
-        Self(Arc::new(Inner { handle, target, limits, lost, round_trip, _via: via, keep_open }))
+        Self(Arc::new(Inner { handle, target, limits, disconnect_reason: lost, round_trip, _via: via, keep_open }))
     }
 
     pub fn target(&self) -> &Target {
@@ -68,7 +68,7 @@ impl Session {
     }
 
     async fn start(&self, command: &str, terminal: Option<(&str, (u32, u32))>) -> Result<Exec, Error> {
-        let Inner { target, limits, lost, .. } = self.0.as_ref();
+        let Inner { target, limits, disconnect_reason: lost, .. } = self.0.as_ref();
         let opening = async {
             let channel = self.0.handle.channel_open_session().await?;
             if let Some((kind, (columns, rows))) = terminal {

@@ -85,7 +85,7 @@ pub struct Limits {
     /// The TCP connection. A powered-off host fails only after this time.
     pub connect: Duration,
     /// Key exchange and host key verification, which are slow on a busy host.
-    pub exchange: Duration,
+    pub key_exchange: Duration,
     /// Authentication; servers wait about two seconds before they refuse a password.
     pub login: Duration,
     /// Applies to the helper's start, to each chunk of an upload, and to the helper's exit.
@@ -101,7 +101,7 @@ impl Default for Limits {
         Self {
             connect: Duration::from_secs(5),
             // A host that has accepted the connection is up, and skipping it would leave a change incomplete.
-            exchange: Duration::from_secs(15),
+            key_exchange: Duration::from_secs(15),
             login: Duration::from_secs(20),
             start: Duration::from_secs(20),
             keepalive: Duration::from_secs(5),

@@ -46,7 +46,7 @@ impl HostKey {
 #[derive(Debug)]
 pub struct Trust {
     path: PathBuf,
-    unknown: OnUnknownKey,
+    on_unknown_key: OnUnknownKey,
     known: Mutex<KnownHosts>,
     pub(crate) routes: RouteCache,
 }
@@ -56,7 +56,7 @@ impl Trust {
     pub fn open(path: impl Into<PathBuf>, unknown: OnUnknownKey) -> Result<Self, Error> {
         let path = path.into();
         let known = Mutex::new(KnownHosts::parse(&read(&path)?));
-        Ok(Self { routes: RouteCache::for_known_hosts(&path), path, unknown, known })
+        Ok(Self { routes: RouteCache::for_known_hosts(&path), path, on_unknown_key: unknown, known })
     }
 
     /// Warnings about malformed lines. Such a line trusts no key, and a host that it may refer to is refused.
@@ -97,7 +97,7 @@ impl Trust {
     }
 
     pub(crate) fn may_prompt(&self) -> bool {
-        self.unknown == OnUnknownKey::Ask
+        self.on_unknown_key == OnUnknownKey::Ask
     }
 
     /// Whether a key is pinned under this host name, at any address.
@@ -140,7 +140,7 @@ impl Trust {
         if self.lock().has_moved(&offered) {
             return self.pin(&[offered]);
         }
-        match self.unknown {
+        match self.on_unknown_key {
             OnUnknownKey::Refuse | OnUnknownKey::Ask => Err(Error::UnknownHostKey(Box::new(offered))),
             OnUnknownKey::AcceptNew => self.pin(&[offered]),
         }
@@ -184,7 +184,7 @@ impl Trust {
         let mut text = before.clone();
         change(&mut text)?;
         if text != before {
-            atomic_file::write(&self.path, text.as_bytes(), atomic_file::PRIVATE).map_err(file_error)?;
+            atomic_file::write(&self.path, text.as_bytes(), atomic_file::PRIVATE_MODE).map_err(file_error)?;
         }
         self.lock().update(&text);
         Ok(())

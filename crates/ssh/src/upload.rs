@@ -47,7 +47,8 @@ impl Session {
         let mut startup = Startup { session: self, target, exec, output: BytesMut::new() };
 
         let limit = self.limits().start;
-        let ready = with_timeout(limit, startup.wait_until_ready()).await.ok_or_else(|| startup.start_timeout())??;
+        let ready =
+            with_timeout(limit, startup.wait_until_ready()).await.ok_or_else(|| startup.start_timeout_error())??;
         let host = || target.host.clone();
         if !ready.is_root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
@@ -69,7 +70,7 @@ impl Session {
         let mut startup = Startup { session: self, target, exec, output: BytesMut::new() };
         with_timeout(self.limits().start, startup.wait_until_ready())
             .await
-            .ok_or_else(|| startup.start_timeout())??;
+            .ok_or_else(|| startup.start_timeout_error())??;
         startup.exec.stdout.unread(startup.output.freeze());
         startup.exec.control.discard_stderr_through(bootstrap::SUDO_PROMPT);
         Ok(startup.exec)
@@ -178,7 +179,7 @@ impl Startup<'_> {
     }
 
     /// The error for a missing ready line. Any output from sudo is more useful than a plain timeout.
-    fn start_timeout(&self) -> Error {
+    fn start_timeout_error(&self) -> Error {
         let output = tail(&format!("{}\n{}", String::from_utf8_lossy(&self.output), self.exec.stderr()));
         if self.target.sudo.is_some() && !output.is_empty() {
             return self.sudo_error(SudoReason::Stuck(output));

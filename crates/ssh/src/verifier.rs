@@ -15,7 +15,7 @@ use crate::trust::Trust;
 pub(crate) struct Verifier {
     pub target: Target,
     pub trust: Arc<Trust>,
-    pub lost: Arc<Mutex<Option<Note>>>,
+    pub disconnect_reason: Arc<Mutex<Option<Note>>>,
 }
 
 /// A handshake error, from this crate or from russh.
@@ -61,7 +61,7 @@ impl client::Handler for Verifier {
                 (error.note(), Err(HandshakeError::Transport(error)))
             }
         };
-        *self.lost.lock().unwrap_or_else(PoisonError::into_inner) = Some(text);
+        *self.disconnect_reason.lock().unwrap_or_else(PoisonError::into_inner) = Some(text);
         result
     }
 }

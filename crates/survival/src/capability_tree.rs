@@ -20,7 +20,7 @@ pub enum Granularity {
     /// Only hosts, as in `status`.
     Hosts,
     /// Hosts, failure domains and external dependencies.
-    Sites,
+    Domains,
     /// Components on hosts as well.
     Everything,
 }
@@ -29,7 +29,7 @@ pub enum Granularity {
 pub struct CapabilityTree {
     pub tree: FaultTree,
     /// Indexed by event ID.
-    pub losses: Vec<Loss>,
+    pub loss_by_event: Vec<Loss>,
 }
 
 /// Builds the tree of a rule, assuming that the hosts in `failed_hosts` have already failed.
@@ -58,7 +58,7 @@ pub fn capability_tree(
     };
     let top = tree_builder.failure(rule);
     let tree = tree_builder.builder.finish(top)?;
-    Ok(CapabilityTree { tree, losses: tree_builder.event_losses })
+    Ok(CapabilityTree { tree, loss_by_event: tree_builder.event_losses })
 }
 
 struct TreeBuilder<'a> {

@@ -13,9 +13,9 @@ struct Node {
     /// `None` at the top.
     parent: Option<usize>,
     /// How many children must hold.
-    needs: usize,
+    threshold: usize,
     /// How many children hold.
-    holding: usize,
+    true_children: usize,
 }
 
 /// A rule over the hosts that can be lost.
@@ -29,11 +29,11 @@ impl Formula {
     /// Compiles a rule for the current state. `up` is called once per leaf.
     pub fn new(rule: &Rule, hosts: &[HostName], losses: Losses, up: &dyn Fn(&str, &HostName) -> bool) -> Self {
         // A node above the rule, so that a rule of a single leaf needs no special case.
-        let top = Node { parent: None, needs: 1, holding: 0 };
+        let top = Node { parent: None, threshold: 1, true_children: 0 };
         let mut formula = Self { nodes: vec![top], leaves: vec![Vec::new(); hosts.len()] };
         let host_index = hosts.iter().enumerate().map(|(index, host)| (host, index)).collect();
         if formula.add(rule, 0, &host_index, losses, up) {
-            formula.nodes[0].holding = 1;
+            formula.nodes[0].true_children = 1;
         }
         formula
     }
@@ -57,15 +57,15 @@ impl Formula {
         // External dependencies are assumed to work.
         let Some((needs, rules)) = rule.threshold(losses) else { return true };
         let node = self.nodes.len();
-        self.nodes.push(Node { parent: Some(parent), needs, holding: 0 });
+        self.nodes.push(Node { parent: Some(parent), threshold: needs, true_children: 0 });
         let holding = rules.iter().filter(|r| self.add(r, node, host_index, losses, up)).count();
-        self.nodes[node].holding = holding;
+        self.nodes[node].true_children = holding;
         holding >= needs
     }
 
     /// Whether the rule holds.
     pub fn holds(&self) -> bool {
-        self.nodes[0].holding > 0
+        self.nodes[0].true_children > 0
     }
 
     /// The hosts whose loss can contribute to a failure while at most `limit` are lost.
@@ -83,7 +83,7 @@ impl Formula {
             }
         }
         let can_fail = |node: usize| {
-            let spare = self.nodes[node].holding.checked_sub(self.nodes[node].needs);
+            let spare = self.nodes[node].true_children.checked_sub(self.nodes[node].threshold);
             spare.is_some_and(|spare| spare < max_leaves[node].saturating_mul(limit))
         };
         (0..self.leaves.len()).filter(|host| self.leaves[*host].iter().any(|leaf| path(leaf).all(can_fail))).collect()
@@ -94,8 +94,8 @@ impl Formula {
         for &leaf in &self.leaves[host] {
             let mut at = Some(leaf);
             while let Some(node) = at.map(|at| &mut self.nodes[at]) {
-                node.holding -= 1;
-                at = if node.holding + 1 == node.needs { node.parent } else { None };
+                node.true_children -= 1;
+                at = if node.true_children + 1 == node.threshold { node.parent } else { None };
             }
         }
     }
@@ -105,8 +105,8 @@ impl Formula {
         for &leaf in &self.leaves[host] {
             let mut at = Some(leaf);
             while let Some(node) = at.map(|at| &mut self.nodes[at]) {
-                node.holding += 1;
-                at = if node.holding == node.needs { node.parent } else { None };
+                node.true_children += 1;
+                at = if node.true_children == node.threshold { node.parent } else { None };
             }
         }
     }

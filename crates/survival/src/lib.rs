@@ -15,4 +15,4 @@ pub mod survey;
 pub use capability_tree::{CapabilityTree, Granularity, capability_tree};
 pub use loss::{Loss, LossSet};
 pub use margin::{MAX_FATAL_SETS, Margin, margin};
-pub use sides::{CapabilitySides, Sides, domain_cuts, sides};
+pub use sides::{CapabilityBySide, PartitionOutcome, domain_partitions, sides};

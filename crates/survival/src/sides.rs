@@ -13,18 +13,18 @@ use serde::{Serialize, Serializer};
 /// The capabilities that are available on each side of a partition.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Sides {
+pub struct PartitionOutcome {
     /// The display name of the isolated side: `rack a`, or its hosts.
     pub name: String,
     /// The isolated hosts.
     pub near: Vec<HostName>,
     pub far: AllHostsExcept,
-    pub capabilities: Vec<CapabilitySides>,
+    pub capabilities: Vec<CapabilityBySide>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct CapabilitySides {
+pub struct CapabilityBySide {
     pub capability: Capability,
     /// For clients on the side that is cut off.
     pub near: bool,
@@ -52,17 +52,17 @@ impl Serialize for AllHostsExcept {
 }
 
 /// Evaluates every capability on both sides of a partition that isolates `near`.
-pub fn sides(cluster: &Cluster, name: &str, near: &BTreeSet<HostName>) -> Sides {
+pub fn sides(cluster: &Cluster, name: &str, near: &BTreeSet<HostName>) -> PartitionOutcome {
     PartitionEvaluator::new(cluster, &BTreeSet::new()).isolate(name.to_owned(), near.clone())
 }
 
 /// One partition per failure domain that is not the whole cluster, sorted by kind and name.
-pub fn domain_cuts(cluster: &Cluster) -> Vec<Sides> {
-    domain_cuts_without(cluster, &BTreeSet::new())
+pub fn domain_partitions(cluster: &Cluster) -> Vec<PartitionOutcome> {
+    domain_partitions_without(cluster, &BTreeSet::new())
 }
 
 /// Like [`domain_partitions`], with hosts that have already failed and count on neither side.
-pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Vec<Sides> {
+pub(crate) fn domain_partitions_without(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Vec<PartitionOutcome> {
     let mut domains: BTreeMap<(&String, &String), BTreeSet<HostName>> = BTreeMap::new();
     for host in &cluster.hosts {
         for domain in &host.failure_domain {
@@ -81,8 +81,8 @@ pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>
 /// size.
 struct PartitionEvaluator {
     hosts: Arc<[HostName]>,
-    all: Formulas,
-    none: Formulas,
+    all_up: Formulas,
+    all_down: Formulas,
 }
 
 impl PartitionEvaluator {
@@ -94,16 +94,21 @@ impl PartitionEvaluator {
         for formulas in [&mut all, &mut none] {
             formulas.leaves.retain(|host, _| !failed.contains(host));
         }
-        Self { hosts, all, none }
+        Self { hosts, all_up: all, all_down: none }
     }
 
-    fn isolate(&mut self, name: String, members: BTreeSet<HostName>) -> Sides {
-        let (near, far) = (self.none.evaluate_toggled(&members), self.all.evaluate_toggled(&members));
+    fn isolate(&mut self, name: String, members: BTreeSet<HostName>) -> PartitionOutcome {
+        let (near, far) = (self.all_down.evaluate_toggled(&members), self.all_up.evaluate_toggled(&members));
         let both = near.into_iter().zip(far);
         let capabilities =
-            both.map(|((capability, near), (_, far))| CapabilitySides { capability, near, far }).collect();
+            both.map(|((capability, near), (_, far))| CapabilityBySide { capability, near, far }).collect();
         let near = self.hosts.iter().filter(|h| members.contains(*h)).cloned().collect();
-        Sides { name, near, far: AllHostsExcept { all: Arc::clone(&self.hosts), without: members }, capabilities }
+        PartitionOutcome {
+            name,
+            near,
+            far: AllHostsExcept { all: Arc::clone(&self.hosts), without: members },
+            capabilities,
+        }
     }
 }
 

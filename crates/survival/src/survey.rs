@@ -11,7 +11,7 @@ use crate::capability_tree::{CapabilityTree, Granularity, capability_tree};
 use crate::diagram::{Analysis, AnalysisError, Limits};
 use crate::loss::Loss;
 use crate::rates::Availability;
-use crate::sides::{Sides, domain_cuts_without};
+use crate::sides::{PartitionOutcome, domain_partitions_without};
 
 #[derive(Clone, Debug)]
 pub struct SurveyOptions {
@@ -20,12 +20,12 @@ pub struct SurveyOptions {
     /// The maximum number of listed cut sets per capability.
     pub max_cut_sets: usize,
     /// Hosts that are assumed to have failed already.
-    pub without: Vec<HostName>,
+    pub failed_hosts: Vec<HostName>,
 }
 
 impl Default for SurveyOptions {
     fn default() -> Self {
-        Self { order: 2, max_cut_sets: 200, without: Vec::new() }
+        Self { order: 2, max_cut_sets: 200, failed_hosts: Vec::new() }
     }
 }
 
@@ -37,12 +37,12 @@ pub struct Survey {
     /// Hosts that are assumed to have failed already.
     pub without: Vec<HostName>,
     pub capabilities: Vec<CapabilitySurvey>,
-    pub single_points: Vec<SinglePoint>,
+    pub single_points: Vec<SinglePointOfFailure>,
     /// The platform's parts that have one replica, on a host that Kubernetes chooses.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub single_parts: Vec<Note>,
     /// The capabilities on each side when a failure domain is partitioned.
-    pub cuts: Vec<Sides>,
+    pub cuts: Vec<PartitionOutcome>,
     /// The cases in which both sides of a network partition would keep writing.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub split_brains: Vec<Note>,
@@ -91,7 +91,7 @@ pub struct LossImportance {
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct SinglePoint {
+pub struct SinglePointOfFailure {
     pub capability: Capability,
     pub loss: Loss,
     /// For a host: its components that have no redundancy.
@@ -117,11 +117,11 @@ fn survey_with_limits(cluster: &Cluster, options: &SurveyOptions, limits: Limits
     }
     Ok(Survey {
         cluster: cluster.name.clone(),
-        without: options.without.clone(),
+        without: options.failed_hosts.clone(),
         capabilities,
         single_points,
         single_parts: components::all().iter().flat_map(|c| c.failure_model().single_parts(cluster)).collect(),
-        cuts: domain_cuts_without(cluster, &options.without.iter().cloned().collect()),
+        cuts: domain_partitions_without(cluster, &options.failed_hosts.iter().cloned().collect()),
         split_brains: components::all().iter().flat_map(|c| c.failure_model().split_brains(cluster)).collect(),
         data_loss_risks: components::all().iter().flat_map(|c| c.failure_model().data_loss_risks(cluster)).collect(),
     })
@@ -139,8 +139,8 @@ fn survey_capability(
     rule: &Rule,
     options: &SurveyOptions,
     limits: Limits,
-) -> Result<(CapabilitySurvey, Vec<SinglePoint>), AnalysisError> {
-    let without: BTreeSet<&HostName> = options.without.iter().collect();
+) -> Result<(CapabilitySurvey, Vec<SinglePointOfFailure>), AnalysisError> {
+    let without: BTreeSet<&HostName> = options.failed_hosts.iter().collect();
     let is_up = |_: &str, host: &HostName| !without.contains(host);
     let works = rule.holds(Losses::AtOnce, &is_up);
     // If the earlier failures would break a group when simultaneous, do not assume that they were sequential.
@@ -150,7 +150,7 @@ fn survey_capability(
             cluster,
             capability,
             rule,
-            without: &options.without,
+            without: &options.failed_hosts,
             losses,
             granularity,
             limits,
@@ -166,7 +166,7 @@ fn survey_capability(
             .map(|order| order.saturating_sub(1)))
     };
     let (at_once, settled) = (margin(Losses::AtOnce)?, margin(Losses::Settled)?);
-    let mut smallest = analyze(Losses::AtOnce, Granularity::Sites)?.smallest_cut_sets(
+    let mut smallest = analyze(Losses::AtOnce, Granularity::Domains)?.smallest_cut_sets(
         options.order.max(MARGIN_SEARCH_DEPTH),
         options.order,
         options.max_cut_sets,
@@ -197,7 +197,8 @@ fn survey_capability(
         .collect();
     importance.sort_by(|a, b| b.fussell_vesely.total_cmp(&a.fussell_vesely).then_with(|| a.loss.cmp(&b.loss)));
     importance.truncate(MAX_RANKED_EVENTS);
-    let singles: Vec<Loss> = all.analysis.single_points()?.into_iter().map(|e| all.losses[e.0].clone()).collect();
+    let singles: Vec<Loss> =
+        all.analysis.single_points_of_failure()?.into_iter().map(|e| all.losses[e.0].clone()).collect();
 
     let survey = CapabilitySurvey {
         capability,
@@ -215,7 +216,7 @@ fn survey_capability(
 }
 
 /// The single points of failure, each reported once. If a whole host is one, its components are listed with it.
-fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> Vec<SinglePoint> {
+fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> Vec<SinglePointOfFailure> {
     let known: BTreeSet<&Loss> = losses.iter().collect();
     // Omit a rack if one of its hosts is already a single point of failure.
     let members = cluster.hosts.iter().filter(|h| known.contains(&Loss::Host(h.name.clone())));
@@ -238,7 +239,7 @@ fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> 
             }
             Loss::Host(_) | Loss::Outside(_) => true,
         })
-        .map(|loss| SinglePoint {
+        .map(|loss| SinglePointOfFailure {
             capability,
             loss: loss.clone(),
             components: match loss {
@@ -268,7 +269,7 @@ struct LossAnalysis {
 impl LossAnalysis {
     fn new(request: TreeRequest<'_>) -> Result<Self, AnalysisError> {
         let TreeRequest { cluster, capability, rule, without, losses, granularity, limits } = request;
-        let CapabilityTree { tree, losses } =
+        let CapabilityTree { tree, loss_by_event: losses } =
             capability_tree(cluster, capability.id(), rule, without, losses, granularity)?;
         Ok(Self { losses, analysis: Analysis::new(&tree, limits)? })
     }

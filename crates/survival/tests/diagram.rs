@@ -93,7 +93,7 @@ fn assert_matches_brute_force(tree: &FaultTree) {
     assert_eq!(analysis.cut_sets(None, usize::MAX).unwrap(), sets);
     assert_eq!(analysis.cut_sets(None, 3).unwrap().len(), sets.len().min(3));
     assert_eq!(
-        analysis.single_points().unwrap(),
+        analysis.single_points_of_failure().unwrap(),
         sets.iter().filter(|s| s.len() == 1).flatten().copied().collect::<Vec<_>>()
     );
     let total = probability(tree, None);

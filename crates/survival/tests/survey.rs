@@ -9,7 +9,9 @@ use proptest::prelude::*;
 use survival::diagram::{Analysis, Limits};
 use survival::rates::{self, Rate};
 use survival::survey::{CapabilitySurvey, Survey, SurveyOptions, survey};
-use survival::{CapabilitySides, Granularity, Loss, Sides, capability_tree, domain_cuts, margin, sides};
+use survival::{
+    CapabilityBySide, Granularity, Loss, PartitionOutcome, capability_tree, domain_partitions, margin, sides,
+};
 
 fn example_text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -43,7 +45,7 @@ fn names(hosts: &[&str]) -> Vec<HostName> {
 }
 
 fn survey_without(cluster: &Cluster, lost: &[&str]) -> Survey {
-    survey(cluster, &SurveyOptions { without: names(lost), ..SurveyOptions::default() }).unwrap()
+    survey(cluster, &SurveyOptions { failed_hosts: names(lost), ..SurveyOptions::default() }).unwrap()
 }
 
 fn result_of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
@@ -336,7 +338,7 @@ fn no_example_has_duplicate_cut_sets_or_single_points_of_failure() {
 #[test]
 fn each_side_of_a_partition_is_evaluated_separately() {
     let lines = |cluster: &Cluster| -> Vec<String> {
-        let line = |s: &Sides| {
+        let line = |s: &PartitionOutcome| {
             let works = s.capabilities.iter().map(|c| match (c.near, c.far) {
                 (true, true) => "both",
                 (true, false) => "near",
@@ -345,7 +347,7 @@ fn each_side_of_a_partition_is_evaluated_separately() {
             });
             format!("{}: {} | {}: {}", s.name, s.near.len(), s.far.iter().count(), works.collect::<Vec<_>>().join(" "))
         };
-        domain_cuts(cluster).iter().map(line).collect()
+        domain_partitions(cluster).iter().map(line).collect()
     };
     // In the order of the capabilities: coordination, database, ingress.
     let order: Vec<_> = components::capabilities(&example("three-node")).iter().map(|(c, _)| *c).collect();
@@ -361,7 +363,7 @@ fn each_side_of_a_partition_is_evaluated_separately() {
         "roles: [control, gateway, database], failureDomain: { rack: a }",
     );
     assert_eq!(lines(&single), Vec::<String>::new());
-    assert_eq!(survey_without(&shared, &[]).cuts, domain_cuts(&shared));
+    assert_eq!(survey_without(&shared, &[]).cuts, domain_partitions(&shared));
 }
 
 #[test]
@@ -371,7 +373,7 @@ fn no_partition_causes_split_brain_in_quorum_capabilities() {
         for near in 1..(1_u32 << hosts.len()) - 1 {
             let members = (0..hosts.len()).filter(|h| near >> h & 1 == 1).map(|h| hosts[h].name.clone()).collect();
             let found = sides(&cluster, "some", &members);
-            let both = |c: &CapabilitySides| c.near && c.far && matches!(c.capability, Coordination | Database);
+            let both = |c: &CapabilityBySide| c.near && c.far && matches!(c.capability, Coordination | Database);
             assert!(!found.capabilities.iter().any(both), "{members:?}");
         }
     }
@@ -413,7 +415,7 @@ proptest! {
             let mut analysis = Analysis::new(&built.tree, Limits::default()).unwrap();
             let to_mask = |set: Vec<survival::fault_tree::EventId>| -> u32 {
                 let bit_index = |l: &Loss| candidates.iter().position(|h| *l == Loss::Host((*h).clone())).unwrap();
-                set.into_iter().map(|e| 1 << bit_index(&built.losses[e.0])).sum()
+                set.into_iter().map(|e| 1 << bit_index(&built.loss_by_event[e.0])).sum()
             };
             let found: BTreeSet<u32> = analysis.cut_sets(None, usize::MAX).unwrap().into_iter().map(to_mask).collect();
             let is_lost =
@@ -461,7 +463,8 @@ fn with_uniform_host_names(rule: &Rule) -> Rule {
 fn a_host_that_has_failed_counts_on_neither_side_of_a_partition() {
     let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
     let cuts = survey_without(&cluster, &["node1"]).cuts;
-    let database = |cut: &Sides| cut.capabilities.iter().any(|it| it.capability == Capability::Database && it.far);
+    let database =
+        |cut: &PartitionOutcome| cut.capabilities.iter().any(|it| it.capability == Capability::Database && it.far);
     assert_eq!(cuts.iter().map(database).collect::<Vec<_>>(), [true, false, false]);
     assert!(cuts[0].capabilities.iter().all(|it| !it.near));
 }

@@ -19,7 +19,7 @@ use wire::Note;
 use crate::api::{Draft, DraftAnalysis, FileProblem, Message, SaveFile, SavedFile, Templates};
 use crate::error::{ApiError, ApiResult, MAX_PROBLEMS, blocking};
 use crate::language::Language;
-use crate::survey;
+use crate::what_if;
 use crate::workspace::Workspace;
 
 pub fn routes() -> OpenApiRouter<Arc<Workspace>> {
@@ -37,7 +37,7 @@ fn read(path: &Path) -> Result<Option<String>, Failure> {
     path.exists().then(|| files::read_cluster_file(path)).transpose()
 }
 
-fn version(text: &str) -> String {
+fn content_hash(text: &str) -> String {
     URL_SAFE_NO_PAD.encode(digest(&SHA256, text.as_bytes()))
 }
 
@@ -45,7 +45,7 @@ fn version(text: &str) -> String {
 fn saved_file(path: &Path, text: Option<&str>) -> SavedFile {
     SavedFile {
         path: path.display().to_string(),
-        version: text.map(version),
+        version: text.map(content_hash),
         text: text.map(|text| text.replace("\r\n", "\n")),
     }
 }
@@ -72,7 +72,7 @@ fn save(path: &Path, request: &SaveFile) -> Result<SavedFile, ApiError> {
     let conflict =
         || ApiError::new(StatusCode::CONFLICT, Note::new("console-file-changed").with("path", path.display()));
     let previous = read(path)?;
-    if previous.as_deref().map(version) != request.based_on {
+    if previous.as_deref().map(content_hash) != request.based_on {
         return Err(conflict());
     }
     let mut text = request.text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
@@ -90,7 +90,7 @@ fn save(path: &Path, request: &SaveFile) -> Result<SavedFile, ApiError> {
 /// Validates a text, and calculates its topology and failure tolerance. Saves nothing.
 #[utoipa::path(post, path = "/api/analysis", request_body = Draft, responses((status = OK, body = DraftAnalysis)))]
 async fn analyze(Language(texts): Language, Json(draft): Json<Draft>) -> ApiResult<DraftAnalysis> {
-    survey::calculate(move || Ok(analysis(&draft.text, &texts))).await
+    what_if::calculate(move || Ok(analysis(&draft.text, &texts))).await
 }
 
 fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
@@ -109,9 +109,9 @@ fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
     warnings.extend(
         components::service_clash(&cluster).map(|(host, note)| Message::from_note(&note, texts).with_host(&host.name)),
     );
-    let survey = survey::view(&cluster, vec![], texts);
+    let survey = what_if::view(&cluster, vec![], texts);
     let survey = survey.inspect_err(|failure| warnings.extend(crate::error::messages(failure, texts))).ok();
-    DraftAnalysis { problems: vec![], warnings, topology: Some(survey::topology(&cluster, texts)), survey }
+    DraftAnalysis { problems: vec![], warnings, topology: Some(what_if::topology(&cluster, texts)), survey }
 }
 
 fn locate_problem(problem: &Problem, text: &str, texts: &Texts) -> FileProblem {

@@ -20,7 +20,7 @@ pub mod server;
 pub mod session;
 pub mod source;
 mod ssh_source;
-mod survey;
 mod templates;
 pub mod views;
+mod what_if;
 pub mod workspace;

@@ -23,12 +23,12 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Also ends idle connections.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(15);
 /// Ends the connection of a client that has stopped reading.
-const LIFETIME: Duration = Duration::from_secs(900);
+const MAX_CONNECTION_AGE: Duration = Duration::from_secs(900);
 const MAX_HEADER_BYTES: usize = 32 * 1024;
 /// The first byte of a TLS connection.
 const TLS_HANDSHAKE_RECORD: u8 = 0x16;
 /// In both languages, because the request is not parsed.
-const USE_HTTPS: &str = "HTTP/1.1 400 Bad Request\r\n\
+const HTTPS_REQUIRED_RESPONSE: &str = "HTTP/1.1 400 Bad Request\r\n\
     Content-Type: text/plain; charset=utf-8\r\n\
     Connection: close\r\n\r\n\
     This port requires HTTPS. Replace http:// with https:// in the address.\n\
@@ -96,7 +96,7 @@ async fn handshake(mut stream: TcpStream, tls: &TlsAcceptor) -> std::io::Result<
     if first == [TLS_HANDSHAKE_RECORD] {
         return tls.accept(stream).await.map(Some);
     }
-    stream.write_all(USE_HTTPS.as_bytes()).await?;
+    stream.write_all(HTTPS_REQUIRED_RESPONSE.as_bytes()).await?;
     stream.shutdown().await?;
     // Closing with unread data would reset the connection, and the client could lose the response.
     tokio::io::copy(&mut stream.take(MAX_HEADER_BYTES as u64), &mut tokio::io::sink()).await?;
@@ -108,9 +108,9 @@ async fn serve_connection(stream: impl AsyncRead + AsyncWrite + Unpin, router: R
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT).max_buf_size(MAX_HEADER_BYTES);
     let mut connection = std::pin::pin!(builder.serve_connection(TokioIo::new(stream), service));
-    if timeout(LIFETIME, connection.as_mut()).await.is_err() {
+    if timeout(MAX_CONNECTION_AGE, connection.as_mut()).await.is_err() {
         // Lets a response or an event stream end.
         connection.as_mut().graceful_shutdown();
-        let _ = timeout(LIFETIME, connection).await;
+        let _ = timeout(MAX_CONNECTION_AGE, connection).await;
     }
 }

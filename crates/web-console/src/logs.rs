@@ -18,7 +18,7 @@ use crate::error::ApiResult;
 use crate::language::Language;
 use crate::source::ObserveError;
 use crate::ssh_source::SshSource;
-use crate::views::{LATEST_TIME_MS, non_empty, page_size, run_exclusively};
+use crate::views::{MAX_TIME_MS, non_empty, page_size, run_exclusively};
 use crate::workspace::Workspace;
 
 /// Logs have their own connections, on which a large page cannot delay the status.
@@ -43,7 +43,7 @@ async fn read_logs(
     let filter = LogFilter {
         component: non_empty(query.component),
         hosts: non_empty(query.host).map(model::HostName).into_iter().collect(),
-        since_ms: query.since_ms.map(|ms| ms.clamp(0, LATEST_TIME_MS)),
+        since_ms: query.since_ms.map(|ms| ms.clamp(0, MAX_TIME_MS)),
         until_ms: None,
         lines: Some(page_size(query.lines)),
     };

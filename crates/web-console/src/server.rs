@@ -13,10 +13,10 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::api::{Errors, Mode};
 use crate::guard::{self, Guard};
-use crate::survey::Calculator;
 use crate::views::Monitor;
+use crate::what_if::Calculator;
 use crate::workspace::Workspace;
-use crate::{assets, design, error, logs, runs, session, survey, views};
+use crate::{assets, design, error, logs, runs, session, views, what_if};
 
 #[derive(utoipa::OpenApi)]
 #[openapi(
@@ -38,7 +38,7 @@ pub(crate) fn router(guard: Guard, monitor: Arc<Monitor>, operator: Option<Opera
     let mut api = OpenApiRouter::new()
         .merge(session::routes().with_state(Arc::clone(&guard.sessions)))
         .merge(views::routes().with_state(monitor))
-        .merge(survey::routes().with_state(Arc::new(calculator)));
+        .merge(what_if::routes().with_state(Arc::new(calculator)));
     if let Some(OperatorParts { workspace, runs }) = operator {
         api = api.merge(design::routes().merge(logs::routes()).with_state(workspace));
         api = api.merge(runs::routes().with_state(runs));
@@ -58,7 +58,7 @@ pub(crate) fn router(guard: Guard, monitor: Arc<Monitor>, operator: Option<Opera
 pub fn openapi(mode: Mode) -> OpenApi {
     let mut document = Document::openapi();
     let mut parts =
-        vec![session::routes().into_openapi(), views::routes().into_openapi(), survey::routes().into_openapi()];
+        vec![session::routes().into_openapi(), views::routes().into_openapi(), what_if::routes().into_openapi()];
     if mode == Mode::Operator {
         parts.extend([design::routes().into_openapi(), logs::routes().into_openapi(), runs::routes().into_openapi()]);
     }

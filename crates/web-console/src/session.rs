@@ -36,10 +36,10 @@ pub struct Sessions {
     info: SessionInfo,
     key: hmac::Key,
     /// The signature of the password or of the unused sign-in link. Comparing signatures takes constant time.
-    expected: Mutex<Option<hmac::Tag>>,
+    secret_signature: Mutex<Option<hmac::Tag>>,
     /// The tokens that were signed out here, with their expiry.
     revoked: Mutex<BTreeMap<String, u64>>,
-    attempts: DefaultKeyedRateLimiter<IpAddr>,
+    rate_limiter: DefaultKeyedRateLimiter<IpAddr>,
 }
 
 impl Sessions {
@@ -57,11 +57,11 @@ impl Sessions {
 
     fn new(info: SessionInfo, key: hmac::Key) -> Self {
         let attempts = RateLimiter::keyed(Quota::per_minute(ATTEMPTS_PER_MINUTE));
-        Self { info, key, expected: Mutex::default(), revoked: Mutex::default(), attempts }
+        Self { info, key, secret_signature: Mutex::default(), revoked: Mutex::default(), rate_limiter: attempts }
     }
 
     fn set_expected_secret(&self, secret: &Secret) {
-        *lock(&self.expected) = Some(hmac::sign(&self.key, format!("secret {}", secret.expose()).as_bytes()));
+        *lock(&self.secret_signature) = Some(hmac::sign(&self.key, format!("secret {}", secret.expose()).as_bytes()));
     }
 
     /// A secret that is valid for one sign-in. It replaces the previous one.
@@ -72,7 +72,7 @@ impl Sessions {
     }
 
     fn sign_in(&self, secret: &str, now_s: u64) -> Option<String> {
-        let mut expected = lock(&self.expected);
+        let mut expected = lock(&self.secret_signature);
         hmac::verify(&self.key, format!("secret {secret}").as_bytes(), expected.as_ref()?.as_ref()).ok()?;
         if self.info.mode == Mode::Operator {
             *expected = None;
@@ -130,9 +130,9 @@ async fn sign_in(
     Extension(Peer(peer)): Extension<Peer>,
     Json(request): Json<SignIn>,
 ) -> Response {
-    sessions.attempts.retain_recent();
-    if let Err(refusal) = sessions.attempts.check_key(&peer) {
-        let seconds = refusal.wait_time_from(sessions.attempts.clock().now()).as_secs() + 1;
+    sessions.rate_limiter.retain_recent();
+    if let Err(refusal) = sessions.rate_limiter.check_key(&peer) {
+        let seconds = refusal.wait_time_from(sessions.rate_limiter.clock().now()).as_secs() + 1;
         let error =
             ApiError::new(StatusCode::TOO_MANY_REQUESTS, Note::new("console-too-many").with("seconds", seconds));
         return ([(header::RETRY_AFTER, seconds.to_string())], error).into_response();
@@ -171,18 +171,18 @@ mod tests {
         SessionInfo { mode, version: String::new(), served_by: String::new(), file: None }
     }
 
-    fn host(password: &str) -> Sessions {
+    fn cluster_sessions(password: &str) -> Sessions {
         Sessions::with_password(info(Mode::Cluster), &Secret::new(password.to_owned()))
     }
 
     #[test]
     fn a_session_is_valid_on_every_host_until_expiry_or_password_rotation() {
-        assert_eq!(host("first").sign_in("second", 0), None);
-        let token = host("first").sign_in("first", 0).unwrap();
-        assert!(host("first").verify(&token, LIFETIME_S - 1).is_some());
-        assert_eq!(host("first").verify(&token, LIFETIME_S), None);
-        assert_eq!(host("second").verify(&token, 0), None);
-        assert_eq!(host("first").verify(&format!("9{token}"), 0), None);
+        assert_eq!(cluster_sessions("first").sign_in("second", 0), None);
+        let token = cluster_sessions("first").sign_in("first", 0).unwrap();
+        assert!(cluster_sessions("first").verify(&token, LIFETIME_S - 1).is_some());
+        assert_eq!(cluster_sessions("first").verify(&token, LIFETIME_S), None);
+        assert_eq!(cluster_sessions("second").verify(&token, 0), None);
+        assert_eq!(cluster_sessions("first").verify(&format!("9{token}"), 0), None);
     }
 
     #[test]

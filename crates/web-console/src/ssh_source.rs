@@ -18,7 +18,7 @@ use wire::Note;
 
 use crate::source::{Observation, ObserveError, Source};
 use crate::views::FILE_INVALID;
-use crate::workspace::{Purpose, Workspace};
+use crate::workspace::{PromptKey, Workspace};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 /// Connections that are unused for this long are closed.
@@ -72,7 +72,8 @@ impl SshSource {
         let workspace = &self.workspace;
         let file =
             workspace.load().map_err(|failure| ObserveError::NoFile(workspace.path.exists().then_some(failure)))?;
-        let answers = Arc::new(CachedAnswersFrontend { workspace: Arc::clone(workspace), given: Mutex::default() });
+        let answers =
+            Arc::new(CachedAnswersFrontend { workspace: Arc::clone(workspace), served_secrets: Mutex::default() });
         let session = Session::new(workspace.settings.clone(), answers.clone(), CancellationToken::new());
         let state = WatcherState { watcher: Watcher::new(session, file), last_used: Instant::now(), file_error: None };
         let shared = Arc::new(tokio::sync::Mutex::new(state));
@@ -169,14 +170,14 @@ impl Source for SshSource {
 /// Answers prompts only with the operator's earlier answers.
 struct CachedAnswersFrontend {
     workspace: Arc<Workspace>,
-    given: Mutex<BTreeMap<Purpose, Option<Secret>>>,
+    served_secrets: Mutex<BTreeMap<PromptKey, Option<Secret>>>,
 }
 
 impl CachedAnswersFrontend {
     fn have_changed(&self) -> bool {
-        let given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
+        let given = self.served_secrets.lock().unwrap_or_else(PoisonError::into_inner);
         given.iter().any(|(purpose, answer)| {
-            self.workspace.answer(purpose).as_ref().map(Secret::expose) != answer.as_ref().map(Secret::expose)
+            self.workspace.cached_secret(purpose).as_ref().map(Secret::expose) != answer.as_ref().map(Secret::expose)
         })
     }
 }
@@ -192,9 +193,9 @@ impl Frontend for CachedAnswersFrontend {
         if matches!(prompt, SecretPrompt::Passphrase { retry: true, .. }) {
             return Err(std::io::ErrorKind::NotFound.into());
         }
-        let purpose = Purpose::of(prompt);
-        let answer = self.workspace.answer(&purpose);
-        self.given.lock().unwrap_or_else(PoisonError::into_inner).insert(purpose, answer.clone());
+        let purpose = PromptKey::of(prompt);
+        let answer = self.workspace.cached_secret(&purpose);
+        self.served_secrets.lock().unwrap_or_else(PoisonError::into_inner).insert(purpose, answer.clone());
         answer.ok_or_else(|| std::io::Error::other("not entered yet"))
     }
 }

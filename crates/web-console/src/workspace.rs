@@ -11,7 +11,7 @@ pub struct Workspace {
     pub path: PathBuf,
     pub settings: Settings,
     /// The answers to prompts, in memory only. Without them, each observation would need a passphrase.
-    answers: Mutex<BTreeMap<Purpose, Secret>>,
+    answers: Mutex<BTreeMap<PromptKey, Secret>>,
 }
 
 impl Workspace {
@@ -25,29 +25,29 @@ impl Workspace {
     }
 
     /// The secret that the operator entered earlier for this prompt.
-    pub fn answer(&self, purpose: &Purpose) -> Option<Secret> {
+    pub fn cached_secret(&self, purpose: &PromptKey) -> Option<Secret> {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner).get(purpose).cloned()
     }
 
-    pub fn remember(&self, purpose: Purpose, answer: Secret) {
+    pub fn cache_secret(&self, purpose: PromptKey, answer: Secret) {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner).insert(purpose, answer);
     }
 }
 
 /// Identifies the prompt for a secret. An answer is never reused for another prompt.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Purpose {
+pub enum PromptKey {
     Question { cluster: String, key: String, text: String, repetition: usize },
-    Key(PathBuf),
+    Passphrase(PathBuf),
 }
 
-impl Purpose {
+impl PromptKey {
     pub fn of(prompt: SecretPrompt<'_>) -> Self {
         match prompt {
             SecretPrompt::Question { text, origin: SecretOrigin { cluster, key, repetition } } => {
                 Self::Question { cluster: cluster.to_owned(), key: key.to_owned(), text: text.to_owned(), repetition }
             }
-            SecretPrompt::Passphrase { key, .. } => Self::Key(key.to_owned()),
+            SecretPrompt::Passphrase { key, .. } => Self::Passphrase(key.to_owned()),
         }
     }
 }

@@ -29,7 +29,7 @@ impl Architecture {
     }
 
     /// The name that Debian, Go and container images use.
-    pub const fn debian(self) -> &'static str {
+    pub const fn debian_name(self) -> &'static str {
         match self {
             Self::X86_64 => "amd64",
             Self::Aarch64 => "arm64",
@@ -52,7 +52,7 @@ impl FromStr for Architecture {
     type Err = ParseArchitectureError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let found = Self::ALL.into_iter().find(|known| [known.name(), known.debian()].contains(&text));
+        let found = Self::ALL.into_iter().find(|known| [known.name(), known.debian_name()].contains(&text));
         found.ok_or(ParseArchitectureError)
     }
 }
@@ -64,7 +64,7 @@ mod tests {
     #[test]
     fn uname_and_debian_architecture_names_are_accepted() {
         for architecture in Architecture::ALL {
-            for name in [architecture.name(), architecture.debian()] {
+            for name in [architecture.name(), architecture.debian_name()] {
                 assert_eq!(name.parse(), Ok(architecture));
                 assert_eq!(serde_json::from_value::<Architecture>(name.into()).unwrap(), architecture);
             }

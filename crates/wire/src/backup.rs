@@ -37,11 +37,11 @@ pub struct BackupConfig {
 }
 
 /// The path of the [`BackupConfig`].
-pub const CONFIG: &str = "/etc/quorate/backup/config.json";
+pub const CONFIG_PATH: &str = "/etc/quorate/backup/config.json";
 /// The path of the [`Credentials`]. Root only.
-pub const CREDENTIALS: &str = "/etc/quorate/backup/credentials.json";
+pub const CREDENTIALS_PATH: &str = "/etc/quorate/backup/credentials.json";
 /// The result of the last check of the target ([`BackupStatus`]). The agent reads it.
-pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
+pub const STATUS_PATH: &str = "/var/lib/quorate/backup/status.json";
 
 /// The progress stage in which a restore on one Galera member waits for the writer to swap the tables.
 pub const AWAITS_WRITER: &str = "writer";
@@ -141,7 +141,7 @@ pub struct BackupRecord {
 
 impl BackupRecord {
     /// Whether it was taken before a schema was replaced, to allow a rollback.
-    pub fn is_safety(&self) -> bool {
+    pub fn is_safety_backup(&self) -> bool {
         self.held_until_s.is_some()
     }
 }
@@ -428,7 +428,7 @@ pub enum BackupReply {
     Settled {
         notes: Vec<Note>,
     },
-    Restored(Restored),
+    Restored(RestoreResult),
     /// All backups of the shared files, oldest first; or the one that was just taken.
     Files {
         backups: Vec<ListedFiles>,
@@ -569,12 +569,12 @@ pub struct ListedFiles {
     /// Another cluster of this name took it.
     pub of_another: bool,
     /// `None` if it was never verified.
-    pub verified: Option<FilesVerified>,
+    pub verified: Option<FilesVerification>,
 }
 
 /// The verified contents of a backup of the shared files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FilesVerified {
+pub struct FilesVerification {
     /// Files, directories and links.
     pub entries: u64,
     /// Before compression.
@@ -613,7 +613,7 @@ pub struct BinlogSpan {
 /// The result of a restore.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Restored {
+pub struct RestoreResult {
     pub backup: String,
     pub host: String,
     /// The table and row counts of each schema.

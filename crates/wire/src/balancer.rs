@@ -22,7 +22,7 @@ pub struct Address {
 
 impl Address {
     /// `None` unless `host` is an IP address.
-    pub fn literal(&self) -> Option<SocketAddr> {
+    pub fn socket_addr(&self) -> Option<SocketAddr> {
         Some(SocketAddr::new(self.host.parse().ok()?, self.port))
     }
 }
@@ -35,7 +35,7 @@ impl From<SocketAddr> for Address {
 
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.literal() {
+        match self.socket_addr() {
             Some(address) => address.fmt(f),
             None => write!(f, "{}:{}", self.host, self.port),
         }

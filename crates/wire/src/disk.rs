@@ -26,11 +26,11 @@ pub struct Inodes {
 }
 
 impl Inodes {
-    pub fn exhausted(self) -> bool {
+    pub fn are_exhausted(self) -> bool {
         self.free < MIN_FREE_INODES
     }
 
-    pub fn scarce(self) -> bool {
+    pub fn are_low(self) -> bool {
         self.free < LOW_INODES && self.free * 100 < self.total.saturating_mul(LOW_SPACE_PERCENT)
     }
 }
@@ -55,7 +55,7 @@ pub struct Disk {
 }
 
 impl Disk {
-    pub fn full(&self) -> bool {
+    pub fn is_full(&self) -> bool {
         self.free < MIN_FREE_BYTES
     }
 
@@ -76,7 +76,7 @@ mod tests {
     fn a_disk_is_reported_as_nearly_full_before_it_is_full() {
         let state = |size: u64, free: u64| {
             let disk = Disk { size, free, ..Disk::default() };
-            (disk.full(), disk.is_nearly_full(), disk.used_percent())
+            (disk.is_full(), disk.is_nearly_full(), disk.used_percent())
         };
         assert_eq!(state(100 * GIB, 50 * GIB), (false, false, 50));
         assert_eq!(state(100 * GIB, 11 * GIB), (false, true, 89));

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// The [`Keyring`]'s name in [`crate::kubernetes::PKI`], among the cluster secrets, and in a snapshot's `.pki` file.
 pub const KEYRING: &str = "encryption.key";
 /// The API server flag that enables encryption.
-pub const FLAG: &str = "encryption-provider-config";
+pub const API_SERVER_FLAG: &str = "encryption-provider-config";
 /// An encrypted value in etcd starts with this, followed by the key's name and a colon.
 pub const STORED_PREFIX: &str = "k8s:enc:secretbox:v1:";
 /// A key's name is this prefix and [`NAME_DIGITS`] random hexadecimal digits, so it is unique across clusters.

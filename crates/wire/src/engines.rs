@@ -16,15 +16,15 @@ mod set;
 pub use set::ImageSet;
 
 /// Where images are unpacked, each under its own name.
-pub const ENGINES: &str = "/opt/quorate/engines";
+pub const IMAGES_DIR: &str = "/opt/quorate/engines";
 /// The link to the image whose programs this host uses.
-pub const CURRENT: &str = "/opt/quorate/engines/current";
+pub const CURRENT_LINK: &str = "/opt/quorate/engines/current";
 /// The directory from which Quorate and operators can run the image's programs on the host.
 pub const BIN_DIR: &str = "/opt/quorate/bin";
 /// Inside an image: its [`Image`] as JSON.
-pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
+pub const DESCRIPTION_FILE: &str = "usr/share/quorate/image.json";
 /// Inside an image: every package that contributed a file, one per line with its version.
-pub const CONTENTS: &str = "usr/share/quorate-packages";
+pub const PACKAGE_LIST_FILE: &str = "usr/share/quorate-packages";
 /// Inside an image: a second root, with the packages of the operator's services.
 pub const SERVICES_ROOT: &str = "usr/quorate-services";
 
@@ -83,7 +83,7 @@ impl HostLinks {
 
 /// Makes the loader prefer the image's libraries. Hiding the cache is not enough: `ldconfig` replaces the file, which
 /// removes the mount over it.
-pub fn library_path(architecture: Architecture) -> String {
+pub fn library_path_setting(architecture: Architecture) -> String {
     format!("Environment=LD_LIBRARY_PATH=/usr/lib/{architecture}-linux-gnu")
 }
 
@@ -115,7 +115,7 @@ pub struct Image {
 /// Writes Debian's architecture name, which earlier releases expect.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn debian_name<S: Serializer>(architecture: &Architecture, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(architecture.debian())
+    serializer.serialize_str(architecture.debian_name())
 }
 
 /// The state of an image on a host.
@@ -187,13 +187,13 @@ pub fn file_name(architecture: Architecture) -> String {
 
 /// The directory of the image with this digest on a host.
 pub fn directory(digest: &str) -> PathBuf {
-    Path::new(ENGINES).join(digest.get(..16).unwrap_or(digest))
+    Path::new(IMAGES_DIR).join(digest.get(..16).unwrap_or(digest))
 }
 
 /// The error if `free` bytes are not enough to unpack an image of `size` bytes.
 pub fn space_error(size: u64, free: u64) -> Option<Note> {
     let needed = size.saturating_mul(UNPACKED_SIZE_FACTOR);
-    let note = || Note::new("engines-no-room").with("directory", ENGINES);
+    let note = || Note::new("engines-no-room").with("directory", IMAGES_DIR);
     (free < needed).then(|| note().with("free", free >> 20).with("needed", needed >> 20))
 }
 
@@ -209,7 +209,7 @@ pub fn settings(digest: &str, architecture: Architecture) -> Vec<String> {
         // Bound even if no link points there yet: the operator may change zone or resolver without an `apply`.
         "BindReadOnlyPaths=-/usr/share/zoneinfo -/run/systemd/resolve -/run/resolvconf -/run/NetworkManager".to_owned(),
         format!("InaccessiblePaths=-+{}", LOADER_FILES.join(" -+")),
-        library_path(architecture),
+        library_path_setting(architecture),
         "Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin".to_owned(),
     ];
     settings.into_iter().chain(PRIVATE_RUN_SETTINGS.map(str::to_owned)).collect()

@@ -69,9 +69,9 @@ impl Fault {
 }
 
 /// How long a stalling process is stopped, and how long it then runs.
-pub const STALL: (Duration, Duration) = (Duration::from_millis(1200), Duration::from_millis(200));
+pub const STALL_CYCLE: (Duration, Duration) = (Duration::from_millis(1200), Duration::from_millis(200));
 /// How long a flapping link is down, and how long it is then up.
-pub const FLAP: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(3));
+pub const FLAP_CYCLE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(3));
 
 /// A partial network failure of one host. Drills and the test lab use the same nftables rules for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

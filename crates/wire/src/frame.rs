@@ -70,7 +70,7 @@ pub fn raise_mmap_threshold() {
 }
 
 /// The length in a frame's four-byte prefix.
-pub fn payload_len(prefix: [u8; 4]) -> Result<usize, FrameError> {
+pub fn frame_len(prefix: [u8; 4]) -> Result<usize, FrameError> {
     let length = u32::from_be_bytes(prefix) as usize;
     if length > MAX_FRAME { Err(FrameError::TooLarge(length)) } else { Ok(length) }
 }
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn a_length_beyond_the_limit_is_refused_before_any_allocation() {
-        assert!(matches!(payload_len([0xff; 4]), Err(FrameError::TooLarge(_))));
-        assert_eq!(payload_len([0, 0, 1, 0]).unwrap(), 256);
+        assert!(matches!(frame_len([0xff; 4]), Err(FrameError::TooLarge(_))));
+        assert_eq!(frame_len([0, 0, 1, 0]).unwrap(), 256);
     }
 }

@@ -18,7 +18,7 @@ pub const INBOX: &str = "/var/lib/quorate/history-inbox";
 pub const RECORDER_CONFIGURATION: &str = "/var/lib/quorate/recorder.json";
 pub const DAY_MS: i64 = 86_400_000;
 /// Longer lines are neither written nor read.
-pub const MAX_LINE: usize = 64 * 1024;
+pub const MAX_LINE_BYTES: usize = 64 * 1024;
 
 /// The number of the UTC day, counted from 1970.
 pub fn day_of(at_ms: i64) -> i64 {
@@ -90,7 +90,7 @@ pub enum StopReason {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct View {
-    pub origin: Origin,
+    pub origin: ViewReason,
     /// Capabilities, and services as `CAPABILITY/NAME`. One that has never worked is in neither list.
     pub up: BTreeSet<String>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
@@ -112,7 +112,7 @@ pub struct View {
 /// Why a view was recorded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Origin {
+pub enum ViewReason {
     #[default]
     Change,
     /// The first view of a day, so that each day can be read by itself.
@@ -168,7 +168,7 @@ pub enum Topic {
     Repair,
 }
 
-const PREFIX: &str = "{\"id\":\"";
+const LINE_PREFIX: &str = "{\"id\":\"";
 const ID_DIGITS: usize = 16;
 
 impl Record {
@@ -176,7 +176,8 @@ impl Record {
     pub fn to_line(&self) -> Option<String> {
         let json = serde_json::to_string(self).ok()?;
         let fields = json.strip_prefix('{')?;
-        Some(format!("{PREFIX}{:016x}\",{fields}", checksum(fields.as_bytes()))).filter(|line| line.len() < MAX_LINE)
+        Some(format!("{LINE_PREFIX}{:016x}\",{fields}", checksum(fields.as_bytes())))
+            .filter(|line| line.len() < MAX_LINE_BYTES)
     }
 }
 
@@ -190,7 +191,7 @@ pub struct Line<'a> {
 
 impl<'a> Line<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
-        let (id, rest) = text.strip_prefix(PREFIX)?.split_at_checked(ID_DIGITS)?;
+        let (id, rest) = text.strip_prefix(LINE_PREFIX)?.split_at_checked(ID_DIGITS)?;
         let (id, fields) = (u64::from_str_radix(id, 16).ok()?, rest.strip_prefix("\",")?);
         let at_ms = fields.strip_prefix("\"atMs\":")?.split_once(',')?.0.parse().ok()?;
         // Later arithmetic on times cannot overflow.
@@ -221,7 +222,7 @@ impl Digest {
 /// The recorder's progress, which the agent rewrites every second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Position {
+pub struct RecorderProgress {
     /// The time up to which its latest view is valid.
     pub observed_until_ms: Option<i64>,
     /// Cluster time minus this host's clock.
@@ -291,6 +292,6 @@ mod tests {
             assert_eq!(Line::parse(&line[..offset]), None);
             assert_eq!(Line::parse(&format!("{}é{}", &line[..offset], &line[offset + 1..])), None);
         }
-        assert_eq!(Record { host: "x".repeat(MAX_LINE), ..record }.to_line(), None);
+        assert_eq!(Record { host: "x".repeat(MAX_LINE_BYTES), ..record }.to_line(), None);
     }
 }

@@ -18,6 +18,7 @@ pub mod fault;
 pub mod firewall;
 pub mod frame;
 pub mod history;
+pub mod host_move;
 pub mod kubernetes;
 pub mod link;
 pub mod lock;
@@ -30,10 +31,9 @@ pub mod placement;
 pub mod platform;
 pub mod probe;
 pub mod query;
-pub mod reach;
+pub mod reachability;
 pub mod reading;
 pub mod registry;
-pub mod relocation;
 pub mod resource;
 mod secrets;
 pub mod service;
@@ -52,7 +52,7 @@ pub mod watchdog;
 pub use architecture::{Architecture, ParseArchitectureError};
 pub use backup::{BackupReply, BackupRequest};
 pub use database::account::{Grant, SqlAuth};
-pub use database::external::{ExternalError, ExternalFacts, ExternalServer, SchemaFacts, Verification};
+pub use database::external::{ExternalError, ExternalFacts, ExternalServer, SchemaFacts, TlsVerification};
 pub use disk::Disk;
 pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
@@ -63,9 +63,9 @@ pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Envelope, Reply, Request, StepRequest, StepResult};
 pub use note::Note;
 pub use probe::{
-    AWAITED, BEHIND, BLOCKS_CLUSTER, COPY, COPYING, EMPTY, FAILSAFE, FOREIGN_MEMBER, FOREIGN_MEMBER_AT_ADDRESS,
-    HEALING, HOSTS_ONLY, LEADS, NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind, ProbeReport, READ_ONLY,
-    RELIEVABLE, TAKEOVER_REQUIRES,
+    AWAITED, BEHIND, BLOCKS_CLUSTER, COPYING, EMPTY_BACKENDS, FAILSAFE, FOREIGN_MEMBER, FOREIGN_MEMBER_AT_ADDRESS,
+    HEALING, HOLDS_COPY, HOSTS_ONLY_PREFIX, LEADS, NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind,
+    ProbeReport, READ_ONLY, RELIEVABLE, TAKEOVER_REQUIRES,
 };
 pub use query::Query;
 pub use resource::{Change, Comparison, Difference, EtcdChange, GaleraSeed, Resource};

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::backup::{BackupReply, BackupRequest};
 use crate::database::import::{ImportReply, ImportRequest};
 use crate::database::pause::Pause;
-use crate::database::replication::{AgentReply, AgentRequest, Verification};
+use crate::database::replication::{AgentReply, AgentRequest, TableComparison};
 use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
 use crate::fault::Injection;
@@ -238,7 +238,7 @@ pub enum Reply {
     /// Empty if drills have left nothing behind.
     Residue(Vec<Note>),
     Database(AgentReply),
-    Verified(Verification),
+    Verified(TableComparison),
     Backup(Box<BackupReply>),
     Import(Box<ImportReply>),
     Snapshot(SnapshotReply),

@@ -73,17 +73,17 @@ pub struct NetworkReport {
 /// Note code: this host's own link is faulty.
 pub const IMPAIRED: &str = "network-impaired";
 /// Note code: a path is faulty, and the fault cannot be attributed to either end.
-const PATH: &str = "network-path";
+const PATH_IMPAIRED: &str = "network-path";
 /// Note code: a peer without an agent is impaired.
-const PEER: &str = "network-peer-impaired";
+const PEER_IMPAIRED: &str = "network-peer-impaired";
 
 /// The hosts whose links may be faulty according to a warning from `reporter`.
 pub fn suspect_hosts<'a>(warning: &'a Note, reporter: &'a str) -> Vec<&'a str> {
     let listed = warning.args.get("hosts").into_iter().flat_map(|hosts| hosts.split(", "));
     match warning.code.as_str() {
         IMPAIRED => vec![reporter],
-        PATH => listed.chain([reporter]).collect(),
-        PEER => listed.collect(),
+        PATH_IMPAIRED => listed.chain([reporter]).collect(),
+        PEER_IMPAIRED => listed.collect(),
         _ => vec![],
     }
 }
@@ -99,7 +99,7 @@ impl NetworkReport {
             return Some(Note::new(IMPAIRED).with_note("fault", &impairment.note()));
         }
         if let Some((peer, impairment)) = self.impaired.iter().find(|(peer, _)| self.unreported.contains(*peer)) {
-            return Some(Note::new(PEER).with("hosts", peer).with_note("fault", &impairment.note()));
+            return Some(Note::new(PEER_IMPAIRED).with("hosts", peer).with_note("fault", &impairment.note()));
         }
         // Unrelated outages of both ends add up on a path, so flapping counts only once it is attributed.
         let unexplained = self.paths.iter().filter(|(peer, _)| !self.impaired.contains_key(*peer));
@@ -108,6 +108,6 @@ impl NetworkReport {
             .filter(|(_, fault)| *fault != Impairment::Flapping)
             .unzip();
         let fault = faults.into_iter().max()?.note();
-        Some(Note::new(PATH).with("hosts", peers.join(", ")).with_note("fault", &fault))
+        Some(Note::new(PATH_IMPAIRED).with("hosts", peers.join(", ")).with_note("fault", &fault))
     }
 }

@@ -39,13 +39,13 @@ impl Note {
     }
 
     /// Whether a run must not repeat the step that failed with this note.
-    pub fn is_final(&self) -> bool {
+    pub fn forbids_retry(&self) -> bool {
         self.is_rollback() || self.code.starts_with(crate::platform::FAILURE_PREFIX)
     }
 
     /// Whether the connection to a host ended or timed out before its reply.
     pub fn is_disconnect(&self) -> bool {
-        self.code == code::HOST_LOST || self.code == code::HOST_SILENT
+        self.code == code::HOST_LOST || self.code == code::HOST_UNRESPONSIVE
     }
 
     /// Whether an engine's validator has rejected a file.

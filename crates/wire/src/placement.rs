@@ -11,7 +11,7 @@ pub type Reading = Result<Option<Inventory>, Note>;
 /// The deadline for listing API objects. After it, a host requests no more pages.
 pub const DEADLINE_S: u64 = 20;
 /// The timeout for one page of API objects.
-pub const PAGE_LIMIT_S: u64 = 4;
+pub const PAGE_TIMEOUT_S: u64 = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

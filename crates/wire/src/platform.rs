@@ -9,7 +9,7 @@ use serde_json::Value;
 /// The directory with Helm's archive and the chart among a bundle's files.
 pub const FOLDER: &str = "platform";
 /// The [aspect](crate::Change::aspect) of a change that installs another version of the platform.
-pub const VERSION: &str = "version";
+pub const VERSION_ASPECT: &str = "version";
 /// The prefix of the note codes of a failed release. A run does not retry the step, because Helm hooks would run again.
 pub const FAILURE_PREFIX: &str = "release-";
 
@@ -159,7 +159,7 @@ pub mod login {
     /// Logins have failed for longer than [`START_TIMEOUT_S`].
     pub const DOWN: &str = "platform-login-down";
     /// How long a platform may take to start once Kubernetes works.
-    pub const START_S: u64 = 300;
+    pub const START_TIMEOUT_S: u64 = 300;
 }
 
 /// A request to the platform. It has no `Debug`, because it may contain a password or a token.

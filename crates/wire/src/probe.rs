@@ -307,15 +307,15 @@ pub const AWAITED: &str = "awaited";
 pub const NOT_INSTALLED: &str = "notInstalled";
 
 /// Reading key: a gateway's backends without a working server, separated by spaces.
-pub const EMPTY: &str = "empty";
+pub const EMPTY_BACKENDS: &str = "empty";
 
 /// The prefix of a firewall reading, followed by a port that is open only to the cluster's hosts. The value is the
 /// commands that open the port.
-pub const HOSTS_ONLY: &str = "hostsOnly:";
+pub const HOSTS_ONLY_PREFIX: &str = "hostsOnly:";
 
 /// Reading key: this member holds a copy of the data, but cannot detect whether it is current. Its peers report that
 /// with [`BEHIND`].
-pub const COPY: &str = "copy";
+pub const HOLDS_COPY: &str = "copy";
 
 /// Reading key: the hosts whose [`HOLDS_COPY`] misses writes, separated by spaces.
 pub const BEHIND: &str = "behind";

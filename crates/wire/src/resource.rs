@@ -369,7 +369,7 @@ pub struct IssuedCertificate {
 }
 
 /// The placeholder for the secret in [`Resource::SecretFile`].
-pub const SECRET: &str = "@SECRET@";
+pub const SECRET_PLACEHOLDER: &str = "@SECRET@";
 
 impl Resource {
     /// A package of the distribution.
@@ -381,7 +381,7 @@ impl Resource {
     pub fn key(&self) -> String {
         match self {
             Self::Package { name, .. } => format!("package:{name}"),
-            Self::Release(install) => format!("{}:{}", crate::upstream::KIND, install.project.name()),
+            Self::Release(install) => format!("{}:{}", crate::upstream::RESOURCE_KIND, install.project.name()),
             Self::ContainerImage { reference, docker: true, .. } => format!("containerImage:docker:{reference}"),
             Self::ContainerImage { reference, .. } => format!("containerImage:{reference}"),
             Self::User { name } | Self::ServiceUser { name, .. } => format!("user:{name}"),
@@ -501,7 +501,7 @@ impl Resource {
     }
 
     /// Whether it is an operation on an etcd member.
-    pub fn changes_members(&self) -> bool {
+    pub fn is_etcd_member_change(&self) -> bool {
         matches!(self, Self::EtcdMember { .. })
     }
 
@@ -562,7 +562,7 @@ impl Resource {
     }
 
     /// Whether the action downloads, waits for pods, or walks a whole brick.
-    pub fn takes_long(&self) -> bool {
+    pub fn is_long_running(&self) -> bool {
         matches!(self, Self::Kubernetes(_) | Self::Growth(VolumeExpansion::Mark { .. }))
     }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// Contains `NAME.json`, and `NAME/` with the files that only root may read.
 pub const DIRECTORY: &str = "/etc/quorate/services";
 /// Reading key: the server is starting or stopping. Gateways keep its connections, but send it no new ones.
-pub const DRAINS: &str = "drains";
+pub const DRAINING: &str = "drains";
 /// Reading key: the server's check is too slow. It still serves if no other server does.
 pub const SLOW: &str = "slow";
 
@@ -18,7 +18,7 @@ pub const SLOW: &str = "slow";
 pub const SPARE_MARKER: &str = "beside";
 /// Holds `NAME.json` of the version that was started last, and `NAME.out`.
 pub const RUNTIME: &str = "/run/quorate-services";
-const UNIT: (&str, &str) = ("quorate-service-", ".service");
+const UNIT_AFFIXES: (&str, &str) = ("quorate-service-", ".service");
 
 /// The name of the server that runs at a service's spare port. No service has a dot in its name.
 pub fn spare_name(name: &str) -> String {
@@ -27,12 +27,12 @@ pub fn spare_name(name: &str) -> String {
 
 /// The unit name of a server that does not come from a package.
 pub fn unit(name: &str) -> String {
-    format!("{}{name}{}", UNIT.0, UNIT.1)
+    format!("{}{name}{}", UNIT_AFFIXES.0, UNIT_AFFIXES.1)
 }
 
 /// The inverse of [`unit()`].
 pub fn name_from_unit(unit: &str) -> Option<&str> {
-    unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
+    unit.strip_prefix(UNIT_AFFIXES.0)?.strip_suffix(UNIT_AFFIXES.1)
 }
 
 /// Maps the unit of a server at a spare port to the unit of the main server.

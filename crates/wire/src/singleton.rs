@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::service::RUNTIME;
 
-pub const PREFIX: &str = "quorate/once/";
+pub const ETCD_KEY_PREFIX: &str = "quorate/once/";
 pub const FENCE_UNIT: &str = "quorate-fence.service";
 /// The configuration of the fencing service on a host with a GlusterFS brick.
 pub const FENCE_CONFIG: &str = "/etc/quorate/fence.json";
@@ -18,16 +18,16 @@ pub const STANDBY: &str = "standby";
 /// Probe result key of the fencing service: `SERVICE/HOST` of each fenced instance, separated by spaces.
 pub const FENCED: &str = "fenced";
 
-const UNIT: (&str, &str) = ("quorate-keeper-", ".service");
+const LEASE_CONTROLLER_UNIT_AFFIXES: (&str, &str) = ("quorate-keeper-", ".service");
 
 /// The lease controller's unit, which holds a service's lease, and starts and stops its server.
 pub fn lease_controller_unit(service: &str) -> String {
-    format!("{}{service}{}", UNIT.0, UNIT.1)
+    format!("{}{service}{}", LEASE_CONTROLLER_UNIT_AFFIXES.0, LEASE_CONTROLLER_UNIT_AFFIXES.1)
 }
 
 /// The inverse of [`lease_controller_unit`].
 pub fn service_of_lease_controller(unit: &str) -> Option<&str> {
-    unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
+    unit.strip_prefix(LEASE_CONTROLLER_UNIT_AFFIXES.0)?.strip_suffix(LEASE_CONTROLLER_UNIT_AFFIXES.1)
 }
 
 /// The file without which the server's unit does not start.

@@ -37,7 +37,7 @@ pub struct ClusterState {
     pub lost: Vec<String>,
     /// Hosts of the file that have not yet been prepared for their new name or address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub moves: Vec<crate::relocation::HostMove>,
+    pub moves: Vec<crate::host_move::HostMove>,
     /// Fencing token of the run that stored this copy. Secrets change within a generation, so the generation alone cannot
     /// distinguish a stale copy, such as one on a host restored from a snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]

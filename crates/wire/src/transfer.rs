@@ -37,18 +37,18 @@ impl Kind {
     }
 
     /// The reading key for the amount that the host has transferred.
-    pub fn done_reading(self) -> String {
+    pub fn done_key(self) -> String {
         format!("transferDone:{}", self.id())
     }
 
     /// The reading key for the expected amount. If the receiver cannot know it, the source of the transfer reports it.
-    pub fn total_reading(self) -> String {
+    pub fn total_key(self) -> String {
         format!("transferTotal:{}", self.id())
     }
 
     /// The expected amount in the readings of one probe.
     pub fn total(self, readings: &BTreeMap<String, String>) -> Option<u64> {
-        readings.get(&self.total_reading())?.parse().ok()
+        readings.get(&self.total_key())?.parse().ok()
     }
 }
 
@@ -64,7 +64,7 @@ impl Transfer {
     /// The transfers in the readings of one probe.
     pub fn in_readings(readings: &BTreeMap<String, String>) -> impl Iterator<Item = Self> {
         Kind::ALL.into_iter().filter_map(|kind| {
-            Some(Self { kind, done: readings.get(&kind.done_reading())?.parse().ok()?, total: kind.total(readings) })
+            Some(Self { kind, done: readings.get(&kind.done_key())?.parse().ok()?, total: kind.total(readings) })
         })
     }
 

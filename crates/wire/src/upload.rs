@@ -11,7 +11,7 @@ use crate::registry::Digest;
 use crate::trigger::UnitTrigger;
 
 /// Bytes per request.
-pub const CHUNK: u64 = 1 << 20;
+pub const CHUNK_BYTES: u64 = 1 << 20;
 
 /// One path on the host, copied from a source file or directory on the operator's machine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -12,7 +12,7 @@ pub const HELM_ORIGIN: &str = "https://get.helm.sh";
 /// The directory of the release mirror in an air-gapped bundle.
 pub const FOLDER: &str = "kubernetes/upstream";
 /// The prefix of the resource key of an [`Install`].
-pub const KIND: &str = "release";
+pub const RESOURCE_KIND: &str = "release";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -100,7 +100,7 @@ pub struct Asset {
 
 impl Asset {
     /// The largest checksum file that is read.
-    pub const CHECKSUMS_LIMIT: u64 = 64 << 10;
+    pub const MAX_CHECKSUMS_BYTES: u64 = 64 << 10;
 
     /// Helm also runs on the operator's machine, so its operating system is a parameter.
     pub fn helm(version: &str, system: &str, architecture: &str) -> Self {

@@ -25,7 +25,7 @@ pub struct Config {
 }
 
 /// Where the watchdog publishes its [`Stalling`] units for the agent.
-pub const STALLING: &str = "/run/quorate/stalling.json";
+pub const STALLING_FILE: &str = "/run/quorate/stalling.json";
 
 /// The units that are suspended repeatedly. A restart is no remedy for that, so their virtual IPs move instead.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -101,7 +101,7 @@ pub struct MemberState {
     /// This member is making progress with sending one large write set.
     pub sending: bool,
     /// The last grant received. The writer gets it from all other members, and they get it from the writer.
-    pub granted: Option<Grant>,
+    pub received_grant: Option<Grant>,
     /// This host must yield the writer role to another host that can take it.
     pub must_yield: bool,
 }
@@ -187,10 +187,10 @@ pub struct Election {
     order: Vec<String>,
     lease: Option<WriterLease>,
     observed: Option<ObservedRow>,
-    last_round: Option<Duration>,
+    last_round_at: Option<Duration>,
     /// The write in progress, and when it was sent.
     pending: Option<(Action, Duration)>,
-    last_write: Option<Duration>,
+    last_write_at: Option<Duration>,
     /// When the last successful catch-up check started.
     caught_up_at: Option<Duration>,
     /// When a catch-up check became necessary; `None` once one has succeeded.
@@ -221,7 +221,7 @@ struct ObservedRow {
     was_stalled: bool,
     vacant_since: Option<Duration>,
     /// No claim by this host can still replace this row's writer, because the row has changed since any such claim.
-    unclaimed: bool,
+    has_no_pending_claim: bool,
 }
 
 impl Election {
@@ -232,9 +232,9 @@ impl Election {
             order,
             lease: None,
             observed: None,
-            last_round: None,
+            last_round_at: None,
             pending: None,
-            last_write: None,
+            last_write_at: None,
             caught_up_at: None,
             unverified_since: None,
             catch_up_started: None,
@@ -245,7 +245,7 @@ impl Election {
 
     /// Decides on one probe round. A returned action is in progress until [`Self::record_outcome`] is called.
     pub fn step(&mut self, member: &MemberState) -> Decision {
-        let had_gap = self.last_round.is_none_or(|last| member.now.saturating_sub(last) > MAX_ROUND_GAP);
+        let had_gap = self.last_round_at.is_none_or(|last| member.now.saturating_sub(last) > MAX_ROUND_GAP);
         if member.fitness == Fitness::Unfit {
             // This member's row may be outdated, so it drops its lease and restarts the heartbeat timeout.
             self.reset_lease();
@@ -255,7 +255,7 @@ impl Election {
             self.reset_lease();
             return Decision::not_writer(Reason::NoRow);
         };
-        self.last_round = Some(member.now);
+        self.last_round_at = Some(member.now);
         self.observe_row(row, member.now, had_gap);
         let is_own_row = row.host == self.me;
         if member.must_yield {
@@ -265,7 +265,7 @@ impl Election {
         if is_own_row && member.paused && !member.backlog {
             self.extend_during_pause(row.epoch, member.now);
         }
-        let until = if is_own_row { self.confirmed_until(row, member) } else { None };
+        let until = if is_own_row { self.update_lease_expiry(row, member) } else { None };
         let (reason, desired) = if is_own_row {
             self.decide_as_writer(row, until, member.now)
         } else {
@@ -273,7 +273,7 @@ impl Election {
         };
         let action = self.begin_write(desired, member.now);
         if let (Some(Action::Claim { .. }), Some(observed)) = (action, &mut self.observed) {
-            observed.unclaimed = false;
+            observed.has_no_pending_claim = false;
         }
         let check_catch_up = self.unverified_since.is_some() && self.catch_up_started.is_none();
         if check_catch_up {
@@ -292,10 +292,10 @@ impl Election {
 
     /// Returns the desired write if it may start now, and marks it as in progress.
     fn begin_write(&mut self, desired: Option<Action>, now: Duration) -> Option<Action> {
-        let interval_elapsed = self.last_write.is_none_or(|last| now.saturating_sub(last) >= MIN_WRITE_INTERVAL);
+        let interval_elapsed = self.last_write_at.is_none_or(|last| now.saturating_sub(last) >= MIN_WRITE_INTERVAL);
         let action = desired.filter(|_| interval_elapsed && self.pending.is_none())?;
         self.pending = Some((action, now));
-        self.last_write = Some(now);
+        self.last_write_at = Some(now);
         Some(action)
     }
 
@@ -310,7 +310,8 @@ impl Election {
 
     /// The grant that the current writer can rely on, even if its heartbeats fail.
     fn grant(&self, reason: &Reason, now: Duration) -> Option<Grant> {
-        let observed = self.observed.as_ref().filter(|w| w.unclaimed && matches!(reason, Reason::OtherWriter(_)))?;
+        let observed =
+            self.observed.as_ref().filter(|w| w.has_no_pending_claim && matches!(reason, Reason::OtherWriter(_)))?;
         let until = observed.since.min(now) + HEARTBEAT_TIMEOUT;
         Some(Grant { host: observed.row.host.clone(), epoch: observed.row.epoch, until })
     }
@@ -359,7 +360,7 @@ impl Election {
     fn reset_lease(&mut self) {
         self.pause = None;
         self.lease = None;
-        self.last_round = None;
+        self.last_round_at = None;
         self.caught_up_at = None;
         self.unverified_since = None;
     }
@@ -377,8 +378,13 @@ impl Election {
                 let stalled_in_same_epoch =
                     |w: &&ObservedRow| w.was_stalled && (&w.row.host, w.row.epoch) == (&row.host, row.epoch);
                 let since = self.observed.as_ref().filter(stalled_in_same_epoch).map_or(now, |w| w.since.max(now));
-                self.observed =
-                    Some(ObservedRow { row: row.clone(), since, was_stalled: false, vacant_since: None, unclaimed });
+                self.observed = Some(ObservedRow {
+                    row: row.clone(),
+                    since,
+                    was_stalled: false,
+                    vacant_since: None,
+                    has_no_pending_claim: unclaimed,
+                });
             }
         }
     }
@@ -387,9 +393,9 @@ impl Election {
     /// If the row names this host in an unknown epoch, the claim preceded a restart or its reply was lost. The lease
     /// then starts with the next acknowledged write of that epoch. The same applies after the lease has expired,
     /// because the members that grant now may not know of a newer claim.
-    fn confirmed_until(&mut self, row: &ElectionRow, member: &MemberState) -> Option<Duration> {
+    fn update_lease_expiry(&mut self, row: &ElectionRow, member: &MemberState) -> Option<Duration> {
         let lease = self.lease.as_mut().filter(|held| held.epoch == row.epoch && member.now < held.until)?;
-        if let Some(granted) = member.granted.as_ref().filter(|g| g.host == self.me && g.epoch == row.epoch) {
+        if let Some(granted) = member.received_grant.as_ref().filter(|g| g.host == self.me && g.epoch == row.epoch) {
             lease.until = lease.until.max(granted.until);
         }
         Some(lease.until)
@@ -397,7 +403,8 @@ impl Election {
 
     /// Decides when the election row names this host as the writer.
     fn decide_as_writer(&self, row: &ElectionRow, until: Option<Duration>, now: Duration) -> (Reason, Option<Action>) {
-        let due = until.is_none() || self.last_write.is_none_or(|last| now.saturating_sub(last) >= HEARTBEAT_INTERVAL);
+        let due =
+            until.is_none() || self.last_write_at.is_none_or(|last| now.saturating_sub(last) >= HEARTBEAT_INTERVAL);
         let reason = if until.is_some() { Reason::Writer } else { Reason::Unconfirmed };
         (reason, due.then_some(Action::Heartbeat { epoch: row.epoch }))
     }
@@ -408,7 +415,7 @@ impl Election {
         let Some(observed) = &mut self.observed else { return (Reason::Vacant, None) };
         if !has_left_view(row, &member.view, &self.me, &self.order) {
             let is_busy = |it: &Grant| it.host == row.host && it.epoch == row.epoch && member.now < it.until;
-            if member.paused || member.granted.as_ref().is_some_and(is_busy) {
+            if member.paused || member.received_grant.as_ref().is_some_and(is_busy) {
                 observed.since = observed.since.max(member.now);
             }
             let unverified_for = self.unverified_since.map(|since| member.now.saturating_sub(since));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::SystemTime;
 
-use components::notify::LEDGER;
+use components::notify::EVENT_LOG_FILE;
 use serde::Deserialize;
 use wire::Note;
 use wire::history::{Event, Topic};
@@ -36,11 +36,11 @@ impl AlertReader {
     }
 
     pub fn poll(&mut self, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {
-        let modified = std::fs::metadata(LEDGER).and_then(|file| file.modified()).ok();
+        let modified = std::fs::metadata(EVENT_LOG_FILE).and_then(|file| file.modified()).ok();
         if std::mem::replace(&mut self.modified, modified) == modified {
             return vec![];
         }
-        self.take_new(host_system::json_file::read(LEDGER).unwrap_or_default(), host, correction_ms)
+        self.take_new(host_system::json_file::read(EVENT_LOG_FILE).unwrap_or_default(), host, correction_ms)
     }
 
     fn take_new(&mut self, ledger: Ledger, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {

@@ -22,13 +22,15 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use history::record::{HeartbeatTracker, LocalMemory, LocalTracker, Observer, ObserverMemory, missed_stop_event};
+use history::record::{
+    HeartbeatTracker, LocalTracker, Observer, SavedLocalState, SavedObserverState, missed_stop_event,
+};
 use host_system::history::position;
 use host_system::{clock, json_file};
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc::{Receiver, channel};
 use tokio::time::MissedTickBehavior;
-use wire::history::{DIRECTORY, Event, INBOX, Position, Record};
+use wire::history::{DIRECTORY, Event, INBOX, Record, RecorderProgress};
 
 use self::alerts::AlertReader;
 use self::recorder::Recorder;
@@ -38,7 +40,7 @@ use crate::Config;
 use crate::board::Board;
 use crate::server::TlsHandoff;
 
-const TICK: Duration = Duration::from_millis(500);
+const TICK_INTERVAL: Duration = Duration::from_millis(500);
 const RESTART_DELAY: Duration = Duration::from_secs(30);
 const STATE_FILE: &str = "memory.json";
 /// Client probes can block until their timeout.
@@ -47,18 +49,18 @@ const PROBE_THREADS: usize = 8;
 const MAX_BUFFERED_RECORDS: usize = 1000;
 
 /// Repair events from the other threads, each with the uptime at which it occurred.
-type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
+type RepairEventReceiver = std::sync::mpsc::Receiver<(Duration, Event)>;
 
 /// The state that survives a restart. If it is lost, the current state is assumed to be recorded already.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct PersistentState {
-    local: LocalMemory,
-    observer: ObserverMemory,
+    local: SavedLocalState,
+    observer: SavedObserverState,
     last_alert: (i64, u64),
 }
 
-pub fn start(config: &Arc<Config>, board: &Arc<Board>, repairs: Repairs) -> TlsHandoff {
+pub fn start(config: &Arc<Config>, board: &Arc<Board>, repairs: RepairEventReceiver) -> TlsHandoff {
     let (handoff, mut connections) = channel(16);
     let (config, board) = (Arc::clone(config), Arc::clone(board));
     let supervise = move || {
@@ -83,7 +85,7 @@ async fn run(
     config: &Config,
     board: &Arc<Board>,
     connections: &mut Receiver<TcpStream>,
-    repairs: &Repairs,
+    repairs: &RepairEventReceiver,
 ) -> std::io::Result<()> {
     let (host, directory) = (config.host.as_str(), Path::new(DIRECTORY));
     let position = position::read(directory);
@@ -100,7 +102,7 @@ async fn run(
     let mut interruption = position.and_then(|position| missed_stop_event(position.heartbeat?, rebooted, paused));
     let was_committing = position.is_none_or(|position| position.heartbeat.is_some());
     let mut buffered: Vec<String> = Vec::new();
-    let mut ticks = tokio::time::interval(TICK);
+    let mut ticks = tokio::time::interval(TICK_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let server = server::Server::new(&shared, &store, board);
     while store.is_running() {
@@ -147,7 +149,7 @@ async fn run(
         };
         let changed = (memory != saved).then(|| serde_json::to_vec(&memory).unwrap_or_default());
         let heartbeat = writes::latest(&heartbeats, config, board, offset_ms);
-        let position = Position { observed_until_ms: observer.until_ms, correction_ms, heartbeat };
+        let position = RecorderProgress { observed_until_ms: observer.until_ms, correction_ms, heartbeat };
         let lines = buffered.join("\n");
         let accepted = store.submit(move |store| {
             store.add(&lines);

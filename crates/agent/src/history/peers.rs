@@ -13,7 +13,7 @@ use tokio_rustls::client::TlsStream;
 use wire::Probe;
 
 use super::protocol::{Request, Status, call, handshake};
-use super::shared::{Connection, Shared, uptime_ms};
+use super::shared::{ConnectionState, Shared, uptime_ms};
 use crate::board::Board;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
@@ -45,7 +45,7 @@ struct Poller {
 }
 
 impl Poller {
-    async fn attempt(&mut self, open_stream: &mut Option<TlsStream<TcpStream>>) -> Connection {
+    async fn attempt(&mut self, open_stream: &mut Option<TlsStream<TcpStream>>) -> ConnectionState {
         let started_ms = uptime_ms();
         if let Some(mut stream) = open_stream.take() {
             match timeout(REQUEST_TIMEOUT, self.exchange(&mut stream)).await {
@@ -54,17 +54,22 @@ impl Poller {
                     return connection;
                 }
                 Ok(Err(_)) => {}
-                Err(_) => return Connection::Unreachable,
+                Err(_) => return ConnectionState::Unreachable,
             }
         }
         let stream = match timeout(REQUEST_TIMEOUT, TcpStream::connect(self.address)).await {
             Ok(Ok(stream)) => stream,
-            Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => return Connection::NoAgent,
-            _ => return Connection::Unreachable,
+            Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => return ConnectionState::NoAgent,
+            _ => return ConnectionState::Unreachable,
         };
-        if self.shared.lock().peers.get(&self.name).is_some_and(|peer| peer.connection == Some(Connection::Unreachable))
+        if self
+            .shared
+            .lock()
+            .peers
+            .get(&self.name)
+            .is_some_and(|peer| peer.connection == Some(ConnectionState::Unreachable))
         {
-            self.record_connection(Connection::Hung, started_ms);
+            self.record_connection(ConnectionState::Hung, started_ms);
         }
         let establish = async {
             let mut stream = handshake(stream, self.address).await?;
@@ -74,13 +79,13 @@ impl Poller {
         };
         match timeout(HANDSHAKE_TIMEOUT, establish).await {
             Ok(Ok(connection)) => connection,
-            Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Connection::Incompatible,
-            Ok(Err(_)) => Connection::NoAgent,
-            Err(_) => Connection::Hung,
+            Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => ConnectionState::Incompatible,
+            Ok(Err(_)) => ConnectionState::NoAgent,
+            Err(_) => ConnectionState::Hung,
         }
     }
 
-    async fn exchange(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<Connection> {
+    async fn exchange(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<ConnectionState> {
         let sent_ms = uptime_ms();
         let request = {
             let state = self.shared.lock();
@@ -106,21 +111,21 @@ impl Poller {
         }
         if let Some(snapshot) = status.fingerprint.zip(status.snapshot.map(Arc::new)) {
             peer.snapshot = Some(snapshot);
-            state.changed_ms = received_ms;
+            state.last_change_ms = received_ms;
         }
         if use_timestamp {
             state.clock.vote(&self.name, status.clock_ms, middle_ms);
         }
-        Ok(if status.fingerprint.is_some() { Connection::Established } else { Connection::NoAgent })
+        Ok(if status.fingerprint.is_some() { ConnectionState::Established } else { ConnectionState::NoAgent })
     }
 
-    fn record_connection(&self, connection: Connection, started_ms: i64) {
+    fn record_connection(&self, connection: ConnectionState, started_ms: i64) {
         let mut state = self.shared.lock();
         let peer = state.peers.entry(self.name.clone()).or_default();
         peer.unresponsive_since_ms =
-            (connection != Connection::Established).then(|| peer.unresponsive_since_ms.unwrap_or(started_ms));
+            (connection != ConnectionState::Established).then(|| peer.unresponsive_since_ms.unwrap_or(started_ms));
         if peer.connection.replace(connection) != Some(connection) {
-            state.changed_ms = uptime_ms();
+            state.last_change_ms = uptime_ms();
         }
     }
 }
@@ -130,7 +135,7 @@ pub async fn probe_endpoint(shared: Shared, probe: Probe) {
         let (failing, recent) = {
             let state = shared.lock();
             let failing = state.client_reports.get(&probe.name).is_none_or(|report| !report.ok);
-            (failing, uptime_ms() - state.changed_ms <= PROBE_WINDOW_MS)
+            (failing, uptime_ms() - state.last_change_ms <= PROBE_WINDOW_MS)
         };
         let pause = sleep(if failing && recent { PROBE_INTERVAL } else { SLOW_PROBE_INTERVAL });
         if failing || recent {

@@ -14,9 +14,9 @@ use tokio::task::JoinSet;
 use wire::AGENT_PORT;
 use wire::history::{Event, HostState, RECORDER_CONFIGURATION};
 
-use super::shared::{Connection, Peer, Shared, uptime_ms};
+use super::shared::{ConnectionState, Peer, Shared, uptime_ms};
 use super::store::StoreHandle;
-use super::{TICK, peers, sync};
+use super::{TICK_INTERVAL, peers, sync};
 use crate::board::Board;
 
 /// How long the last snapshot of a restarting agent remains in use.
@@ -32,10 +32,10 @@ pub struct Recorder<'a> {
     board: &'a Arc<Board>,
     /// `None` on a host that is not a recorder.
     config: Option<Config>,
-    modified: Option<SystemTime>,
+    config_modified_at: Option<SystemTime>,
     tasks: JoinSet<()>,
     /// The latest assessment with its inputs. Evaluating the rules costs more than everything else here.
-    assessed: Option<(Inputs, Assessment)>,
+    cached_assessment: Option<(Inputs, Assessment)>,
 }
 
 /// The snapshots' fingerprints, the agentless hosts, the client probes' results, and whether a change is being applied.
@@ -43,13 +43,22 @@ type Inputs = (BTreeMap<String, u64>, BTreeSet<HostName>, Vec<bool>, bool);
 
 impl<'a> Recorder<'a> {
     pub fn new(host: &'a str, shared: &'a Shared, store: &'a StoreHandle, board: &'a Arc<Board>) -> Self {
-        Self { host, shared, store, board, config: None, modified: None, tasks: JoinSet::new(), assessed: None }
+        Self {
+            host,
+            shared,
+            store,
+            board,
+            config: None,
+            config_modified_at: None,
+            tasks: JoinSet::new(),
+            cached_assessment: None,
+        }
     }
 
     /// Reloads the configuration if it has changed, and sets the cluster clock to the median of the hosts' clocks.
     pub fn update(&mut self) {
         let modified = std::fs::metadata(RECORDER_CONFIGURATION).and_then(|file| file.modified()).ok();
-        if std::mem::replace(&mut self.modified, modified) != modified {
+        if std::mem::replace(&mut self.config_modified_at, modified) != modified {
             self.configure(json_file::read(RECORDER_CONFIGURATION));
         }
         let Some(Config { cluster, .. }) = &self.config else { return };
@@ -63,7 +72,7 @@ impl<'a> Recorder<'a> {
     }
 
     fn configure(&mut self, config: Option<Config>) {
-        (self.config, self.tasks, self.assessed) = (config, JoinSet::new(), None);
+        (self.config, self.tasks, self.cached_assessment) = (config, JoinSet::new(), None);
         let mut state = self.shared.lock();
         state.is_recorder = self.config.is_some();
         state.applied_revision =
@@ -73,7 +82,8 @@ impl<'a> Recorder<'a> {
         let others = cluster.hosts.iter().filter(|host| host.name.as_str() != self.host);
         let others: Vec<_> =
             others.map(|host| (host.name.to_string(), SocketAddr::new(host.address, AGENT_PORT))).collect();
-        let interval = (INTERVAL_PER_HOST * u32::try_from(others.len()).unwrap_or(u32::MAX)).clamp(TICK, MAX_INTERVAL);
+        let interval =
+            (INTERVAL_PER_HOST * u32::try_from(others.len()).unwrap_or(u32::MAX)).clamp(TICK_INTERVAL, MAX_INTERVAL);
         let mut before = std::mem::take(&mut state.peers);
         for (name, address) in &others {
             state.peers.insert(name.clone(), before.remove(name).unwrap_or_default());
@@ -104,7 +114,7 @@ impl<'a> Recorder<'a> {
         let mut agentless = BTreeSet::new();
         for (name, peer) in &state.peers {
             let Some(host_state) = classify(peer, uptime_ms, changing) else { return vec![] };
-            if host_state == HostState::Unresponsive && peer.connection != Some(Connection::Hung) {
+            if host_state == HostState::Unresponsive && peer.connection != Some(ConnectionState::Hung) {
                 agentless.insert(HostName::from(name.as_str()));
             }
             let silent_since_ms = peer.unresponsive_since_ms.map(|since_ms| state.clock.time_at(since_ms));
@@ -120,8 +130,8 @@ impl<'a> Recorder<'a> {
             state.client_reports.values().map(|report| report.ok).collect(),
             changing,
         );
-        self.assessed.take_if(|(before, _)| *before != inputs);
-        let (_, assessment) = self.assessed.get_or_insert_with(|| {
+        self.cached_assessment.take_if(|(before, _)| *before != inputs);
+        let (_, assessment) = self.cached_assessment.get_or_insert_with(|| {
             let snapshots = current.iter().map(|(name, (_, snapshot))| (HostName::from(*name), Arc::clone(snapshot)));
             let as_client: Vec<_> = state.client_reports.values().cloned().collect();
             let evidence =
@@ -129,7 +139,7 @@ impl<'a> Recorder<'a> {
             let previous = config.previous.as_ref().filter(|_| changing);
             (inputs, assess_started(&config.cluster, previous, evidence, &observer.memory))
         });
-        let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
+        let age = self.config_modified_at.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
         let now_ms = state.clock.time_at(uptime_ms);
         let configured_ms = now_ms - i64::try_from(age.as_millis()).unwrap_or_default();
         let maintenance = self.board.maintenance().hosts.into_iter().filter(|it| it.quiet).map(|it| it.host).collect();
@@ -146,16 +156,16 @@ impl<'a> Recorder<'a> {
 fn are_control_agents_stopped(cluster: &model::Cluster, peers: &BTreeMap<String, Peer>) -> bool {
     let control = cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
     let connections = control.map(|host| peers.get(host.name.as_str()).and_then(|peer| peer.connection));
-    connections.map(|connection| connection == Some(Connection::NoAgent)).reduce(|a, b| a && b) == Some(true)
+    connections.map(|connection| connection == Some(ConnectionState::NoAgent)).reduce(|a, b| a && b) == Some(true)
 }
 
 /// The state of a peer's host; `None` if it may be healthy, but there is no snapshot of it.
 fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
     let restarting = peer.unresponsive_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
     match peer.connection? {
-        Connection::Established => Some(HostState::Reachable),
-        Connection::Unreachable => Some(HostState::Unreachable),
-        Connection::Incompatible if changing => None,
+        ConnectionState::Established => Some(HostState::Reachable),
+        ConnectionState::Unreachable => Some(HostState::Unreachable),
+        ConnectionState::Incompatible if changing => None,
         _ if restarting => peer.snapshot.as_ref().map(|_| HostState::Reachable),
         _ => Some(HostState::Unresponsive),
     }
@@ -163,7 +173,7 @@ fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
 
 #[cfg(test)]
 mod tests {
-    use super::Connection::{Established, NoAgent, Unreachable};
+    use super::ConnectionState::{Established, NoAgent, Unreachable};
     use super::*;
 
     #[test]

@@ -24,7 +24,7 @@ use crate::metrics;
 /// Five recorders need two connections each. The rest allows for half-open connections after a partition.
 const MAX_CONNECTIONS: usize = 48;
 /// A separate limit, so that consoles cannot displace recorders. Each console needs up to three connections.
-const MAX_CONSOLES: usize = 48;
+const MAX_CONSOLE_CONNECTIONS: usize = 48;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longer than the polling interval of the largest cluster.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -40,18 +40,25 @@ pub struct Server {
     shared: Shared,
     store: StoreHandle,
     board: Arc<Board>,
-    connections: Arc<Semaphore>,
-    consoles: Arc<Semaphore>,
+    connection_permits: Arc<Semaphore>,
+    console_permits: Arc<Semaphore>,
 }
 
 impl Server {
     pub fn new(shared: &Shared, store: &StoreHandle, board: &Arc<Board>) -> Self {
-        let [connections, consoles] = [MAX_CONNECTIONS, MAX_CONSOLES].map(|limit| Arc::new(Semaphore::new(limit)));
-        Self { shared: shared.clone(), store: store.clone(), board: Arc::clone(board), connections, consoles }
+        let [connections, consoles] =
+            [MAX_CONNECTIONS, MAX_CONSOLE_CONNECTIONS].map(|limit| Arc::new(Semaphore::new(limit)));
+        Self {
+            shared: shared.clone(),
+            store: store.clone(),
+            board: Arc::clone(board),
+            connection_permits: connections,
+            console_permits: consoles,
+        }
     }
 
     pub fn accept(&self, stream: std::net::TcpStream) {
-        let Ok(permit) = Arc::clone(&self.connections).try_acquire_owned() else { return };
+        let Ok(permit) = Arc::clone(&self.connection_permits).try_acquire_owned() else { return };
         let server = self.clone();
         tokio::spawn(async move {
             let (stream, client, _permit) = timeout(HANDSHAKE_TIMEOUT, server.handshake(stream, permit)).await??;
@@ -68,7 +75,7 @@ impl Server {
         let is_console = start.client_hello().alpn().is_some_and(|mut all| all.any(|name| name == CONSOLE_PROTOCOL));
         let (config, client, permit) = if is_console {
             drop(permit);
-            let permit = Arc::clone(&self.consoles).try_acquire_owned().map_err(io::Error::other)?;
+            let permit = Arc::clone(&self.console_permits).try_acquire_owned().map_err(io::Error::other)?;
             let trust = TlsFiles { ca: components::console::trusted_roots(), ..signed::credentials() };
             (trust.server_for_consoles(), Client::Console, permit)
         } else {
@@ -98,8 +105,8 @@ impl Server {
             }
             Request::Overview => send(stream, &self.overview()).await,
             Request::Metrics => send(stream, &metrics::render(&self.board)).await,
-            Request::Days => send(stream, &self.store.run(|store| store.days()).await?).await,
-            Request::Hours { day } => send(stream, &self.store.run(move |store| store.hours(day)).await?).await,
+            Request::Days => send(stream, &self.store.run(|store| store.day_digests()).await?).await,
+            Request::Hours { day } => send(stream, &self.store.run(move |store| store.hour_digests(day)).await?).await,
             Request::Lines { hour, except } => {
                 send(stream, &self.store.run(move |store| store.lines_except(hour, &except)).await?).await
             }

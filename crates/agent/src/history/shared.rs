@@ -36,7 +36,7 @@ pub struct State {
     /// The latest results of the client probes, by name.
     pub client_reports: BTreeMap<String, ProbeReport>,
     /// When a snapshot or the reachability of a host last changed.
-    pub changed_ms: i64,
+    pub last_change_ms: i64,
     /// The cluster time until which this recorder's latest view is valid.
     pub observed_until_ms: Option<i64>,
 }
@@ -46,7 +46,7 @@ pub struct State {
 pub struct Peer {
     pub snapshot: Option<(u64, Arc<Snapshot>)>,
     /// `None` until the first attempt has ended.
-    pub connection: Option<Connection>,
+    pub connection: Option<ConnectionState>,
     pub unresponsive_since_ms: Option<i64>,
     /// The peer's cluster time, and the local uptime at which it was read.
     pub time: Option<(i64, i64)>,
@@ -54,7 +54,7 @@ pub struct Peer {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Connection {
+pub enum ConnectionState {
     Established,
     /// The host refuses or closes connections, or its agent has no snapshot yet.
     NoAgent,
@@ -76,7 +76,7 @@ impl Shared {
             own_snapshot: None,
             peers: BTreeMap::new(),
             client_reports: BTreeMap::new(),
-            changed_ms: uptime_ms(),
+            last_change_ms: uptime_ms(),
             observed_until_ms: None,
         })))
     }
@@ -98,7 +98,7 @@ impl State {
             .replace((fingerprint, Arc::clone(&snapshot)))
             .is_none_or(|(before, _)| before != fingerprint)
         {
-            self.changed_ms = uptime_ms();
+            self.last_change_ms = uptime_ms();
         }
         snapshot
     }

@@ -16,7 +16,7 @@ const MAX_BYTES: u64 = 64 << 20;
 /// Lines that cannot be written stay in memory, where other hosts can still fetch them.
 const MAX_UNSAVED_BYTES: usize = 256 << 10;
 /// The size limit of a reply to another host. The last line may exceed it.
-const REPLY_BYTES: usize = 128 << 10;
+const MAX_REPLY_BYTES: usize = 128 << 10;
 const HOUR_MS: i64 = 3_600_000;
 const IMPORT_INTERVAL: Duration = Duration::from_secs(1);
 const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(10);
@@ -24,7 +24,7 @@ const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(10);
 pub struct Store {
     log: Log,
     inbox: Log,
-    hours: BTreeMap<i64, Digest>,
+    hour_digests: BTreeMap<i64, Digest>,
     /// The metadata of each day's file when it was last indexed or imported, to detect changes.
     indexed: BTreeMap<i64, FileStamp>,
     imported: BTreeMap<i64, FileStamp>,
@@ -36,31 +36,38 @@ pub struct Store {
 impl Store {
     pub fn open(directory: impl Into<PathBuf>, inbox: impl Into<PathBuf>) -> Self {
         let (hours, indexed, imported, unsaved) = Default::default();
-        let mut store =
-            Self { log: Log::new(directory), inbox: Log::new(inbox), hours, indexed, imported, unsaved, first_day: 0 };
+        let mut store = Self {
+            log: Log::new(directory),
+            inbox: Log::new(inbox),
+            hour_digests: hours,
+            indexed,
+            imported,
+            unsaved,
+            first_day: 0,
+        };
         store.maintain();
         store
     }
 
     pub fn digest(&self) -> Digest {
-        self.hours.values().fold(Digest::default(), merge_digests)
+        self.hour_digests.values().fold(Digest::default(), merge_digests)
     }
 
-    pub fn days(&self) -> BTreeMap<i64, Digest> {
+    pub fn day_digests(&self) -> BTreeMap<i64, Digest> {
         let mut days = BTreeMap::<i64, Digest>::new();
-        for (hour, digest) in &self.hours {
+        for (hour, digest) in &self.hour_digests {
             let day = days.entry(day_of(hour * HOUR_MS)).or_default();
             *day = merge_digests(*day, digest);
         }
         days
     }
 
-    pub fn hours(&self, day: i64) -> BTreeMap<i64, Digest> {
+    pub fn hour_digests(&self, day: i64) -> BTreeMap<i64, Digest> {
         let first = day.saturating_mul(24);
-        self.hours.range(first..first.saturating_add(24)).map(|(hour, digest)| (*hour, *digest)).collect()
+        self.hour_digests.range(first..first.saturating_add(24)).map(|(hour, digest)| (*hour, *digest)).collect()
     }
 
-    pub fn ids(&self, hour: i64) -> HashSet<u64> {
+    pub fn line_ids(&self, hour: i64) -> HashSet<u64> {
         let mut ids = HashSet::new();
         self.scan(hour.div_euclid(24), |line| ids.extend((line.at_ms / HOUR_MS == hour).then_some(line.id)));
         ids
@@ -70,7 +77,7 @@ impl Store {
     pub fn lines_except(&self, hour: i64, known: &HashSet<u64>) -> String {
         let mut text = String::new();
         self.scan(hour.div_euclid(24), |line| {
-            if text.len() < REPLY_BYTES && line.at_ms / HOUR_MS == hour && !known.contains(&line.id) {
+            if text.len() < MAX_REPLY_BYTES && line.at_ms / HOUR_MS == hour && !known.contains(&line.id) {
                 text.extend([line.text, "\n"]);
             }
         });
@@ -130,13 +137,13 @@ impl Store {
             tracing::warn!(damaged, path = %self.log.path(day).display(), "dropping damaged lines of the history");
             let _ = self.log.drop_damaged(day);
         }
-        self.hours.retain(|hour, _| hour.div_euclid(24) != day);
-        self.hours.extend(hours.into_iter().filter(|(hour, _)| hour.div_euclid(24) == day));
+        self.hour_digests.retain(|hour, _| hour.div_euclid(24) != day);
+        self.hour_digests.extend(hours.into_iter().filter(|(hour, _)| hour.div_euclid(24) == day));
         self.indexed.remove(&day);
         self.indexed.extend(self.log.stamp(day).map(|stamp| (day, stamp)));
     }
 
-    fn import(&mut self) {
+    fn import_inbox(&mut self) {
         let stamps = self.inbox.days();
         for (&day, stamp) in &stamps {
             if self.imported.get(&day) != Some(stamp) {
@@ -195,7 +202,7 @@ impl StoreHandle {
                     Err(RecvTimeoutError::Disconnected) => return,
                 }
                 if imported.elapsed() >= IMPORT_INTERVAL {
-                    store.import();
+                    store.import_inbox();
                     imported = Instant::now();
                     *published.lock().unwrap_or_else(PoisonError::into_inner) = store.digest();
                 }
@@ -260,7 +267,7 @@ pub(super) mod tests {
         let mut store = Store::open(directory.path(), inbox.path());
         for (at_ms, count) in [(1, 1), (2, 2)] {
             Log::new(inbox.path()).append(0, &lines([at_ms])).unwrap();
-            store.import();
+            store.import_inbox();
             assert_eq!(store.digest().count, count);
         }
     }

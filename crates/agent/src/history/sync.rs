@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 use wire::history::Digest;
 
 use super::protocol::{Digests, Request, call, handshake};
-use super::shared::{Connection, Shared};
+use super::shared::{ConnectionState, Shared};
 use super::store::StoreHandle;
 
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -25,7 +25,7 @@ pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketA
     let mut synced: Vec<(Option<SyncedDigests>, BTreeMap<i64, SyncedDigests>)> = vec![Default::default(); peers.len()];
     loop {
         for ((name, address), (synced_total, days)) in peers.iter().zip(&mut synced) {
-            let connected = |peer: &&super::shared::Peer| peer.connection == Some(Connection::Established);
+            let connected = |peer: &&super::shared::Peer| peer.connection == Some(ConnectionState::Established);
             let Some(peer_digest) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log_digest) else {
                 continue;
             };
@@ -50,19 +50,20 @@ async fn pull(
     synced: &mut BTreeMap<i64, SyncedDigests>,
 ) -> io::Result<()> {
     let peer_days: Digests = call(stream, &Request::Days).await?;
-    let local_days = store.run(|store| store.days()).await?;
+    let local_days = store.run(|store| store.day_digests()).await?;
     synced.retain(|day, _| peer_days.contains_key(day));
     for (day, digest) in peer_days.into_iter().rev() {
         let compared = (local_days.get(&day).copied().unwrap_or_default(), digest);
         if compared.0 == digest || synced.get(&day) == Some(&compared) {
             continue;
         }
-        let Some(local_hours) = store.run(move |store| store.accepts(day).then(|| store.hours(day))).await? else {
+        let Some(local_hours) = store.run(move |store| store.accepts(day).then(|| store.hour_digests(day))).await?
+        else {
             continue;
         };
         let (peer_hours, mut added): (Digests, usize) = (call(stream, &Request::Hours { day }).await?, 0);
         for (hour, _) in peer_hours.into_iter().filter(|(hour, digest)| local_hours.get(hour) != Some(digest)) {
-            while let Some(except) = store.run(move |store| store.accepts(day).then(|| store.ids(hour))).await? {
+            while let Some(except) = store.run(move |store| store.accepts(day).then(|| store.line_ids(hour))).await? {
                 let lines: String = call(stream, &Request::Lines { hour, except }).await?;
                 match store.run(move |store| store.add(&lines)).await? {
                     0 => break,

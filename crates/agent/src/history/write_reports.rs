@@ -12,16 +12,16 @@ const MAX_COMMITS: usize = 120;
 
 /// The reports that the history has not read yet, each with the host's uptime in milliseconds.
 #[derive(Default)]
-pub(super) struct Pending {
+pub(super) struct PendingReports {
     pub(super) commits: VecDeque<i64>,
     pub(super) blocked: Option<(Note, i64)>,
 }
 
 #[derive(Default)]
-pub struct WriteReports(Mutex<Pending>);
+pub struct WriteReports(Mutex<PendingReports>);
 
 impl WriteReports {
-    fn lock(&self) -> MutexGuard<'_, Pending> {
+    fn lock(&self) -> MutexGuard<'_, PendingReports> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -35,11 +35,11 @@ impl WriteReports {
     }
 
     /// Reports why commits are waiting. Repeated reports are recorded once. The note must not contain SQL text.
-    pub fn blocked_by(&self, reason: Note) {
+    pub fn report_blocked(&self, reason: Note) {
         self.lock().blocked.get_or_insert((reason, uptime_ms()));
     }
 
-    pub(super) fn take(&self) -> Pending {
+    pub(super) fn take(&self) -> PendingReports {
         std::mem::take(&mut self.lock())
     }
 }

@@ -4,7 +4,7 @@ use history::record::HeartbeatTracker;
 use wire::history::{Event, Heartbeat};
 
 use super::shared::{millis, uptime_ms};
-use super::write_reports::Pending;
+use super::write_reports::PendingReports;
 use crate::Config;
 use crate::board::{Board, DATABASE};
 
@@ -14,7 +14,7 @@ const BALANCER_GRACE_MS: i64 = 1000;
 /// Returns the new events. `offset_ms` converts an uptime to cluster time.
 pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Vec<(i64, Event)> {
     let now_ms = uptime_ms();
-    let Pending { commits, blocked } = board.writes.take();
+    let PendingReports { commits, blocked } = board.writes.take();
     let mut events = tracker.observe(commits, now_ms);
     events.extend(blocked.and_then(|(reason, at_ms)| tracker.observe_blocked(reason, at_ms)));
     events.into_iter().map(|(at_ms, event)| (at_ms + offset_ms, event)).collect()

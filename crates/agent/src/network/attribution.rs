@@ -10,8 +10,8 @@ use std::time::Duration;
 use wire::network::{Impairment, NetworkReport, PathState};
 
 /// How long a host stays marked as impaired after the last evidence. The time doubles with each recurrence.
-const FIRST_HOLD: Duration = Duration::from_secs(10);
-const MAX_HOLD: Duration = Duration::from_secs(320);
+const INITIAL_HOLD_TIME: Duration = Duration::from_secs(10);
+const MAX_HOLD_TIME: Duration = Duration::from_secs(320);
 /// The same kind of fault within this time is a recurrence.
 const RECURRENCE_WINDOW: Duration = Duration::from_secs(600);
 
@@ -19,12 +19,12 @@ const RECURRENCE_WINDOW: Duration = Duration::from_secs(600);
 struct ImpairmentMark {
     impairment: Impairment,
     confirmed_at: Duration,
-    hold: Duration,
+    hold_time: Duration,
 }
 
 impl ImpairmentMark {
     fn is_active(&self, now: Duration) -> bool {
-        now < self.confirmed_at + self.hold
+        now < self.confirmed_at + self.hold_time
     }
 }
 
@@ -55,17 +55,17 @@ impl ImpairmentMarks {
             let has_witnesses =
                 faulty_peers.iter().any(|a| faulty_peers.iter().any(|b| path(a, b) == Some(PathState::Clean)));
             let hold = match self.0.get(*host) {
-                Some(mark) if mark.is_active(now) => mark.hold,
+                Some(mark) if mark.is_active(now) => mark.hold_time,
                 _ if !has_witnesses => continue,
                 Some(mark)
                     if now < mark.confirmed_at + RECURRENCE_WINDOW
                         && discriminant(&mark.impairment) == discriminant(&impairment) =>
                 {
-                    (2 * mark.hold).min(MAX_HOLD)
+                    (2 * mark.hold_time).min(MAX_HOLD_TIME)
                 }
-                _ => FIRST_HOLD,
+                _ => INITIAL_HOLD_TIME,
             };
-            self.0.insert((*host).clone(), ImpairmentMark { impairment, confirmed_at: now, hold });
+            self.0.insert((*host).clone(), ImpairmentMark { impairment, confirmed_at: now, hold_time: hold });
         }
         // Impaired hosts are taken out of service, so they must be a minority. If too many are marked, only those with
         // current evidence count.

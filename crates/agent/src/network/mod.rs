@@ -20,7 +20,7 @@ use wire::ProbeReport;
 use wire::network::{BRICK, NetworkReport, PROBE};
 
 use self::attribution::ImpairmentMarks;
-use self::path::ROUND;
+use self::path::ROUND_INTERVAL;
 use self::state::{MAX_FITNESS_AGE, Network};
 use crate::board::{Board, ProbeRound};
 use crate::{Error, worker};
@@ -36,11 +36,11 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     // One thread per peer, so that a faulty path does not delay the others.
     for (peer, agent) in config.network_peers.clone() {
         let board = Arc::clone(board);
-        worker::start("network-peer", move || repeat(EXCHANGE_INTERVAL, || exchange(&peer, agent, &board.network)))?;
+        worker::start("network-peer", move || repeat(EXCHANGE_INTERVAL, || poll_peer(&peer, agent, &board.network)))?;
     }
     let (config, board, mut marks) = (Arc::clone(config), Arc::clone(board), ImpairmentMarks::default());
     worker::start("network", move || {
-        repeat(ROUND, || {
+        repeat(ROUND_INTERVAL, || {
             measure(&config, &board.network);
             update_report(&config, &board, &mut marks);
             publish(&config, &board);
@@ -56,7 +56,7 @@ fn repeat(interval: Duration, mut work: impl FnMut()) {
     }
 }
 
-fn exchange(peer: &str, agent: SocketAddr, network: &Network) {
+fn poll_peer(peer: &str, agent: SocketAddr, network: &Network) {
     let fetch = || network_quality::reported_by(agent).filter(|report| report.host == peer);
     if let Some(report) = fetch().or_else(fetch) {
         network.lock().received.insert(peer.to_owned(), (report, clock::now()));
@@ -70,7 +70,7 @@ fn measure(config: &Config, network: &Network) {
     let probes = |(peer, agent): (&String, &SocketAddr)| vec![*agent; network.lock().path(peer).probe_count()];
     let targets: Vec<_> = config.network_peers.iter().flat_map(probes).collect();
     // An error means a lack of local resources, not a network fault.
-    let Ok(results) = net::handshakes(&targets, ROUND) else { return };
+    let Ok(results) = net::handshakes(&targets, ROUND_INTERVAL) else { return };
     for (peer, agent) in &config.network_peers {
         let peer_results =
             targets.iter().zip(&results).filter(|(target, _)| *target == agent).map(|(_, result)| *result);

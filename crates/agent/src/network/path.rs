@@ -8,7 +8,7 @@ use std::time::Duration;
 use net::Handshake;
 use wire::network::{Impairment, PathState};
 
-pub(super) const ROUND: Duration = Duration::from_millis(250);
+pub(super) const ROUND_INTERVAL: Duration = Duration::from_millis(250);
 const ROUNDS_PER_SECOND: usize = 4;
 /// Probes per round, normally and after a recent loss.
 const NORMAL_PROBES: usize = 2;

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use wire::reach::{Candidate, ElectionGroup, ReachReport};
+use wire::reachability::{Candidate, ElectionGroup, ReachReport};
 
 use super::evaluation::{Evidence, is_port_reachable};
 

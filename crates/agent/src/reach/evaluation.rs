@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use wire::reach::{Candidate, ElectionGroup, ReachReport};
+use wire::reachability::{Candidate, ElectionGroup, ReachReport};
 
 use crate::candidacy::Candidacy;
 
@@ -117,14 +117,14 @@ pub struct VipBackoff {
 impl VipBackoff {
     /// Longer than a neighbour's stale ARP entry keeps pointing to the former holder.
     const GRACE_PERIOD: Duration = Duration::from_secs(10);
-    const FIRST_PERIOD: Duration = Duration::from_secs(120);
+    const INITIAL_BACKOFF: Duration = Duration::from_secs(120);
 
     /// Records whether the virtual IP is blocked, and returns whether this host must yield it.
     pub fn observe(&mut self, is_blocked: bool, now: Duration) -> bool {
         self.blocked_since = is_blocked.then(|| self.blocked_since.unwrap_or(now));
         if now >= self.until && self.blocked_since.is_some_and(|since| now.saturating_sub(since) >= Self::GRACE_PERIOD)
         {
-            self.until = now + Self::FIRST_PERIOD * 4_u32.pow(self.count.min(5));
+            self.until = now + Self::INITIAL_BACKOFF * 4_u32.pow(self.count.min(5));
             self.count += 1;
         }
         now < self.until

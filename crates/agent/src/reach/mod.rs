@@ -17,8 +17,8 @@ use components::agent_config::{Config, PublishedAddress, ReachabilityConfig, Wit
 use host_system::{clock, json_file};
 use wire::ProbeReport;
 use wire::maintenance::Maintenance;
-use wire::reach::{Degradation, ElectionGroup, ReachReport};
-use wire::watchdog::{STALLING, Stalling};
+use wire::reachability::{Degradation, ElectionGroup, ReachReport};
+use wire::watchdog::{STALLING_FILE, Stalling};
 
 use evaluation::{CandidacyTracker, Evidence, evaluate};
 use handover::Handover;
@@ -44,7 +44,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     let mut monitor = Monitor {
         me: config.host.clone(),
         candidacies: reach.elections_of(&config.host).into_iter().map(|c| (CandidacyTracker::new(&c), c)).collect(),
-        outdated: None,
+        newer_generations: None,
         primary_vip: config.replication.as_ref().and_then(|r| Some(r.vip.as_ref()?.address)),
         endpoints: reach.probe_endpoints(),
         reach,
@@ -82,7 +82,7 @@ struct Monitor {
     me: String,
     candidacies: Vec<(CandidacyTracker, ElectionGroup)>,
     /// By election, the generation that no longer assigns its address to this host; `None` before the first round.
-    outdated: Option<BTreeMap<String, u64>>,
+    newer_generations: Option<BTreeMap<String, u64>>,
     /// The virtual IP that a replicated database's primary holds itself.
     primary_vip: Option<IpAddr>,
     endpoints: BTreeSet<SocketAddr>,
@@ -113,7 +113,7 @@ impl Monitor {
         let outdated = |election: &ElectionGroup| {
             evaluation::newer_generation(election, &self.me, own_report.generation, &reports)
         };
-        self.outdated =
+        self.newer_generations =
             Some(self.candidacies.iter().filter_map(|(_, c)| Some((c.name.clone(), outdated(c)?))).collect());
         // The newest list wins, because this host may have missed changes while it was offline.
         let newest_list = Maintenance::latest(reports.iter().map(|report| report.maintenance.clone()));
@@ -176,12 +176,13 @@ impl Monitor {
     }
 
     fn find_degradations(&self) -> BTreeMap<String, Degradation> {
-        let stalling = json_file::read::<Stalling>(STALLING).filter(|it| clock::now() < it.until).unwrap_or_default();
+        let stalling =
+            json_file::read::<Stalling>(STALLING_FILE).filter(|it| clock::now() < it.until).unwrap_or_default();
         let degradation_of = |election: &ElectionGroup| {
             let unit = stalling
                 .units
                 .iter()
-                .find(|unit| election.address.is_some() && components::vip_needs(&election.verdict, unit));
+                .find(|unit| election.address.is_some() && components::vip_depends_on_unit(&election.verdict, unit));
             let impaired = self.board.network.is_impaired().then_some(Degradation::ImpairedNetwork);
             impaired.or(unit.cloned().map(Degradation::Stalling))
         };
@@ -234,7 +235,7 @@ impl Monitor {
 
     fn build_report(&self, tried: BTreeMap<SocketAddr, bool>) -> ReachReport {
         let yields: BTreeMap<String, String> = self.yields().collect();
-        let outdated = self.outdated.clone().unwrap_or_default();
+        let outdated = self.newer_generations.clone().unwrap_or_default();
         let has_withdrawn = |c: &ElectionGroup| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
         let fit = self.candidacies.iter().map(|(_, c)| c).filter(|c| !has_withdrawn(c) && self.is_fit(c));
         let fit = fit.map(|c| c.name.clone()).collect();
@@ -310,8 +311,8 @@ impl Monitor {
 
     fn election_states(&self) -> BTreeMap<String, ElectionGroupState> {
         let state_of = |(tracker, election): &(CandidacyTracker, ElectionGroup)| {
-            let outdated = self.outdated.as_ref().and_then(|o| o.get(&election.name).copied());
-            let candidacy = match &self.outdated {
+            let outdated = self.newer_generations.as_ref().and_then(|o| o.get(&election.name).copied());
+            let candidacy = match &self.newer_generations {
                 None if election.address.is_some() => Candidacy::Unknown,
                 _ => tracker.candidacy.clone(),
             };
@@ -345,15 +346,21 @@ impl Monitor {
         let mut reports: Vec<_> = port_statuses.iter().map(|p| report("endpoint", &p.name, p.open)).collect();
         let addressed = self.candidacies.iter().filter(|(_, election)| election.address.is_some());
         reports.extend(addressed.map(|(tracker, election)| {
-            let outdated = self.outdated.as_ref().is_some_and(|o| o.contains_key(&election.name));
+            let outdated = self.newer_generations.as_ref().is_some_and(|o| o.contains_key(&election.name));
             let is_eligible = !outdated && !matches!(tracker.candidacy, Candidacy::Yields(_) | Candidacy::Isolated);
             report("vip", &format!("reached-{}", election.name), is_eligible)
         }));
-        let newer = self.outdated.iter().flatten().next();
-        let note =
-            newer.map(|(election, generation)| wire::reach::outdated_note(election, *generation)).or_else(|| {
+        let newer = self.newer_generations.iter().flatten().next();
+        let note = newer
+            .map(|(election, generation)| wire::reachability::outdated_note(election, *generation))
+            .or_else(|| {
                 self.yields().next().map(|(c, other)| {
-                    wire::reach::yield_note(&c, &other, self.maintenance.has(&self.me), self.degradations.get(&c))
+                    wire::reachability::yield_note(
+                        &c,
+                        &other,
+                        self.maintenance.has(&self.me),
+                        self.degradations.get(&c),
+                    )
                 })
             });
         let isolated = self.candidacies.iter().find(|(tracker, _)| tracker.candidacy == Candidacy::Isolated);

@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use host_database::replication::{HeartbeatOutcome, Site, ensure_accounts, write_heartbeat};
+use host_database::replication::{HeartbeatOutcome, ReplicationHost, ensure_accounts, write_heartbeat};
 use host_system::{clock, disk};
 
 use crate::board::Board;
@@ -70,7 +70,7 @@ impl Canary {
 }
 
 /// Starts the thread that writes heartbeats while the canary is active.
-pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Result<(), Error> {
+pub fn start(site: ReplicationHost, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Result<(), Error> {
     worker::start("canary", move || {
         let (mut session, mut provisioned) = (None, None::<Instant>);
         loop {
@@ -91,7 +91,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             lock(&canary).write_started = Some(clock::now());
             let outcome = write_heartbeat(&site, &mut session);
             // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
-            let outcome = if disk::usage_of_mount(&site.data_dir).is_some_and(|disk| disk.full()) {
+            let outcome = if disk::usage_of_mount(&site.data_dir).is_some_and(|disk| disk.is_full()) {
                 HeartbeatOutcome::Failed
             } else {
                 outcome

@@ -7,7 +7,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use failover::Event;
-use host_database::replication::{Gate, Site, release_address};
+use host_database::replication::{Gate, ReplicationHost, release_address};
 use host_system::clock;
 use host_system::vip::{Vip, announce};
 
@@ -35,7 +35,7 @@ pub enum Command {
     OpenReadOnly(Duration),
     Close,
     ReleaseVip,
-    Admit(BTreeSet<String>),
+    AdmitReplicas(BTreeSet<String>),
 }
 
 pub struct ClientPort {
@@ -44,7 +44,7 @@ pub struct ClientPort {
     pub vips: Vec<Vip>,
     /// Maps each virtual IP on a service network to this host's address on that network.
     pub service_addresses: BTreeMap<IpAddr, IpAddr>,
-    pub site: Site,
+    pub site: ReplicationHost,
     pub inbox: Inbox,
 }
 
@@ -97,7 +97,7 @@ impl ClientPort {
                     tracing::warn!(%error, "cannot release the virtual IP; it will expire");
                 }
             }
-            Command::Admit(hosts) => state.pending_admission = Some(hosts),
+            Command::AdmitReplicas(hosts) => state.pending_admission = Some(hosts),
         }
     }
 

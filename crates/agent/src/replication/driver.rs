@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use failover::{Action, EtcdFacts, Event, Node, NodeState, OperatorCommand, Role, Server, StopBlocker, Task};
-use host_database::replication::{Gate, Inspector, Site};
+use host_database::replication::{Gate, Inspector, ReplicationHost};
 use host_system::clock;
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::database::replication::{AWAITS_REPLACEMENT, AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER};
+use wire::database::replication::{AWAITS_REPLACEMENT, AgentReply, AgentRequest, IS_PRIMARY, MAY_TAKE_OVER};
 
 use super::canary::{self, Canary};
 use super::etcd_leadership::{self, SettledSince};
@@ -20,11 +20,11 @@ use super::executors::{
 };
 use super::interventions::{self, InterventionRecorder};
 use super::lease::{self, HeldLease};
+use super::polling::{self, PollTimer};
 use super::scheduled_events::{self, WriterEpoch};
 use super::status::{self, Observations};
 use super::store::Store;
 use super::verifier::Verifier;
-use super::watch::{self, PollTimer};
 use super::{Inbox, Input, Replication, client_port, failsafe, socket, start_copy_server};
 use crate::board::Board;
 use crate::{Error, reach, worker};
@@ -41,7 +41,7 @@ const SWITCHOVER_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 pub struct Dependencies<'p> {
     pub config: &'p Replication,
-    pub site: Site,
+    pub site: ReplicationHost,
     pub gate: Gate,
     pub inbox: Inbox,
     pub board: &'p Arc<Board>,
@@ -65,8 +65,8 @@ pub struct Driver {
     confirmation_requests: Sender<()>,
     manual_start: SyncSender<Role>,
     gate: Gate,
-    notices: InterventionRecorder,
-    impaired: BTreeSet<String>,
+    interventions: InterventionRecorder,
+    impaired_hosts: BTreeSet<String>,
     etcd_timer: PollTimer,
     probe_timer: PollTimer,
     last_watchdog_ping: Duration,
@@ -74,7 +74,7 @@ pub struct Driver {
     last_switchover: Duration,
     in_maintenance: BTreeSet<String>,
     node_state: NodeState,
-    settled: SettledSince,
+    settled_since: SettledSince,
     writer_epoch: WriterEpoch,
     verifier: Arc<Verifier>,
 }
@@ -105,13 +105,13 @@ impl Driver {
         let tasks = super::tasks(config, site.clone(), gate);
         let inspector = Inspector::new(site.clone(), tasks.settings);
         let tasks = start_task_executor(tasks, &inbox, &probe_timer)?;
-        watch::start_etcd_poller(
+        polling::start_etcd_poller(
             Store::new(config.etcd.clone(), &endpoint_order),
             inbox.clone(),
             etcd_timer.clone(),
             etcd_wakeups,
         )?;
-        watch::start_server_prober(
+        polling::start_server_prober(
             site.clone(),
             inspector,
             Arc::clone(&canary),
@@ -119,9 +119,9 @@ impl Driver {
             probe_timer.clone(),
             probe_wakeups,
         )?;
-        watch::start_process_watcher(&site, probe_timer.clone())?;
+        polling::start_process_watcher(&site, probe_timer.clone())?;
         if config.vip.is_none() {
-            watch::start_orphan_closer()?;
+            polling::start_orphan_closer()?;
         }
         canary::start(site.clone(), Arc::clone(&canary), Arc::clone(board))?;
         let settled = SettledSince::default();
@@ -151,8 +151,8 @@ impl Driver {
             confirmation_requests: peers,
             manual_start: start_manual_start_executor()?,
             gate,
-            notices: InterventionRecorder::default(),
-            impaired: BTreeSet::new(),
+            interventions: InterventionRecorder::default(),
+            impaired_hosts: BTreeSet::new(),
             etcd_timer,
             probe_timer,
             last_watchdog_ping: Duration::ZERO,
@@ -160,7 +160,7 @@ impl Driver {
             last_switchover: Duration::ZERO,
             in_maintenance: BTreeSet::new(),
             node_state,
-            settled,
+            settled_since: settled,
             writer_epoch,
             verifier,
         })
@@ -205,17 +205,17 @@ impl Driver {
             }
             Input::TaskEnded { event, error } => {
                 if let Event::TaskEnded { task, ended } = &event {
-                    self.notices.task_ended(task, *ended);
+                    self.interventions.task_ended(task, *ended);
                     self.observations.record_task(task, *ended, error);
                 }
                 self.step(event);
             }
-            Input::ServerFacts { event, lag, halted, blocked, client_committed } => {
+            Input::ServerFacts { event, lag, applier_error: halted, blocked, client_committed } => {
                 if client_committed {
                     self.board.writes.heartbeat_committed();
                 }
                 if let Some(why) = &blocked {
-                    self.board.writes.blocked_by(why.clone());
+                    self.board.writes.report_blocked(why.clone());
                 }
                 self.observations.blocked = blocked;
                 let as_of = if let Event::ServerFacts { as_of, .. } = &event { Some(*as_of) } else { None };
@@ -228,7 +228,7 @@ impl Driver {
                     self.observations.record_probe(as_of, replication_state, lag);
                 }
             }
-            Input::Confirm(reply_tx) => drop(reply_tx.try_send(failsafe::promise(&mut self.node))),
+            Input::Confirm(reply_tx) => drop(reply_tx.try_send(failsafe::give_promise(&mut self.node))),
             Input::Request { request, reply } => {
                 let response = self.handle_request(request);
                 // The client may have timed out.
@@ -241,7 +241,7 @@ impl Driver {
         for action in self.node.step(clock::now(), event) {
             self.execute(action);
         }
-        self.notices.observe(&self.node);
+        self.interventions.observe(&self.node);
     }
 
     fn execute(&mut self, action: Action) {
@@ -258,11 +258,11 @@ impl Driver {
                 drop(self.client_port.send(client_port::Command::Close));
             }
             Action::ReleaseVip => drop(self.client_port.send(client_port::Command::ReleaseVip)),
-            Action::AdmitReplicas(hosts) => drop(self.client_port.send(client_port::Command::Admit(hosts))),
+            Action::AdmitReplicas(hosts) => drop(self.client_port.send(client_port::Command::AdmitReplicas(hosts))),
             Action::Kill => self.kill(),
             Action::RunTask(task) => {
                 tracing::info!(?task, "running a task on the database server");
-                self.notices.task_started(&self.node, &task);
+                self.interventions.task_started(&self.node, &task);
                 drop(self.tasks.send(task));
             }
             Action::Claim { record } => drop(self.store.send(StoreRequest::Claim { record })),
@@ -346,7 +346,7 @@ impl Driver {
                 return AgentReply::Refused(Note::new("database-not-primary").with("host", &self.me));
             }
             AgentRequest::Force {} | AgentRequest::Rebuild {} if holds_lease => {
-                return AgentReply::Refused(Note::new(LEADS).with("host", &self.me));
+                return AgentReply::Refused(Note::new(IS_PRIMARY).with("host", &self.me));
             }
             AgentRequest::Rest {} => return self.prepare_to_stop(),
             AgentRequest::Force {} => OperatorCommand::Force,
@@ -361,7 +361,7 @@ impl Driver {
         self.step(Event::Command(OperatorCommand::PrepareStop));
         let why = match self.node.stop_blocker(clock::now()) {
             None => return AgentReply::Accepted,
-            Some(StopBlocker::HoldsLease) => LEADS,
+            Some(StopBlocker::HoldsLease) => IS_PRIMARY,
             Some(StopBlocker::AwaitsReplacement) => AWAITS_REPLACEMENT,
             Some(StopBlocker::MayTakeOver) => MAY_TAKE_OVER,
         };
@@ -394,7 +394,7 @@ impl Driver {
     }
 
     fn set_settled_since(&self, since: Option<Duration>) {
-        let mut settled = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut settled = self.settled_since.lock().unwrap_or_else(PoisonError::into_inner);
         *settled = since.map(|now| settled.unwrap_or(now));
     }
 
@@ -424,7 +424,7 @@ impl Driver {
             self.last_published = now;
             self.board.publish("database", status::probe_round(&self.node, &self.me, &self.observations, now));
             if self.observations.blocked.is_none() && status::awaits_replica(&self.node, now) {
-                self.board.writes.blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
+                self.board.writes.report_blocked(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
             }
             self.board.set_lag(status::lag_sample(&self.node, &self.observations));
             self.set_canary(primary);
@@ -443,8 +443,8 @@ impl Driver {
             self.step(Event::InMaintenance(in_maintenance));
         }
         let impaired = self.board.impaired_hosts();
-        if impaired != self.impaired {
-            self.impaired.clone_from(&impaired);
+        if impaired != self.impaired_hosts {
+            self.impaired_hosts.clone_from(&impaired);
             self.step(Event::Impaired(impaired));
         }
         if primary

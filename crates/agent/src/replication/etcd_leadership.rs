@@ -1,4 +1,4 @@
-//! Keeps the etcd leader off the primary database's host. [`failover::coordination`] decides; this module queries etcd
+//! Keeps the etcd leader off the primary database's host. [`failover::etcd_leadership`] decides; this module queries etcd
 //! and transfers the leadership.
 
 use std::collections::BTreeSet;
@@ -6,8 +6,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use failover::coordination::{EtcdMemberStatus, successor};
-use host_database::replication::Site;
+use failover::etcd_leadership::{EtcdMemberStatus, successor};
+use host_database::replication::ReplicationHost;
 use host_etcd::{Client, EtcdAccess, EtcdError};
 use host_system::clock;
 
@@ -26,12 +26,17 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(6);
 pub type SettledSince = Arc<Mutex<Option<Duration>>>;
 
 /// Starts monitoring, if this host has an etcd member.
-pub fn start(access: EtcdAccess, site: &Site, settled: SettledSince, board: Arc<Board>) -> Result<(), Error> {
+pub fn start(
+    access: EtcdAccess,
+    site: &ReplicationHost,
+    settled: SettledSince,
+    board: Arc<Board>,
+) -> Result<(), Error> {
     let own_address = site.addresses.get(&site.me).copied();
     let Some(own_index) = access.endpoints.iter().position(|e| Some(e.ip()) == own_address) else { return Ok(()) };
     let databases: Vec<IpAddr> = site.addresses.values().copied().collect();
     worker::start("etcd-lead", move || {
-        let mut members = EtcdMembers { access, own_index, databases, local_client: None };
+        let mut members = EtcdMembers { access, own_index, database_addresses: databases, local_client: None };
         loop {
             std::thread::sleep(POLL_INTERVAL);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
@@ -54,7 +59,7 @@ struct EtcdMembers {
     access: EtcdAccess,
     /// The index of the local member among the endpoints.
     own_index: usize,
-    databases: Vec<IpAddr>,
+    database_addresses: Vec<IpAddr>,
     local_client: Option<Client>,
 }
 
@@ -100,7 +105,7 @@ impl EtcdMembers {
             id: status.member_id().to_owned(),
             leader: status.leader.clone(),
             index: status.raft_index.parse().unwrap_or(0),
-            has_database: self.databases.contains(&endpoint.ip()),
+            has_database: self.database_addresses.contains(&endpoint.ip()),
             is_avoided: false,
         })
     }

@@ -6,15 +6,15 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, SyncSender, channel, sync_channe
 use std::time::Duration;
 
 use failover::{Event, RecordUpdate, Report, Role, Task, TaskOutcome};
-use host_database::replication::{Tasks, allow_start};
+use host_database::replication::{TaskRunner, allow_start};
 use host_etcd::EndpointPreference;
 use host_system::clock;
 use wire::Note;
 use wire::database::replication::ROLE_FILE;
 
 use super::lease::HeldLease;
+use super::polling::PollTimer;
 use super::store::Store;
-use super::watch::PollTimer;
 use super::{Inbox, Input, Replication};
 use crate::{Error, worker};
 
@@ -55,7 +55,7 @@ pub fn start_store_executor(
                     // Taken before the request is sent, so that the local deadline cannot outlast the lease in etcd.
                     let sent = clock::now();
                     let claim = store.claim(&me, record, ttl);
-                    let event = Event::Claimed { stored: claim.stored, sent };
+                    let event = Event::Claimed { stored: claim.outcome, sent };
                     inbox.send(Input::Claimed { event, lease: claim.lease });
                 }
                 StoreRequest::UpdateRecord(update) => {
@@ -128,7 +128,7 @@ pub fn start_report_executor(
     Ok(sender)
 }
 
-pub fn start_task_executor(runner: Tasks, inbox: &Inbox, probe_timer: &PollTimer) -> Result<Sender<Task>, Error> {
+pub fn start_task_executor(runner: TaskRunner, inbox: &Inbox, probe_timer: &PollTimer) -> Result<Sender<Task>, Error> {
     let (sender, tasks) = channel::<Task>();
     let (inbox, probe_timer) = (inbox.clone(), probe_timer.clone());
     worker::start("server", move || {

@@ -11,7 +11,7 @@ use std::sync::mpsc::{Sender, channel, sync_channel};
 use std::time::Duration;
 
 use failover::{Event, Node};
-use host_database::replication::Site;
+use host_database::replication::ReplicationHost;
 use host_system::{clock, json_file};
 
 use super::{Inbox, Input};
@@ -32,17 +32,17 @@ pub fn confirm() -> Option<Duration> {
 }
 
 /// The expiry of the promise that an earlier agent process gave.
-pub(super) fn stored_promise() -> Duration {
+pub(super) fn stored_promise_expiry() -> Duration {
     json_file::read(PROMISE_FILE).unwrap_or_default()
 }
 
-pub(super) fn promise(node: &mut Node) -> Option<Duration> {
+pub(super) fn give_promise(node: &mut Node) -> Option<Duration> {
     let valid_for = node.confirm_primary(clock::now())?;
     json_file::publish(PROMISE_FILE, &node.promised_until()).ok().and(Some(valid_for))
 }
 
 /// Starts a thread that requests confirmations from all other members each time the returned sender is signalled.
-pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
+pub(super) fn start(site: ReplicationHost, inbox: Inbox) -> Result<Sender<()>, Error> {
     let _ = DRIVER_INBOX.set(inbox.clone());
     let (sender, requests) = channel();
     worker::start("failsafe", move || {

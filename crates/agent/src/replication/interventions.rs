@@ -8,7 +8,7 @@ use wire::Note;
 /// Ensures that a lasting or retried condition is recorded only once.
 #[derive(Default)]
 pub struct InterventionRecorder {
-    fenced: Option<&'static str>,
+    fencing_reason: Option<&'static str>,
     cloning: bool,
 }
 
@@ -17,10 +17,10 @@ impl InterventionRecorder {
     pub fn observe(&mut self, node: &Node) {
         let lacks_lease = node.state() == NodeState::Promoting { waits: "lease" };
         let fenced = node.guarantee_violation().or(lacks_lease.then_some("lease"));
-        if let Some(why) = fenced.filter(|_| self.fenced != fenced) {
+        if let Some(why) = fenced.filter(|_| self.fencing_reason != fenced) {
             record(Note::new("history-primary-fenced").with("trigger", why));
         }
-        self.fenced = fenced;
+        self.fencing_reason = fenced;
     }
 
     pub fn task_started(&mut self, node: &Node, task: &Task) {

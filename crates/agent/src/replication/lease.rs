@@ -40,7 +40,7 @@ fn write(path: &Path, held: &HeldLease) -> io::Result<()> {
     if let Some(directory) = path.parent() {
         fs::create_dir_all(directory)?;
     }
-    atomic_file::write_unsynced(path, &serde_json::to_vec(held)?, atomic_file::PRIVATE)
+    atomic_file::write_unsynced(path, &serde_json::to_vec(held)?, atomic_file::PRIVATE_MODE)
 }
 
 #[cfg(test)]

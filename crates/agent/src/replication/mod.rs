@@ -14,13 +14,13 @@ mod executors;
 pub(crate) mod failsafe;
 mod interventions;
 mod lease;
+mod polling;
 mod progress;
 pub(crate) mod scheduled_events;
 mod socket;
 mod status;
 mod store;
 pub(crate) mod verifier;
-mod watch;
 
 use std::net::TcpListener;
 use std::path::PathBuf;
@@ -37,7 +37,7 @@ pub use crate::board::Board;
 use crate::{Error, worker};
 use components::agent_config::Config;
 pub use host_database::replication::before_shutdown;
-use host_database::replication::{Gate, Settings, Site, Tasks};
+use host_database::replication::{Gate, ReplicationHost, Settings, TaskRunner};
 use host_etcd::EtcdAccess;
 use host_system::tls::TlsFiles;
 
@@ -66,7 +66,7 @@ enum Input {
     ServerFacts {
         event: Event,
         lag: Option<Duration>,
-        halted: Option<wire::Note>,
+        applier_error: Option<wire::Note>,
         /// Why heartbeats have not committed for a while.
         blocked: Option<Note>,
         /// A client has committed while the heartbeat waits for a lock.
@@ -116,8 +116,8 @@ fn run(config: &Replication, board: &Arc<Board>) {
         tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
     let saved = lease::load();
-    let node =
-        Node::new(config.settings.clone(), saved.map(|held| held.lease)).with_promise(failsafe::stored_promise());
+    let node = Node::new(config.settings.clone(), saved.map(|held| held.lease))
+        .with_promise(failsafe::stored_promise_expiry());
     let dependencies = driver::Dependencies { config, site, gate, inbox, board };
     match driver::Driver::start(dependencies, node, saved) {
         Ok(mut driver) => driver.run(&inputs),
@@ -129,8 +129,8 @@ fn run(config: &Replication, board: &Arc<Board>) {
     }
 }
 
-fn site(config: &Replication) -> Site {
-    Site {
+fn site(config: &Replication) -> ReplicationHost {
+    ReplicationHost {
         me: config.settings.me.clone(),
         addresses: config.addresses.clone(),
         port: config.port,
@@ -140,18 +140,18 @@ fn site(config: &Replication) -> Site {
     }
 }
 
-fn trust(config: &Replication) -> TlsFiles {
+fn tls_files(config: &Replication) -> TlsFiles {
     let EtcdAccess { ca, certificate, key, .. } = config.etcd.clone();
     TlsFiles { ca, certificate, key }
 }
 
-fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
+fn tasks(config: &Replication, site: ReplicationHost, gate: Gate) -> TaskRunner {
     let certificates = PathBuf::from(components::server::CERTIFICATE_DIR);
     // If no server ID is configured, 1 is safe, because no other host is assigned it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
     let sync_relay_log = config.durability == model::Durability::ReplicaDisk;
     let settings = Settings { server_id, sync_relay_log };
-    Tasks { site, gate, settings, certificates, copy_port: config.copy_port, trust: trust(config) }
+    TaskRunner { site, gate, settings, certificates, copy_port: config.copy_port, trust: tls_files(config) }
 }
 
 fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {
@@ -160,8 +160,8 @@ fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {
 }
 
 /// Starts the thread that serves data copies to the other database hosts.
-fn start_copy_server(config: &Replication, site: Site) -> Result<(), Error> {
-    let trust = trust(config);
+fn start_copy_server(config: &Replication, site: ReplicationHost) -> Result<(), Error> {
+    let trust = tls_files(config);
     let Some(own_address) = config.addresses.get(&site.me).copied() else { return Ok(()) };
     let port = config.copy_port;
     worker::start("copies", move || {

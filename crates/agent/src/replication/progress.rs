@@ -7,8 +7,8 @@ use std::time::Duration;
 const MIB: u64 = 1 << 20;
 /// Less than a MiB in this time is not progress, because the agent's own queries write temporary tables.
 const WINDOW: Duration = Duration::from_secs(2);
-const FLUSH_PER_MIB: Duration = Duration::from_millis(100);
-const MAX_FLUSH: Duration = Duration::from_secs(120);
+const FLUSH_TIME_PER_MIB: Duration = Duration::from_millis(100);
+const MAX_FLUSH_TIME: Duration = Duration::from_secs(120);
 /// Queries that write temporary files to another disk must not hide a hung data disk for ever.
 const MAX_STALL: Duration = Duration::from_secs(600);
 
@@ -32,8 +32,8 @@ impl Progress {
         if mib > 0 || now >= since + WINDOW {
             self.window = Some((now, written));
         }
-        let extension = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
-        self.deadline = (self.deadline.max(now) + extension).min(now + MAX_FLUSH);
+        let extension = FLUSH_TIME_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
+        self.deadline = (self.deadline.max(now) + extension).min(now + MAX_FLUSH_TIME);
         now < self.deadline && now < healthy_at + MAX_STALL
     }
 }

@@ -10,7 +10,7 @@ use wire::{Note, ProbeReport};
 use crate::board::{LagSample, ProbeRound};
 
 /// etcd is considered unreachable after this long without a successful read.
-const MAX_VIEW_AGE: Duration = Duration::from_secs(3);
+const MAX_ETCD_READ_AGE: Duration = Duration::from_secs(3);
 /// How long a server must replicate before its lag is trusted. Just after connecting, it reports no lag because it does
 /// not know the primary's position. A failing applier also runs briefly, because it is restarted every second.
 const MIN_STEADY_DURATION: Duration = Duration::from_secs(2);
@@ -49,7 +49,7 @@ pub struct Observations {
     last_failure: Option<(Attempt, Note)>,
     /// Where the server stopped applying, and why.
     applier_error: Option<(Position, Note)>,
-    joining: JoinState,
+    join_state: JoinState,
 }
 
 /// The progress of a server's first connection to a primary. After a long absence, it may need a clone instead.
@@ -84,22 +84,22 @@ struct ReplicationPeriod {
 pub enum ReplicationState<'a> {
     From(&'a str),
     /// The applier runs, but the server is not receiving.
-    Paused(&'a str),
+    NotReceiving(&'a str),
     NotReplicating,
 }
 
 impl Observations {
     pub fn is_etcd_reachable(&self, now: Duration) -> bool {
-        self.last_etcd_read.is_some_and(|at| now.saturating_sub(at) <= MAX_VIEW_AGE)
+        self.last_etcd_read.is_some_and(|at| now.saturating_sub(at) <= MAX_ETCD_READ_AGE)
     }
 
     /// Records a probe's replication state and lag.
     pub fn record_probe(&mut self, at: Duration, replication_state: ReplicationState<'_>, lag: Option<Duration>) {
         self.probed_at = at;
         self.lag = lag;
-        self.disconnected_since =
-            matches!(replication_state, ReplicationState::Paused(_)).then(|| self.disconnected_since.unwrap_or(at));
-        let (ReplicationState::From(source) | ReplicationState::Paused(source)) = replication_state else {
+        self.disconnected_since = matches!(replication_state, ReplicationState::NotReceiving(_))
+            .then(|| self.disconnected_since.unwrap_or(at));
+        let (ReplicationState::From(source) | ReplicationState::NotReceiving(source)) = replication_state else {
             self.period = None;
             return;
         };
@@ -110,7 +110,7 @@ impl Observations {
             ReplicationState::From(_) => {
                 let since = period.map_or(at, |period| period.since);
                 if at.saturating_sub(since) >= ACCEPTANCE_DELAY {
-                    self.joining = JoinState::Accepted;
+                    self.join_state = JoinState::Accepted;
                 }
                 Some(ReplicationPeriod { source: source.to_owned(), since, paused_since: None })
             }
@@ -135,8 +135,8 @@ impl Observations {
 
     /// Records the outcome of a task on the server.
     pub fn record_task(&mut self, task: &Task, ended: TaskOutcome, error: Option<Note>) {
-        if matches!(task, Task::Follow(_)) && self.joining == JoinState::Untried {
-            self.joining = JoinState::Requested;
+        if matches!(task, Task::Follow(_)) && self.join_state == JoinState::Untried {
+            self.join_state = JoinState::Requested;
         }
         let attempt = match (task, ended) {
             (Task::Start(_), TaskOutcome::RecoveryFailed) => Attempt::Recovery,
@@ -160,7 +160,7 @@ impl Observations {
     }
 
     fn may_be_refused(&self) -> bool {
-        self.joining == JoinState::Requested && self.pending_position.is_some()
+        self.join_state == JoinState::Requested && self.pending_position.is_some()
     }
 
     /// Why the server does not replicate although its replication threads are running.
@@ -223,7 +223,7 @@ pub fn replication_state(node: &Node, lag: Option<Duration>) -> Option<Replicati
     }
     Some(match source(node) {
         Some(source) if source.io_running && lag.is_some() => ReplicationState::From(&source.host),
-        Some(source) => ReplicationState::Paused(&source.host),
+        Some(source) => ReplicationState::NotReceiving(&source.host),
         None => ReplicationState::NotReplicating,
     })
 }
@@ -321,7 +321,7 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
 
 /// Why the server is not in service, such as a failed start or clone.
 fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<Note> {
-    if let Some(ahead) = node.rolled_back_behind().filter(|_| matches!(node.state(), NodeState::Following { .. }))
+    if let Some(ahead) = node.replica_with_lost_writes().filter(|_| matches!(node.state(), NodeState::Following { .. }))
         && node.view().is_some_and(|view| view.leader.is_none())
     {
         return Some(Note::new(wire_db::ROLLED_BACK).with("ahead", ahead));
@@ -410,15 +410,15 @@ mod tests {
     fn a_quick_reconnect_keeps_replication_steady() {
         let mut observations = Observations::default();
         let mut probe = |ms, replication_state| steady_at(&mut observations, ms, replication_state);
-        assert!(!probe(0, ReplicationState::Paused("a")) && !probe(100, ReplicationState::From("a")));
+        assert!(!probe(0, ReplicationState::NotReceiving("a")) && !probe(100, ReplicationState::From("a")));
         assert!(probe(2100, ReplicationState::From("a")));
         assert!(
-            probe(2300, ReplicationState::Paused("a"))
-                && probe(3200, ReplicationState::Paused("a"))
+            probe(2300, ReplicationState::NotReceiving("a"))
+                && probe(3200, ReplicationState::NotReceiving("a"))
                 && probe(3300, ReplicationState::From("a"))
         );
         // A long disconnection or a different source ends the period.
-        assert!(probe(3500, ReplicationState::Paused("a")) && !probe(4600, ReplicationState::From("a")));
+        assert!(probe(3500, ReplicationState::NotReceiving("a")) && !probe(4600, ReplicationState::From("a")));
         assert!(probe(6600, ReplicationState::From("a")) && !probe(6700, ReplicationState::From("b")));
     }
 
@@ -441,7 +441,7 @@ mod tests {
             observations.record_probe(Duration::from_secs(seconds), replication_state, None);
             observations.is_disconnected()
         };
-        let (connected, trying) = (ReplicationState::From("a"), ReplicationState::Paused("a"));
+        let (connected, trying) = (ReplicationState::From("a"), ReplicationState::NotReceiving("a"));
         assert_eq!(
             [probe(0, connected), probe(1, trying), probe(6, trying), probe(7, trying)],
             [false, false, false, true]

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 const PREFIX: &str = wire::database::replication::KEY_PREFIX;
 const LEADER_KEY: &str = "quorate/database/leader";
 const RECORD_KEY: &str = wire::database::replication::RECORD_KEY;
-const REPORT_KEY_PREFIX: &str = wire::database::replication::REPORT_KEYS;
+const REPORT_KEY_PREFIX: &str = wire::database::replication::HOST_REPORTS_PREFIX;
 
 /// Longer than an etcd leader election usually takes.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -40,7 +40,7 @@ pub struct Store {
 /// The outcome of a claim on the leader key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Claim {
-    pub stored: WriteOutcome,
+    pub outcome: WriteOutcome,
     /// The lease that the leader key is attached to.
     pub lease: u64,
 }
@@ -84,7 +84,7 @@ impl Store {
             Compare::Modified { key: RECORD_KEY.to_owned(), revision: record_revision },
         ];
         let claim = self.put_leader(host, ttl, compares);
-        if claim.stored == WriteOutcome::Unknown {
+        if claim.outcome == WriteOutcome::Unknown {
             // Revoke the lease, so that a claim that is still in flight cannot succeed.
             self.revoke(claim.lease);
         }
@@ -94,7 +94,7 @@ impl Store {
     /// Moves this host's leader key to a new lease, and returns that lease. The epoch does not change.
     pub fn replace_lease(&mut self, host: &str, epoch: u64, ttl: Duration) -> Option<u64> {
         let claim = self.put_leader(host, ttl, vec![Compare::Created { key: LEADER_KEY.to_owned(), revision: epoch }]);
-        matches!(claim.stored, WriteOutcome::Done(_)).then_some(claim.lease)
+        matches!(claim.outcome, WriteOutcome::Done(_)).then_some(claim.lease)
     }
 
     fn put_leader(&mut self, host: &str, ttl: Duration, compares: Vec<Compare>) -> Claim {
@@ -104,7 +104,7 @@ impl Store {
             Ok(lease) => lease,
             Err(error) => {
                 tracing::warn!(trouble = %error, "cannot obtain a lease from etcd");
-                return Claim { stored: WriteOutcome::Refused, lease: 0 };
+                return Claim { outcome: WriteOutcome::Refused, lease: 0 };
             }
         };
         let value = json(&LeaderValue { host: host.to_owned() });
@@ -114,7 +114,7 @@ impl Store {
         if stored == WriteOutcome::Refused {
             self.revoke(lease);
         }
-        Claim { stored, lease }
+        Claim { outcome: stored, lease }
     }
 
     pub fn update_record(&mut self, update: &RecordUpdate) -> WriteOutcome {

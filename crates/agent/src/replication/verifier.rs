@@ -3,7 +3,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use wire::database::replication::{Status, Verification};
+use wire::database::replication::{Status, TableComparison};
 
 use crate::{Error, worker};
 
@@ -22,14 +22,14 @@ pub struct Verifier {
 
 #[derive(Default)]
 struct State {
-    requests: u64,
+    request_count: u64,
     /// The number of requests that had arrived when the latest finished comparison started.
-    served: u64,
-    latest: Option<Verification>,
+    served_requests: u64,
+    latest: Option<TableComparison>,
 }
 
 impl Verifier {
-    pub fn start(compare: impl Fn() -> Option<Verification> + Send + 'static) -> Result<Arc<Self>, Error> {
+    pub fn start(compare: impl Fn() -> Option<TableComparison> + Send + 'static) -> Result<Arc<Self>, Error> {
         let shared = Arc::new(Self::default());
         let verifier = Arc::clone(&shared);
         worker::start("verify", move || {
@@ -45,26 +45,27 @@ impl Verifier {
                     tracing::info!(?result, "compared the tables");
                 }
                 let mut state = verifier.lock();
-                (state.served, state.latest) = (requests, result);
+                (state.served_requests, state.latest) = (requests, result);
             }
         })?;
         Ok(shared)
     }
 
     pub fn request(&self) {
-        self.lock().requests += 1;
+        self.lock().request_count += 1;
         self.wake.notify_one();
     }
 
     pub fn add_to(&self, status: Status) -> Status {
         let state = self.lock();
-        Status { verifying: state.requests != state.served, verification: state.latest.clone(), ..status }
+        Status { verifying: state.request_count != state.served_requests, verification: state.latest.clone(), ..status }
     }
 
     /// Waits for a request or for the end of the interval, and returns the number of requests so far.
     fn wait(&self, interval: Duration) -> u64 {
-        let woken = self.wake.wait_timeout_while(self.lock(), interval, |state| state.requests == state.served);
-        woken.unwrap_or_else(PoisonError::into_inner).0.requests
+        let woken =
+            self.wake.wait_timeout_while(self.lock(), interval, |state| state.request_count == state.served_requests);
+        woken.unwrap_or_else(PoisonError::into_inner).0.request_count
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {

@@ -51,9 +51,9 @@ pub(super) struct Scanner<F> {
     on_query: F,
     /// The part of the current event that is examined, and its final length.
     event: Vec<u8>,
-    needed: usize,
+    bytes_needed: usize,
     /// The bytes of the last event that remain to be skipped.
-    skip: usize,
+    bytes_to_skip: usize,
     has_magic: bool,
     has_checksums: bool,
     transaction: Option<Transaction>,
@@ -67,11 +67,20 @@ fn read_le(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
 impl<F: FnMut(Query<'_>)> Scanner<F> {
     pub fn new(on_query: F) -> Self {
         let (event, needed, before) = (Vec::new(), MAGIC.len(), GtidPosition::new());
-        Self { on_query, event, needed, skip: 0, has_magic: false, has_checksums: false, transaction: None, before }
+        Self {
+            on_query,
+            event,
+            bytes_needed: needed,
+            bytes_to_skip: 0,
+            has_magic: false,
+            has_checksums: false,
+            transaction: None,
+            before,
+        }
     }
 
     pub fn finish(self) -> io::Result<()> {
-        let complete = self.has_magic && self.event.is_empty() && self.skip == 0;
+        let complete = self.has_magic && self.event.is_empty() && self.bytes_to_skip == 0;
         if complete { Ok(()) } else { Err(invalid_log("the file is truncated")) }
     }
 
@@ -91,16 +100,16 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
                 _ => HEADER_BYTES,
             };
             if self.event.len() < wanted {
-                self.needed = wanted;
+                self.bytes_needed = wanted;
                 return Ok(());
             }
             self.examine(kind, length).ok_or_else(|| invalid_log("an event is malformed"))?;
-            self.skip = length - wanted;
+            self.bytes_to_skip = length - wanted;
         } else if self.event != MAGIC {
             return Err(invalid_log("the file is not a binary log"));
         }
         self.event.clear();
-        (self.has_magic, self.needed) = (true, HEADER_BYTES);
+        (self.has_magic, self.bytes_needed) = (true, HEADER_BYTES);
         Ok(())
     }
 
@@ -175,14 +184,14 @@ fn quoting(variables: &[u8]) -> Quoting {
 
 impl<F: FnMut(Query<'_>)> Write for Scanner<F> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.skip > 0 {
-            let skipped = bytes.len().min(self.skip);
-            self.skip -= skipped;
+        if self.bytes_to_skip > 0 {
+            let skipped = bytes.len().min(self.bytes_to_skip);
+            self.bytes_to_skip -= skipped;
             return Ok(skipped);
         }
-        let taken = bytes.len().min(self.needed - self.event.len());
+        let taken = bytes.len().min(self.bytes_needed - self.event.len());
         self.event.extend_from_slice(&bytes[..taken]);
-        if self.event.len() == self.needed {
+        if self.event.len() == self.bytes_needed {
             self.advance()?;
         }
         Ok(taken)

@@ -7,8 +7,8 @@ use super::*;
 use crate::replay_range::{FORMAT_EVENT, GTID_EVENT, GTID_LIST_EVENT, HEADER_BYTES, MAGIC};
 use crate::{BinlogFilter, Position, ReplayRange, latest_backup, parse_until};
 
-const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };
-const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
+const OWN: Ownership<'static> = Ownership { cluster: Some("this"), may_own_unlabelled: false };
+const NO_FILTER: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
 
 /// A binary log event. Its checksum is text, which would become part of a name if the parser did not remove it.
 fn event(at_s: u32, kind: u8, body: &[u8]) -> Vec<u8> {
@@ -29,7 +29,7 @@ fn statement(at_s: u32, number: u64, sql: &str) -> Vec<u8> {
     transaction(at_s, number, 2, &query(sql.as_bytes()))
 }
 
-fn file(transactions: &[Vec<u8>]) -> Vec<u8> {
+fn binlog_bytes(transactions: &[Vec<u8>]) -> Vec<u8> {
     [MAGIC.to_vec(), event(100, FORMAT_EVENT, b"format\x01"), transactions.concat()].concat()
 }
 
@@ -37,10 +37,10 @@ fn log(host: &str, from_s: i64, to_s: i64) -> Binlog {
     Binlog { host: host.into(), from_s, sequence: (from_s / 100) as u32, to_s, cluster: Some("this".into()) }
 }
 
-fn example() -> Vec<u8> {
+fn example_binlog() -> Vec<u8> {
     let mut compressed = ZlibEncoder::new(vec![0x81, 15], flate2::Compression::default());
     compressed.write_all(b"DROP SCHEMA old").unwrap();
-    file(&[
+    binlog_bytes(&[
         transaction(170, 7, 23, &statement(170, 99, "DROP TABLE in_a_row")),
         transaction(170, 8, 160, b"DROP TABLE in_an_annotation"),
         statement(170, 9, "DROP TABLE orders, shop.items, shop.quorate_old_1"),
@@ -61,7 +61,7 @@ fn search(filter: &SearchFilter, files: &[(Binlog, Vec<u8>)], backups: &[ListedB
 
 #[test]
 fn each_statement_is_found_once_and_filters_narrow_the_result() {
-    let files = ["a", "b"].map(|host| (log(host, 100, 200), example()));
+    let files = ["a", "b"].map(|host| (log(host, 100, 200), example_binlog()));
     let (drop, truncate, schema) = (
         "0-1-9 DROP TABLE `app`.`orders`, `shop`.`items`",
         "0-1-11 TRUNCATE TABLE `app`.`Carts`",
@@ -70,13 +70,13 @@ fn each_statement_is_found_once_and_filters_narrow_the_result() {
     let named = |schema: Option<&str>, table: Option<&str>| SearchFilter {
         schema: schema.map(str::to_owned),
         table: table.map(str::to_owned),
-        ..ALL
+        ..NO_FILTER
     };
     for (filter, expected, limited) in [
-        (ALL, vec![drop, truncate, schema], false),
-        (SearchFilter { limit: 3, ..ALL }, vec![drop, truncate, schema], false),
-        (SearchFilter { limit: 2, ..ALL }, vec![truncate, schema], true),
-        (SearchFilter { since_s: Some(172), before_s: Some(173), ..ALL }, vec![truncate], false),
+        (NO_FILTER, vec![drop, truncate, schema], false),
+        (SearchFilter { limit: 3, ..NO_FILTER }, vec![drop, truncate, schema], false),
+        (SearchFilter { limit: 2, ..NO_FILTER }, vec![truncate, schema], true),
+        (SearchFilter { since_s: Some(172), before_s: Some(173), ..NO_FILTER }, vec![truncate], false),
         (named(Some("shop"), None), vec!["0-1-9 DROP TABLE `shop`.`items`"], false),
         (named(Some("app"), Some("carts")), vec![truncate], false),
         (named(Some("old"), Some("any")), vec![schema], false),
@@ -91,14 +91,14 @@ fn each_statement_is_found_once_and_filters_narrow_the_result() {
 
 #[test]
 fn the_recovery_target_keeps_the_earlier_transactions_of_the_same_second() {
-    let found = search(&ALL, &[(log("a", 100, 200), example())], &[]).statements.remove(0);
+    let found = search(&NO_FILTER, &[(log("a", 100, 200), example_binlog())], &[]).statements.remove(0);
     let position = Position { file_position: None, gtid: "0-1-6".into() };
     let mut window = ReplayRange::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
-    BinlogFilter::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
+    BinlogFilter::new(io::sink(), &mut window, 0).write_all(&example_binlog()).unwrap();
     assert_eq!((window.gtid().as_str(), window.transactions, window.missed_target()), ("0-1-8", 2, false));
 }
 
-fn in_domain(domain: u32, number: u64, sql: &str) -> Vec<u8> {
+fn statement_in_domain(domain: u32, number: u64, sql: &str) -> Vec<u8> {
     let gtid = [&number.to_le_bytes()[..], &domain.to_le_bytes(), &[0; 7]].concat();
     [event(170, GTID_EVENT, &gtid), event(170, 2, &query(sql.as_bytes()))].concat()
 }
@@ -114,16 +114,16 @@ fn gtid_list(entries: &[(u32, u32, u64)]) -> Vec<u8> {
 
 #[test]
 fn the_recovery_target_has_the_last_transaction_of_every_domain() {
-    let write = |domain, number| in_domain(domain, number, "DO 0");
-    let drop = |domain, number| in_domain(domain, number, "DROP TABLE t");
+    let write = |domain, number| statement_in_domain(domain, number, "DO 0");
+    let drop = |domain, number| statement_in_domain(domain, number, "DROP TABLE t");
     for (events, until, replayed) in [
         (vec![write(200, 1), write(100, 6), write(100, 7), drop(200, 2), write(100, 8)], "100-1-7,200-1-1", 3),
         (vec![write(100, 6), drop(200, 1), write(100, 7)], "100-1-6,200-1-0", 1),
         (vec![gtid_list(&[(100, 3, 2), (100, 2, 5)]), drop(200, 1), write(100, 6)], "100-2-5,200-1-0", 0),
         (vec![gtid_list(&[(100, 2, 5)]), write(200, 1), drop(100, 6)], "100-2-5,200-1-1", 1),
     ] {
-        let bytes = file(&events);
-        assert_eq!(search(&ALL, &[(log("a", 100, 200), bytes.clone())], &[]).statements[0].until, until);
+        let bytes = binlog_bytes(&events);
+        assert_eq!(search(&NO_FILTER, &[(log("a", 100, 200), bytes.clone())], &[]).statements[0].until, until);
         let position = Position { file_position: None, gtid: "100-2-5".into() };
         let mut window = ReplayRange::new(&position, false, &parse_until(until).unwrap()).unwrap();
         BinlogFilter::new(io::sink(), &mut window, 0).write_all(&bytes).unwrap();
@@ -134,10 +134,10 @@ fn the_recovery_target_has_the_last_transaction_of_every_domain() {
 #[test]
 fn the_recovery_target_combines_the_local_domains_of_all_members() {
     let member_log = |host, list: &[(u32, u32, u64)]| {
-        (log(host, 100, 200), file(&[gtid_list(list), in_domain(100, 6, "DROP TABLE t")]))
+        (log(host, 100, 200), binlog_bytes(&[gtid_list(list), statement_in_domain(100, 6, "DROP TABLE t")]))
     };
     let files = [member_log("a", &[(200, 1, 9)]), member_log("b", &[(200, 1, 3), (201, 2, 4)])];
-    assert_eq!(search(&ALL, &files, &[]).statements[0].until, "100-1-5,200-1-9,201-2-4");
+    assert_eq!(search(&NO_FILTER, &files, &[]).statements[0].until, "100-1-5,200-1-9,201-2-4");
 }
 
 #[test]
@@ -148,8 +148,8 @@ fn the_suggested_backup_precedes_the_statement_without_a_binlog_gap() {
         backup.record.gtid = gtid.into();
         backup
     };
-    let files = [(log("a", 0, 50), file(&[])), (log("a", 100, 200), example())];
-    let chosen = |backups: &[ListedBackup]| search(&ALL, &files, backups).statements.remove(0).backup;
+    let files = [(log("a", 0, 50), binlog_bytes(&[])), (log("a", 100, 200), example_binlog())];
+    let chosen = |backups: &[ListedBackup]| search(&NO_FILTER, &files, backups).statements.remove(0).backup;
     let backups = [backup(100, "0-1-2"), backup(105, "0-1-8"), backup(110, "0-1-9"), backup(190, "0-1-13")];
     assert_eq!(chosen(&backups), Some(backups[1].record.name.clone()));
     assert_eq!(latest_backup(&RecoveryTarget::Gtid("0-1-8".into()), &backups), Some(&backups[1]));
@@ -158,13 +158,16 @@ fn the_suggested_backup_precedes_the_statement_without_a_binlog_gap() {
     foreign.record.cluster = Some("other".into());
     assert_eq!(chosen(&[foreign]), None);
     let periods = [Period { from_s: 0, to_s: 50 }, Period { from_s: 100, to_s: 200 }];
-    assert_eq!(search(&ALL, &[&files[..], &[(log("b", 120, 150), file(&[]))]].concat(), &[]).searched, periods);
+    assert_eq!(
+        search(&NO_FILTER, &[&files[..], &[(log("b", 120, 150), binlog_bytes(&[]))]].concat(), &[]).searched,
+        periods
+    );
 }
 
 #[test]
 fn a_corrupt_binlog_fails_and_adds_no_matches() {
-    let mut search = Search::new(&ALL, OWN);
-    let (log, complete) = (log("a", 100, 200), example());
+    let mut search = Search::new(&NO_FILTER, OWN);
+    let (log, complete) = (log("a", 100, 200), example_binlog());
     for bytes in [&complete[..complete.len() - 1], b"", b"not a binary log"] {
         assert!(search.scan(&log, |to| to.write_all(bytes)).is_err());
     }
@@ -174,27 +177,27 @@ fn a_corrupt_binlog_fails_and_adds_no_matches() {
 
 #[test]
 fn older_logs_are_not_read_once_the_limit_is_exceeded() {
-    let filter = SearchFilter { limit: 1, ..ALL };
+    let filter = SearchFilter { limit: 1, ..NO_FILTER };
     let mut search = Search::new(&filter, OWN);
     assert!(search.needs(&log("a", 0, 100)));
-    search.scan(&log("a", 100, 200), |to| to.write_all(&example())).unwrap();
+    search.scan(&log("a", 100, 200), |to| to.write_all(&example_binlog())).unwrap();
     assert!(!search.needs(&log("a", 0, 100)) && search.needs(&log("b", 100, 190)));
 }
 
 #[test]
 fn the_statement_after_an_oversized_one_is_found() {
     let huge = format!("INSERT INTO t VALUES ('{}')", "DROP TABLE t;".repeat(200_000));
-    let bytes = file(&[statement(170, 1, &huge), statement(170, 2, "TRUNCATE t")]);
-    let found = search(&ALL, &[(log("a", 100, 200), bytes)], &[]).statements;
+    let bytes = binlog_bytes(&[statement(170, 1, &huge), statement(170, 2, "TRUNCATE t")]);
+    let found = search(&NO_FILTER, &[(log("a", 100, 200), bytes)], &[]).statements;
     assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.gtid)), ["0-1-2"]);
 }
 
 proptest! {
     #[test]
     fn the_result_does_not_depend_on_the_chunk_size(chunk_size in 1_usize..80) {
-        let mut chunked = Search::new(&ALL, OWN);
+        let mut chunked = Search::new(&NO_FILTER, OWN);
         let log = log("a", 100, 200);
-        chunked.scan(&log, |to| example().chunks(chunk_size).try_for_each(|chunk| to.write_all(chunk))).unwrap();
-        prop_assert_eq!(chunked.finish(&[], &[]), search(&ALL, &[(log, example())], &[]));
+        chunked.scan(&log, |to| example_binlog().chunks(chunk_size).try_for_each(|chunk| to.write_all(chunk))).unwrap();
+        prop_assert_eq!(chunked.finish(&[], &[]), search(&NO_FILTER, &[(log, example_binlog())], &[]));
     }
 }

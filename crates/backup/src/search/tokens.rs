@@ -21,12 +21,12 @@ pub(super) struct Tokens<'s> {
     rest: &'s str,
     quoting: Quoting,
     /// Inside `/*! … */`, whose content the server executes.
-    executable: bool,
+    in_executable_comment: bool,
 }
 
 impl<'s> Tokens<'s> {
     pub fn new(sql: &'s str, quoting: Quoting) -> Self {
-        Self { rest: sql, quoting, executable: false }
+        Self { rest: sql, quoting, in_executable_comment: false }
     }
 
     fn skip_blanks_and_comments(&mut self) {
@@ -36,10 +36,10 @@ impl<'s> Tokens<'s> {
             let dashes = rest.strip_prefix("--").is_some_and(|text| text.starts_with(|c| c <= ' '));
             // The server turns a versioned comment that it has skipped into a plain one before it logs the statement.
             self.rest = if let Some(code) = rest.strip_prefix("/*!").or_else(|| rest.strip_prefix("/*M!")) {
-                self.executable = true;
+                self.in_executable_comment = true;
                 code.trim_start_matches(|c: char| c.is_ascii_digit())
-            } else if let Some(code) = rest.strip_prefix("*/").filter(|_| self.executable) {
-                self.executable = false;
+            } else if let Some(code) = rest.strip_prefix("*/").filter(|_| self.in_executable_comment) {
+                self.in_executable_comment = false;
                 code
             } else if let Some(comment) = rest.strip_prefix("/*") {
                 after(comment, "*/")

@@ -12,14 +12,14 @@ use net::oci::{self, Descriptor, Manifest};
 use serde::{Deserialize, Serialize};
 use url::Url;
 use wire::Note;
-use wire::registry::{CHARTS, Digest, is_repository, is_tag};
+use wire::registry::{CHARTS_PREFIX, Digest, is_repository, is_tag};
 
 use crate::bundles::client::{Client, invalid_url};
 use crate::bundles::collector::Collector;
 use crate::bundles::download::is_url;
 use crate::bundles::recipe::Chart;
 use crate::bundles::reference::Reference;
-use crate::bundles::{helm, images};
+use crate::bundles::{helm_credentials, images};
 
 const CONFIG_MEDIA_TYPE: &str = "application/vnd.cncf.helm.config.v1+json";
 const CONTENT_MEDIA_TYPE: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
@@ -122,7 +122,7 @@ fn fetch(collector: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Opti
 /// Resolves a link as Helm does: relative to the repository's directory, and with its query, which may be a token.
 fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
     let mut base = repository.clone();
-    base.set_path(&helm::directory(repository));
+    base.set_path(&helm_credentials::directory(repository));
     let mut url = base.join(link).map_err(invalid_url)?;
     if url.query().is_none() && url.origin() == repository.origin() {
         url.set_query(repository.query());
@@ -131,7 +131,7 @@ fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
 }
 
 fn from_index(collector: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
-    let (client, repository) = helm::client_for(collector, repository)?;
+    let (client, repository) = helm_credentials::client_for(collector, repository)?;
     let index = fetch(collector, &client, &resolve_link(&repository, "index.yaml")?, None)?;
     let versions = parse_yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
     let listed =
@@ -190,7 +190,7 @@ pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart)
         }
         (None, Some(name), Some(version)) if is_url(from) => from_index(collector, from, name, version)?,
         (None, None, None) if is_url(from) => {
-            let (client, url) = helm::client_for(collector, from)?;
+            let (client, url) = helm_credentials::client_for(collector, from)?;
             fetch(collector, &client, &url, None)?
         }
         (None, None, None) => {
@@ -201,7 +201,7 @@ pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart)
     };
     let listed = read_metadata(&packed)?;
     // A tag cannot contain a plus sign. Helm replaces it in the same way.
-    let (repository, tag) = (format!("{CHARTS}{}", listed.name), listed.version.replace('+', "_"));
+    let (repository, tag) = (format!("{CHARTS_PREFIX}{}", listed.name), listed.version.replace('+', "_"));
     if listed.name.contains('/') || !is_repository(&repository) || !is_tag(&tag) {
         return Err(
             Note::new("bundle-name-refused").with("name", format!("{} {}", listed.name, listed.version).escape_debug())
@@ -212,8 +212,8 @@ pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart)
         Descriptor::new(CONFIG_MEDIA_TYPE, collector.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
     let manifest = collector
         .store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT_MEDIA_TYPE, blob.clone())]).bytes())?;
-    collector.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
-    collector.register_file(format!("{CHARTS}{file}"), blob.clone())?;
+    collector.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST_MEDIA_TYPE, manifest))?;
+    collector.register_file(format!("{CHARTS_PREFIX}{file}"), blob.clone())?;
     Ok(IndexEntry { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
 }
 
@@ -226,5 +226,5 @@ pub fn write_index(collector: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Re
         versions.push(chart);
     }
     let blob = collector.add_bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
-    collector.register_file(format!("{CHARTS}index.yaml"), blob)
+    collector.register_file(format!("{CHARTS_PREFIX}index.yaml"), blob)
 }

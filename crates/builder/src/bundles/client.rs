@@ -17,7 +17,7 @@ use crate::bundles::download::{RESPONSE_TIMEOUT, download_error};
 /// How long a request is retried if the server sends `Retry-After`, and if it does not.
 const RETRY_AFTER_TIMEOUT: Duration = Duration::from_secs(300);
 const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
-const MAX_SILENT_PAUSE: Duration = Duration::from_secs(5);
+const MAX_UNREPORTED_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub struct Client<'o> {
@@ -25,7 +25,7 @@ pub struct Client<'o> {
     ca_pem: Vec<u8>,
     pub login: Option<BasicLogin>,
     /// Servers that did not recover in time. The remaining items do not wait for them again.
-    exhausted: Rc<RefCell<HashSet<Origin>>>,
+    timed_out_servers: Rc<RefCell<HashSet<Origin>>>,
     warn: &'o dyn Fn(Note),
 }
 
@@ -39,7 +39,7 @@ pub fn invalid_url(error: url::ParseError) -> Note {
 
 impl<'o> Client<'o> {
     pub fn new(warn: &'o dyn Fn(Note)) -> Self {
-        Self { downloader: downloader(&[]), ca_pem: Vec::new(), login: None, exhausted: Rc::default(), warn }
+        Self { downloader: downloader(&[]), ca_pem: Vec::new(), login: None, timed_out_servers: Rc::default(), warn }
     }
 
     pub fn trust(&mut self, pem: &[u8]) {
@@ -65,15 +65,15 @@ impl<'o> Client<'o> {
                 return Ok(response);
             }
             let pause = backoff.next_pause(requested.map_or(RETRY_TIMEOUT, |_| RETRY_AFTER_TIMEOUT), requested);
-            let Some(pause) = pause.filter(|_| !self.exhausted.borrow().contains(&url.origin())) else {
-                self.exhausted.borrow_mut().insert(url.origin());
+            let Some(pause) = pause.filter(|_| !self.timed_out_servers.borrow().contains(&url.origin())) else {
+                self.timed_out_servers.borrow_mut().insert(url.origin());
                 let minutes = requested.map_or("unknown".to_owned(), |delay| delay.as_secs().div_ceil(60).to_string());
                 return Err(match status {
                     429 => Note::new("bundle-rate-limited").with("server", server).with("minutes", minutes),
                     _ => Note::new("bundle-download-status").with("status", status),
                 });
             };
-            if pause > MAX_SILENT_PAUSE {
+            if pause > MAX_UNREPORTED_PAUSE {
                 let note = Note::new("bundle-retrying").with("server", &server).with("status", status);
                 (self.warn)(note.with("seconds", pause.as_secs()));
             }

@@ -97,7 +97,7 @@ mod tests {
 
     use super::*;
 
-    fn completed(recipe: &str, preset: Preset) -> Recipe {
+    fn recipe_with_cluster(recipe: &str, preset: Preset) -> Recipe {
         let file = model::preset(preset).replace("spec:\n", "spec:\n  engines: e.img\n");
         let mut recipe: Recipe = model::read(recipe).unwrap();
         recipe.add_cluster(&model::parse(&file).unwrap(), Path::new("/site"));
@@ -107,7 +107,7 @@ mod tests {
     #[test]
     fn a_recipe_gains_the_packages_of_the_clusters_components() {
         let has = |preset, name: &str| {
-            let recipe = completed("{ name: a, packages: { names: [vim] } }", preset);
+            let recipe = recipe_with_cluster("{ name: a, packages: { names: [vim] } }", preset);
             recipe.packages.unwrap().names.contains(&name.to_owned())
         };
         for name in ["vim", "keepalived", "mariadb-server", "glusterfs-client"] {
@@ -118,12 +118,12 @@ mod tests {
 
     #[test]
     fn a_recipe_overrides_sources_and_adds_releases() {
-        let derived = completed("name: a", Preset::Rancher2);
+        let derived = recipe_with_cluster("name: a", Preset::Rancher2);
         assert_eq!(derived.engines, ["/site/e.img"]);
         assert_eq!((derived.kubernetes[0].version.as_str(), &derived.kubernetes[0].programs), ("v1.36.4", &None));
 
         let recipe = "{ name: a, engines: own.img, kubernetes: [{ version: 1.33.4 }, { version: 1.36.4, upstream: { from: u } }] }";
-        let Recipe { engines, kubernetes, .. } = completed(recipe, Preset::Rancher2);
+        let Recipe { engines, kubernetes, .. } = recipe_with_cluster(recipe, Preset::Rancher2);
         let upstream: Vec<_> =
             kubernetes.iter().map(|it| (it.upstream.from.as_deref(), it.upstream.containerd.as_deref())).collect();
         assert_eq!(upstream, [(None, None), (Some("u"), Some("2.3.4"))]);

@@ -9,7 +9,7 @@ use bundle::{MAX_ITEMS, read_error};
 use net::hash;
 use net::oci::Descriptor;
 use wire::Note;
-use wire::registry::{Digest, is_path};
+use wire::registry::{Digest, is_safe_path};
 
 use crate::bundles::client::Client;
 use crate::bundles::download::{self, Request};
@@ -59,7 +59,8 @@ impl Collector<'_> {
         pull: impl Fn(&mut Self, &mut Repository<'_>) -> Result<T, Note>,
     ) -> Result<T, Note> {
         let (options, client) = (self.options, self.client.clone());
-        let open = |image: &Reference, is_plain_http| Repository::new(&client, image, is_plain_http, options.logins);
+        let open =
+            |image: &Reference, is_plain_http| Repository::new(&client, image, is_plain_http, options.credential_files);
         if let Some(mirror) = self.mirrors.get(&image.registry) {
             let (copy, is_plain_http) = (mirror.locate(image), mirror.is_plain_http());
             match pull(self, &mut open(&copy, is_plain_http).with_upstream(&image.registry)) {
@@ -152,7 +153,7 @@ impl Collector<'_> {
 
     /// Rejects an invalid or conflicting path before anything is fetched for it.
     pub fn check_path(&self, path: &str) -> Result<(), Note> {
-        if !is_path(path) {
+        if !is_safe_path(path) {
             return Err(Note::new("bundle-name-refused").with("name", path.escape_debug()));
         }
         let folder = format!("{path}/");

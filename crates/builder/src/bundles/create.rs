@@ -103,7 +103,7 @@ fn new_collector<'o>(
     let mut others = fs::read_dir(work).map_err(write_error)?.flatten().map(|entry| entry.path()).filter(other);
     others.try_for_each(fs::remove_file).map_err(write_error)?;
     let writer = Writer::resume(Parts::new(&work.join(&name), options.part_size)).map_err(write_error)?;
-    let native_platform = format!("linux/{}", Architecture::NATIVE.debian());
+    let native_platform = format!("linux/{}", Architecture::NATIVE.debian_name());
     let mut collector = Collector {
         options,
         client: Client::new(options.on_warning),
@@ -254,17 +254,17 @@ fn write_index(mut collector: Collector<'_>) -> Result<Parts, Note> {
     let layers = collector.files.iter().map(file).collect();
     let files =
         Manifest::for_image(Descriptor::new(oci::FILES_MEDIA_TYPE, collector.store_blob(b"{}")?), layers).bytes();
-    let files = Descriptor::new(oci::MANIFEST, collector.store_blob(&files)?);
+    let files = Descriptor::new(oci::MANIFEST_MEDIA_TYPE, collector.store_blob(&files)?);
     let images =
         std::mem::take(&mut collector.images).into_iter().map(|(name, image)| image.with(oci::NAME_ANNOTATION, &name));
     let annotations = [
         (oci::TITLE_ANNOTATION, recipe.name.clone()),
         // Later than the previous bundle, even with clock skew.
         (
-            oci::CREATED,
+            oci::CREATED_ANNOTATION,
             previous_bundle.map_or(*now_s, |previous_bundle| (previous_bundle.created_s + 1).max(*now_s)).to_string(),
         ),
-        (oci::PLATFORMS, collector.platforms.join(" ")),
+        (oci::PLATFORMS_ANNOTATION, collector.platforms.join(" ")),
         (
             OMITTED_ANNOTATION,
             collector.omitted.difference(&collector.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" "),
@@ -272,7 +272,7 @@ fn write_index(mut collector: Collector<'_>) -> Result<Parts, Note> {
     ];
     let index = Manifest {
         schema_version: 2,
-        media_type: oci::INDEX.to_owned(),
+        media_type: oci::INDEX_MEDIA_TYPE.to_owned(),
         manifests: Some(images.chain([files]).collect()),
         annotations: Some(annotations.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
         ..Manifest::default()

@@ -7,7 +7,7 @@ use std::path::Path;
 use bundle::read_error;
 use percent_encoding::percent_decode_str;
 use wire::Note;
-use wire::registry::{Digest, FILES};
+use wire::registry::{Digest, FILES_PREFIX};
 
 use crate::bundles::collector::Collector;
 use crate::bundles::download::{is_url, redact_url};
@@ -22,9 +22,9 @@ pub fn add(collector: &mut Collector<'_>, File { from, name, sha256 }: &File) ->
     let base_name = if is_url(from) { percent_decode_str(base_name).decode_utf8_lossy() } else { base_name.into() };
     let path = match name.as_deref() {
         Some(folder) if folder.ends_with('/') && (is_url(from) || !collector.resolve_path(from).is_dir()) => {
-            format!("{FILES}{folder}{base_name}")
+            format!("{FILES_PREFIX}{folder}{base_name}")
         }
-        name => format!("{FILES}{}", name.unwrap_or(&base_name).trim_end_matches('/')),
+        name => format!("{FILES_PREFIX}{}", name.unwrap_or(&base_name).trim_end_matches('/')),
     };
     if !is_url(from) {
         return add_local(collector, &collector.resolve_path(from), path, expected.as_ref(), &mut vec![]);

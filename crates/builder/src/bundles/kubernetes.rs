@@ -8,8 +8,8 @@ use std::process::Command;
 
 use bundle::read_error;
 use wire::Note;
-use wire::kubernetes::{BINARIES, FOLDER, binary_path, images, list_images_arguments};
-use wire::registry::{Digest, FILES};
+use wire::kubernetes::{BINARIES, BUNDLE_DIR, binary_path, images, list_images_arguments};
+use wire::registry::{Digest, FILES_PREFIX};
 
 use crate::bundles::collector::Collector;
 use crate::bundles::download::{self, is_url};
@@ -28,8 +28,9 @@ pub fn add(collector: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<Str
     if from.starts_with("http://") {
         return Err(Note::new("bundle-kubernetes-plain"));
     }
-    let repository = wanted.image_repository.as_deref().unwrap_or(model::Kubernetes::IMAGES).trim_end_matches('/');
-    Reference::parse(&format!("{repository}/{}", wire::kubernetes::PAUSE))?;
+    let repository =
+        wanted.image_repository.as_deref().unwrap_or(model::Kubernetes::DEFAULT_IMAGE_REPOSITORY).trim_end_matches('/');
+    Reference::parse(&format!("{repository}/{}", wire::kubernetes::PAUSE_IMAGE))?;
     for platform in collector.platforms.clone() {
         for name in BINARIES {
             let path = binary_path(&version, platform.split('/').nth(1).unwrap_or_default(), name);
@@ -40,14 +41,14 @@ pub fn add(collector: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<Str
             } else {
                 collector.add_file(&collector.resolve_path(&source), Some(&checksum))?
             };
-            collector.register_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
+            collector.register_file(format!("{FILES_PREFIX}{BUNDLE_DIR}/{path}"), blob)?;
             let blob = collector.add_bytes(checksum.hex().as_bytes())?;
-            collector.register_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
+            collector.register_file(format!("{FILES_PREFIX}{BUNDLE_DIR}/{path}.sha256"), blob)?;
         }
     }
     let listed = list_images(
         collector,
-        &format!("{from}/{}", binary_path(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
+        &format!("{from}/{}", binary_path(&version, wire::Architecture::NATIVE.debian_name(), "kubeadm")),
         &version,
         repository,
     )?;

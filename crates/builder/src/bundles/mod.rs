@@ -7,7 +7,7 @@ mod collector;
 mod create;
 mod download;
 mod files;
-mod helm;
+mod helm_credentials;
 mod images;
 mod kubernetes;
 mod mirror;

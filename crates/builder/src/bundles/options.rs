@@ -17,7 +17,7 @@ pub struct CreateOptions<'o> {
     pub directory: &'o Path,
     pub home: &'o Path,
     /// Files with saved registry credentials.
-    pub logins: &'o [PathBuf],
+    pub credential_files: &'o [PathBuf],
     /// Helm's `repositories.yaml`.
     pub helm_repositories: &'o Path,
     pub output: &'o Path,

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use bundle::read_error;
-use wire::registry::{Digest, PACKAGES};
+use wire::registry::{Digest, PACKAGES_PREFIX};
 use wire::{Architecture, Note};
 
 use crate::bundles::collector::Collector;
@@ -44,7 +44,7 @@ fn apt_error(text: impl ToString) -> Note {
 /// This machine's Debian sources, adapted to a release.
 #[cfg(target_os = "linux")]
 fn local_sources(release: Option<&str>) -> Result<String, Note> {
-    release.map_or(Ok(lab::Release::default()), str::parse).and_then(lab::root::debian_sources).map_err(apt_error)
+    release.map_or(Ok(lab::Release::default()), str::parse).and_then(lab::rootfs::debian_sources).map_err(apt_error)
 }
 
 #[cfg(not(target_os = "linux"))]
@@ -54,7 +54,7 @@ fn local_sources(_: Option<&str>) -> Result<String, Note> {
 
 impl Apt {
     pub fn new(collector: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
-        let architecture = architecture.debian();
+        let architecture = architecture.debian_name();
         let directory =
             std::path::absolute(collector.work_dir.join(format!("apt-{architecture}"))).map_err(write_error)?;
         let (name, sources) = match wanted.sources.as_ref().map(|path| collector.resolve_path(path)) {
@@ -142,7 +142,7 @@ impl Apt {
             let (upstream_path, version) =
                 (stanza.field("Filename"), stanza.field("Version").rsplit(':').next().unwrap_or_default());
             let pool_path = format!("pool/{}_{version}_{}.deb", stanza.field("Package"), stanza.field("Architecture"));
-            collector.register_file(format!("{PACKAGES}{pool_path}"), blob)?;
+            collector.register_file(format!("{PACKAGES_PREFIX}{pool_path}"), blob)?;
             Ok(Stanza(stanza.0.replace(&format!("\nFilename: {upstream_path}"), &format!("\nFilename: {pool_path}"))))
         };
         all.into_values().map(register).collect()
@@ -175,6 +175,6 @@ pub fn add_repository_index(collector: &mut Collector<'_>, packages: &[Stanza]) 
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
     let _ = writeln!(release, " {} {size} Packages", digest.hex());
     let signed = collector.add_bytes(signer::in_release(collector.options.key.pair(), &release).as_bytes())?;
-    collector.register_file(format!("{PACKAGES}Packages"), (digest, size))?;
-    collector.register_file(format!("{PACKAGES}InRelease"), signed)
+    collector.register_file(format!("{PACKAGES_PREFIX}Packages"), (digest, size))?;
+    collector.register_file(format!("{PACKAGES_PREFIX}InRelease"), signed)
 }

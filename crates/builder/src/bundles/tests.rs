@@ -34,7 +34,7 @@ fn open_modified(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
     change(&mut layer);
     let mut top = add(json!({ "schemaVersion": 2, "config": config, "layers": [layer] }).to_string().as_bytes());
     top["annotations"] = name.map_or(Value::Null, |name| json!({ oci::NAME_ANNOTATION: name }));
-    let index = json!({ "schemaVersion": 2, "manifests": [top], "annotations": { oci::CREATED: "1" } });
+    let index = json!({ "schemaVersion": 2, "manifests": [top], "annotations": { oci::CREATED_ANNOTATION: "1" } });
     sign(
         writer,
         &referenced,
@@ -71,7 +71,7 @@ fn build(temp_dir: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bun
         cluster: None,
         directory,
         home,
-        logins: &[],
+        credential_files: &[],
         helm_repositories: "".as_ref(),
         output,
         part_size,

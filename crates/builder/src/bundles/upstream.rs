@@ -4,7 +4,7 @@ use std::fs;
 
 use bundle::read_error;
 use wire::Note;
-use wire::registry::{Digest, FILES};
+use wire::registry::{Digest, FILES_PREFIX};
 use wire::upstream::{Asset, FOLDER, ORIGIN, Project};
 
 use crate::bundles::collector::Collector;
@@ -32,9 +32,9 @@ pub fn add(collector: &mut Collector<'_>, project: Project, version: &str, from:
         } else {
             collector.add_file(&collector.resolve_path(&source), Some(&checksum))?
         };
-        collector.register_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
+        collector.register_file(format!("{FILES_PREFIX}{FOLDER}/{}", asset.path), blob)?;
         let blob = collector.add_bytes(&checksums)?;
-        collector.register_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
+        collector.register_file(format!("{FILES_PREFIX}{FOLDER}/{}", asset.checksums), blob)?;
     }
     Ok(())
 }
@@ -43,7 +43,7 @@ pub fn add(collector: &mut Collector<'_>, project: Project, version: &str, from:
 pub fn fetch_checksums(collector: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
     let source = format!("{from}/{}", asset.checksums);
     let checksums = if is_url(from) {
-        collector.fetch(&mut |headers| collector.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
+        collector.fetch(&mut |headers| collector.client.get(&source, headers), None, Asset::MAX_CHECKSUMS_BYTES)?
     } else {
         fs::read(collector.resolve_path(&source)).map_err(read_error(&collector.resolve_path(&source)))?
     };

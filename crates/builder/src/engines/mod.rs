@@ -11,7 +11,7 @@ use components::installed;
 use engine_image::{Error, ImageFile, Key, append_signature_and_trailer, content_digest, open, write_header};
 use lab::Release;
 use model::Cluster;
-use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, ImagePackage, SERVICES_ROOT};
+use wire::engines::{CURRENT_LINK, DESCRIPTION_FILE, Image, ImagePackage, PACKAGE_LIST_FILE, SERVICES_ROOT};
 use wire::{Architecture, Note};
 
 /// Packages that the hooks in a service's unit need.
@@ -73,7 +73,8 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
         versions.extend(add_services(recipe, &service_packages, &tree)?);
     }
     let contents: String = versions.iter().map(|(name, version)| format!("{name} {version}\n")).collect();
-    fs::write(tree.join(CONTENTS), contents).map_err(Error::file("cannot write", &tree.join(CONTENTS)))?;
+    fs::write(tree.join(PACKAGE_LIST_FILE), contents)
+        .map_err(Error::file("cannot write", &tree.join(PACKAGE_LIST_FILE)))?;
 
     let version = |name: &str| versions.get(name).cloned().unwrap_or_default();
     let service_entry =
@@ -92,7 +93,7 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
         of_services: service_packages,
         ..Image::default()
     };
-    let description = tree.join(DESCRIPTION);
+    let description = tree.join(DESCRIPTION_FILE);
     let text = serde_json::to_vec_pretty(&image).unwrap_or_default();
     let _ = description.parent().map(fs::create_dir_all);
     fs::write(&description, text).map_err(Error::file("cannot write", &description))?;
@@ -131,11 +132,11 @@ fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Re
     let work = tree.with_extension("work");
     fs::create_dir(&work).map_err(Error::file("cannot create the directory", &work))?;
     let architecture = recipe.architecture;
-    let variables = format!("ON_HOSTS={CURRENT}/usr ARCHITECTURE={architecture} TOOLS=$1/../{TOOLS}/usr");
+    let variables = format!("ON_HOSTS={CURRENT_LINK}/usr ARCHITECTURE={architecture} TOOLS=$1/../{TOOLS}/usr");
     let script = format!("#!/bin/sh\n{variables}\n{}{script}", include_str!("tree.sh"));
-    lab::root::extract(&work, (recipe.release, recipe.sources), architecture, names, &script, tree)
+    lab::rootfs::extract(&work, (recipe.release, recipe.sources), architecture, names, &script, tree)
         .map_err(|error| explain_apt_error(error, recipe.release))?;
-    let path = tree.join(CONTENTS);
+    let path = tree.join(PACKAGE_LIST_FILE);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
     Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
 }

@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use model::{Cluster, Endpoint, EndpointKind, Host, Kubernetes};
 use wire::kubernetes::Proxy;
-use wire::reach::Candidate;
+use wire::reachability::Candidate;
 
 pub const HOSTS_FILE: &str = "/etc/hosts";
 

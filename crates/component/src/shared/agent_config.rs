@@ -8,7 +8,7 @@ use failover::Settings;
 use serde::{Deserialize, Deserializer, Serialize};
 use wire::Probe;
 use wire::link::MonitoredLink;
-use wire::reach::ElectionGroup;
+use wire::reachability::ElectionGroup;
 use wire::registry::WitnessSettings;
 
 /// The agent's configuration.
@@ -52,7 +52,7 @@ pub struct Config {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maxscale: Option<wire::database::maxscale::MaxscaleSettings>,
     /// All other health checks, by name.
-    #[serde(flatten, deserialize_with = "lists_of_probes")]
+    #[serde(flatten, deserialize_with = "deserialize_health_checks")]
     pub verdicts: BTreeMap<String, Vec<Probe>>,
     /// The probes on this host that feed no health check, for the metrics that alerts use.
     #[serde(default)]
@@ -63,7 +63,7 @@ pub struct Config {
 }
 
 /// Deserializes the health checks. Ignores values that are not probe lists, which another version may have written.
-fn lists_of_probes<'de, D: Deserializer<'de>>(rest: D) -> Result<BTreeMap<String, Vec<Probe>>, D::Error> {
+fn deserialize_health_checks<'de, D: Deserializer<'de>>(rest: D) -> Result<BTreeMap<String, Vec<Probe>>, D::Error> {
     let rest = BTreeMap::<String, serde_json::Value>::deserialize(rest)?;
     Ok(rest.into_iter().filter_map(|(name, value)| Some((name, serde_json::from_value(value).ok()?))).collect())
 }

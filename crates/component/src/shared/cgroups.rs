@@ -5,15 +5,16 @@ use wire::{FactQuery, Note, query};
 use crate::HostFacts;
 
 /// For cgroup v2 and v1.
-const FILES: [&str; 2] = ["/sys/fs/cgroup/cgroup.controllers", "/proc/cgroups"];
+const CONTROLLER_FILES: [&str; 2] = ["/sys/fs/cgroup/cgroup.controllers", "/proc/cgroups"];
 
 pub fn queries() -> [FactQuery; 2] {
-    FILES.map(|path| query::file(path).into())
+    CONTROLLER_FILES.map(|path| query::file(path).into())
 }
 
 /// Reports the controllers that `program` needs and the host lacks.
 pub fn missing_controllers_note(at: HostFacts<'_>, needed: &[&str], program: &str) -> Option<Note> {
-    let available_controllers = available_controllers(FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
+    let available_controllers =
+        available_controllers(CONTROLLER_FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
     let missing: Vec<_> = needed.iter().copied().filter(|name| !available_controllers.contains(name)).collect();
     let note = Note::new("preflight-cgroups").with("program", program).with("controllers", missing.join(", "));
     (!missing.is_empty()).then_some(note)

@@ -13,11 +13,11 @@ use crate::HostFacts;
 /// The agent's account in the operating system and in the database.
 pub const AGENT_ACCOUNT: &str = "quorate";
 /// The directory of the agent's client certificate for etcd.
-pub const AGENT_CERTIFICATES: &str = "/etc/quorate/agent";
+pub const AGENT_CERTIFICATE_DIR: &str = "/etc/quorate/agent";
 
 /// The CA, certificate and key with which the agent authenticates to etcd and the database.
 pub fn agent_certificate() -> (PathBuf, PathBuf, PathBuf) {
-    let file = |name: &str| PathBuf::from(AGENT_CERTIFICATES).join(name);
+    let file = |name: &str| PathBuf::from(AGENT_CERTIFICATE_DIR).join(name);
     (file("ca.crt"), file("agent.crt"), file("agent.key"))
 }
 

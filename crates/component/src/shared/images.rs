@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use wire::engines::{DROP_IN_NAME, ENGINES, HostLinks, Image, TMPFILES_PREFIX, library_path};
+use wire::engines::{DROP_IN_NAME, HostLinks, IMAGES_DIR, Image, TMPFILES_PREFIX, library_path_setting};
 use wire::{Resource, UnitEffect, UnitTrigger};
 
 use super::files::{self, deferred_file};
@@ -14,7 +14,7 @@ use crate::package::Package;
 pub const MANAGED_HEADER: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
 /// Whether every image includes this package.
-pub fn is_standard(name: &str, packages: &[Package]) -> bool {
+pub fn is_in_every_image(name: &str, packages: &[Package]) -> bool {
     packages.iter().any(|package| package.name == name && package.only_for.is_none())
 }
 
@@ -32,7 +32,7 @@ pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, pa
             converted.push(resource);
             continue;
         };
-        if !image.has(&name) && !is_standard(&name, packages) {
+        if !image.has(&name) && !is_in_every_image(&name, packages) {
             converted.push(Resource::package(&name));
             continue;
         }
@@ -63,7 +63,7 @@ pub fn package_from_image(name: &str, image: &Image, packages: &[Package]) -> Ve
     // others.
     let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
     // Even without directories, the file records that the next image must include the package.
-    let declared = (!directories.is_empty() || !is_standard(name, packages)).then(|| {
+    let declared = (!directories.is_empty() || !is_in_every_image(name, packages)).then(|| {
         files::plain_file(&format!("{TMPFILES_PREFIX}{name}.conf"), format!("{MANAGED_HEADER}\n{volatile}"), vec![])
     });
     let package =
@@ -73,7 +73,7 @@ pub fn package_from_image(name: &str, image: &Image, packages: &[Package]) -> Ve
 
 /// The mount dependency of a unit that uses an image without `RootDirectory`, which would imply it.
 fn image_mount_dependency() -> String {
-    format!("\n[Unit]\nRequiresMountsFor={ENGINES}\n")
+    format!("\n[Unit]\nRequiresMountsFor={IMAGES_DIR}\n")
 }
 
 /// Adds settings to the section `[Service]` of a unit whose file is among the resources.
@@ -108,7 +108,7 @@ pub fn bind_usr(resources: &mut Vec<Resource>, at: HostFacts<'_>, root: &Path, u
     let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
     lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
     if is_packaged {
-        lines.extend([library_path(at.facts.architecture), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
+        lines.extend([library_path_setting(at.facts.architecture), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
     }
     let directory = format!("/etc/systemd/system/{unit}.d");
     let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);

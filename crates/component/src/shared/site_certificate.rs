@@ -9,7 +9,7 @@ use crate::{AlertRule, Metric};
 
 pub const SECONDS_LEFT: &str = reading::SECONDS_LEFT;
 /// How long before expiry warnings begin: enough time to order another certificate.
-const WARNING_S: u64 = 14 * 86_400;
+const EXPIRY_WARNING_S: u64 = 14 * 86_400;
 
 /// The certificate's two files. `private` holds the chain and the key, for root and `group`. `public` holds only the
 /// chain, from which the agent reads the expiry. Chain and key share a file, so that a server never starts with the key
@@ -32,12 +32,12 @@ pub fn files(
 }
 
 pub fn alert(seconds_left: &Metric) -> AlertRule {
-    let expression = format!("{} < {WARNING_S}", seconds_left.name);
+    let expression = format!("{} < {EXPIRY_WARNING_S}", seconds_left.name);
     AlertRule { name: "certificate", expression, hold_s: 60, critical: false }
 }
 
 /// Adds the date to `remark` if the certificate expires soon. It is only a remark, because no run could renew it.
 pub fn expiry_note(report: &ProbeReport, remark: Note) -> Option<Note> {
     let left_s: u64 = report.number(SECONDS_LEFT)?;
-    (left_s < WARNING_S).then_some(remark.with("until", report.text(reading::EXPIRY_DATE)?))
+    (left_s < EXPIRY_WARNING_S).then_some(remark.with("until", report.text(reading::EXPIRY_DATE)?))
 }

@@ -19,7 +19,7 @@ use crate::platform::installer;
 use crate::reach::{self, external_balancer, published};
 use crate::registry::servers;
 use crate::shared::agent_config::{self, Config};
-use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
+use crate::shared::credentials::{self, AGENT_CERTIFICATE_DIR, agent_certificate};
 use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
 use crate::shared::units::AGENT as UNIT;
 use crate::shared::{Catalog, directory, memo, placement, plain_file, probe, render, services};
@@ -70,10 +70,10 @@ impl Component for Agent {
         binary_triggers.extend(watchdog.is_some().then(watchdog::restart_trigger));
         let mut resources = vec![
             Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
-            directory(AGENT_CERTIFICATES, "root", credentials::AGENT_ACCOUNT, 0o750),
+            directory(AGENT_CERTIFICATE_DIR, "root", credentials::AGENT_ACCOUNT, 0o750),
             Resource::Certificate(credentials::certificate(
                 at,
-                (AGENT_CERTIFICATES, "agent"),
+                (AGENT_CERTIFICATE_DIR, "agent"),
                 credentials::AGENT_ACCOUNT,
                 format!("agent.{}.{}", at.host.name, at.cluster.name),
                 restart(),
@@ -187,7 +187,7 @@ impl Monitoring for Agent {
         // Any probe warning makes `status` report a degraded cluster. A missing Galera member has alerts of its own.
         let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP_CODE);
         let mut rules = vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }];
-        if cluster.hosts.len() >= network::SMALLEST_GROUP {
+        if cluster.hosts.len() >= network::MIN_GROUP_SIZE {
             let expression = "quorate_network_impaired == 1".to_owned();
             rules.push(AlertRule { name: "network-impaired", expression, hold_s: 30, critical: false });
         }

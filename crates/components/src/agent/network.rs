@@ -12,9 +12,9 @@ use crate::shared::{Catalog, ids, memo};
 const SENSITIVE_COMPONENTS: [&str; 7] =
     [ids::GALERA, ids::ARBITRATOR, ids::REPLICATION, ids::ETCD, ids::KUBE_ETCD, ids::VIP, ids::GLUSTERFS];
 /// The minimum number of hosts in a group: attributing a fault to a host requires two other hosts.
-pub(super) const SMALLEST_GROUP: usize = 3;
+pub(super) const MIN_GROUP_SIZE: usize = 3;
 /// The maximum number of hosts in a group. It bounds each agent's cost and the size of its report.
-const LARGEST_GROUP: usize = 12;
+const MAX_GROUP_SIZE: usize = 12;
 
 /// The other agents in a host's group; empty if the host is not measured.
 pub(super) fn peers(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeMap<String, SocketAddr> {
@@ -31,7 +31,7 @@ fn measured_agents(catalog: Catalog, cluster: &Cluster) -> Vec<(String, SocketAd
     let mut measured = Vec::new();
     for (host, is_member) in members.chain(cluster.hosts.iter().map(|host| (host, false))) {
         let agent = (host.name.to_string(), SocketAddr::new(host.address, AGENT_PORT));
-        if (is_member || measured.len() < SMALLEST_GROUP) && !measured.contains(&agent) {
+        if (is_member || measured.len() < MIN_GROUP_SIZE) && !measured.contains(&agent) {
             measured.push(agent);
         }
     }
@@ -40,7 +40,7 @@ fn measured_agents(catalog: Catalog, cluster: &Cluster) -> Vec<(String, SocketAd
 
 /// Splits the hosts into groups of nearly equal size.
 fn groups<T>(hosts: &[T]) -> impl Iterator<Item = &[T]> {
-    let count = hosts.len().div_ceil(LARGEST_GROUP);
+    let count = hosts.len().div_ceil(MAX_GROUP_SIZE);
     let start = move |index: usize| (index * hosts.len()).div_ceil(count);
     (0..count).filter_map(move |index| hosts.get(start(index)..start(index + 1)))
 }
@@ -51,10 +51,10 @@ mod tests {
 
     #[test]
     fn every_host_is_in_one_measurement_group_of_bounded_size() {
-        for count in SMALLEST_GROUP..200 {
+        for count in MIN_GROUP_SIZE..200 {
             let hosts = Vec::from_iter(0..count);
             assert!(groups(&hosts).flatten().eq(&hosts));
-            assert!(groups(&hosts).all(|group| (SMALLEST_GROUP..=LARGEST_GROUP).contains(&group.len())));
+            assert!(groups(&hosts).all(|group| (MIN_GROUP_SIZE..=MAX_GROUP_SIZE).contains(&group.len())));
         }
     }
 }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use minijinja::context;
 use model::{BackupDestination, Cluster, Host};
-use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Retention};
+use wire::backup::{BackupConfig, BackupTarget, CONFIG_PATH, CREDENTIALS_PATH, Retention};
 use wire::{FactQuery, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::placement::{self, control_plane_backup_hosts, local_backup_dir, settings};
@@ -75,8 +75,8 @@ pub(super) fn target_config(at: HostFacts<'_>) -> [Resource; 3] {
     [
         directory(DIRECTORY, "root", "root", 0o700),
         // The operator owns and mounts the backup directory. Quorate manages only its contents.
-        Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None },
-        plain_file(CONFIG, configuration(at).unwrap_or_default(), vec![]),
+        Resource::BackupCredentials { path: CREDENTIALS_PATH.into(), credentials: None },
+        plain_file(CONFIG_PATH, configuration(at).unwrap_or_default(), vec![]),
     ]
 }
 

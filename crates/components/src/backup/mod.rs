@@ -11,7 +11,7 @@ pub(crate) mod snapshots;
 use std::path::Path;
 
 use model::{Backup as Settings, Cluster, Host};
-use wire::backup::STATUS;
+use wire::backup::STATUS_PATH;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
@@ -110,7 +110,7 @@ fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
         component: ID.to_owned(),
         name: "fresh".to_owned(),
         kind: ProbeKind::Backup {
-            status: STATUS.into(),
+            status: STATUS_PATH.into(),
             interval_s: settings.schedule.interval_s(),
             directory: cluster_backup_dir(cluster),
             binlogs_every_s: Some(u64::from(settings.binlog_every) * 60),

@@ -28,7 +28,7 @@ const UNIT: &str = "quorate-console.service";
 const ACCOUNT: &str = "quorate-console";
 const DIRECTORY: &str = "/etc/quorate/console";
 const CONFIGURATION: &str = "/etc/quorate/console/config.json";
-pub const PASSWORD: &str = "/etc/quorate/console/password";
+pub const PASSWORD_FILE: &str = "/etc/quorate/console/password";
 /// The certificate with which the console authenticates to agents. It is also served to browsers, unless the operator
 /// supplies a certificate.
 pub const CERTIFICATE: &str = "/etc/quorate/console/console.crt";
@@ -41,7 +41,7 @@ pub const SITE_CHAIN: &str = "/etc/quorate/console-site-public.pem";
 /// Agents recognise a console's certificate by this prefix of its common name.
 pub const COMMON_NAME_PREFIX: &str = "console.";
 
-const SITE_SECONDS_LEFT: Metric = Metric {
+const SITE_EXPIRY_METRIC: Metric = Metric {
     name: "quorate_console_certificate_seconds",
     help: "Seconds until the user-provided certificate of this web console expires.",
     reading: site_certificate::SECONDS_LEFT,
@@ -110,7 +110,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     // agent. Instead, the server restarts itself when the binary changes.
     order: Order { after: &[ids::IDENTITY, ids::AGENT], ..Order::ANY },
     processes: &["quorate"],
-    metrics: &[SITE_SECONDS_LEFT],
+    metrics: &[SITE_EXPIRY_METRIC],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -135,7 +135,7 @@ impl Component for Console {
             // The agent reads the certificate to report its expiry.
             directory(DIRECTORY, "root", "root", 0o755),
             Resource::Certificate(Certificate { subjects, serves_only: true, ..certificate }),
-            secret_resource(PASSWORD, ACCOUNT, 0o640, model::Console::PASSWORD, vec![], restart()),
+            secret_resource(PASSWORD_FILE, ACCOUNT, 0o640, model::Console::PASSWORD_SECRET, vec![], restart()),
         ];
         if let Some(site) = at.cluster.console_certificate() {
             resources.extend(site_certificate::files(site, (SITE_CERTIFICATE, SITE_CHAIN), Some(ACCOUNT), restart()));
@@ -150,7 +150,7 @@ impl Component for Console {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        cluster.console.iter().map(|_| model::Console::PASSWORD).collect()
+        cluster.console.iter().map(|_| model::Console::PASSWORD_SECRET).collect()
     }
 }
 
@@ -208,7 +208,7 @@ impl Monitoring for Console {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\",name=\"runs\"}} == 0");
         let rule = AlertRule { name: "down", expression, hold_s: 120, critical: false };
-        let expiry = cluster.console_certificate().map(|_| site_certificate::alert(&SITE_SECONDS_LEFT));
+        let expiry = cluster.console_certificate().map(|_| site_certificate::alert(&SITE_EXPIRY_METRIC));
         cluster.console.as_ref().map(|_| rule).into_iter().chain(expiry).collect()
     }
 

@@ -4,7 +4,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{AccountGrant, Cluster, DatabaseMode, Engines, Host};
-use wire::reach::{Candidate, ElectionGroup};
+use wire::reachability::{Candidate, ElectionGroup};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, UnitEffect};
 
@@ -19,7 +19,7 @@ pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation unit. It is disabled, because a member must bind the port itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
-pub const DATA_DIR: &str = model::reserved::DATABASE_DATA;
+pub const DATA_DIR: &str = model::reserved::DATABASE_DATA_DIR;
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 /// The default option files, in the order in which the server reads them.
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];

@@ -2,7 +2,7 @@
 //! mixes two meanings in one column. Only `database.timeZone` changes the zone of an existing member.
 
 use model::HostName;
-use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
+use wire::database::time_zone::{DROP_IN, OFFSETS, TZ_SETTING_PREFIX, Zone, ZoneFacts, needs_file};
 use wire::{Note, UnitEffect, UnitTrigger, query};
 
 use super::server::{DROP_IN_DIR, UNIT};
@@ -54,8 +54,9 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
         }
         // Recording the zone that a server already has needs no restart.
         let restart = (zone != current).then(|| UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart });
-        let content =
-            format!("# Written by Quorate. Set database.timeZone to change it.\n[Service]\n{SETTING}{zone}\n");
+        let content = format!(
+            "# Written by Quorate. Set database.timeZone to change it.\n[Service]\n{TZ_SETTING_PREFIX}{zone}\n"
+        );
         let files =
             [directory(DROP_IN_DIR, "root", "root", 0o755), plain_file(DROP_IN, content, Vec::from_iter(restart))];
         agreement.resources.extend(files.map(|file| (component.id(), host.clone(), file)));

@@ -5,7 +5,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note, Resource};
 
 use super::instance::Etcd;
-use super::split::{self, MemberList};
+use super::split_brain::{self, MemberList};
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
@@ -47,15 +47,17 @@ impl<'a> Group<'a> {
         let members = etcd.members(view.cluster);
         let listed = |host: &Host| view.fact(&host.name, &etcd.members_query(view.cluster, host))?.as_deref().ok();
         let lists: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
-        let working = split::with_quorum(&lists);
+        let working = split_brain::with_quorum(&lists);
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
         let surviving = chosen.or(working.first());
         let known = surviving.or(lists.first()).map(|(_, known)| *known);
         let is_other_cluster =
-            |(_, own): &&MemberList<'_>| surviving.is_some_and(|(_, known)| !split::is_same_cluster(own, known));
+            |(_, own): &&MemberList<'_>| surviving.is_some_and(|(_, known)| !split_brain::is_same_cluster(own, known));
         let rival = working.iter().find(is_other_cluster).filter(|_| chosen.is_none());
-        let split =
-            working.first().zip(rival).map(|((one, _), (other, _))| split::split_brain_note(&one.name, &other.name));
+        let split = working
+            .first()
+            .zip(rival)
+            .map(|((one, _), (other, _))| split_brain::split_brain_note(&one.name, &other.name));
         let in_other_cluster: Vec<_> = lists.iter().filter(is_other_cluster).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)

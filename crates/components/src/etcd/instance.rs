@@ -4,7 +4,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
-use model::reserved::{ETCD_DATA, KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
+use model::reserved::{ETCD_DATA_DIRS, KUBE_ETCD_DATA_DIR, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
 use wire::facts::EtcdMember;
 use wire::kubernetes::ETCD_CERTIFICATES;
@@ -29,7 +29,7 @@ pub(crate) const PACKAGES: &[Package] = &[
 
 /// The value of `ETCD_UNSUPPORTED_ARCH`, if etcd 3.4 needs one. Only the server and the proxy check it, not etcdctl.
 pub(crate) fn unsupported_arch(architecture: Architecture) -> Option<&'static str> {
-    (architecture == Architecture::Aarch64).then(|| architecture.debian())
+    (architecture == Architecture::Aarch64).then(|| architecture.debian_name())
 }
 
 pub(super) const UNIT: &str = crate::shared::units::ETCD;
@@ -37,7 +37,7 @@ pub(super) const KUBERNETES_UNIT: &str = crate::shared::units::KUBE_ETCD;
 /// The units of the cluster's own etcd and of Kubernetes' etcd.
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
 pub const ENV_FILE: &str = "/etc/quorate/etcd/etcd.env";
-const CERTIFICATES: &str = "/etc/quorate/etcd";
+const CERTIFICATE_DIR: &str = "/etc/quorate/etcd";
 const BOOTSTRAP_ENV_FILE: &str = "/run/quorate/etcd-bootstrap.env";
 /// While this file exists, the member serves only local clients, even after a crash or a reboot.
 pub const LOCAL_ONLY_FILE: &str = "/var/lib/quorate/etcd-secluded.env";
@@ -89,11 +89,11 @@ impl Etcd {
     }
 
     pub(crate) fn certificate_dir(self) -> &'static str {
-        if self.is_own() { CERTIFICATES } else { ETCD_CERTIFICATES }
+        if self.is_own() { CERTIFICATE_DIR } else { ETCD_CERTIFICATES }
     }
 
     pub(super) fn data_dir(self, cluster: &Cluster) -> &'static str {
-        if self.is_own() { data_dir(cluster) } else { KUBE_ETCD_DATA }
+        if self.is_own() { data_dir(cluster) } else { KUBE_ETCD_DATA_DIR }
     }
 
     /// The client port and the peer port.
@@ -168,5 +168,5 @@ impl Etcd {
 /// The data directory of the cluster's own etcd. A non-default client port implies another etcd on the host, so the
 /// directory differs too. Neither can change later.
 pub fn data_dir(cluster: &Cluster) -> &'static str {
-    ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
+    ETCD_DATA_DIRS[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }

@@ -25,7 +25,7 @@ pub struct LocalMember {
     pub peers: Vec<SocketAddr>,
     pub damage_marker: PathBuf,
     /// The environment file that enables etcd's initial corruption check.
-    pub initial_check: PathBuf,
+    pub initial_check_file: PathBuf,
 }
 
 impl LocalMember {
@@ -42,13 +42,13 @@ impl LocalMember {
             access: etcd.access(&[own]),
             peers: members.map(|peer| SocketAddr::new(peer.ip(), own.port())).filter(|peer| *peer != own).collect(),
             damage_marker: Path::new(value("ETCD_DATA_DIR=")?).join(DAMAGE_MARKER),
-            initial_check: etcd.initial_check().into(),
+            initial_check_file: etcd.initial_check_file().into(),
         })
     }
 }
 
 impl Etcd {
-    fn initial_check(self) -> String {
+    fn initial_check_file(self) -> String {
         format!("/run/quorate/{}-initial-check.env", self.id())
     }
 
@@ -71,7 +71,7 @@ impl Etcd {
         let monitor = format!("quorate-{}-integrity.service", self.id());
         let values = context! {
             program => wire::PROGRAM, unit => self.unit(), monitor => monitor.as_str(),
-            marker => self.damage_marker(cluster), initial_check => self.initial_check(),
+            marker => self.damage_marker(cluster), initial_check => self.initial_check_file(),
         };
         [
             (monitor, include_str!("integrity.service.j2")),

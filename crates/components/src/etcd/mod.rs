@@ -6,16 +6,16 @@ pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
 pub(crate) mod relocation;
-mod split;
+mod split_brain;
 mod version;
 
 use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
-use model::reserved::{ETCD_DATA, KUBE_ETCD_DATA};
+use model::reserved::{ETCD_DATA_DIRS, KUBE_ETCD_DATA_DIR};
 use model::{Cluster, Host, HostName, Owner};
 use wire::engines::Image;
-use wire::relocation::HostMove;
+use wire::host_move::HostMove;
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger};
 
@@ -42,17 +42,17 @@ const JOIN_TIMEOUT_S: u64 = 1000;
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     metrics: &[alarms::FULL, alarms::CORRUPT],
-    data_directories: &ETCD_DATA,
+    data_directories: &ETCD_DATA_DIRS,
     ..base_descriptor(ID, instance::UNIT, false)
 };
 
 // The agent has no certificate for Kubernetes' etcd, so it cannot read those alarms.
 const KUBERNETES_DESCRIPTOR: Descriptor =
-    Descriptor { data_directories: &[KUBE_ETCD_DATA], ..base_descriptor(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
+    Descriptor { data_directories: &[KUBE_ETCD_DATA_DIR], ..base_descriptor(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
 
 const fn base_descriptor(id: &'static str, unit: &'static str, needs_bundle: bool) -> Descriptor {
     // etcd's upgrade guide requires this patch release before 3.6.
-    let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 32)] };
+    let steps = UpgradePath::OneMinor { min_patch_versions: &[(3, 5, 32)] };
     Descriptor {
         // Older versions serve the gRPC gateway at `/v3beta`, which the client does not use.
         engine: Some(Engine {
@@ -347,7 +347,7 @@ impl Monitoring for EtcdCluster {
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let label = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::for_kube_etcd(&note) });
-        split::detect_split(self.etcd.id(), reports).map(label).into_iter().collect()
+        split_brain::detect_split(self.etcd.id(), reports).map(label).into_iter().collect()
     }
 }
 
@@ -382,7 +382,7 @@ pub fn agent_access(endpoints: &[SocketAddr]) -> EtcdAccess {
 /// The local member's data directory, from the contents of its [`instance::ENV_FILE`].
 pub fn local_data_dir(settings: &str) -> &'static str {
     let configured = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
-    ETCD_DATA.into_iter().find(|directory| Some(*directory) == configured).unwrap_or(ETCD_DATA[0])
+    ETCD_DATA_DIRS.into_iter().find(|directory| Some(*directory) == configured).unwrap_or(ETCD_DATA_DIRS[0])
 }
 
 /// The note that an unfinished restore limits the member to local clients, from its [`instance::ENV_FILE`].

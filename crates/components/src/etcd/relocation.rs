@@ -8,7 +8,7 @@
 use std::net::SocketAddr;
 
 use model::Host;
-use wire::relocation::HostMove;
+use wire::host_move::HostMove;
 use wire::{EtcdChange, Note, Resource};
 
 use super::instance::Etcd;

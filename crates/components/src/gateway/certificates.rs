@@ -8,7 +8,7 @@ use super::placement;
 use crate::component::{AlertRule, HostFacts, Metric};
 use crate::shared::{addresses, credentials, directory, site_certificate};
 
-pub(super) const EXPIRY: Metric = Metric {
+pub(super) const EXPIRY_METRIC: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",
     help: "Seconds until the user-provided certificate on this gateway expires.",
     reading: site_certificate::SECONDS_LEFT,
@@ -39,7 +39,7 @@ pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
 }
 
 pub(super) fn alert_rule(cluster: &Cluster) -> Option<AlertRule> {
-    cluster.endpoints.iter().any(has_site_certificate).then(|| site_certificate::alert(&EXPIRY))
+    cluster.endpoints.iter().any(has_site_certificate).then(|| site_certificate::alert(&EXPIRY_METRIC))
 }
 
 pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {

@@ -29,12 +29,12 @@ const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
         after: &[ids::KERNEL],
         // Routes change after the services, so that a rolled-back service keeps its routes.
-        after_replacing: &[ids::SERVICE],
+        after_upgrade_of: &[ids::SERVICE],
         before: &[ids::VIP],
         ..Order::ANY
     },
     processes: &["nginx", "haproxy"],
-    metrics: &[certificates::EXPIRY],
+    metrics: &[certificates::EXPIRY_METRIC],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 

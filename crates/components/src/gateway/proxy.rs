@@ -22,9 +22,9 @@ pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 pub const HEALTH_PATH: &str = "/.quorate/healthz";
 
 /// gRPC's content types, without gRPC-Web, which is ordinary HTTP.
-const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]|$) }";
+const GRPC_CONDITION: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]|$) }";
 /// The name suffix of a backend that only checks the TLS of another backend's servers.
-const TLS_CHECK: &str = ".tls";
+const TLS_CHECK_SUFFIX: &str = ".tls";
 
 /// The ports at the host's own address, each with the endpoint served there. If endpoints share a port, the first one
 /// without a virtual IP wins, or else the first one.
@@ -91,8 +91,8 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
 
 /// Whether a gateway reports that the backend of a service's route has no server. `route` counts from 1.
 pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service, route: usize) -> bool {
-    let mut empty = report.list(wire::EMPTY);
-    empty.any(|backend| backend.strip_suffix(TLS_CHECK).unwrap_or(backend) == backend_name(service, route))
+    let mut empty = report.list(wire::EMPTY_BACKENDS);
+    empty.any(|backend| backend.strip_suffix(TLS_CHECK_SUFFIX).unwrap_or(backend) == backend_name(service, route))
 }
 
 fn backend_name(service: &Service, route: usize) -> String {
@@ -118,7 +118,7 @@ fn backend_rules(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
                 Some(suffix) => format!(" {{ var(txn.host) -m end {suffix} }}"),
                 None => format!(" {{ var(txn.host) -m str {name} }}"),
             };
-            let (host, path) = (if grpc { host + IS_GRPC } else { host }, &route.path);
+            let (host, path) = (if grpc { host + GRPC_CONDITION } else { host }, &route.path);
             let when = match path.as_str() {
                 "" => host,
                 _ => format!("{host} {{ path {path} }} ||{host} {{ path_beg {path}/ }}"),
@@ -194,7 +194,7 @@ fn backend(at: HostFacts<'_>, name: &str, service: &Service, route: &Route) -> V
     };
     context! {
         name, service => service.name.as_str(), servers, balance, tcp => route.protocol == Protocol::Tcp,
-        grpc => route.protocol == Protocol::Grpc, tls, tls_check => TLS_CHECK,
+        grpc => route.protocol == Protocol::Grpc, tls, tls_check => TLS_CHECK_SUFFIX,
         timeout => route.timeout_s, most => route.max_body_mib.map(|mib| u64::from(mib) << 20),
     }
 }

@@ -14,7 +14,7 @@ declare_component!(Identity, DESCRIPTOR, [Monitoring]);
 /// The directory of the host's certificate, for root's use only.
 pub const DIR: &str = "/etc/quorate/pki";
 
-const SECONDS_LEFT: Metric = Metric {
+const EXPIRY_METRIC: Metric = Metric {
     name: "quorate_certificate_seconds_left",
     help: "Seconds until the earliest expiry of a cluster certificate on this host.",
     reading: reading::SECONDS_LEFT,
@@ -26,7 +26,7 @@ const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order { prepares_host: true, ..Order::ANY },
-    metrics: &[SECONDS_LEFT],
+    metrics: &[EXPIRY_METRIC],
     ..Descriptor::stateless(ID, Rollout::NonDisruptive)
 };
 
@@ -72,14 +72,14 @@ impl Monitoring for Identity {
     }
 
     fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
-        let expression = format!("{} < {EXPIRY_WARNING_S}", SECONDS_LEFT.name);
+        let expression = format!("{} < {EXPIRY_WARNING_S}", EXPIRY_METRIC.name);
         vec![AlertRule { name: "certificate", expression, hold_s: 60, critical: false }]
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
             let readings = &reports.iter().find(|report| report.component == ID)?.readings;
-            let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
+            let left_s: u64 = readings.get(EXPIRY_METRIC.reading)?.parse().ok()?;
             let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get(reading::PATH)?);
             (1..EXPIRY_WARNING_S)
                 .contains(&left_s)

@@ -7,7 +7,7 @@ use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, NodeOperation};
 use wire::{FactQuery, FirewallRule, Note, Probe, ProbeKind};
 
-use super::nodes::{delegated, reachable_nodes, roles, work_resource};
+use super::nodes::{delegated, operation_resource, reachable_nodes, roles};
 use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
 use crate::component::*;
 use crate::platform::{installer, preflight, registry};
@@ -93,12 +93,12 @@ impl Membership for Addons {
         ];
         // Labels and taints precede the first pod, and manifests may depend on everything else.
         let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
-        membership.after_start.insert(executor.name.clone(), work.map(work_resource).collect());
+        membership.after_start.insert(executor.name.clone(), work.map(operation_resource).collect());
         let additional =
             cluster.control_plane_nodes().into_iter().filter(|host| joining::follows_initial_member(view, host));
         membership
             .after_start
-            .extend(additional.map(|host| (host.name.clone(), vec![work_resource(NodeOperation::Joined)])));
+            .extend(additional.map(|host| (host.name.clone(), vec![operation_resource(NodeOperation::Joined)])));
         membership
     }
 }
@@ -123,11 +123,11 @@ impl Monitoring for Addons {
         self.probes(cluster, host).into_iter().chain(dns).chain(network).map(|probe| (None, delegated(probe))).collect()
     }
 
-    fn survey(&self, cluster: &Cluster) -> Option<Survey> {
-        pod_network::survey(cluster)
+    fn survey(&self, cluster: &Cluster) -> Option<NetworkCheck> {
+        pod_network::network_check(cluster)
     }
 
-    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
+    fn status_remark(&self, reports: &ReportByHost) -> Option<Note> {
         pod_network::unchecked_nodes_note(reports)
     }
 

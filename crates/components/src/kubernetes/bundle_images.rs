@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use model::Cluster;
 use wire::Note;
-use wire::registry::CHARTS;
+use wire::registry::CHARTS_PREFIX;
 
 use crate::registry::{repository_prefix, service};
 
@@ -16,7 +16,7 @@ pub fn unmirrored_registries<'i>(cluster: &Cluster, images: impl Iterator<Item =
     let mirrored = bootstrap.mirrors.iter().chain(points_to_pair.map(|(registry, _)| registry)).chain([&pair]);
     let mirrored: BTreeSet<_> = mirrored.map(String::as_str).map(repository_prefix).collect();
     let folders: BTreeSet<_> =
-        images.filter(|name| !name.starts_with(CHARTS)).filter_map(|name| name.split('/').next()).collect();
+        images.filter(|name| !name.starts_with(CHARTS_PREFIX)).filter_map(|name| name.split('/').next()).collect();
     let missing: Vec<_> = folders.into_iter().filter(|name| !mirrored.contains(*name)).map(registry_of).collect();
     (!missing.is_empty()).then(|| Note::new("kubernetes-bundle-unmirrored").with("registries", missing.join(", ")))
 }

@@ -6,19 +6,19 @@ use model::{Cluster, EndpointKind, Host, HostName};
 use wire::encryption::KEYRING;
 use wire::kubernetes::{
     CA_STEMS, Check, ETCD_CA, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, FORMER_CAS, FRONT_PROXY_CA, KUBELET,
-    NodeOperation, PAUSE, PKI, TOKEN_SIGNING_KEYS, minor, secret_name,
+    NodeOperation, PAUSE_IMAGE, PKI, TOKEN_SIGNING_KEYS, minor, secret_name,
 };
 use wire::maintenance::Drain;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code, reading};
 
-use super::authorities::{self, replace};
-use super::nodes::{contains_host, pki_file, reachable_nodes, work_resource};
+use super::authorities::{self, rotation};
+use super::nodes::{contains_host, operation_resource, pki_file, reachable_nodes};
 use super::{configuration, encryption, failover, joining, kubelet_certificates, skew};
 use crate::backup::placement;
 use crate::component::ca::ComponentCas;
 use crate::component::*;
 use crate::etcd::instance::Etcd;
-use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
+use crate::shared::ids::{self, KUBE_ETCD, KUBERNETES as ID};
 use crate::shared::{directory, probe, running_unit};
 
 pub struct ControlPlaneNodes;
@@ -26,22 +26,22 @@ declare_component!(ControlPlaneNodes, DESCRIPTOR, [Preflight, Membership, Disrup
 
 /// The components that run alongside the API server, with the loopback ports of their health endpoints.
 pub const HEALTH_PORTS: [(&str, u16); 2] = [
-    ("kube-controller-manager", model::Kubernetes::CONTROLLERS_PORT),
+    ("kube-controller-manager", model::Kubernetes::CONTROLLER_MANAGER_PORT),
     ("kube-scheduler", model::Kubernetes::SCHEDULER_PORT),
 ];
-const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
-const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
-const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
+const EXPIRY_METRIC: &str = "quorate_kubernetes_certificate_seconds_left";
+const ETCD_SIZE_METRIC: &str = "quorate_kubernetes_etcd_size_bytes";
+const ETCD_QUOTA_METRIC: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// The local etcd member's address that needs no client certificate.
 const LOCAL_ETCD_MEMBER: SocketAddr =
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::reserved::KUBE_ETCD_PORTS[2]);
-pub(super) const OWN_AUTHORITIES: ComponentCas = ComponentCas {
+pub(super) const KUBERNETES_CAS: ComponentCas = ComponentCas {
     names: &CA_STEMS,
-    generate_missing: authorities::complete,
+    generate_missing: authorities::ensure_cas,
     certificate: |secrets, stem| Some(authorities::authority(secrets, stem)?.certificate),
     issue: authorities::issue_for,
-    exposed_to: replace::known_to,
-    advance: replace::advance,
+    exposed_to: rotation::known_to,
+    advance: rotation::advance,
     rotation_refusal: |name| {
         name.starts_with(&secret_name("")).then(|| Note::new("kubernetes-secret-stays").with("name", name))
     },
@@ -62,7 +62,7 @@ fn health_probes() -> [Probe; 2] {
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order {
-        after: &[ids::CONTAINERD, ids::KUBE_BALANCER, OF_KUBERNETES, ids::ETCD],
+        after: &[ids::CONTAINERD, ids::KUBE_BALANCER, KUBE_ETCD, ids::ETCD],
         // If any node cannot get the release, no control plane node is disrupted.
         after_everywhere: &[ids::CONTAINERD],
         after_configuring: &[ids::KUBELET],
@@ -72,14 +72,14 @@ const DESCRIPTOR: Descriptor = Descriptor {
     processes: &["kube-apiserver", "kube-controller", "kube-scheduler"],
     metrics: &[
         Metric {
-            name: SECONDS_LEFT,
+            name: EXPIRY_METRIC,
             help: "Seconds until the API server certificate expires.",
             reading: reading::SECONDS_LEFT,
         },
-        Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
-        Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
+        Metric { name: ETCD_SIZE_METRIC, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
+        Metric { name: ETCD_QUOTA_METRIC, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
     ],
-    cas: Some(OWN_AUTHORITIES),
+    cas: Some(KUBERNETES_CAS),
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -136,7 +136,7 @@ impl Membership for ControlPlaneNodes {
         let mut last_new = None;
         let timing = failover::timing(view, kubernetes);
         membership.remarks.extend(failover::remark(view, timing));
-        membership.remarks.extend(failover::unfenced_in_plan(view, timing));
+        membership.remarks.extend(failover::unfenced_volumes_plan_note(view, timing));
         for (host, node_facts) in reachable_nodes(view, cluster.control_plane_nodes()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = HostFacts { cluster, host, facts };
@@ -156,9 +156,9 @@ impl Membership for ControlPlaneNodes {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = joining::registration(view, host).into_iter().chain([running_unit(KUBELET)]);
                 let work = if joining::follows_initial_member(view, host) {
-                    work_resource(NodeOperation::Join { master: node })
+                    operation_resource(NodeOperation::Join { master: node })
                 } else {
-                    work_resource(NodeOperation::Master {
+                    operation_resource(NodeOperation::Master {
                         master: node,
                         restarts: node_facts.master.is_some(),
                         write_key,
@@ -192,7 +192,7 @@ impl Membership for ControlPlaneNodes {
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         contains_host(&cluster.nodes(), leaving)
-            .then(|| work_resource(NodeOperation::Leave { node: leaving.to_string() }))
+            .then(|| operation_resource(NodeOperation::Leave { node: leaving.to_string() }))
             .into_iter()
             .collect()
     }
@@ -253,7 +253,7 @@ impl Monitoring for ControlPlaneNodes {
     /// for the scheduler's election or for a pod.
     fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
         let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
-        let image = format!("{}/{PAUSE}", kubernetes.image_repository);
+        let image = format!("{}/{PAUSE_IMAGE}", kubernetes.image_repository);
         let checks = [("pod", Check::Schedules { image }), ("dns", Check::Resolves)];
         let volumes = kubernetes.storage_class.clone().map(|class| ("volumes", Check::Binds { class }));
         checks
@@ -264,15 +264,19 @@ impl Monitoring for ControlPlaneNodes {
             .collect()
     }
 
-    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
-        failover::eviction_withheld_note(reports).or_else(|| failover::unfenced_in_status(reports))
+    fn status_remark(&self, reports: &ReportByHost) -> Option<Note> {
+        failover::eviction_withheld_note(reports).or_else(|| failover::unfenced_volumes_status_note(reports))
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let warning = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
         let rules = [
-            warning("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
-            warning("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_QUOTA_WARNING_PERCENT}"), 60),
+            warning("certificate", format!("{EXPIRY_METRIC} < {}", 60 * 86_400), 3600),
+            warning(
+                "quota",
+                format!("{ETCD_SIZE_METRIC} * 100 >= {ETCD_QUOTA_METRIC} * {ETCD_QUOTA_WARNING_PERCENT}"),
+                60,
+            ),
         ];
         rules.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

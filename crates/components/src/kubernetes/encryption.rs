@@ -7,7 +7,7 @@
 use model::{Cluster, Host};
 use secret::Secret;
 use wire::Note;
-use wire::encryption::{FLAG, KEYRING, Keyring, WriteKey};
+use wire::encryption::{API_SERVER_FLAG, KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{NodeFacts, NodeOperation, secret_name};
 use wire::state::ClusterSecrets;
 
@@ -28,7 +28,7 @@ fn store(secrets: &mut ClusterSecrets, keyring: &Keyring) {
 }
 
 /// Generates the first key, and adds those that a restored snapshot needs.
-pub(super) fn complete(secrets: &mut ClusterSecrets, supplied: &SuppliedSecrets) {
+pub(super) fn ensure_keys(secrets: &mut ClusterSecrets, supplied: &SuppliedSecrets) {
     if keyring(secrets).current().is_none() {
         add_key(secrets);
     }
@@ -124,8 +124,9 @@ pub(super) fn rewrite_secrets(view: ClusterFacts<'_>) -> Option<NodeOperation> {
 
 /// Announces the encryption phases that the run performs after the plan's listed steps.
 pub(super) fn remarks(view: ClusterFacts<'_>) -> Vec<Note> {
-    let migrates =
-        deployed_nodes(view).filter_map(|facts| facts.master.as_ref()).any(|node| !node.kubeadm.contains(FLAG));
+    let migrates = deployed_nodes(view)
+        .filter_map(|facts| facts.master.as_ref())
+        .any(|node| !node.kubeadm.contains(API_SERVER_FLAG));
     let is_pending = |facts: &NodeFacts| {
         let current = &facts.encryption.current;
         facts.encryption.writes != *current || facts.cluster.as_ref().is_some_and(|api| api.encrypted_with != *current)

@@ -6,7 +6,7 @@ use wire::kubernetes::{EVICTION_WITHHELD, FailoverTiming, UNFENCED_CLAIMS};
 use wire::registry::abbreviated_list;
 
 use super::nodes::reachable_nodes;
-use crate::component::{ClusterFacts, SurveyReports};
+use crate::component::{ClusterFacts, ReportByHost};
 
 /// The duration of a node's lease. Kubelets renew it four times per duration. The controller manager ignores the
 /// duration itself, so this does not change the timing of clusters that keep Kubernetes' defaults.
@@ -23,7 +23,7 @@ const OVERHEAD_S: u64 = 33;
 /// failover, so nodes that join later inherit it.
 pub(super) fn timing(view: ClusterFacts<'_>, kubernetes: &Kubernetes) -> FailoverTiming {
     let fast_by_default = deployed_timings(view).all(|timing| timing.fast_by_default);
-    let seconds = kubernetes.failover_s.or(fast_by_default.then_some(Kubernetes::FAILOVER_S));
+    let seconds = kubernetes.failover_s.or(fast_by_default.then_some(Kubernetes::DEFAULT_FAILOVER_S));
     FailoverTiming { seconds, fast_by_default }
 }
 
@@ -40,14 +40,14 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
 }
 
 /// Lists the volumes to which a faster failover could add a second writer.
-pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
+pub(super) fn unfenced_volumes_plan_note(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
     let api =
         reachable_nodes(view, view.cluster.control_plane_nodes()).find_map(|(_, facts)| facts.cluster.as_ref())?;
     (wanted.seconds.is_some() && !api.unfenced_claims.is_empty())
         .then(|| unfenced_claims_note(&abbreviated_list(&api.unfenced_claims)))
 }
 
-pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
+pub(super) fn unfenced_volumes_status_note(reports: &ReportByHost) -> Option<Note> {
     reports
         .values()
         .find_map(|report| report.readings.get(UNFENCED_CLAIMS))
@@ -55,7 +55,7 @@ pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
         .map(unfenced_claims_note)
 }
 
-pub(super) fn eviction_withheld_note(reports: &SurveyReports) -> Option<Note> {
+pub(super) fn eviction_withheld_note(reports: &ReportByHost) -> Option<Note> {
     let nodes = reports.values().find_map(|report| report.readings.get(EVICTION_WITHHELD))?;
     Some(Note::new("kubernetes-eviction-withheld").with("nodes", nodes))
 }
@@ -65,7 +65,7 @@ fn unfenced_claims_note(claims: &str) -> Note {
 }
 
 fn grace_s(seconds: u64) -> u64 {
-    (MIN_GRACE_S + seconds.saturating_sub(Kubernetes::FAILOVER_S) / 4).min(MAX_GRACE_S)
+    (MIN_GRACE_S + seconds.saturating_sub(Kubernetes::DEFAULT_FAILOVER_S) / 4).min(MAX_GRACE_S)
 }
 
 pub(super) fn api_server_flags(timing: FailoverTiming) -> Vec<(&'static str, String)> {
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn every_allowed_failover_time_covers_heartbeats_and_eviction() {
-        for seconds in Kubernetes::FAILOVER_S..=900 {
+        for seconds in Kubernetes::DEFAULT_FAILOVER_S..=900 {
             let flags = api_server_flags(FailoverTiming { seconds: Some(seconds), ..FAST });
             let toleration: u64 = flags[0].1.parse().unwrap();
             assert_eq!(OVERHEAD_S + grace_s(seconds) + toleration, seconds);

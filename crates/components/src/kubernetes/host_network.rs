@@ -14,14 +14,14 @@ pub const NETWORK_MANAGER_CONFIG: &str = "/etc/NetworkManager/conf.d/quorate-kub
 /// The MTU that the bridge plugin uses unless it is given one.
 const DEFAULT_MTU: u32 = 1500;
 
-pub(super) fn routes() -> Query<Option<String>> {
+pub(super) fn routes_query() -> Query<Option<String>> {
     query::file("/proc/net/route")
 }
 
 /// The MTU for pods, if the path to other nodes or to the default gateway needs a smaller one than the default. Pods do
 /// not get jumbo frames, because other networks rarely carry them.
 pub(super) fn pod_mtu(at: HostFacts<'_>) -> Option<u32> {
-    let outbound = at.fact(&routes()).and_then(|table| default_interface(table.as_ref()?));
+    let outbound = at.fact(&routes_query()).and_then(|table| default_interface(table.as_ref()?));
     let mtus = at.interface().into_iter().chain(outbound).filter_map(|name| at.facts.mtus.get(name).copied());
     mtus.min().filter(|mtu| *mtu < DEFAULT_MTU)
 }
@@ -36,13 +36,13 @@ fn default_interface(table: &str) -> Option<&str> {
 }
 
 /// Whether NetworkManager is installed.
-pub(super) fn network_manager() -> Query<bool> {
+pub(super) fn network_manager_query() -> Query<bool> {
     query::exists("/etc/NetworkManager/conf.d")
 }
 
 pub(super) fn resources(at: HostFacts<'_>) -> Vec<Resource> {
     let mut resources = kernel_settings(SYSCTL_FILE, include_str!("sysctl.conf"));
-    if at.fact(&network_manager()) == Some(&true) {
+    if at.fact(&network_manager_query()) == Some(&true) {
         resources.push(plain_file(NETWORK_MANAGER_CONFIG, include_str!("network-manager.conf").to_owned(), vec![]));
     }
     resources
@@ -58,7 +58,7 @@ mod tests {
     fn network_manager_is_configured_only_where_it_is_installed() {
         let cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
         for installed in [false, true] {
-            let answers = [(FactQuery::from(network_manager()).key(), Fact::Exists(installed))].into();
+            let answers = [(FactQuery::from(network_manager_query()).key(), Fact::Exists(installed))].into();
             let facts = Facts { answers, ..Facts::default() };
             let resources = resources(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &facts });
             assert_eq!(resources.iter().any(|it| it.key().ends_with(NETWORK_MANAGER_CONFIG)), installed);

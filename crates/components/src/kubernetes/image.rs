@@ -4,7 +4,7 @@
 //! paths. A loader cannot start it either, because runc and the shim re-execute themselves. So its binaries are linked
 //! to the image's libraries when the image is built (`image.sh`).
 
-use wire::engines::{CURRENT, Image, directory};
+use wire::engines::{CURRENT_LINK, Image, directory};
 
 use crate::component::Package;
 use crate::shared::units::CONTAINERD as UNIT;
@@ -38,12 +38,12 @@ pub(super) fn has_runtime(image: &Image) -> bool {
 /// The unit's `PATH`, in which the image's shim and runc precede the host's. A shim outlives its image, so the path
 /// contains no digest.
 pub(super) fn path_setting() -> String {
-    format!("Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:{}", host_path())
+    format!("Environment=PATH=/etc/containerd/quorate:{CURRENT_LINK}/usr/libexec/containerd:{}", host_path())
 }
 
 /// The host's search path. The image's iptables comes last, because the host's own selects the right kernel backend.
 pub(super) fn host_path() -> String {
-    format!("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables")
+    format!("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT_LINK}/usr/libexec/iptables")
 }
 
 fn settings(digest: &str) -> String {
@@ -55,5 +55,5 @@ fn settings(digest: &str) -> String {
 }
 
 pub(super) fn cni_plugin_dir() -> String {
-    format!("{CURRENT}/usr/libexec/cni")
+    format!("{CURRENT_LINK}/usr/libexec/cni")
 }

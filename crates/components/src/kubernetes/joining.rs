@@ -4,7 +4,7 @@ use model::{EndpointKind, Host};
 use wire::Resource;
 use wire::kubernetes::NodeOperation;
 
-use super::nodes::{reachable_nodes, roles, work_resource};
+use super::nodes::{operation_resource, reachable_nodes, roles};
 use super::{configuration, labels};
 use crate::component::ClusterFacts;
 
@@ -46,5 +46,5 @@ pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resour
     let (node, endpoint) = (host.name.to_string(), configuration::endpoint(view.cluster));
     let (roles, taints) = (roles(view.cluster, host), labels::desired_labels(view.cluster, host).taints);
     (new && (!roles.master || endpoint_serves(view)))
-        .then(|| work_resource(NodeOperation::Register { node, endpoint, roles, taints }))
+        .then(|| operation_resource(NodeOperation::Register { node, endpoint, roles, taints }))
 }

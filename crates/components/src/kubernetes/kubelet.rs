@@ -6,17 +6,17 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
+use wire::host_move::HostMove;
 use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, NodeOperation, PKI,
     RELEASES, minor,
 };
 use wire::registry::abbreviated_list;
-use wire::relocation::HostMove;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
-use super::nodes::{contains_host, pki_file_in, reachable_nodes, roles, work_resource};
-use super::{image, joining, kubelet_certificates, kubelet_settings, labels, relocation, runtime};
+use super::nodes::{contains_host, operation_resource, pki_file_in, reachable_nodes, roles};
+use super::{image, joining, kubelet_certificates, kubelet_settings, labels, readdress, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
 use crate::shared::{directory, images, probe, render, running_unit, trigger};
@@ -61,7 +61,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         ..Order::ANY
     },
     processes: &["kubelet"],
-    rolling_files: &[CONFIG_FILE],
+    files_installed_on_restart: &[CONFIG_FILE],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -142,7 +142,7 @@ impl Preflight for Kubelet {
     }
 
     fn relocation_refusal(&self, before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
-        relocation::refusal(before, after, moves)
+        readdress::refusal(before, after, moves)
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
@@ -152,7 +152,7 @@ impl Preflight for Kubelet {
 
 impl Membership for Kubelet {
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
-        Ok(relocation::plan(view, moves))
+        Ok(readdress::plan(view, moves))
     }
 
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
@@ -180,7 +180,7 @@ impl Membership for Kubelet {
                 && (workers.len() > 1 || !contains_host(&workers, &host.name));
             membership.after_start.insert(
                 host.name.clone(),
-                vec![work_resource(NodeOperation::Kubelet { version: kubernetes.version(), drain })],
+                vec![operation_resource(NodeOperation::Kubelet { version: kubernetes.version(), drain })],
             );
             // Finish a node that was left drained before draining another.
             if facts.switching {

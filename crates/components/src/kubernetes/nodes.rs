@@ -26,7 +26,7 @@ pub(super) fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
     }
 }
 
-pub(super) fn work_resource(work: NodeOperation) -> Resource {
+pub(super) fn operation_resource(work: NodeOperation) -> Resource {
     Resource::Kubernetes(work)
 }
 

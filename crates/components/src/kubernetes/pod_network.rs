@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, Cluster, HostName, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, NodeOperation, PAUSE, PEERS_REACHED, PEERS_UNREACHED};
+use wire::kubernetes::{
+    Check, DNS_UNANSWERED, NO_PROBE_POD, NodeOperation, PAUSE_IMAGE, PEERS_REACHED, PEERS_UNREACHED,
+};
 use wire::registry::abbreviated_list;
 use wire::{FirewallRule, Note, Probe, ProbeKind, Traffic};
 
-use crate::component::{Survey, SurveyReports, SurveyResult};
+use crate::component::{NetworkCheck, NetworkCheckResult, ReportByHost};
 use crate::shared::ids::KUBE_ADDONS;
 use crate::shared::probe;
 
@@ -43,7 +45,7 @@ pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::
 }
 
 pub(super) fn install_probe(kubernetes: &Kubernetes) -> NodeOperation {
-    NodeOperation::NetworkProbe { image: format!("{}/{PAUSE}", kubernetes.image_repository) }
+    NodeOperation::NetworkProbe { image: format!("{}/{PAUSE_IMAGE}", kubernetes.image_repository) }
 }
 
 pub(super) fn network_probe(kubernetes: &Kubernetes) -> Probe {
@@ -52,23 +54,23 @@ pub(super) fn network_probe(kubernetes: &Kubernetes) -> Probe {
     probe(KUBE_ADDONS, "network", ProbeKind::Kubernetes(check))
 }
 
-pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
+pub(super) fn network_check(cluster: &Cluster) -> Option<NetworkCheck> {
     let probe = network_probe(cluster.kubernetes.as_ref()?);
     let mut openings = firewall_rules(cluster);
     openings.retain(|opening| !matches!(opening.what, Traffic::PodsToHost(_)));
-    Some(Survey {
+    Some(NetworkCheck {
         name: "network",
         probe,
         evaluate,
         required_traffic: openings,
-        firewall_note: "kubernetes-pods-firewalled",
+        firewall_note_code: "kubernetes-pods-firewalled",
         capability: Capability::Workloads,
         providers: cluster.workers().iter().map(|host| host.name.clone()).collect(),
     })
 }
 
 /// Lists the ready nodes that have no probe pod.
-pub(super) fn unchecked_nodes_note(reports: &SurveyReports) -> Option<Note> {
+pub(super) fn unchecked_nodes_note(reports: &ReportByHost) -> Option<Note> {
     let without_pod = reports.iter().filter(|(_, report)| report.readings.contains_key(NO_PROBE_POD));
     let nodes: Vec<_> = without_pod.map(|(host, _)| host.to_string()).collect();
     (!nodes.is_empty()).then(|| Note::new("kubernetes-pods-unchecked").with("nodes", abbreviated_list(&nodes)))
@@ -83,7 +85,7 @@ struct Attempt<'r> {
 
 /// Attributes failed attempts to nodes. A node is isolated if all attempts from it, or all attempts to it, have failed.
 /// Those failures are not attributed to other nodes.
-fn evaluate(reports: &SurveyReports) -> SurveyResult {
+fn evaluate(reports: &ReportByHost) -> NetworkCheckResult {
     let checked: BTreeMap<&str, _> = reports
         .iter()
         .filter(|(_, report)| report.readings.contains_key(PEERS_REACHED))
@@ -105,7 +107,7 @@ fn evaluate(reports: &SurveyReports) -> SurveyResult {
         outgoing == Some(false) || incoming == Some(false)
     };
     let isolated: BTreeSet<&str> = checked.keys().copied().filter(is_isolated).collect();
-    let mut result = SurveyResult::default();
+    let mut result = NetworkCheckResult::default();
     for node in checked.keys().copied() {
         let connected = |reading| -> Vec<String> {
             listed(node, reading).into_iter().filter(|other| !isolated.contains(other)).map(str::to_owned).collect()
@@ -182,7 +184,7 @@ mod tests {
             let readings = BTreeMap::from([(reading.to_owned(), String::new())]);
             (HostName::from(node), ProbeReport { component, name, ok: true, note: None, readings, took_ms: 1 })
         };
-        let mut reports = SurveyReports::from([("a", PEERS_REACHED), ("b", NO_PROBE_POD)].map(report));
+        let mut reports = ReportByHost::from([("a", PEERS_REACHED), ("b", NO_PROBE_POD)].map(report));
         assert_eq!(unchecked_nodes_note(&reports).unwrap().args["nodes"], "b");
         assert_eq!(evaluate(&reports).hosts.len(), 1);
         reports.remove(&HostName::from("b"));
@@ -204,6 +206,6 @@ mod tests {
             ["", "179, 4240, 5473, 4789/udp, 8472/udp, pods (FORWARD), pods (INPUT), IP-in-IP"]
         );
         cluster.kubernetes = None;
-        assert!(firewall_rules(&cluster).is_empty() && survey(&cluster).is_none());
+        assert!(firewall_rules(&cluster).is_empty() && network_check(&cluster).is_none());
     }
 }

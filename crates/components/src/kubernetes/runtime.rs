@@ -4,12 +4,12 @@ use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
 use wire::kubernetes::{
-    BRIDGE, FOLDER, NODE_DAEMON_UNIT, Node, NodeOperation, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS,
+    BRIDGE, BUNDLE_DIR, NODE_DAEMON_UNIT, Node, NodeOperation, PACKAGES, PAUSE_IMAGE, PKI, Proxy, Release, SETTINGS,
 };
 use wire::upstream::Project;
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
-use super::nodes::{self, pki_file, reachable_nodes, roles, work_resource};
+use super::nodes::{self, operation_resource, pki_file, reachable_nodes, roles};
 use super::upgrade_path::{self, InstalledVersion};
 use super::{
     configuration, cpu_weights, host_network, image, kubelet_certificates, registries, skew, upstream, volumes,
@@ -27,7 +27,7 @@ pub struct Runtime;
 declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const DROP_IN_DIR: &str = "/etc/systemd/system/containerd.service.d";
-const DATA_DIR: &str = model::reserved::CONTAINERD_DATA;
+const DATA_DIR: &str = model::reserved::CONTAINERD_DATA_DIR;
 
 /// The directories outside the engine image and Quorate's own from which the cluster's binaries run.
 pub fn binary_directories(cluster: &Cluster) -> &'static [&'static str] {
@@ -35,12 +35,12 @@ pub fn binary_directories(cluster: &Cluster) -> &'static [&'static str] {
 }
 
 /// The modules of containerd and kube-proxy. Cloud images of RHEL 10 lack all but the first.
-fn kernel_modules() -> query::Query<Option<Note>> {
+fn kernel_modules_query() -> query::Query<Option<Note>> {
     query::kernel((3, 10), ["overlay", "br_netfilter", "nft_compat", "xt_conntrack"].map(str::to_owned).into())
 }
 
 fn binaries_url(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    let pair_url = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
+    let pair_url = || Some(format!("https://{}/files/{BUNDLE_DIR}", pair::service(cluster)?));
     kubernetes.programs.clone().or_else(pair_url).unwrap_or_else(|| Kubernetes::BINARIES_URL.to_owned())
 }
 
@@ -104,7 +104,7 @@ fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resourc
     // No pod starts without the pause image, so a new repository is used only after the host has pulled from it.
     let repository = running_image_repository(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
-        pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
+        pause => format!("{repository}/{PAUSE_IMAGE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
         mtu => host_network::pod_mtu(at), keepalive_s => pod_keepalive_s(at.cluster),
         subnet => subnet.map(|subnet| subnet.to_string()), upstream => upstream::unit_settings(at.cluster),
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
@@ -187,10 +187,10 @@ impl Component for Runtime {
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerd_queries);
         let has_bridge = cluster.kubernetes.as_ref().is_some_and(|it| it.plugin == NetworkPlugin::Bridge);
-        [FactQuery::Kubernetes, host_network::network_manager().into(), upgrade_path::packages().into()]
+        [FactQuery::Kubernetes, host_network::network_manager_query().into(), upgrade_path::packages().into()]
             .into_iter()
             .chain(replaced.into_iter().flatten())
-            .chain(has_bridge.then(|| host_network::routes().into()))
+            .chain(has_bridge.then(|| host_network::routes_query().into()))
             .collect()
     }
 
@@ -217,7 +217,7 @@ impl Preflight for Runtime {
         [
             skew::containerd_queries().to_vec(),
             cgroups::queries().to_vec(),
-            vec![forwarding::sysctl_conf().into(), kernel_modules().into()],
+            vec![forwarding::sysctl_conf().into(), kernel_modules_query().into()],
         ]
         .concat()
     }
@@ -231,7 +231,7 @@ impl Preflight for Runtime {
         skew::containerd_refusal(at)
             .into_iter()
             .chain(cgroups::missing_controllers_note(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
-            .chain(at.fact(&kernel_modules()).cloned().flatten())
+            .chain(at.fact(&kernel_modules_query()).cloned().flatten())
             .map(|note| Finding { severity: Severity::Error, note, is_cluster_wide: false })
             .chain(forwarding::finding(at))
             .chain(unsupported)
@@ -317,9 +317,10 @@ impl Membership for Runtime {
             let fetch =
                 needs_release.then(|| NodeOperation::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
-            membership
-                .after_start
-                .insert(host.name.clone(), recover.into_iter().chain(fetch).chain(enrol).map(work_resource).collect());
+            membership.after_start.insert(
+                host.name.clone(),
+                recover.into_iter().chain(fetch).chain(enrol).map(operation_resource).collect(),
+            );
         }
         membership
     }
@@ -334,8 +335,8 @@ fn plan_containerd_version(at: HostFacts<'_>, kubernetes_changes: bool, membersh
     let incompatible = wanted.and_then(|_| skew::containerd_refusal(at));
     match incompatible.map_or_else(|| upgrade_path::check_containerd_change(wanted, installed), Err) {
         Ok(change) => {
-            let warning =
-                upgrade_path::unsupported_on(kubernetes, installed).filter(|_| kubernetes_changes || change.is_some());
+            let warning = upgrade_path::unsupported_containerd_on_node(kubernetes, installed)
+                .filter(|_| kubernetes_changes || change.is_some());
             let is_deployed = at.facts.owned.contains(&format!("unit:{UNIT}"));
             let change = change.filter(|_| is_deployed);
             let version_changes = change.is_some();
@@ -379,7 +380,7 @@ mod tests {
     fn the_pod_mtu_is_set_only_if_the_path_mtu_is_below_1500() {
         let cluster = cluster();
         let host = &cluster.hosts[0];
-        assert!(Runtime.queries(&cluster, host).contains(&host_network::routes().into()));
+        assert!(Runtime.queries(&cluster, host).contains(&host_network::routes_query().into()));
         let routes = "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT\n\
                       backup 00000000 0100000A 0003 0 0 600 00000000 0 0 0\n\
                       uplink 00000000 0100010A 0003 0 0 100 00000000 0 0 0\n\
@@ -389,7 +390,8 @@ mod tests {
             let facts = Facts {
                 interfaces: vec![Interface { name: "own".to_owned(), addresses: vec![(host.address, 24)] }],
                 mtus: mtus.map(|(name, mtu)| (name.to_owned(), mtu)).into(),
-                answers: [(FactQuery::from(host_network::routes()).key(), Fact::File(Some(routes.to_owned())))].into(),
+                answers: [(FactQuery::from(host_network::routes_query()).key(), Fact::File(Some(routes.to_owned())))]
+                    .into(),
                 ..Facts::default()
             };
             conflist(HostFacts { cluster: &cluster, host, facts: &facts })
@@ -425,7 +427,7 @@ mod tests {
     #[test]
     fn missing_kernel_modules_fail_the_preflight() {
         let cluster = cluster();
-        let (host, query) = (&cluster.hosts[0], FactQuery::from(kernel_modules()));
+        let (host, query) = (&cluster.hosts[0], FactQuery::from(kernel_modules_query()));
         assert!(Runtime.extra_queries(&cluster, host).contains(&query));
         for missing in [None, Some(Note::new("preflight-kernel-modules"))] {
             let facts = Facts { answers: [(query.key(), Fact::Obstacle(missing.clone()))].into(), ..Facts::default() };

@@ -10,15 +10,15 @@ use super::nodes::{reachable_nodes, roles};
 use super::{upgrade_path, upstream};
 use crate::component::{ClusterFacts, HostFacts};
 
-const ETCD: &str = "etcd-server";
-const CONTAINERD: &str = super::image::CONTAINERD.name;
+const ETCD_PACKAGE: &str = "etcd-server";
+const CONTAINERD_PACKAGE: &str = super::image::CONTAINERD.name;
 
 pub(super) fn installed_etcd() -> Query<Output> {
     query::printed(vec!["etcd".to_owned(), "--version".to_owned()], None)
 }
 
 pub(super) fn available_etcd() -> Query<Versions> {
-    query::offered(vec![ETCD.to_owned()])
+    query::offered(vec![ETCD_PACKAGE.to_owned()])
 }
 
 /// The refusal if a control plane node's etcd is too old.
@@ -34,7 +34,7 @@ pub(super) fn etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
 pub(super) fn available_etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
     let available = at.fact(&available_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
     let decided = etcd_refusal(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
-    etcd_too_old(at, available.get(ETCD).filter(|_| !decided)?)
+    etcd_too_old(at, available.get(ETCD_PACKAGE).filter(|_| !decided)?)
 }
 
 fn version_parts(version: &str) -> Vec<u32> {
@@ -42,11 +42,11 @@ fn version_parts(version: &str) -> Vec<u32> {
 }
 
 fn installed_containerd() -> Query<Output> {
-    query::printed([CONTAINERD, "--version"].map(str::to_owned).into(), None)
+    query::printed([CONTAINERD_PACKAGE, "--version"].map(str::to_owned).into(), None)
 }
 
 fn available_containerd() -> Query<Versions> {
-    query::offered(vec![CONTAINERD.to_owned()])
+    query::offered(vec![CONTAINERD_PACKAGE.to_owned()])
 }
 
 /// The queries for a node's installed and available containerd versions.
@@ -85,7 +85,7 @@ fn expected_containerd(at: HostFacts<'_>) -> Option<String> {
 }
 
 fn host_containerd_version(at: HostFacts<'_>) -> Option<String> {
-    installed_containerd_version(at).or_else(|| at.fact(&available_containerd())?.get(CONTAINERD).cloned())
+    installed_containerd_version(at).or_else(|| at.fact(&available_containerd())?.get(CONTAINERD_PACKAGE).cloned())
 }
 
 /// The refusal if an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its
@@ -95,14 +95,16 @@ pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
         if upstream::runtime_versions(at.cluster).is_some() {
             return None;
         }
-        let Some(in_image) = image.version(CONTAINERD) else { return cri_mismatch(at, &host_containerd_version(at)?) };
+        let Some(in_image) = image.version(CONTAINERD_PACKAGE) else {
+            return cri_mismatch(at, &host_containerd_version(at)?);
+        };
         let newer = installed_containerd_version(at)
             .filter(|on_host| version_parts(on_host).get(..2) > version_parts(&in_image).get(..2));
         let older = |on_host| Note::new("kubernetes-containerd-newer").with("has", on_host).with("comes", &in_image);
         newer.map(older).or_else(|| cri_mismatch(at, &in_image))
     };
     image
-        .version(ETCD)
+        .version(ETCD_PACKAGE)
         .filter(|_| roles(at.cluster, at.host).master && upstream::etcd_version(at.cluster).is_none())
         .and_then(|version| etcd_too_old(at, &version))
         .or_else(runtime)

@@ -9,7 +9,7 @@ const ETCD_PACKAGE: &str = "etcd-server";
 const CONTAINERD_PACKAGE: &str = super::image::CONTAINERD.name;
 /// The oldest version that etcd's guide allows to upgrade to 3.6. Releases before 3.5.26 can hold two member lists, and
 /// 3.6 uses the stale one.
-const ETCD_BEFORE_3_6: Version = Version(3, 5, 32);
+const MIN_ETCD_FOR_3_6_UPGRADE: Version = Version(3, 5, 32);
 
 /// The version that a host runs.
 #[derive(Clone, Copy, Debug)]
@@ -64,7 +64,7 @@ pub(crate) fn check_etcd_change(
     let Some(oldest) = members.iter().map(|member| member.version).min() else { return Ok(None) };
     let refuse = |why: &str| {
         let note = Note::new("kubernetes-etcd-path").with("why", why).with("from", oldest).with("to", wanted);
-        Err(note.with("first", ETCD_BEFORE_3_6).with("hosts", absent.join(", ")))
+        Err(note.with("first", MIN_ETCD_FOR_3_6_UPGRADE).with("hosts", absent.join(", ")))
     };
     let raises_minor = wanted.series() > oldest.series();
     if wanted.series() < oldest.series() {
@@ -73,7 +73,7 @@ pub(crate) fn check_etcd_change(
     if wanted.series() > (oldest.0, oldest.1 + 1) {
         return refuse("jump");
     }
-    if raises_minor && wanted.series() == (3, 6) && oldest < ETCD_BEFORE_3_6 {
+    if raises_minor && wanted.series() == (3, 6) && oldest < MIN_ETCD_FOR_3_6_UPGRADE {
         return refuse("patch");
     }
     if raises_minor && !absent.is_empty() {
@@ -128,7 +128,10 @@ pub(super) fn unsupported_containerd(kubernetes: &Kubernetes, version: Version) 
 }
 
 /// Like [`unsupported_containerd`], for the version that a node will run.
-pub(super) fn unsupported_on(kubernetes: &Kubernetes, current: Option<InstalledVersion>) -> Option<Note> {
+pub(super) fn unsupported_containerd_on_node(
+    kubernetes: &Kubernetes,
+    current: Option<InstalledVersion>,
+) -> Option<Note> {
     let wanted = kubernetes.upstream.runtime.map(|versions| versions.containerd);
     unsupported_containerd(kubernetes, wanted.or(current.map(|current| current.version))?)
 }
@@ -196,7 +199,7 @@ mod tests {
     #[test]
     fn a_containerd_version_outside_the_support_table_causes_a_warning() {
         let example = model::parse(model::preset(model::Preset::Kubernetes)).unwrap().kubernetes.unwrap();
-        assert_eq!(unsupported_on(&example, None), None);
+        assert_eq!(unsupported_containerd_on_node(&example, None), None);
         for (minor, version, warns) in [
             (30, "1.6.20", false),
             (34, "1.7.24", true),

@@ -25,7 +25,7 @@ const PORT: u16 = 9348;
 /// The limit on [`observers`], each of which queries every agent.
 const MAX_OBSERVERS: usize = 5;
 /// The notifier's event log.
-pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
+pub const EVENT_LOG_FILE: &str = "/var/lib/quorate/notify/ledger.json";
 /// The outage alerts that the notifier has seen inactive at least once.
 pub const ESTABLISHED_ALERTS_FILE: &str = "/var/lib/quorate/notify/established.json";
 /// Contains a note while a message cannot be delivered.

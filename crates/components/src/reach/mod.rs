@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
 use wire::balancer::Address;
-use wire::reach::ElectionGroup;
+use wire::reachability::ElectionGroup;
 use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
@@ -123,7 +123,7 @@ pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -
             !crate::shared::placement::cannot_probe(cluster, p.endpoint, host)
                 && !matches!(p.probe.kind, ProbeKind::Balancer { .. })
         })
-        .filter_map(|p| Some(PublishedAddress { name: p.probe.name, address: p.address.literal()? }))
+        .filter_map(|p| Some(PublishedAddress { name: p.probe.name, address: p.address.socket_addr()? }))
         .collect();
     Some(ReachabilityConfig { witnesses, choices, published })
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
-use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES, abbreviated_list};
+use wire::registry::{CHARTS_PREFIX, Catalogue, FILES_PREFIX, PACKAGES_PREFIX, abbreviated_list};
 use wire::{Architecture, Note};
 
 /// For each kind of content, the error if a bundle has it only for other architectures than a host's.
@@ -28,15 +28,15 @@ pub fn architecture_gaps(
     let from_pair = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.programs.is_none());
     let nodes: BTreeSet<_> = cluster.nodes().into_iter().filter(|_| from_pair).map(|host| &host.name).collect();
     let uses_packages = cluster.bootstrap.as_ref().is_none_or(|pair| pair.packages);
-    let releases = format!("{FILES}{}/", wire::kubernetes::FOLDER);
-    let has_images = !platforms.is_empty() && catalogue.images.keys().any(|name| !name.starts_with(CHARTS));
+    let releases = format!("{FILES_PREFIX}{}/", wire::kubernetes::BUNDLE_DIR);
+    let has_images = !platforms.is_empty() && catalogue.images.keys().any(|name| !name.starts_with(CHARTS_PREFIX));
     let is_fetched = |name: &str| platforms.iter().any(|platform| platform.split('/').nth(1) == Some(name));
     ArchitectureGaps {
         binaries: gap("kubernetes", hosts.iter().filter(|(host, _)| nodes.contains(host)), |name| {
             has_file(&releases, format!("/bin/linux/{name}/"))
         }),
         packages: gap("packages", hosts.iter().filter(|_| uses_packages), |name| {
-            has_file(PACKAGES, format!("_{name}.deb"))
+            has_file(PACKAGES_PREFIX, format!("_{name}.deb"))
         }),
         images: gap("images", hosts.iter(), |name| has_images && is_fetched(name)),
     }
@@ -49,7 +49,7 @@ fn gap<'h>(
     hosts: impl Iterator<Item = (&'h HostName, &'h Architecture)>,
     has_content: impl Fn(&str) -> bool,
 ) -> Option<Note> {
-    let present: Vec<_> = Architecture::ALL.into_iter().filter(|it| has_content(it.debian())).collect();
+    let present: Vec<_> = Architecture::ALL.into_iter().filter(|it| has_content(it.debian_name())).collect();
     let unsupported: Vec<_> = hosts.filter(|(_, architecture)| !present.contains(architecture)).collect();
     let (other, (_, needed)) = present.first().zip(unsupported.first())?;
     let names: Vec<_> = unsupported.iter().map(|(host, _)| host.to_string()).collect();

@@ -6,7 +6,7 @@ use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
 use wire::engines::Image;
 use wire::query::{self, Query};
-use wire::registry::{RECORD, RUNTIME, Service, ptr_name};
+use wire::registry::{DNS_RECORD_FILE, RUNTIME, Service, ptr_name};
 use wire::service::{Escape, SecretPiece};
 use wire::{FactQuery, Note, Resource, UnitEffect};
 
@@ -104,7 +104,7 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     };
     let values = context! {
         name => service.name.as_str(), ttl => dns.ttl_s, key, key_file => key_file(dns), own => at.host.address.to_string(),
-        record => format!("{RUNTIME}/{RECORD}"), ipv4 => at.host.address.is_ipv4(), pair => at.cluster.bootstrap_hosts().iter().map(member).collect::<Vec<_>>(),
+        record => format!("{RUNTIME}/{DNS_RECORD_FILE}"), ipv4 => at.host.address.is_ipv4(), pair => at.cluster.bootstrap_hosts().iter().map(member).collect::<Vec<_>>(),
     };
     let text = |template| render(template, values.clone());
     resources.extend([

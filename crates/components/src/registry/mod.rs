@@ -14,7 +14,9 @@ use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host};
 use wire::engines::Image;
-use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NO_REVERSE_DNS, ON_STANDBY, SERVED, abbreviated_list};
+use wire::registry::{
+    ANSWERED_BY, Check, DAMAGED, DIRECTORY, NO_REVERSE_DNS, ON_STANDBY, SERVED_GENERATION, abbreviated_list,
+};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 pub(crate) use self::servers::REGISTRY_UNIT;
@@ -32,7 +34,7 @@ pub use sources::{Sources, fetch_by_name_probe};
 pub(crate) struct BootstrapPair(pub Catalog);
 declare_component!(BootstrapPair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
-const STANDBY_SECONDS: Metric = Metric {
+const STANDBY_METRIC: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",
     help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
@@ -54,7 +56,7 @@ pub fn integrity_probe() -> Probe {
 pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
     let mut notes = Vec::new();
-    if reading(SERVED).next().is_some() && reading(SERVED).all(|number| number == "0") {
+    if reading(SERVED_GENERATION).next().is_some() && reading(SERVED_GENERATION).all(|number| number == "0") {
         let packages = cluster.bootstrap.as_ref().is_some_and(|pair| pair.packages);
         notes.push(Note::new(code::BOOTSTRAP_EMPTY).with("packages", packages));
     }
@@ -160,14 +162,14 @@ const DESCRIPTOR: Descriptor = Descriptor {
         Metric {
             name: "quorate_bootstrap_generation",
             help: "Bundle generation served by this host.",
-            reading: SERVED,
+            reading: SERVED_GENERATION,
         },
         Metric {
             name: "quorate_bootstrap_damaged",
             help: "Number of images and files on this host with a corrupt or missing blob.",
             reading: DAMAGED,
         },
-        STANDBY_SECONDS,
+        STANDBY_METRIC,
     ],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
@@ -287,7 +289,7 @@ impl Monitoring for BootstrapPair {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY_SECONDS.name);
+        let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY_METRIC.name);
         let standby = AlertRule { name: "standby", expression, hold_s: 60, critical: false };
         cluster.bootstrap_hosts().get(1).map(|_| standby).into_iter().collect()
     }

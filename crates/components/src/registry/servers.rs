@@ -6,8 +6,8 @@ use std::net::SocketAddr;
 use minijinja::context;
 use model::EndpointKind;
 use wire::registry::{
-    ANONYMOUS, DIRECTORY, GENERATION, Member, NameRouting, RUNTIME, SERVING_FLAG, SETTINGS, STATUS, Service, Settings,
-    UPLOAD_PASSWORD, UPLOAD_SOCKET, UPLOADS, WitnessSettings,
+    ANONYMOUS, DIRECTORY, GENERATION_FILENAME, Member, NameRouting, RUNTIME, SERVING_FLAG, SETTINGS, STATUS_FILENAME,
+    Service, Settings, UPLOAD_PASSWORD_FILE, UPLOAD_SOCKET, UPLOADS_FILE, WitnessSettings,
 };
 use wire::resource::Certificate;
 use wire::service::{Escape, SecretPiece};
@@ -49,8 +49,8 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     let values = context! {
         listens => addresses.map(|address| SocketAddr::new(address, service.port).to_string()).collect::<Vec<_>>(),
         configuration => CONFIG_DIR, directory => DIRECTORY, runtime => RUNTIME, registry_port => REGISTRY_PORT,
-        serves => SERVING_FLAG, status => STATUS, generation => GENERATION, program => wire::PROGRAM,
-        takes_uploads => accepts_uploads(at.cluster), uploads => UPLOADS, socket => UPLOAD_SOCKET, anonymous => ANONYMOUS,
+        serves => SERVING_FLAG, status => STATUS_FILENAME, generation => GENERATION_FILENAME, program => wire::PROGRAM,
+        takes_uploads => accepts_uploads(at.cluster), uploads => UPLOADS_FILE, socket => UPLOAD_SOCKET, anonymous => ANONYMOUS,
     };
     let text = |template| render(template, values.clone());
     let reload = || trigger(WEB_UNIT, UnitEffect::Reload);
@@ -75,7 +75,7 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     ];
     resources.extend(accepts_uploads(at.cluster).then(|| {
         secret_resource(
-            UPLOAD_PASSWORD,
+            UPLOAD_PASSWORD_FILE,
             "root",
             0o600,
             model::Bootstrap::UPLOAD_PASSWORD_SECRET,

@@ -28,7 +28,7 @@ pub fn service_packages(cluster: &Cluster) -> BTreeSet<String> {
 /// The root directory in this image that has all of a server's packages.
 fn root(at: HostFacts<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     if service.is_export() {
-        return ganesha::GLUSTER.is_from(at, image).then_some("");
+        return ganesha::GLUSTER.is_from_image(at, image).then_some("");
     }
     let packages = image_packages(service);
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(SERVICES_ROOT)

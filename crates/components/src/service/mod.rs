@@ -2,7 +2,7 @@
 //! The others are probed if they have a health check, and are always part of the availability rules.
 
 mod accounts;
-pub(crate) mod clashes;
+pub(crate) mod conflicts;
 mod container;
 mod health;
 pub(crate) mod image;
@@ -54,7 +54,7 @@ fn probe(service: &Service, notes: bool) -> Probe {
 }
 
 /// The hosts on which an unmanaged service has never worked, and whether it has worked on any other.
-fn awaited_hosts<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
+fn hosts_awaiting_install<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
     let leaf = leaf(&service.name);
     let service_reports =
         reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
@@ -229,7 +229,7 @@ impl Preflight for Services {
         missing_controllers
             .into_iter()
             .chain(zones)
-            .chain(prerequisites::missing(at))
+            .chain(prerequisites::missing_prerequisite_warnings(at))
             .map(|note| Finding { severity: Severity::Warning, note, is_cluster_wide: false })
             .collect()
     }
@@ -255,7 +255,7 @@ impl Membership for Services {
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
             let login = values::login_check(cluster).filter(|_| new && runs().any(Service::uses_database));
             let refusal = |at| {
-                clashes::find_on_host(self.0, at)
+                conflicts::find_on_host(self.0, at)
                     .or_else(|| runs().find_map(|s| uploads::missing_source_refusal(at, s)))
                     .or_else(|| {
                         runs().find_map(|s| {
@@ -383,7 +383,7 @@ impl Monitoring for Services {
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let not_installed = |service: &Service| {
-            let (not_yet, installed) = awaited_hosts(service, reports);
+            let (not_yet, installed) = hosts_awaiting_install(service, reports);
             let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
             not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
         };
@@ -398,8 +398,7 @@ impl Monitoring for Services {
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        let is_not_installed =
-            |service: &&Service| matches!(awaited_hosts(service, reports), (hosts, false) if !hosts.is_empty());
+        let is_not_installed = |service: &&Service| matches!(hosts_awaiting_install(service, reports), (hosts, false) if !hosts.is_empty());
         let awaited = cluster
             .services
             .iter()

@@ -50,7 +50,7 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-pub(super) fn missing(at: HostFacts<'_>) -> Vec<Note> {
+pub(super) fn missing_prerequisite_warnings(at: HostFacts<'_>) -> Vec<Note> {
     let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || images::uses_image(&at.facts.owned);
     let mut notes = Vec::new();
     for service in with_health_check(at.cluster, at.host) {

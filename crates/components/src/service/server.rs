@@ -37,18 +37,18 @@ pub(super) fn desired(at: HostFacts<'_>, instance: ServiceInstance<'_>) -> Vec<R
         .collect();
     let mut resources =
         instance.service.run.as_ref().map(|run| prerequisites(at, instance.service, run)).unwrap_or_default();
-    resources.extend(server(at, instance, &restart));
+    resources.extend(instance_resources(at, instance, &restart));
     if let Some((run, unit)) =
         instance.service.run.as_ref().filter(|run| run.once).zip(services::unit(instance.service))
     {
         resources.push(lease_controller::unit(instance.service, run, &unit, &restart));
     }
     // The spare server restarts for each replacement, so its files trigger no restart.
-    resources.extend(instance.on_spare_port().into_iter().flat_map(|spare| server(at, spare, &[])));
+    resources.extend(instance.on_spare_port().into_iter().flat_map(|spare| instance_resources(at, spare, &[])));
     resources
 }
 
-fn server(at: HostFacts<'_>, instance: ServiceInstance<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
+fn instance_resources(at: HostFacts<'_>, instance: ServiceInstance<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
     let (service, name) = (instance.service, &instance.name());
     let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| host_path(name, run, path)));
     let spec = Spec {

@@ -60,7 +60,7 @@ pub fn private_files(facts: &Facts, service: &Service) -> Vec<(u64, PathBuf)> {
 }
 
 /// The desired version of one source on a host.
-fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -> Option<Listing> {
+fn desired_listing(facts: &Facts, service: &Service, target: &str, source: &FileSource) -> Option<Listing> {
     match &source.contents {
         SourceContents::Local { listing, .. } => Some(listing.clone()),
         SourceContents::Deployed(listing) => deployed(facts, service, target).or_else(|| Some(listing.clone())),
@@ -68,9 +68,9 @@ fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -
     }
 }
 
-fn wanted_index(facts: &Facts, service: &Service, run: &Run, server: &str) -> Index {
+fn desired_index(facts: &Facts, service: &Service, run: &Run, server: &str) -> Index {
     let copy = |(target, source): (&String, _)| {
-        Some((host_path(server, run, target), wanted(facts, service, target, source)?))
+        Some((host_path(server, run, target), desired_listing(facts, service, target, source)?))
     };
     run.sources.iter().filter_map(copy).collect()
 }
@@ -82,7 +82,7 @@ fn files(index: &Index) -> BTreeSet<PathBuf> {
 
 /// The paths of the files that a service's sources put on a host.
 pub(super) fn paths(facts: &Facts, service: &Service) -> BTreeSet<PathBuf> {
-    service.run.iter().flat_map(|run| files(&wanted_index(facts, service, run, &service.name))).collect()
+    service.run.iter().flat_map(|run| files(&desired_index(facts, service, run, &service.name))).collect()
 }
 
 /// The index comes last, so that after an interrupted step the old index still lists the files to remove.
@@ -97,7 +97,7 @@ pub(super) fn desired(
         let touches = if entry == Entry::Directory { vec![] } else { restart.to_vec() };
         Resource::Upload(Upload { path, entry, touches })
     };
-    let (before, after) = (index(facts, server), wanted_index(facts, service, run, server));
+    let (before, after) = (index(facts, server), desired_index(facts, service, run, server));
     let removed = &before.as_ref().map(files).unwrap_or_default() - &files(&after);
     let mut resources: Vec<_> = removed.into_iter().map(|path| upload(path, Entry::Removed)).collect();
     for (target, source) in &run.sources {
@@ -145,18 +145,18 @@ pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
 /// The refusal if neither the operator's machine nor a reachable host has one of a service's sources.
 pub(super) fn missing_source_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let mut sources = service.run.iter().flat_map(|run| &run.sources);
-    let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;
+    let (_, source) = sources.find(|(target, source)| desired_listing(at.facts, service, target, source).is_none())?;
     Some(Note::new("source-nowhere").with("service", &service.name).with("path", source.path.display()))
 }
 
 /// A path that is a file in a host's version and a directory in the local one, or the reverse. A rollback could not
 /// restore it.
-pub fn changed_kind(facts: &Facts, service: &Service) -> Option<PathBuf> {
+pub fn path_with_changed_type(facts: &Facts, service: &Service) -> Option<PathBuf> {
     let kinds = |index: Index| -> BTreeMap<PathBuf, bool> {
         let entries = index.iter().flat_map(|(root, listing)| listing.entries_under(root));
         entries.map(|(path, entry)| (path, *entry == SourceEntry::Directory)).collect()
     };
     let before = kinds(index(facts, &service.name)?);
-    let after = kinds(wanted_index(facts, service, service.run.as_ref()?, &service.name));
+    let after = kinds(desired_index(facts, service, service.run.as_ref()?, &service.name));
     after.into_iter().find(|(path, kind)| before.get(path).is_some_and(|was| was != kind)).map(|(path, _)| path)
 }

@@ -4,8 +4,8 @@
 use failover::singleton::Key;
 use minijinja::context;
 use model::{Cluster, Host, HostName};
+use wire::host_move::HostMove;
 use wire::query::{self, Query};
-use wire::relocation::HostMove;
 use wire::singleton::{FENCE_CONFIG, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};

@@ -6,8 +6,8 @@ use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, LOST_LOCKS, PORT,
-    ROLLED_BACK, SAVED, UNCHECKED, VOLUME, single_brick_volfile,
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT_VOLFILE, DATA, DIVERGENT, HEAL_UNIT, JOIN_VOLFILE,
+    LOST_LOCKS, PORT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME, single_brick_volfile,
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger, reading};
 
@@ -105,8 +105,8 @@ impl Component for Bricks {
                 vec![restart.clone()],
             ),
             file("heal.vol", client(ClientKind::Heal), vec![reload.clone()]),
-            file(JOIN, client(ClientKind::Join), vec![]),
-            file(CLIENT, client(ClientKind::Files), vec![]),
+            file(JOIN_VOLFILE, client(ClientKind::Join), vec![]),
+            file(CLIENT_VOLFILE, client(ClientKind::Files), vec![]),
         ]);
         let set = volume::brick_position(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
         let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::brick_position(volume, host));

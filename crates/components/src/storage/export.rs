@@ -3,7 +3,7 @@
 use minijinja::context;
 use model::{Cluster, Host, PlatformKind};
 use wire::query::{self, Query};
-use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, LockTestResult, STATD};
+use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, LockTestResult, STATD_UNIT};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, nfs_server};
 use wire::{FactQuery, Note, Resource, UnitEffect, UnitTrigger};
 
@@ -65,7 +65,7 @@ pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
         (LockTestResult::Doubled, _) => Some(finding(Severity::Error, note("export-locks-doubled"), true)),
         (LockTestResult::Exclusive, _) => Some(finding(Severity::Info, note("export-locks"), true)),
         (LockTestResult::Untried, _) => {
-            Some(finding(Severity::Warning, note("export-locks-untried").with("unit", STATD), true))
+            Some(finding(Severity::Warning, note("export-locks-untried").with("unit", STATD_UNIT), true))
         }
         (LockTestResult::Granted, Some(partner)) => {
             Some(finding(Severity::Info, note("export-locks-alone").with("partner", partner), false))
@@ -88,7 +88,7 @@ pub(super) fn desired(at: HostFacts<'_>, export: &Export, path: &str) -> Vec<Res
     let needs_statd = export.needs_statd();
     let local_server = at.cluster.nfs_server().filter(|server| server.host == at.host.name).map(|_| nfs_server::UNIT);
     let values = context! {
-        program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => needs_statd.then_some(STATD), local_server,
+        program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => needs_statd.then_some(STATD_UNIT), local_server,
     };
     let unit = render(include_str!("export.service.j2"), values);
     let package = (needs_statd && at.fact(&statd_query()) != Some(&true)).then(|| Resource::package(PACKAGE));

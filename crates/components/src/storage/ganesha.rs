@@ -52,7 +52,7 @@ impl Backend {
     }
 
     /// Whether the host runs the back end from `image`.
-    pub fn is_from(&self, at: HostFacts<'_>, image: &Image) -> bool {
+    pub fn is_from_image(&self, at: HostFacts<'_>, image: &Image) -> bool {
         self.package_resource(at).is_some() && image.has(self.package.name)
     }
 }

@@ -8,7 +8,7 @@ use wire::query::{self, Query};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
 use wire::{Note, Resource};
 
-use super::growth;
+use super::expansion;
 use super::volume::{self, join_names};
 use crate::component::{ClusterFacts, HostFacts, MembershipPlan, Start};
 
@@ -76,7 +76,7 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
             if let Some(sets) = former_set_count(volume, member).filter(|_| start == Start::Plain) {
                 membership
                     .after_start
-                    .insert(member.name().clone(), growth::relabel_steps(view, volume, sets, label(volume, member)));
+                    .insert(member.name().clone(), expansion::relabel_steps(view, volume, sets, label(volume, member)));
             }
             membership.starts.insert(member.name().clone(), start);
         }

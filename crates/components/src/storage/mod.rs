@@ -3,12 +3,12 @@
 //! There is no glusterd. This module writes the volume files, and systemd runs the daemons.
 
 pub(crate) mod bricks;
-pub(crate) mod class;
+mod expansion;
 pub(crate) mod export;
 pub(crate) mod ganesha;
-mod growth;
 mod membership;
 pub(crate) mod mounts;
 pub(crate) mod nfs_server;
+pub(crate) mod storage_class;
 mod volume;
 mod watcher;

@@ -3,11 +3,13 @@
 use minijinja::context;
 use model::{Cluster, Glusterfs, Host};
 use wire::engines::Image;
-use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE};
+use wire::storage::{
+    BRICK_HOSTS_FILE, BRICK_UNIT, CLIENT_VOLFILE, MOUNT_DIR, MOUNT_SOURCE, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES_MARKER,
+};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::volume::{self, ClientKind};
-use super::{export, growth, watcher};
+use super::{expansion, export, watcher};
 use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
@@ -18,7 +20,7 @@ pub struct Mounts;
 declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// The health check that tests whether a host can write to the shared storage.
-pub const VERDICT: HealthCheck = "storage";
+pub const STORAGE_HEALTH_CHECK: HealthCheck = "storage";
 
 /// With more mounts than this, the fault tree omits them all: their joint failure is negligible, and the tree would be
 /// too large to calculate. `status` still reports them.
@@ -36,20 +38,20 @@ fn mount_path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
 
 fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let values = context! {
-        program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"),
+        program => wire::PROGRAM, path, source => MOUNT_SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT_VOLFILE}"),
         watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
-    let client = volume::client_volume_file(at, &growth::usable_volume(at, volume), MOUNT_DIR, ClientKind::Mount);
+    let client = volume::client_volume_file(at, &expansion::usable_volume(at, volume), MOUNT_DIR, ClientKind::Mount);
     let names = volume::hosts_lines(at.cluster, volume);
     // The client reads its certificates for each connection. Its volume file changes only with a Quorate upgrade. That
     // does not justify breaking open files, so the change waits for the next mount.
     let mut resources = volume::common_resources(at, volume, MOUNT_DIR, vec![]);
     resources.extend([
-        plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
+        plain_file(&format!("{MOUNT_DIR}/{CLIENT_VOLFILE}"), client, vec![]),
         Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
         // Created after the /etc/hosts block, so reverted before it: the watcher restores the block from this copy.
-        plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, trigger(MOUNT_UNIT, UnitEffect::Reload)),
+        plain_file(&format!("{MOUNT_DIR}/{BRICK_HOSTS_FILE}"), names, trigger(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
         watcher::unit(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, trigger(MOUNT_UNIT, UnitEffect::Restart)),
@@ -89,7 +91,7 @@ impl Component for Mounts {
         point
             .into_iter()
             .chain(client)
-            .chain(cluster.glusterfs().into_iter().flat_map(|_| growth::queries().map(Into::into)))
+            .chain(cluster.glusterfs().into_iter().flat_map(|_| expansion::queries().map(Into::into)))
             .collect()
     }
 
@@ -154,7 +156,7 @@ impl Membership for Mounts {
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
         let has_grown = cluster.glusterfs().is_some_and(|volume| super::membership::has_outdated_labels(view, volume));
-        growth::decide(view, before.as_ref(), has_grown, &mut membership);
+        expansion::decide(view, before.as_ref(), has_grown, &mut membership);
         membership
     }
 }
@@ -183,7 +185,7 @@ impl Monitoring for Mounts {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        self.probes(cluster, host).into_iter().map(|probe| (Some(VERDICT), probe)).collect()
+        self.probes(cluster, host).into_iter().map(|probe| (Some(STORAGE_HEALTH_CHECK), probe)).collect()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -9,7 +9,7 @@ use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::storage::MOUNT_UNIT;
 use wire::storage::nfs_server::{
-    CONFIGURATION, CONFIGURATION_DIR, CREATE_FLAG, GANESHA_CONFIGURATION, PID, Server, UNIT,
+    CONFIGURATION, CONFIGURATION_DIR, CREATE_FLAG, GANESHA_CONFIGURATION, PID_FILE, Server, UNIT,
 };
 use wire::{DirectoryFacts, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
@@ -35,7 +35,7 @@ fn paths(server: &NfsServer) -> Server {
 }
 
 fn files_query(server: &NfsServer) -> Query<DirectoryFacts> {
-    query::directory(paths(server).files())
+    query::directory(paths(server).export_dir())
 }
 
 /// The addresses that may mount the export: hosts with a mount, and the nodes of a platform, whose pods mount it directly.
@@ -75,9 +75,9 @@ fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
 }
 
 /// An empty export is created only for a cluster that has never had shared files.
-fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
+fn plan_start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
     let files = view.fact(&server.host, &files_query(server))?;
-    let note = |code: &str| Note::new(code).with("path", paths(server).files().display());
+    let note = |code: &str| Note::new(code).with("path", paths(server).export_dir().display());
     Some(if view.has_ever_started(&server.host, UNIT) {
         if files.exists { Start::Plain } else { Start::Deferred(note("nfs-data-missing")) }
     } else if files.own_disk && !server.system_disk {
@@ -111,8 +111,8 @@ impl Component for Nfs {
         let (paths, export) = (paths(server), format!("{CONFIGURATION_DIR}/export.conf"));
         let values = context! {
             cluster => at.cluster.name.as_str(), clients => clients(at.cluster, server), export => export.as_str(),
-            path => paths.files().display().to_string(), state => paths.recovery().display().to_string(), bricks => false,
-            directory => server.directory.as_str(), program => wire::PROGRAM, pid => PID,
+            path => paths.export_dir().display().to_string(), state => paths.recovery_dir().display().to_string(), bricks => false,
+            directory => server.directory.as_str(), program => wire::PROGRAM, pid => PID_FILE,
         };
         let text = |template| render(template, values.clone());
         let restart = || trigger(UNIT, UnitEffect::Restart);
@@ -130,7 +130,7 @@ impl Component for Nfs {
 
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
-        if VFS.is_from(at, image) {
+        if VFS.is_from_image(at, image) {
             resources = images::packages_from_image(resources, image, packages);
             images::bind_usr(&mut resources, at, &wire::engines::directory(&image.digest), UNIT, true);
             resources.sort_by_key(Resource::is_unit);
@@ -160,7 +160,7 @@ impl Preflight for Nfs {
 
 impl Membership for Nfs {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        let start = view.cluster.nfs_server().and_then(|server| Some((server.host.clone(), start(view, server)?)));
+        let start = view.cluster.nfs_server().and_then(|server| Some((server.host.clone(), plan_start(view, server)?)));
         MembershipPlan { starts: start.into_iter().collect(), ..MembershipPlan::default() }
     }
 

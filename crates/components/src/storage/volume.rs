@@ -114,7 +114,7 @@ pub(super) enum ClientKind {
     Mount,
     /// The self-heal daemon of this host's replica set.
     Heal,
-    /// Notifies the peers of a new brick. See [`wire::storage::JOIN`].
+    /// Notifies the peers of a new brick. See [`wire::storage::JOIN_VOLFILE`].
     Join,
     /// Connects only to the brick at this position.
     SingleBrick(usize),

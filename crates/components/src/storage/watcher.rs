@@ -2,7 +2,7 @@
 
 use minijinja::context;
 use model::HostName;
-use wire::storage::{BRICK_DIR, BRICK_WATCH_UNIT, MOUNT_WATCH_UNIT, WATCH};
+use wire::storage::{BRICK_DIR, BRICK_WATCH_UNIT, MOUNT_WATCH_UNIT, WATCH_CONFIG};
 use wire::{Resource, UnitEffect};
 
 use crate::component::HostFacts;
@@ -27,7 +27,7 @@ pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
     };
     // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
     let triggers = if dir == BRICK_DIR { trigger(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
-    plain_file(&format!("{dir}/{WATCH}"), agent_config::to_json(&watch), triggers)
+    plain_file(&format!("{dir}/{WATCH_CONFIG}"), agent_config::to_json(&watch), triggers)
 }
 
 /// The mount watcher's unit file. The watcher stops and restarts with the unit `part_of`.

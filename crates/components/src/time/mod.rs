@@ -75,7 +75,7 @@ fn chronyd_address(cluster: &Cluster, host: &Host) -> IpAddr {
     if is_source(cluster, host) { host.address } else { Ipv4Addr::LOCALHOST.into() }
 }
 
-fn servers(cluster: &Cluster) -> &[String] {
+fn external_servers(cluster: &Cluster) -> &[String] {
     cluster.time.as_ref().map_or(&[], |time| &time.servers)
 }
 
@@ -111,7 +111,7 @@ impl Component for Time {
         let text = |template: &str, first: bool| {
             let values = context! {
                 first, source, networks => networks.clone(), directory => DIRECTORY, account => ACCOUNT, orphan => ORPHAN_STRATUM, container => is_container(at),
-                servers => if source { servers(cluster).to_vec() } else { vec![] }, own => chronyd_address(cluster, at.host).to_string(),
+                servers => if source { external_servers(cluster).to_vec() } else { vec![] }, own => chronyd_address(cluster, at.host).to_string(),
                 replaced => replaced_units().collect::<Vec<_>>().join(" "),
                 others => other_sources(cluster, at.host).iter().map(IpAddr::to_string).collect::<Vec<_>>(),
             };
@@ -169,7 +169,7 @@ impl Preflight for Time {
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let is_active = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
-        let replaced = replaced_units().find(is_active).filter(|_| servers(at.cluster).is_empty());
+        let replaced = replaced_units().find(is_active).filter(|_| external_servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
         let shared_clock = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
         replaced
@@ -218,14 +218,15 @@ impl Monitoring for Time {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN_STRATUM}");
         let orphan_mode = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
-        (!servers(cluster).is_empty()).then_some(orphan_mode).into_iter().collect()
+        (!external_servers(cluster).is_empty()).then_some(orphan_mode).into_iter().collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let best = reports.values().flatten().filter_map(|r| r.number::<u8>(STRATUM)).min();
-        let is_in_orphan_mode = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
+        let is_in_orphan_mode =
+            !external_servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
         is_in_orphan_mode
-            .then(|| Note::new("time-alone").with("servers", servers(cluster).join(", ")))
+            .then(|| Note::new("time-alone").with("servers", external_servers(cluster).join(", ")))
             .into_iter()
             .collect()
     }

@@ -9,7 +9,7 @@ use ipnet::IpNet;
 use minijinja::context;
 use model::{BalancerKind, Cluster, Endpoint, Host, HostName, Owner};
 use serde::{Deserialize, Serialize};
-use wire::reach::ElectionGroup;
+use wire::reachability::ElectionGroup;
 use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
@@ -204,7 +204,7 @@ impl Component for Vip {
                     include_str!("keepalived.conf.j2"),
                     context! {
                         host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program,
-                        incumbent => wire::reach::INCUMBENT, directed => directed.clone(),
+                        incumbent => wire::reachability::INCUMBENT_PREFIX, directed => directed.clone(),
                         down_timer => version::has_down_timer(at),
                     },
                 ),

@@ -29,7 +29,7 @@ fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
 }
 
 /// Whether a stall of this watched unit affects the clients of a virtual IP whose health check is `verdict`.
-pub fn vip_needs(verdict: &str, unit: &str) -> bool {
+pub fn vip_depends_on_unit(verdict: &str, unit: &str) -> bool {
     matches!(
         (verdict, unit),
         (_, vip::UNIT)

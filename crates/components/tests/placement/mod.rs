@@ -127,7 +127,7 @@ fn four_minio_members_on_three_hosts_tolerate_no_failure() {
 
     let limit = |capability| {
         let (mut margin, mut full_margin) = (1, 1);
-        let note = placement.limit(capability, &mut margin, &mut full_margin);
+        let note = placement.limit_margins(capability, &mut margin, &mut full_margin);
         (margin, full_margin, note.map(|note| note.to_string()).unwrap_or_default())
     };
     assert_eq!(limit(Capability::Artifacts), (0, 0, "placement-limits workloads=onecloud-minio/minio".to_owned()));

@@ -38,14 +38,14 @@ pub struct Availability {
     /// The longest time between two successes.
     pub silence: u64,
     /// The outages.
-    pub gaps: Vec<Gap>,
+    pub gaps: Vec<Outage>,
     /// The total downtime.
     pub total: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Gap {
+pub struct Outage {
     pub start: u64,
     /// `None` if the outage lasted until the end of the history.
     pub end: Option<u64>,
@@ -71,12 +71,12 @@ pub struct Lag {
 }
 
 impl Availability {
-    pub fn longest(&self) -> Option<&Gap> {
+    pub fn longest(&self) -> Option<&Outage> {
         self.gaps.iter().max_by_key(|g| g.observed)
     }
 
     /// The longest outage that had not ended by `time`, and so may result from a fault at that time.
-    pub fn longest_since(&self, time: u64) -> Option<&Gap> {
+    pub fn longest_since(&self, time: u64) -> Option<&Outage> {
         self.gaps.iter().filter(|g| g.end.is_none_or(|e| e > time)).max_by_key(|g| g.observed)
     }
 }
@@ -141,7 +141,7 @@ fn measure(history: &History, capability: Capability, kind: ClientKind) -> Avail
             .unwrap_or(0);
     let mut ends: Vec<u64> = good.iter().map(|o| o.ended).collect();
     ends.sort_unstable();
-    let gaps = gaps(&operations, usual_latency, history.ended);
+    let gaps = find_outages(&operations, usual_latency, history.ended);
     // An ongoing outage also counts towards `silence`.
     let open = gaps
         .iter()
@@ -164,7 +164,7 @@ fn measure(history: &History, capability: Capability, kind: ClientKind) -> Avail
 }
 
 /// `operations` must be sorted by start time.
-fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
+fn find_outages(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Outage> {
     // For each index, the earliest end of a successful operation at or after it.
     let mut next_good = vec![None; operations.len() + 1];
     for (index, operation) in operations.iter().enumerate().rev() {
@@ -172,7 +172,7 @@ fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
         let own = operation.succeeded().then_some(operation.ended);
         next_good[index] = own.into_iter().chain(later).min();
     }
-    let mut gaps: Vec<Gap> = Vec::new();
+    let mut gaps: Vec<Outage> = Vec::new();
     let mut last_good = 0;
     let mut index = 0;
     while let Some(first) = operations.get(index) {
@@ -195,7 +195,7 @@ fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
         }
         let last = end.unwrap_or(until).max(first.sent);
         let noticed = first.ended.min(first.sent.saturating_add(usual_latency));
-        gaps.push(Gap {
+        gaps.push(Outage {
             start: first.sent,
             end,
             observed: last - first.sent,

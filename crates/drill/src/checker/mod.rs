@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::history::{FinalState, History, Value};
 
-pub use availability::{Availability, Gap, Lag, Tally, tally};
+pub use availability::{Availability, Lag, Outage, Tally, tally};
 pub use overlap::{MIN_FAILBACK_US, Overlap};
 pub use percentiles::{RoundStats, percentile};
 pub use reads::ReadAnomaly;

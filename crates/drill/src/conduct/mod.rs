@@ -4,18 +4,17 @@
 //! The decisions are in modules without I/O: [`crate::trial`], [`crate::prediction`], [`crate::verdict`] and
 //! [`crate::checker`]. This module contains the timing and the effects on hosts.
 
-mod holders;
 mod inject;
 mod observe;
 mod recovery;
 mod unreachable;
+mod vip_holders;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use components::Capability;
-use holders::HolderSampler;
 use model::{Cluster, HostName};
 use planner::health::{Health, State};
 use recovery::RecoveryChecks;
@@ -23,12 +22,13 @@ use runner::Fleet;
 use time::OffsetDateTime;
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
+use vip_holders::HolderSampler;
 use wire::{Note, code};
 
 use crate::checker;
 use crate::prediction::{Expected, Prediction};
 use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
-use crate::trial::EXERCISED;
+use crate::trial::ALWAYS_EXERCISED;
 use crate::verdict::{Observation, differences};
 use crate::workload::{Pace, Platform, Targets, Workload, WorkloadData};
 
@@ -77,7 +77,7 @@ pub struct Conductor<'a> {
     /// The output directory for the predictions, histories and report.
     pub directory: PathBuf,
     /// The name of the run lock's holder, shown to other operators.
-    pub holder: String,
+    pub lock_holder: String,
     /// No trial starts after this time. The remaining trials are not reported as untested.
     pub until: Option<Instant>,
     /// Stops the drill, after reverting the current fault.
@@ -218,7 +218,7 @@ impl Conductor<'_> {
             .runtime
             .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, |_| vec![]))
             .facts;
-        let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
+        let (holder, run) = (self.lock_holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let run_lock = self.runtime.block_on(runner::state::lock::RunLockGuard::take(
             self.cluster,
             &fleet,
@@ -499,7 +499,7 @@ fn exercised_capabilities(targets: &Targets) -> Vec<Capability> {
     let additional =
         additional.chain(targets.kubernetes.iter().filter(|it| !it.workers.is_empty()).map(|_| Capability::Workloads));
     let additional = additional.chain(targets.platform.as_ref().map(|_| Capability::Platform));
-    EXERCISED
+    ALWAYS_EXERCISED
         .into_iter()
         .filter(has_target)
         .chain(targets.service.iter().map(|(capability, _)| *capability))

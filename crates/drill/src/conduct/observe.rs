@@ -140,8 +140,8 @@ mod tests {
     const SPAN: TrialTimes = TrialTimes { injected: 1_000, window_start: 2_000, reverted: 3_000 };
 
     /// The indexes of a client of the stable endpoint, and of a client of a single host.
-    const PAGE: u16 = 0;
-    const MEMBER: u16 = 1;
+    const ENDPOINT_CLIENT: u16 = 0;
+    const MEMBER_CLIENT: u16 = 1;
 
     fn operation(client: u16, sent: u64, ended: u64, outcome: Outcome) -> Operation {
         Operation { client, sent, ended, late: 0, act: OperationKind::Probe, outcome }
@@ -170,7 +170,8 @@ mod tests {
     /// The observation for these numbers of successful and failed operations in the evaluation window.
     fn observed(succeeded: u64, failed: u64) -> Observed {
         let outcomes = (0..succeeded).map(|_| good()).chain((0..failed).map(|_| bad()));
-        let operations = (0..).zip(outcomes).map(|(n, o)| operation(PAGE, 2_000 + n, 2_001 + n, o)).collect();
+        let operations =
+            (0..).zip(outcomes).map(|(n, o)| operation(ENDPOINT_CLIENT, 2_000 + n, 2_001 + n, o)).collect();
         ingress_observation(&history(operations)).observed
     }
 
@@ -182,7 +183,7 @@ mod tests {
     fn failed_after_serving_requires_a_success_before_the_failure() {
         let has_failed = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
-            let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
+            let history = history(operations.map(|(o, at)| operation(ENDPOINT_CLIENT, at, at + 10, o())).collect());
             failed_after_serving(&history, Capability::Ingress, SPAN.window_start, SPAN.window_start..SPAN.reverted)
         };
         assert!(has_failed([good, bad, good]) && has_failed([good, good, bad]));
@@ -193,9 +194,12 @@ mod tests {
     #[test]
     fn a_stall_may_start_just_before_the_evaluation_window() {
         let has_failed = |last_good| {
-            let before = operation(PAGE, last_good, last_good + 10, good());
-            let history =
-                history(vec![before, operation(PAGE, 2_000, 2_010, bad()), operation(PAGE, 2_400, 2_410, good())]);
+            let before = operation(ENDPOINT_CLIENT, last_good, last_good + 10, good());
+            let history = history(vec![
+                before,
+                operation(ENDPOINT_CLIENT, 2_000, 2_010, bad()),
+                operation(ENDPOINT_CLIENT, 2_400, 2_410, good()),
+            ]);
             failed_after_serving(&history, Capability::Ingress, 1_500, SPAN.window_start..SPAN.reverted)
         };
         assert!(has_failed(1_600) && !has_failed(1_400));
@@ -222,18 +226,24 @@ mod tests {
     #[test]
     fn only_endpoint_requests_in_the_evaluation_window_count() {
         let failed = history(vec![
-            operation(PAGE, 1_999, 2_500, bad()),
-            operation(PAGE, 2_000, 2_100, good()),
-            operation(MEMBER, 2_200, 2_300, bad()),
-            operation(PAGE, 2_400, 2_500, Outcome::Unsent),
-            operation(PAGE, 2_998, 2_999, good()),
-            operation(PAGE, 3_000, 3_100, bad()),
+            operation(ENDPOINT_CLIENT, 1_999, 2_500, bad()),
+            operation(ENDPOINT_CLIENT, 2_000, 2_100, good()),
+            operation(MEMBER_CLIENT, 2_200, 2_300, bad()),
+            operation(ENDPOINT_CLIENT, 2_400, 2_500, Outcome::Unsent),
+            operation(ENDPOINT_CLIENT, 2_998, 2_999, good()),
+            operation(ENDPOINT_CLIENT, 3_000, 3_100, bad()),
         ]);
         assert_eq!(ingress_observation(&failed).observed, Observed::Served);
         // The successful request waited for the fault to end.
-        let waited = history(vec![operation(PAGE, 2_100, 2_900, bad()), operation(PAGE, 2_950, 3_100, good())]);
+        let waited = history(vec![
+            operation(ENDPOINT_CLIENT, 2_100, 2_900, bad()),
+            operation(ENDPOINT_CLIENT, 2_950, 3_100, good()),
+        ]);
         assert_eq!(ingress_observation(&waited).observed, Observed::Lost);
-        let late = history(vec![operation(PAGE, 3_000, 3_100, good()), operation(MEMBER, 2_000, 2_100, good())]);
+        let late = history(vec![
+            operation(ENDPOINT_CLIENT, 3_000, 3_100, good()),
+            operation(MEMBER_CLIENT, 2_000, 2_100, good()),
+        ]);
         assert_eq!(ingress_observation(&late).observed, Observed::NotAsked);
     }
 
@@ -246,7 +256,7 @@ mod tests {
             (1_900, bad(), Observed::NotAsked),
         ] {
             assert_eq!(
-                ingress_observation(&history(vec![operation(PAGE, 1_500, ended, outcome)])).observed,
+                ingress_observation(&history(vec![operation(ENDPOINT_CLIENT, 1_500, ended, outcome)])).observed,
                 expected,
                 "{ended}"
             );
@@ -255,12 +265,12 @@ mod tests {
 
     #[test]
     fn outages_are_reported_in_milliseconds() {
-        let served = history(vec![operation(PAGE, 1_100, 1_200, good())]);
+        let served = history(vec![operation(ENDPOINT_CLIENT, 1_100, 1_200, good())]);
         assert_eq!((ingress_observation(&served).gap_ms, ingress_observation(&served).gap_at_most_ms), (None, None));
         let broken = history(vec![
-            operation(PAGE, 900, 950, good()),
-            operation(PAGE, 1_100, 1_200, bad()),
-            operation(PAGE, 2_000, 2_100, good()),
+            operation(ENDPOINT_CLIENT, 900, 950, good()),
+            operation(ENDPOINT_CLIENT, 1_100, 1_200, bad()),
+            operation(ENDPOINT_CLIENT, 2_000, 2_100, good()),
         ]);
         assert_eq!(
             (ingress_observation(&broken).gap_ms, ingress_observation(&broken).gap_at_most_ms),
@@ -276,14 +286,14 @@ mod tests {
     #[test]
     fn consecutive_operations_with_the_same_result_form_one_span() {
         let found = spans(vec![
-            operation(PAGE, 0, 100, good()),
+            operation(ENDPOINT_CLIENT, 0, 100, good()),
             // Lasts longer than the one that follows.
-            operation(PAGE, 200, 900, good()),
-            operation(PAGE, 300, 400, good()),
+            operation(ENDPOINT_CLIENT, 200, 900, good()),
+            operation(ENDPOINT_CLIENT, 300, 400, good()),
             // Recorded by end time, reported by start time.
-            operation(PAGE, 2_000, 2_100, good()),
-            operation(PAGE, 1_000, 2_200, bad()),
-            operation(PAGE, 1_500, 1_600, Outcome::Unknown("late".to_owned())),
+            operation(ENDPOINT_CLIENT, 2_000, 2_100, good()),
+            operation(ENDPOINT_CLIENT, 1_000, 2_200, bad()),
+            operation(ENDPOINT_CLIENT, 1_500, 1_600, Outcome::Unknown("late".to_owned())),
         ]);
         assert_eq!(found, [(0.0, 0.9, true), (1.0, 2.2, false), (2.0, 2.1, true)]);
     }
@@ -291,10 +301,10 @@ mod tests {
     #[test]
     fn a_timeline_omits_member_clients_and_unsent_operations() {
         let found = spans(vec![
-            operation(PAGE, 0, 100, good()),
-            operation(MEMBER, 200, 300, bad()),
-            operation(PAGE, 400, 400, Outcome::Unsent),
-            operation(PAGE, 500, 600, good()),
+            operation(ENDPOINT_CLIENT, 0, 100, good()),
+            operation(MEMBER_CLIENT, 200, 300, bad()),
+            operation(ENDPOINT_CLIENT, 400, 400, Outcome::Unsent),
+            operation(ENDPOINT_CLIENT, 500, 600, good()),
         ]);
         assert_eq!(found, [(0.0, 0.6, true)]);
         assert_eq!(spans(vec![]), []);

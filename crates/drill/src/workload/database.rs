@@ -21,7 +21,7 @@ use crate::history::{Client, ClientKind, Operation, OperationKind, Outcome, Valu
 /// Errors that a server returns before it starts a statement: too many connections, access denied, unknown schema or
 /// table, no Galera quorum, read-only, and shutting down. After any other error, including a deadlock, the write may
 /// have been replicated if the server was partitioned at that moment.
-const REFUSALS: [u16; 12] = [1040, 1044, 1045, 1046, 1047, 1049, 1142, 1146, 1203, 1290, 1698, 1836];
+const REFUSAL_CODES: [u16; 12] = [1040, 1044, 1045, 1046, 1047, 1049, 1142, 1146, 1203, 1290, 1698, 1836];
 
 pub(super) fn connect(target: &Database, address: SocketAddr, timeout: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
@@ -46,7 +46,7 @@ struct Shared {
     target: Database,
     table: String,
     timeout: Duration,
-    values: Vec<WriterSequence>,
+    writers: Vec<WriterSequence>,
 }
 
 /// Creates the task of each client.
@@ -76,16 +76,16 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
         target: target.clone(),
         table: table.to_owned(),
         timeout: pace.timeout,
-        values,
+        writers: values,
     });
 
     let mut work: Vec<ClientTask> = Vec::new();
     for index in 0..last_writer {
         let (shared, interval) = (Arc::clone(&shared), pace.session_write);
-        work.push(Box::new(move || shared.write_on_one_connection(&shared.values[index], interval)));
+        work.push(Box::new(move || shared.write_on_one_connection(&shared.writers[index], interval)));
     }
     let (own, interval) = (Arc::clone(&shared), pace.new_connection_write);
-    work.push(Box::new(move || own.write_on_new_connections(&own.values[last_writer], interval)));
+    work.push(Box::new(move || own.write_on_new_connections(&own.writers[last_writer], interval)));
     let interval = pace.database_read;
     work.push(Box::new(move || shared.read(reader, interval)));
     work
@@ -147,7 +147,7 @@ impl Shared {
         let mut turn = 0;
         while let Some(late) = ticker.next_tick(&self.recorder) {
             turn += 1;
-            let latest = self.values.get(turn / 2 % self.values.len()).and_then(WriterSequence::acknowledged);
+            let latest = self.writers.get(turn / 2 % self.writers.len()).and_then(WriterSequence::acknowledged);
             self.recorder.run(reader, late, || match latest.filter(|_| turn % 2 == 0) {
                 Some(value) => {
                     let answer =
@@ -158,7 +158,7 @@ impl Shared {
                 None => {
                     let answer = with_connection(&mut connection, || self.connect(), |c| highest(c, &self.table));
                     let (saw, outcome) = split(answer);
-                    let about = self.values.iter().map(|v| v.writer).collect();
+                    let about = self.writers.iter().map(|v| v.writer).collect();
                     (OperationKind::Highest { about, saw }, outcome)
                 }
             });
@@ -185,7 +185,7 @@ fn with_connection<T>(
 /// Classifies the error of a statement.
 fn outcome(error: &mysql::Error) -> Outcome {
     match error {
-        mysql::Error::MySqlError(e) if REFUSALS.contains(&e.code) => Outcome::Refused(describe(error)),
+        mysql::Error::MySqlError(e) if REFUSAL_CODES.contains(&e.code) => Outcome::Refused(describe(error)),
         _ => Outcome::Unknown(describe(error)),
     }
 }

@@ -27,7 +27,7 @@ pub use pace::Pace;
 pub use platform::Platform;
 use recorder::Recorder;
 pub use targets::{Bootstrap, Coordination, Database, Discovery, HttpTarget, Kubernetes, Targets};
-pub(crate) use targets::{api, bootstrap, service, storage, workers};
+pub(crate) use targets::{bootstrap, kubernetes_api_address, service, storage, workers};
 
 use crate::history::History;
 

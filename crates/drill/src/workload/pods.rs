@@ -17,10 +17,10 @@ use super::{Error, HttpTarget, Kubernetes};
 const NAME: &str = "quorate-drill-workload";
 const DAEMON_SETS: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets";
 const SERVICES: &str = "/api/v1/namespaces/kube-system/services";
-const COLLECTIONS: [&str; 3] = [net::kubernetes::SYSTEM_CONFIG_MAPS, SERVICES, DAEMON_SETS];
+const COLLECTION_PATHS: [&str; 3] = [net::kubernetes::SYSTEM_CONFIG_MAPS_PATH, SERVICES, DAEMON_SETS];
 const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const PORT: u16 = 8080;
-const PAGE: &str = "/health";
+const HEALTH_PATH: &str = "/health";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const START_TIMEOUT: Duration = Duration::from_secs(90);
 
@@ -40,7 +40,7 @@ fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
         "name": "server", "image": coredns["image"], "imagePullPolicy": "IfNotPresent",
         "args": ["-conf", "/etc/coredns/Corefile"], "securityContext": coredns["securityContext"],
         "volumeMounts": [{ "name": "config", "mountPath": "/etc/coredns", "readOnly": true }],
-        "readinessProbe": { "httpGet": { "path": PAGE, "port": PORT }, "periodSeconds": 1, "timeoutSeconds": 5 },
+        "readinessProbe": { "httpGet": { "path": HEALTH_PATH, "port": PORT }, "periodSeconds": 1, "timeoutSeconds": 5 },
     });
     let on_workers =
         json!({ "matchExpressions": [{ "key": "kubernetes.io/hostname", "operator": "In", "values": workers }] });
@@ -69,7 +69,7 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<HttpTarget>, Error> {
         let coredns = api.request("GET", COREDNS, None, &[])?.unwrap_or_default();
         let workers: Vec<_> = target.workers.iter().map(|(name, _)| name.as_str()).collect();
         let objects = objects(&coredns["spec"]["template"]["spec"]["containers"][0], &workers);
-        for (collection, object) in COLLECTIONS.iter().zip(&objects) {
+        for (collection, object) in COLLECTION_PATHS.iter().zip(&objects) {
             api.apply(&format!("{collection}/{NAME}"), object)?;
         }
         Ok(api.request("GET", &format!("{SERVICES}/{NAME}"), None, &[])?.unwrap_or_default())
@@ -81,7 +81,7 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<HttpTarget>, Error> {
         .map(|(name, address)| HttpTarget {
             address: SocketAddr::new(*address, port),
             host: name.clone(),
-            path: PAGE.to_owned(),
+            path: HEALTH_PATH.to_owned(),
             expected: String::new(),
         })
         .collect();
@@ -102,14 +102,14 @@ fn is_served(HttpTarget { address, host, path, .. }: &HttpTarget) -> bool {
 pub(super) fn remove(target: &Kubernetes) -> Result<(), Error> {
     let api = connect(target).map_err(failed("delete"))?;
     let delete = |collection: &&str| api.request("DELETE", &format!("{collection}/{NAME}"), None, &[404]).map(drop);
-    COLLECTIONS.iter().rev().try_for_each(delete).map_err(failed("delete"))
+    COLLECTION_PATHS.iter().rev().try_for_each(delete).map_err(failed("delete"))
 }
 
 /// The objects of the workload that still exist.
 pub(super) fn leftovers(target: &Kubernetes) -> Result<Vec<String>, Error> {
     let api = connect(target).map_err(failed("list"))?;
     let mut leftovers = Vec::new();
-    for collection in COLLECTIONS {
+    for collection in COLLECTION_PATHS {
         let object = api.get(&format!("{collection}/{NAME}")).map_err(failed("list"))?;
         leftovers
             .extend(object.map(|object| format!("{} kube-system/{NAME}", object["kind"].as_str().unwrap_or_default())));

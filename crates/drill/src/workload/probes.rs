@@ -85,7 +85,7 @@ pub(super) fn bootstrap_client(recorder: &Arc<Recorder>, target: &Bootstrap, pac
                     .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?
             }
         };
-        net::registry::Client::new(&service, address, ca.as_bytes(), timeout).fetch()
+        net::registry::Client::new(&service, address, ca.as_bytes(), timeout).query_and_check()
     };
     blocking_client(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
 }

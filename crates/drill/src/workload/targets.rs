@@ -18,7 +18,7 @@ use super::{Error, Platform};
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
 /// With a longer DNS TTL, clients recover later than a trial waits for them.
-const MAX_TTL_S: u32 = 10;
+const MAX_DNS_TTL_S: u32 = 10;
 
 /// The largest number of hosts whose shared storage is probed.
 const MAX_MOUNTS: usize = 8;
@@ -139,10 +139,13 @@ impl Targets {
                 .filter(|_| service.as_ref().is_none_or(|(capability, _)| *capability != Capability::Ingress)),
             service,
             platform: platform(cluster, secrets, &resolve),
-            kubernetes: api(cluster).map(|address| kubernetes(cluster, address, secrets, now)).transpose()?.flatten(),
+            kubernetes: kubernetes_api_address(cluster)
+                .map(|address| kubernetes(cluster, address, secrets, now))
+                .transpose()?
+                .flatten(),
             storage: storage(cluster)
                 .into_iter()
-                .map(|host| health_check_target(host, components::STORAGE_VERDICT))
+                .map(|host| health_check_target(host, components::STORAGE_HEALTH_CHECK))
                 .collect(),
             bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
                 service,
@@ -161,7 +164,7 @@ fn platform(cluster: &Cluster, secrets: &ClusterSecrets, resolve: impl Fn(&str) 
     let endpoint = release::login_endpoint(cluster).filter(|_| !is_known);
     let address = endpoint.and_then(|endpoint| address_of(cluster, &endpoint.name));
     let password = secrets.passwords.get(release::MONITOR_SECRET)?.clone();
-    let account = Account { user: release::MONITOR.to_owned(), password };
+    let account = Account { user: release::MONITOR_USER.to_owned(), password };
     Some(Platform { id: definition.profile().id, url, address, account })
 }
 
@@ -237,14 +240,14 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
 /// The bootstrap pair's address, if it fails over automatically and no service's page measures that capability.
 pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Discovery)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
-    let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= MAX_TTL_S);
+    let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= MAX_DNS_TTL_S);
     let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, net::dns::PORT)).collect());
     let found = address_of(cluster, model::BOOTSTRAP).map(Discovery::At).or(named.map(Discovery::ByName));
     components::registry::service(cluster).zip(found).filter(|_| !by_page)
 }
 
 /// The Kubernetes API, if its endpoint has an IP address and no service's page measures that capability.
-pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
+pub(crate) fn kubernetes_api_address(cluster: &Cluster) -> Option<SocketAddr> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Control);
     cluster.kubernetes.as_ref().filter(|_| !by_page).and(components::kubernetes::endpoint(cluster).parse().ok())
 }
@@ -252,7 +255,12 @@ pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
 /// The nodes that run the drill's pods, unless a service's page already measures that capability.
 pub(crate) fn workers(cluster: &Cluster) -> Vec<&Host> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Workloads);
-    cluster.workers().into_iter().filter(|_| !by_page && api(cluster).is_some()).take(MAX_WORKERS).collect()
+    cluster
+        .workers()
+        .into_iter()
+        .filter(|_| !by_page && kubernetes_api_address(cluster).is_some())
+        .take(MAX_WORKERS)
+        .collect()
 }
 
 fn kubernetes(

@@ -10,11 +10,11 @@
 //! transaction that verifies that no report has changed. An unreachable member has no report, which blocks recovery.
 
 mod decide;
-mod failed_log;
+mod failed_binlog;
 mod progress;
 pub mod quarantine;
 mod shutdown;
-mod split;
+mod split_brain;
 
 use std::time::Duration;
 
@@ -22,10 +22,10 @@ use serde::{Deserialize, Serialize};
 use wire::{Note, code};
 
 pub use decide::{RecoveryAction, can_rejoin, decide};
-pub use failed_log::{BypassDetector, LogState};
+pub use failed_binlog::{BypassDetector, LogState};
 pub use progress::{CatchUp, ProgressTracker};
 pub use shutdown::ShutdownTracker;
-pub use split::{Split, SplitDetector, SplitResponse, rival_size};
+pub use split_brain::{Split, SplitDetector, SplitResponse, largest_disjoint_component};
 
 /// Members that have waited for each other this long are stuck. A cluster that can form by itself does so within
 /// seconds of its last member's start.

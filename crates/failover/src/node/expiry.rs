@@ -16,7 +16,7 @@ impl Node {
     pub(super) fn check_lease(&mut self, now: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
         let lease = lead.lease;
-        if self.has_lost_key() && !self.may_reacquire(now) {
+        if self.has_lost_leader_key() && !self.may_reacquire(now) {
             self.lose_lease("lease-gone", false, now, out);
         } else if lease.has_expired(now) {
             let restarted = self.first_view_at.is_none_or(|first| now < first + RESTART_GRACE);
@@ -29,7 +29,7 @@ impl Node {
         }
     }
 
-    pub(super) fn has_lost_key(&self) -> bool {
+    pub(super) fn has_lost_leader_key(&self) -> bool {
         let (Phase::Lead(lead), Some(view)) = (&self.phase, self.view()) else { return false };
         view.leader.as_ref().is_none_or(|leader| leader.epoch != lead.lease.epoch)
     }

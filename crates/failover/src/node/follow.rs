@@ -12,8 +12,8 @@ const SWITCHOVER_GRACE: Duration = Duration::from_secs(2);
 
 impl Node {
     pub(super) fn follow(&mut self, now: Duration, out: &mut Vec<Action>) {
-        if !self.client_port.in_sync || self.client_port.open_until.is_some() {
-            self.client_port.in_sync = true;
+        if !self.client_port.is_rule_known || self.client_port.open_until.is_some() {
+            self.client_port.is_rule_known = true;
             self.client_port.open_until = None;
             out.push(Action::CloseGate);
         }
@@ -334,7 +334,9 @@ impl Node {
         let is_last_primary = record.primary.host == self.me() && local.data_id.as_ref() == Some(&record.primary.data);
         match &local.server {
             Server::Stopped if is_last_primary => Eligibility::LastPrimary,
-            Server::Up(status) if is_last_primary && status.source.is_none() && self.rolled_back_behind().is_none() => {
+            Server::Up(status)
+                if is_last_primary && status.source.is_none() && self.replica_with_lost_writes().is_none() =>
+            {
                 Eligibility::LastPrimary
             }
             Server::Up(status) => {

@@ -21,12 +21,12 @@
 //! | `durability`, `rollback`, `hang` | a server that no longer protects writes, has lost data, or stalls |
 //! | `maintenance`, `pause` | an operator who stops a server, or pauses failover |
 
+mod durability;
 mod events;
 mod expiry;
 mod failsafe;
 mod flapping;
 mod follow;
-mod guarantee;
 mod hang;
 mod maintenance;
 mod pause;
@@ -287,7 +287,7 @@ enum EtcdWrite {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct ClientPort {
     /// Whether the rule is known to match `open_until`.
-    in_sync: bool,
+    is_rule_known: bool,
     open_until: Option<Duration>,
     /// The deadline for read-only access to a replica.
     read_until: Option<Duration>,
@@ -317,7 +317,7 @@ impl Node {
         };
         // With an inherited lease, the client port is as the earlier process left it: open no longer than the lease.
         let client_port = ClientPort {
-            in_sync: inherited.is_some(),
+            is_rule_known: inherited.is_some(),
             open_until: inherited.map(Lease::gate_deadline),
             read_until: None,
             may_hold_vip: true,
@@ -564,7 +564,7 @@ impl Node {
             _ => None,
         };
         out.push(Action::CloseGate);
-        self.client_port = ClientPort { in_sync: true, open_until: None, read_until: None, may_hold_vip: true };
+        self.client_port = ClientPort { is_rule_known: true, open_until: None, read_until: None, may_hold_vip: true };
         if !self.in_flight.killing {
             self.in_flight.killing = true;
             out.push(Action::Kill);

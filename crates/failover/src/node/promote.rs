@@ -26,7 +26,7 @@ impl Node {
         {
             self.renew_gate(out);
         }
-        if self.has_lost_key() {
+        if self.has_lost_leader_key() {
             return self.reacquire(out);
         }
         let has_recent_view = self.has_recent_view(now);
@@ -125,7 +125,7 @@ impl Node {
             self.abort_promotion(now, "follows", out);
             return None;
         }
-        if self.rolled_back_behind().is_some() {
+        if self.replica_with_lost_writes().is_some() {
             self.abort_promotion(now, "not-eligible", out);
             return None;
         }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::takeover::CHALLENGE_WINDOW;
 use super::{LeaderState, Node, Phase};
-use crate::{Action, EtcdFacts, LeaseTerms, Timing};
+use crate::{Action, EtcdFacts, LeaseParameters, Timing};
 
 /// A replica can no longer challenge a heartbeat of this age, which is the first step of a takeover. The extra two
 /// seconds allow for different clock rates.
@@ -33,8 +33,8 @@ impl Renewal {
 impl LeaderState {
     /// The lease parameters to publish. `None` while a deadline inherited from an agent with longer timeouts is later
     /// than `timing` allows.
-    pub(super) fn terms(&self, now: Duration, timing: Timing) -> Option<LeaseTerms> {
-        (self.lease.until <= now + timing.fence).then(|| timing.terms(self.lease.epoch))
+    pub(super) fn lease_parameters(&self, now: Duration, timing: Timing) -> Option<LeaseParameters> {
+        (self.lease.until <= now + timing.fence).then(|| timing.lease_parameters(self.lease.epoch))
     }
 
     fn extend(&mut self, out: &mut Vec<Action>) {
@@ -76,7 +76,7 @@ impl Node {
         let heartbeat = self.reports_seen.get(&self.settings.me).copied();
         let challenged = |revision| view.reports.values().any(|(report, _)| report.challenges == Some(revision));
         let timing = self.settings.timing;
-        let terms = timing.terms(lead.lease.epoch);
+        let terms = timing.lease_parameters(lead.lease.epoch);
         let published = view.report(&self.settings.me).and_then(|report| report.leads);
         if published.is_some_and(|published| published != terms) {
             return;

@@ -21,7 +21,7 @@ impl Node {
         }
         let Some(view) = self.view() else { return };
         let (leads, heartbeat) = match &self.phase {
-            Phase::Lead(lead) => (lead.terms(now, self.settings.timing), lead.renewal.heartbeat_due),
+            Phase::Lead(lead) => (lead.lease_parameters(now, self.settings.timing), lead.renewal.heartbeat_due),
             _ => (None, false),
         };
         // A heartbeat cannot wait for a busy server, so it repeats the previous report.

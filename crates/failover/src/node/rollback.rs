@@ -9,7 +9,7 @@ use crate::{EtcdFacts, Position};
 
 impl Node {
     /// The best replica that has transactions which this host has lost. `None` unless this is a rolled-back primary.
-    pub fn rolled_back_behind(&self) -> Option<&str> {
+    pub fn replica_with_lost_writes(&self) -> Option<&str> {
         let (view, status) = (self.view()?, self.server_status()?);
         let record = view.current_record().filter(|record| record.primary.host == self.me() && !status.writable)?;
         if record.log_broken_at.or(self.log_broken_at).is_some() {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::follow::Eligibility;
 use super::{EtcdWrite, Node, Phase};
-use crate::{Action, EtcdFacts, LeaseTerms};
+use crate::{Action, EtcdFacts, LeaseParameters};
 
 /// A challenge counts only if it is committed this soon after the heartbeat. After a longer etcd outage or alarm, only
 /// etcd's expiry ends the lease. Holders rely on this value, so later releases must not increase it.
@@ -20,7 +20,7 @@ pub(super) const CHALLENGE_WINDOW: Duration = Duration::from_secs(5);
 pub(super) struct Heartbeat {
     /// The revision of the holder's report.
     revision: u64,
-    terms: LeaseTerms,
+    parameters: LeaseParameters,
     /// The end of the challenge window, counted from a read that preceded the heartbeat. Zero without such a read.
     window_ends: Duration,
     /// When it was sent, on the holder's clock.
@@ -28,7 +28,7 @@ pub(super) struct Heartbeat {
     /// When it was first seen.
     seen_at: Duration,
     /// The latest time at which it can have been sent, on this host's clock.
-    sent_by: Duration,
+    sent_no_later_than: Duration,
     /// When this host first saw its challenge in etcd.
     challenged_at: Option<Duration>,
 }
@@ -41,7 +41,7 @@ impl Node {
             // An agent of an earlier release relies on its lease alone, and does not set this field.
             let terms = report.leads.filter(|terms| terms.epoch == leader.epoch)?;
             let sent = report.sent?;
-            let previous = self.heartbeat.filter(|previous| previous.terms == terms);
+            let previous = self.heartbeat.filter(|previous| previous.parameters == terms);
             if previous.is_some_and(|previous| previous.revision == *revision) {
                 return previous;
             }
@@ -55,11 +55,11 @@ impl Node {
             let window_ends = earlier.map_or(Duration::ZERO, |at| at.as_of + CHALLENGE_WINDOW);
             Some(Heartbeat {
                 revision: *revision,
-                terms,
+                parameters: terms,
                 window_ends,
                 sent,
                 seen_at: now,
-                sent_by,
+                sent_no_later_than: sent_by,
                 challenged_at: None,
             })
         });
@@ -83,13 +83,21 @@ impl Node {
         let eligible = follows
             && leader.epoch == record.epoch
             && matches!(self.eligibility(record, view), Eligibility::SyncReplica);
-        let overdue = (heartbeat.sent_by + heartbeat.terms.suspicion..heartbeat.window_ends).contains(&now);
+        let overdue =
+            (heartbeat.sent_no_later_than + heartbeat.parameters.suspicion..heartbeat.window_ends).contains(&now);
         (eligible && (overdue || heartbeat.challenged_at.is_some())).then_some(heartbeat.revision)
     }
 
     /// Deletes the leader key once both of the holder's extensions, by heartbeat and by read, have run out.
     pub(super) fn depose(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let Some(Heartbeat { revision, terms, sent_by, challenged_at: Some(challenged), .. }) = self.heartbeat else {
+        let Some(Heartbeat {
+            revision,
+            parameters: terms,
+            sent_no_later_than: sent_by,
+            challenged_at: Some(challenged),
+            ..
+        }) = self.heartbeat
+        else {
             return;
         };
         let Some(leader) = &view.leader else { return };

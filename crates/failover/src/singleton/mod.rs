@@ -31,7 +31,7 @@ const NO_SERVER_TIMEOUT: Duration = Duration::from_secs(30);
 const ETCD_TIMEOUT: Duration = Duration::from_secs(4);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Term {
+pub struct AcquiredLease {
     pub lease: u64,
     /// The revision of the lease key.
     pub revision: u64,
@@ -127,7 +127,7 @@ pub struct LeaseController {
     host: String,
     /// How long its server may take to stop.
     stop_timeout: Duration,
-    term: Option<(Term, Phase)>,
+    lease: Option<(AcquiredLease, Phase)>,
     /// When the server and storage were last healthy, or the lease was acquired.
     healthy_at: Duration,
     /// When the controller last saw a reply from etcd, a lease holder, and a serving host.
@@ -143,11 +143,11 @@ pub struct LeaseController {
 
 impl LeaseController {
     /// `term`: the lease that the previous controller held during this boot.
-    pub fn new(host: &str, stop_timeout: Duration, term: Option<Term>, now: Duration) -> Self {
+    pub fn new(host: &str, stop_timeout: Duration, term: Option<AcquiredLease>, now: Duration) -> Self {
         Self {
             host: host.to_owned(),
             stop_timeout,
-            term: term.map(|term| (term, Phase::Fencing)),
+            lease: term.map(|term| (term, Phase::Fencing)),
             healthy_at: now,
             etcd_seen_at: now,
             holder_seen_at: now,
@@ -159,13 +159,13 @@ impl LeaseController {
         }
     }
 
-    pub fn term(&self) -> Option<Term> {
-        self.term.map(|(term, _)| term)
+    pub fn lease(&self) -> Option<AcquiredLease> {
+        self.lease.map(|(term, _)| term)
     }
 
     /// The deadline until which this host may run the server and hold its virtual IP.
     pub fn run_deadline(&self) -> Option<Duration> {
-        self.term.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
+        self.lease.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
     }
 
     pub fn activity(&self) -> &Activity {
@@ -174,14 +174,14 @@ impl LeaseController {
 
     /// Records an acquired lease. `requested_at` is a time before the lease was requested.
     pub fn on_claimed(&mut self, lease: u64, revision: u64, requested_at: Duration) {
-        self.term = Some((Term { lease, revision, until: requested_at + LEASE_VALIDITY }, Phase::Fencing));
+        self.lease = Some((AcquiredLease { lease, revision, until: requested_at + LEASE_VALIDITY }, Phase::Fencing));
         self.healthy_at = requested_at;
     }
 
     /// Call this only if etcd has renewed the lease and then answered a read, because an isolated etcd leader keeps
     /// renewing leases for a while.
     pub fn on_renewed(&mut self, requested_at: Duration) {
-        if let Some((term, _)) = &mut self.term {
+        if let Some((term, _)) = &mut self.lease {
             term.until = requested_at + LEASE_VALIDITY;
         }
     }
@@ -194,15 +194,15 @@ impl LeaseController {
             self.server_seen_at = if records.is_serving { now } else { self.server_seen_at };
         }
         self.last_resort &= facts.maintenance;
-        let is_valid = |term: &Term| {
+        let is_valid = |term: &AcquiredLease| {
             let is_same_term = |records: &Records| records.holder.as_ref().is_some_and(|h| h.revision == term.revision);
             now < term.until && records.is_none_or(is_same_term)
         };
-        self.term = self.term.filter(|(term, _)| is_valid(term));
-        let action = match self.term {
+        self.lease = self.lease.filter(|(term, _)| is_valid(term));
+        let action = match self.lease {
             Some((term, phase)) => {
                 let (phase, action) = self.step_as_holder(phase, facts);
-                self.term = phase.map(|phase| (term, phase));
+                self.lease = phase.map(|phase| (term, phase));
                 action
             }
             None => self.step_as_standby(facts),
@@ -282,7 +282,7 @@ impl LeaseController {
     }
 
     fn current_activity(&self, ControllerFacts { now, records, sets, .. }: ControllerFacts<'_>) -> Activity {
-        match (self.term.map(|(_, phase)| phase), records) {
+        match (self.lease.map(|(_, phase)| phase), records) {
             (Some(Phase::Serving), _) => Activity::Serves,
             (Some(Phase::Fencing), Some(records)) if !records.awaited_bricks(sets).is_empty() => {
                 Activity::Fencing(records.awaited_bricks(sets))

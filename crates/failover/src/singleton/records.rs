@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use wire::singleton::{PREFIX, ReplicaSet};
+use wire::singleton::{ETCD_KEY_PREFIX, ReplicaSet};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Key<'a> {
@@ -21,10 +21,10 @@ pub enum Key<'a> {
 impl Key<'_> {
     pub fn path(self, service: &str) -> String {
         match self {
-            Self::Lease => format!("{PREFIX}{service}/lease"),
-            Self::Serving => format!("{PREFIX}{service}/serves"),
-            Self::Running(host) => format!("{PREFIX}{service}/runs/{host}"),
-            Self::Fenced(brick) => format!("{PREFIX}{service}/fenced/{brick}"),
+            Self::Lease => format!("{ETCD_KEY_PREFIX}{service}/lease"),
+            Self::Serving => format!("{ETCD_KEY_PREFIX}{service}/serves"),
+            Self::Running(host) => format!("{ETCD_KEY_PREFIX}{service}/runs/{host}"),
+            Self::Fenced(brick) => format!("{ETCD_KEY_PREFIX}{service}/fenced/{brick}"),
         }
     }
 }
@@ -56,7 +56,7 @@ pub struct Records {
 impl Records {
     /// Parses entries of key, value and modification revision.
     pub fn parse<'e>(service: &str, entries: impl Iterator<Item = (&'e str, &'e [u8], u64)>) -> Self {
-        let (mut records, prefix) = (Self::default(), format!("{PREFIX}{service}/"));
+        let (mut records, prefix) = (Self::default(), format!("{ETCD_KEY_PREFIX}{service}/"));
         for (key, value, revision) in entries {
             let Some(key) = key.strip_prefix(&prefix) else { continue };
             let value = String::from_utf8_lossy(value);

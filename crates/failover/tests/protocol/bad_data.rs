@@ -34,7 +34,7 @@ fn a_rolled_back_primary_waits_for_the_operator() {
         simulation.world.ledger = Ledger::default();
 
         assert_eq!(run(&mut simulation, &[0, 1, 2].map(Fault::PowerOn)), None);
-        assert_eq!(simulation.world.hosts[0].agent.node.rolled_back_behind(), Some("b"));
+        assert_eq!(simulation.world.hosts[0].agent.node.replica_with_lost_writes(), Some("b"));
         assert_eq!(simulation.world.hosts[1].disk.log, newer);
 
         assert_eq!(run(&mut simulation, &[Fault::Order(forced, OperatorCommand::Force)]), Some(forced));

@@ -209,13 +209,13 @@ fn mutate_takeover_view(mutation: Mutation, me: &str, view: &mut EtcdFacts, as_o
         }
         (Mutation::DeposesLegacyPrimary, false) => {
             view.reports.entry(leader.host).and_modify(|(report, _)| {
-                (report.leads, report.sent) = (Some(Timing::SAFE.terms(leader.epoch)), Some(*as_of))
+                (report.leads, report.sent) = (Some(Timing::SAFE.lease_parameters(leader.epoch)), Some(*as_of))
             });
         }
         (Mutation::IgnoresPublishedTerms, false) => {
             view.reports
                 .entry(leader.host)
-                .and_modify(|(report, _)| report.leads = Some(Timing::FAST.terms(leader.epoch)));
+                .and_modify(|(report, _)| report.leads = Some(Timing::FAST.lease_parameters(leader.epoch)));
         }
         _ => {}
     }

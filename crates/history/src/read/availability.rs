@@ -39,7 +39,7 @@ pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>
     let spans = spans(records);
     for_each_period(&spans, &stalls(records, &spans), |from_ms, until_ms, views| {
         let overlap_ms = until_ms.min(period.end) - from_ms.max(period.start);
-        for (subject, works) in views.subjects().into_iter().filter(|_| overlap_ms > 0) {
+        for (subject, works) in views.up_by_capability().into_iter().filter(|_| overlap_ms > 0) {
             let (row, down_until_ms) = observed.entry(subject).or_default();
             *(if works { &mut row.up_ms } else { &mut row.down_ms }) += overlap_ms;
             if !works {

@@ -8,13 +8,13 @@ use wire::{Note, code};
 use super::entry::{Entry, Kind};
 
 /// Hosts detect one event at different times, so an effect can be dated this much before or after its cause.
-pub(super) const DETECTION_MS: i64 = 3000;
+pub(super) const DETECTION_SKEW_MS: i64 = 3000;
 /// How long a command without a recorded end counts as running.
 const COMMAND_TIMEOUT_MS: i64 = 600_000;
 /// A failover can complete this long after its cause has ended, as when a partition heals.
 const FAILOVER_LAG_MS: i64 = 10_000;
 /// How long a command without a result is reported as running and can explain failures.
-const UNFINISHED_MS: i64 = 30_000;
+const UNFINISHED_AFTER_MS: i64 = 30_000;
 /// The maximum delay from a failover to the end of its outage.
 const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
@@ -39,8 +39,8 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
             running.push((index, end_ms.unwrap_or(entry.at_ms + COMMAND_TIMEOUT_MS)));
         }
         // A member that a command stopped may recover just after the command ends. A later failure is unrelated.
-        let lag_ms = if entry.kind <= Kind::OutageStarted { 0 } else { DETECTION_MS };
-        running.retain(|(_, end_ms)| entry.at_ms <= end_ms + DETECTION_MS);
+        let lag_ms = if entry.kind <= Kind::OutageStarted { 0 } else { DETECTION_SKEW_MS };
+        running.retain(|(_, end_ms)| entry.at_ms <= end_ms + DETECTION_SKEW_MS);
         running.iter().rfind(|(_, end_ms)| entry.at_ms <= end_ms + lag_ms).map(|(index, _)| *index)
     };
     entries.iter().enumerate().map(command).collect()
@@ -51,7 +51,7 @@ pub(super) fn mark_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) 
     let is_result =
         |entry: &Entry| entry.kind == Kind::ActionEnded && entry.argument("action") == start.argument("action");
     let later = &entries[entries.partition_point(|entry| entry.at_ms < start.at_ms)..];
-    if start.kind == Kind::ActionStarted && at_ms - start.at_ms > UNFINISHED_MS && !later.iter().any(is_result) {
+    if start.kind == Kind::ActionStarted && at_ms - start.at_ms > UNFINISHED_AFTER_MS && !later.iter().any(is_result) {
         start.note = with_entry_args(start, Note::new("history-action-unfinished"));
     }
 }
@@ -72,7 +72,8 @@ pub(super) fn attach_causes(entries: &mut [Entry], commands: &[Option<usize>]) {
         // A command without a result may have been killed long before, so the failure keeps its own reason.
         let planned = planned.filter(|start| {
             let start = &entries[*start];
-            entry.at_ms - start.at_ms <= UNFINISHED_MS || start.argument("action").is_some_and(|id| ended.contains(id))
+            entry.at_ms - start.at_ms <= UNFINISHED_AFTER_MS
+                || start.argument("action").is_some_and(|id| ended.contains(id))
         });
         let command = planned.and_then(|start| entries[start].argument("command")).map(str::to_owned);
         match (entry.kind, command) {
@@ -142,7 +143,7 @@ pub(super) fn write_outage_cause<'a>(
     period: RangeInclusive<i64>,
     first: Option<&'a Entry>,
 ) -> Option<&'a Entry> {
-    let recent = &entries[entries.partition_point(|entry| entry.at_ms < period.start() - DETECTION_MS)..];
+    let recent = &entries[entries.partition_point(|entry| entry.at_ms < period.start() - DETECTION_SKEW_MS)..];
     let of_kind = |kind| recent.iter().take_while(|it| it.at_ms <= *period.end()).filter(move |it| it.kind == kind);
     let stopped = of_kind(Kind::WritesStopped).next();
     let is_real_failure = |entry: &&Entry| match entry.kind {
@@ -192,7 +193,7 @@ pub(super) fn affects_primary(entry: &Entry) -> bool {
 /// The duration of the database's outage around a failover.
 fn downtime_ms(entries: &[Entry], index: usize) -> Option<i64> {
     let Entry { at_ms, component, .. } = &entries[index];
-    let earlier = entries[..index].iter().rev().take_while(|entry| at_ms - entry.at_ms <= DETECTION_MS);
+    let earlier = entries[..index].iter().rev().take_while(|entry| at_ms - entry.at_ms <= DETECTION_SKEW_MS);
     let later = entries[index..].iter().take_while(|entry| entry.at_ms - at_ms <= RECOVERY_MS);
     let covers = |entry: &&Entry| {
         (entry.kind, &entry.component) == (Kind::OutageEnded, component)

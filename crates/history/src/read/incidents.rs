@@ -6,7 +6,7 @@ use model::Capability;
 use serde::Serialize;
 use wire::Note;
 
-use super::causes::{DETECTION_MS, is_unexplained_stall, with_entry_args, write_outage_cause};
+use super::causes::{DETECTION_SKEW_MS, is_unexplained_stall, with_entry_args, write_outage_cause};
 use super::entry::{Entry, Filter, Kind};
 use super::planned::has_unplanned_failure;
 
@@ -119,7 +119,7 @@ impl Group {
                 self.resolved_ms == 0
             }
             Kind::HostBooted if first.host != loss.host => self.resolved_ms == 0,
-            _ => at_ms - first.at_ms <= DETECTION_MS,
+            _ => at_ms - first.at_ms <= DETECTION_SKEW_MS,
         }
     }
 
@@ -184,7 +184,7 @@ fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let flapping = || seen_within(identity, ACTIVE_WINDOW_MS).filter(accepts_failures);
         let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[index]);
         let precedes_unexplained_loss = || {
-            let mut following = entries[index..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_MS);
+            let mut following = entries[index..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_SKEW_MS);
             let loss = following
                 .find(|it| it.note.code == "history-host-unreachable" && loss_group(it.host.as_deref()).is_none());
             loss.zip(accepting).is_some_and(|(loss, group)| !groups[group].explains_loss(entries, loss))
@@ -216,9 +216,10 @@ fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (None, Kind::HostBooted) => (host_group().or(accepting.filter(is_related)), true),
             (None, Kind::Fault) => (accepting.filter(|group| groups[*group].unresolved > 0), true),
             // An outage dates from the last heartbeat, so it can begin just before the recording stops.
-            (None, Kind::NotRecorded) => {
-                (accepting.filter(|group| at_ms - entries[groups[*group].entry_indices[0]].at_ms <= DETECTION_MS), true)
-            }
+            (None, Kind::NotRecorded) => (
+                accepting.filter(|group| at_ms - entries[groups[*group].entry_indices[0]].at_ms <= DETECTION_SKEW_MS),
+                true,
+            ),
             (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
             (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => {
@@ -287,7 +288,7 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
     }
     // A host that is lost can boot again within seconds.
     let rank = |entry: &&Entry| if entry.kind == Kind::HostBooted { Kind::HostUnreachable } else { entry.kind };
-    let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(rank)?;
+    let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_SKEW_MS).min_by_key(rank)?;
     let mut during = group.command.map(|index| &entries[index]);
     // If no failure explains the incident, the command caused it.
     let by_command = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
@@ -310,7 +311,7 @@ fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entr
         write_outage_cause(entries, outage.started_ms..=end_ms, Some(first))
     };
     let mut explained =
-        database_outages.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_MS).and_then(explain);
+        database_outages.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_SKEW_MS).and_then(explain);
     // A short stall ends before the agent looks for the responsible session.
     if explained.is_some_and(is_unexplained_stall) {
         explained = database_outages.filter_map(explain).find(|entry| entry.kind == Kind::WritesBlocked).or(explained);

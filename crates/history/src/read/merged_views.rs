@@ -54,7 +54,7 @@ impl<'a> Views<'a> {
     }
 
     /// Whether each observed capability or service is up.
-    pub fn subjects(&self) -> BTreeMap<&'a str, bool> {
+    pub fn up_by_capability(&self) -> BTreeMap<&'a str, bool> {
         let down = self.all().flat_map(|view| &view.down).map(|subject| (subject.as_str(), false));
         let mut subjects: BTreeMap<_, _> = down.collect();
         subjects.extend(self.all().flat_map(|view| &view.up).map(|subject| (subject.as_str(), true)));

@@ -2,7 +2,7 @@
 
 use model::Capability;
 
-use super::causes::DETECTION_MS;
+use super::causes::DETECTION_SKEW_MS;
 use super::entry::{Entry, Kind};
 use super::spans::Span;
 
@@ -51,7 +51,7 @@ pub(super) fn has_unplanned_failure(entries: &[&Entry]) -> bool {
 }
 
 fn causes_service_outage(failure: &Entry, entries: &[&Entry]) -> bool {
-    let period = failure.at_ms - DETECTION_MS..recovery_ms(failure, entries);
+    let period = failure.at_ms - DETECTION_SKEW_MS..recovered_at_ms(failure, entries);
     failure.component.as_deref().is_some_and(|id| components::is_part(id, components::SERVICE))
         && entries
             .iter()
@@ -60,20 +60,20 @@ fn causes_service_outage(failure: &Entry, entries: &[&Entry]) -> bool {
 
 /// Whether a service instance failed together with the stopped host, or while a dependency was down.
 fn is_symptom(failure: &Entry, entries: &[&Entry]) -> bool {
-    let since_ms = failure.at_ms - DETECTION_MS;
-    entries.iter().take_while(|it| it.at_ms <= failure.at_ms + DETECTION_MS).any(|it| {
+    let since_ms = failure.at_ms - DETECTION_SKEW_MS;
+    entries.iter().take_while(|it| it.at_ms <= failure.at_ms + DETECTION_SKEW_MS).any(|it| {
         let is_dependency = it.component.as_deref().is_some_and(|id| DEPENDENCIES.contains(&id))
             && (it.host.is_none() || it.host == failure.host);
         match it.kind {
             Kind::HostUnreachable => it.at_ms >= since_ms,
-            Kind::OutageStarted | Kind::MemberFailed => is_dependency && recovery_ms(it, entries) >= since_ms,
+            Kind::OutageStarted | Kind::MemberFailed => is_dependency && recovered_at_ms(it, entries) >= since_ms,
             _ => false,
         }
     })
 }
 
 /// The end of a member failure or an outage; `i64::MAX` if it is ongoing.
-fn recovery_ms(failure: &Entry, entries: &[&Entry]) -> i64 {
+fn recovered_at_ms(failure: &Entry, entries: &[&Entry]) -> i64 {
     let mut ends = entries.iter().filter(|it| matches!(it.kind, Kind::MemberRecovered | Kind::OutageEnded));
     let end = ends.find(|it| it.at_ms >= failure.at_ms && it.host == failure.host && it.component == failure.component);
     end.map_or(i64::MAX, |end| end.at_ms)

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use wire::history::{DAY_MS, Event, Origin, View, day_of};
+use wire::history::{DAY_MS, Event, View, ViewReason, day_of};
 
 use super::Records;
 
 /// Recorders whose latest observations are this close are all still running, and were only read at different times.
-const POSITION_SPREAD_MS: i64 = 5000;
+const MAX_READ_SKEW_MS: i64 = 5000;
 /// A running recorder writes its daily view within this time after midnight.
 const DAILY_GRACE_MS: i64 = 10_000;
 
@@ -25,15 +25,15 @@ pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
     let positions = records.observed_until_ms.values().copied();
     let latest_ms = positions.clone().max().unwrap_or_default();
     // After this time, only some recorders have views, and those alone must not determine the state.
-    let horizon_ms = positions.filter(|ms| latest_ms - ms <= POSITION_SPREAD_MS).min().unwrap_or(i64::MAX);
+    let horizon_ms = positions.filter(|ms| latest_ms - ms <= MAX_READ_SKEW_MS).min().unwrap_or(i64::MAX);
     let mut ends: BTreeMap<&str, Option<i64>> =
         records.observed_until_ms.iter().map(|(host, until_ms)| (host.as_str(), Some(*until_ms))).collect();
     let mut spans = Vec::new();
     for record in records.sorted.iter().rev() {
         let Event::View(view) = &record.event else { continue };
         let previous_end = match view.origin {
-            Origin::Change | Origin::Daily => Some(record.at_ms),
-            Origin::Resumed { previous_until_ms } => previous_until_ms.map(|ms| ms.min(record.at_ms)),
+            ViewReason::Change | ViewReason::Daily => Some(record.at_ms),
+            ViewReason::Resumed { previous_until_ms } => previous_until_ms.map(|ms| ms.min(record.at_ms)),
         };
         let Some(end_ms) = ends.insert(&record.host, previous_end).flatten() else { continue };
         // End the view at the next daily view, even if that one was lost.

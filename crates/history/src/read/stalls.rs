@@ -48,7 +48,7 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         let later = &starts[starts.partition_point(|start| start.at_ms < record.at_ms)..];
         let resumed = later.iter().find(|start| start.host != record.host || start.at_ms - record.at_ms > JITTER_MS);
         let expected_ms = record.at_ms.saturating_add(after_ms.max(0));
-        let start_ms = killed_ms(records, &record.host, record.at_ms..expected_ms).unwrap_or(expected_ms);
+        let start_ms = killed_at_ms(records, &record.host, record.at_ms..expected_ms).unwrap_or(expected_ms);
         let end_ms = resumed.map_or(horizon_ms, |start| start.at_ms.min(horizon_ms));
         let unnoticed_ms = overlap_ms(&observed, start_ms..end_ms) - overlap_ms(&failing, start_ms..end_ms);
         let is_one_writer = reason == StopReason::Stalled && resumed.is_some_and(|start| start.host == record.host);
@@ -72,7 +72,7 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
 }
 
 /// When the host's server was killed within `period`. A restarted agent can kill it before the old lease expires.
-fn killed_ms(records: &Records<'_>, host: &str, period: Range<i64>) -> Option<i64> {
+fn killed_at_ms(records: &Records<'_>, host: &str, period: Range<i64>) -> Option<i64> {
     let later = &records.sorted[records.sorted.partition_point(|record| record.at_ms < period.start)..];
     let is_kill = |event: &Event| matches!(event, Event::Notice { note, .. } if note.code == SERVER_KILLED);
     let mut within = later.iter().take_while(|record| record.at_ms < period.end);

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use wire::history::{Action, DAY_MS, Event, HostState, Outcome, Record, View};
 
 use super::*;
-use crate::record::{Assessment, Contact, Observer, ObserverMemory, Round};
+use crate::record::{Assessment, Contact, Observer, Round, SavedObserverState};
 
 const HOSTS: [&str; 3] = ["a", "b", "c"];
 const TICK_MS: i64 = 250;
@@ -34,7 +34,7 @@ struct Simulation {
 
 impl Simulation {
     fn starting_at(now_ms: i64) -> Self {
-        let observers = [(); 3].map(|()| Observer::new(ObserverMemory::default(), None));
+        let observers = [(); 3].map(|()| Observer::new(SavedObserverState::default(), None));
         Self {
             now_ms,
             configured: HOSTS.to_vec(),

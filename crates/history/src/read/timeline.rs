@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use serde::Serialize;
 use wire::Note;
-use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
+use wire::history::{Action, Event, HostState, Outcome, Record, Topic, ViewReason};
 
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
@@ -239,7 +239,7 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     let mut open =
         OpenConditions { spans, entries: vec![], now_ms: 0, predates_records: true, hosts, outages, healing };
     // The recorders write their daily views at slightly different times, so wait for all of them, not just the first.
-    let first = spans.first().filter(|span| span.view.origin == Origin::Daily);
+    let first = spans.first().filter(|span| span.view.origin == ViewReason::Daily);
     let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
     let mut observed_until_ms = None;
     for_each_period(spans, stalls, |from_ms, until_ms, views| {
@@ -359,7 +359,7 @@ impl<'a> OpenConditions<'_, 'a> {
     }
 
     fn update_outages(&mut self, views: &Views<'a>) {
-        let (subjects, now_ms) = (views.subjects(), self.now_ms);
+        let (subjects, now_ms) = (views.up_by_capability(), self.now_ms);
         for (&subject, &works) in &subjects {
             let entry = |kind, note: Note| {
                 let id = subject.split_once('/').map_or(subject.to_owned(), |(_, name)| components::service_leaf(name));

@@ -13,7 +13,7 @@ pub enum FailedItem {
         host: String,
     },
     /// A capability, or `service/NAME`.
-    Subject(String),
+    CapabilityOrService(String),
 }
 
 /// When each failure began. `entries` must be in order, and not filtered by host or component.
@@ -26,7 +26,7 @@ pub fn unresolved(entries: &[Entry]) -> BTreeMap<FailedItem, i64> {
             (Kind::MemberFailed, Some(host), Some(id)) => {
                 FailedItem::Member { component: id.to_owned(), host: host.to_owned() }
             }
-            (Kind::OutageStarted, _, Some(id)) => FailedItem::Subject(id.to_owned()),
+            (Kind::OutageStarted, _, Some(id)) => FailedItem::CapabilityOrService(id.to_owned()),
             _ => continue,
         };
         if begins {

@@ -11,7 +11,7 @@ use wire::singleton::STANDBY;
 use wire::{AWAITED, COPYING, HEALING, Note, Probe, ProbeReport};
 
 use super::local::Snapshot;
-use super::memory::ObserverMemory;
+use super::saved_state::SavedObserverState;
 use crate::{COMMITS_BLOCKED, FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]
@@ -33,7 +33,7 @@ impl<'a> Evidence<'a> {
         AgentEvidence {
             reports: self.snapshots.iter().map(|(host, snapshot)| (host, snapshot.reports.as_slice())).collect(),
             agentless: self.agentless,
-            as_client: self.client_reports,
+            endpoint_reports: self.client_reports,
             writers: hosts_where(|snapshot| snapshot.writer),
             commits_blocked: hosts_where(|snapshot| snapshot.has_reading(COMMITS_BLOCKED)),
             failover_paused: self.snapshots.values().any(|snapshot| snapshot.has_reading(FAILOVER_PAUSED)),
@@ -73,7 +73,7 @@ pub fn assess_started(
     cluster: &Cluster,
     previous: Option<&Cluster>,
     evidence: Evidence<'_>,
-    memory: &ObserverMemory,
+    memory: &SavedObserverState,
 ) -> Assessment {
     let is_pending = |service: &&model::Service| {
         let leaf = components::service_leaf(&service.name);
@@ -111,7 +111,7 @@ pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostN
 
 fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     let evidence = evidence.for_planner();
-    let Verdict { subjects, health } = serving::verdict(cluster, &evidence);
+    let Verdict { up_by_subject: subjects, health } = serving::verdict(cluster, &evidence);
     let mut assessment = Assessment { subjects, writers: evidence.writers, healing: BTreeSet::new() };
     for component in &health.components {
         let healing = component.notes.iter().filter(|(_, note)| [HEALING, COPYING].contains(&note.code.as_str()));
@@ -341,7 +341,7 @@ mod tests {
             };
             let snapshots = cluster.hosts.iter().map(snapshot).collect();
             let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), client_reports: &[] };
-            let mut memory = ObserverMemory::default();
+            let mut memory = SavedObserverState::default();
             memory.subjects.extend(known.split_whitespace().map(str::to_owned));
             let subjects = assess_started(&cluster, None, evidence, &memory).subjects;
             assert_eq!(["control/new", "control"].map(|id| subjects.get(id).copied()), expected, "{check}; {known}");

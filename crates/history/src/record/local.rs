@@ -12,8 +12,8 @@ use super::debounce::Debounced;
 use crate::{NETWORK, WRITER};
 
 /// How long a member's change must persist. Longer than two probe rounds, so that one late probe is not recorded.
-const MEMBER_HOLD_MS: i64 = 3000;
-const ROLE_HOLD_MS: i64 = 1000;
+const MEMBER_DEBOUNCE_MS: i64 = 3000;
+const ROLE_DEBOUNCE_MS: i64 = 1000;
 /// A member that fails again within this time is flapping. After `TOLERATED_FLAPS`, the time that it must work before
 /// its recovery is recorded doubles with each flap, up to this limit. Otherwise it would flood the history.
 const FLAPPING_MS: i64 = 600_000;
@@ -23,7 +23,8 @@ const TOLERATED_FLAPS: u32 = 8;
 const RECOVERY_EXPIRY_MS: i64 = 15_000;
 
 /// The readings whose values the capability rules use. For other readings, only their presence matters.
-const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY, wire::singleton::STANDBY];
+const DECISIVE_READINGS: [&str; 5] =
+    ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY_BACKENDS, wire::singleton::STANDBY];
 
 /// The latest results of an agent's probes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -80,7 +81,7 @@ impl Snapshot {
 /// The recorded state, saved so that a restart of the agent neither repeats nor misses a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct LocalMemory {
+pub struct SavedLocalState {
     #[serde(rename = "boot")]
     boot_id: String,
     /// The members that have ever worked, and the start time of each current failure.
@@ -101,20 +102,20 @@ struct Member {
 }
 
 impl Member {
-    fn recovery_hold_ms(&self) -> i64 {
-        (MEMBER_HOLD_MS << self.flaps.saturating_sub(TOLERATED_FLAPS).min(16)).min(FLAPPING_MS)
+    fn recovery_debounce_ms(&self) -> i64 {
+        (MEMBER_DEBOUNCE_MS << self.flaps.saturating_sub(TOLERATED_FLAPS).min(16)).min(FLAPPING_MS)
     }
 }
 
 pub struct LocalTracker {
-    pub memory: LocalMemory,
+    pub memory: SavedLocalState,
     members: BTreeMap<String, Member>,
     roles: BTreeMap<String, Debounced<bool>>,
     previous_ms: Option<i64>,
 }
 
 impl LocalTracker {
-    pub fn new(memory: LocalMemory) -> Self {
+    pub fn new(memory: SavedLocalState) -> Self {
         Self { memory, members: BTreeMap::new(), roles: BTreeMap::new(), previous_ms: None }
     }
 
@@ -139,14 +140,14 @@ impl LocalTracker {
             events.extend(self.memory.roles.iter().map(|role| (now_ms, Event::RoleHeld(role.clone()))));
         }
         let held = snapshot.roles();
-        let previous_ms = self.previous_ms.replace(now_ms).unwrap_or(now_ms).clamp(now_ms - ROLE_HOLD_MS, now_ms);
+        let previous_ms = self.previous_ms.replace(now_ms).unwrap_or(now_ms).clamp(now_ms - ROLE_DEBOUNCE_MS, now_ms);
         for role in held.iter().chain(&self.memory.roles) {
             self.roles.entry(role.clone()).or_insert_with(|| Debounced::new(self.memory.roles.contains(role)));
         }
         for (role, state) in &mut self.roles {
             // Other hosts can connect to a virtual IP before this host's next snapshot shows it.
             let began_ms = if role.starts_with("vip-") && held.contains(role) { previous_ms } else { now_ms };
-            let Some(at_ms) = state.update(held.contains(role), began_ms, now_ms, ROLE_HOLD_MS) else { continue };
+            let Some(at_ms) = state.update(held.contains(role), began_ms, now_ms, ROLE_DEBOUNCE_MS) else { continue };
             if state.confirmed {
                 self.memory.roles.insert(role.clone());
                 events.push((at_ms, Event::RoleAcquired(role.clone())));
@@ -179,7 +180,7 @@ impl LocalTracker {
             });
             let earlier = member.reason.take().filter(|_| member.works.is_pending());
             member.reason = earlier.or_else(|| failed.into_iter().find_map(reason));
-            let hold_ms = if works { member.recovery_hold_ms() } else { MEMBER_HOLD_MS };
+            let hold_ms = if works { member.recovery_debounce_ms() } else { MEMBER_DEBOUNCE_MS };
             let began_ms = recovering.remove(name).unwrap_or(now_ms);
             let Some(at_ms) = member.works.update(works, began_ms, now_ms, hold_ms) else {
                 if works && member.works.is_pending() {
@@ -234,7 +235,7 @@ mod tests {
     #[test]
     fn a_failure_is_recorded_once_across_agent_restarts_and_backdated() {
         let (up, down) = (snapshot("etcd", true, false), snapshot("etcd", false, false));
-        let mut tracker = LocalTracker::new(LocalMemory::default());
+        let mut tracker = LocalTracker::new(SavedLocalState::default());
         assert_eq!(run(&mut tracker, 0..10, &down), [], "it is being deployed");
         assert_eq!([run(&mut tracker, 10..20, &up), run(&mut tracker, 20..22, &down)].concat(), []);
         assert_eq!(run(&mut tracker, 22..30, &up), [], "a short failure is no event");
@@ -248,7 +249,7 @@ mod tests {
 
     #[test]
     fn the_output_of_a_service_is_not_recorded_and_flapping_is_bounded() {
-        let mut tracker = LocalTracker::new(LocalMemory::default());
+        let mut tracker = LocalTracker::new(SavedLocalState::default());
         let flap = |second: i64| snapshot("service/web", second / 10 % 2 == 0, false);
         let events: Vec<_> = (0..3600).flat_map(|second| tracker.observe(&flap(second), second * 1000)).collect();
         assert!((2..30).contains(&events.len()), "{events:?}");
@@ -257,7 +258,7 @@ mod tests {
 
     #[test]
     fn an_impaired_link_is_recorded_although_its_probe_passes() {
-        let (mut tracker, mut host) = (LocalTracker::new(LocalMemory::default()), snapshot("agent", true, false));
+        let (mut tracker, mut host) = (LocalTracker::new(SavedLocalState::default()), snapshot("agent", true, false));
         host.reports[0].name = wire::network::PROBE.to_owned();
         assert_eq!(run(&mut tracker, 0..10, &host), []);
         host.reports[0].note = Some(Note::new("network-mtu"));
@@ -279,7 +280,7 @@ mod tests {
     #[test]
     fn held_roles_are_recorded_daily_and_reset_at_boot() {
         let (writer, role) = (snapshot("etcd", true, true), || WRITER.to_owned());
-        let mut tracker = LocalTracker::new(LocalMemory::default());
+        let mut tracker = LocalTracker::new(SavedLocalState::default());
         assert!(!tracker.record_boot("one"));
         assert_eq!(run(&mut tracker, 0..5, &writer), [(0, Event::RoleAcquired(role()))]);
         assert_eq!(run(&mut tracker, 86_399..86_405, &writer), [(86_400_000, Event::RoleHeld(role()))]);
@@ -297,7 +298,7 @@ mod tests {
             ("reboot", "two", 26, &up, 26_000),
             ("long absence", "one", 60, &up, 60_000),
         ] {
-            let mut tracker = LocalTracker::new(LocalMemory::default());
+            let mut tracker = LocalTracker::new(SavedLocalState::default());
             tracker.record_boot("one");
             run(&mut tracker, 0..10, &up);
             run(&mut tracker, 10..20, &down);

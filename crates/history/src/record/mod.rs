@@ -5,12 +5,12 @@ mod clock;
 mod debounce;
 mod heartbeat;
 mod local;
-mod memory;
 mod observer;
+mod saved_state;
 
 pub use assessment::{Assessment, Evidence, assess, assess_started, client_probes, health};
 pub use clock::ClusterClock;
 pub use heartbeat::{HeartbeatTracker, missed_stop_event};
-pub use local::{LocalMemory, LocalTracker, Snapshot};
-pub use memory::ObserverMemory;
+pub use local::{LocalTracker, SavedLocalState, Snapshot};
 pub use observer::{Contact, Observer, Round};
+pub use saved_state::SavedObserverState;

@@ -4,22 +4,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, HostName};
-use wire::history::{HostState, Origin, View, day_of};
+use wire::history::{HostState, View, ViewReason, day_of};
 
 use super::assessment::Assessment;
 use super::debounce::Debounced;
-use super::memory::ObserverMemory;
+use super::saved_state::SavedObserverState;
 use crate::AGENT_DETECTION_MS;
 
 /// A shorter change is not recorded.
-const HOLD_MS: i64 = 1000;
+const DEBOUNCE_MS: i64 = 1000;
 /// Longer than `DEBOUNCE_MS`, because writes in flight make a replica lag briefly.
-const HEALING_HOLD_MS: i64 = 5000;
+const HEALING_DEBOUNCE_MS: i64 = 5000;
 /// An outage detected this soon after a host stopped responding is backdated to then: leases and timeouts delay it.
 const DETECTION_MS: i64 = 4000;
 /// A longer interval between two polling rounds means that the recorder was suspended, or that cluster time was
 /// corrected.
-const MAX_STEP_MS: u64 = 5000;
+const MAX_ROUND_INTERVAL_MS: u64 = 5000;
 
 /// A recorder's contact with another host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ enum Change {
 }
 
 pub struct Observer {
-    pub memory: ObserverMemory,
+    pub memory: SavedObserverState,
     /// The time of the latest polling round, possibly from before a restart of the agent.
     pub until_ms: Option<i64>,
     /// The latest view with its time; `None` while not observing.
@@ -65,14 +65,25 @@ pub struct Observer {
     /// When the latest host that is confirmed as unreachable stopped responding.
     loss_ms: Option<i64>,
     /// The end of each subject's latest interruption that was too short to be confirmed.
-    blips: BTreeMap<String, i64>,
+    interruption_ends_ms: BTreeMap<String, i64>,
     writers: BTreeSet<HostName>,
 }
 
 impl Observer {
-    pub fn new(memory: ObserverMemory, until_ms: Option<i64>) -> Self {
+    pub fn new(memory: SavedObserverState, until_ms: Option<i64>) -> Self {
         let (recent, hosts, subjects, healing, blips, writers) = Default::default();
-        Self { memory, until_ms, recorded: None, recent, hosts, subjects, healing, loss_ms: None, blips, writers }
+        Self {
+            memory,
+            until_ms,
+            recorded: None,
+            recent,
+            hosts,
+            subjects,
+            healing,
+            loss_ms: None,
+            interruption_ends_ms: blips,
+            writers,
+        }
     }
 
     /// Gives a new recorder the hosts of the previous revision. Otherwise it would not report their removal, and
@@ -86,7 +97,7 @@ impl Observer {
     /// Returns the views to record, with their times.
     pub fn observe(&mut self, round: &Round<'_>) -> Vec<(i64, View)> {
         let now_ms = round.now_ms;
-        if self.until_ms.is_some_and(|until_ms| until_ms.abs_diff(now_ms) > MAX_STEP_MS) {
+        if self.until_ms.is_some_and(|until_ms| until_ms.abs_diff(now_ms) > MAX_ROUND_INTERVAL_MS) {
             *self = Self::new(std::mem::take(&mut self.memory), self.until_ms);
         }
         let previous_until_ms = self.until_ms.replace(now_ms);
@@ -100,7 +111,7 @@ impl Observer {
         changes.sort_by_key(|(at_ms, _)| *at_ms);
 
         let Some((mut last_ms, mut view)) = self.recorded.take() else {
-            let mut view = View { origin: Origin::Resumed { previous_until_ms }, ..View::default() };
+            let mut view = View { origin: ViewReason::Resumed { previous_until_ms }, ..View::default() };
             changes.into_iter().for_each(|(_, change)| apply(&mut view, change));
             self.recorded = Some((now_ms, without_removals(view.clone())));
             self.recent.insert(now_ms, view.clone());
@@ -117,9 +128,9 @@ impl Observer {
         }
         if day_of(now_ms) > day_of(last_ms) {
             last_ms = now_ms;
-            views.push((now_ms, View { origin: Origin::Daily, ..view.clone() }));
+            views.push((now_ms, View { origin: ViewReason::Daily, ..view.clone() }));
         }
-        view.origin = Origin::Change;
+        view.origin = ViewReason::Change;
         let mut changes = changes.into_iter().peekable();
         while let Some((at_ms, change)) = changes.next() {
             apply(&mut view, change);
@@ -141,7 +152,7 @@ impl Observer {
     /// recorded before a stopped agent is confirmed. `None` if these views already list the host.
     fn amend(&mut self, host: &str, since_ms: i64) -> Option<BTreeMap<i64, View>> {
         let (_, before) = self.recent.range(..=since_ms).next_back()?;
-        let mut views = BTreeMap::from([(since_ms, View { origin: Origin::Change, ..before.clone() })]);
+        let mut views = BTreeMap::from([(since_ms, View { origin: ViewReason::Change, ..before.clone() })]);
         views.extend(self.recent.range(since_ms..).map(|(at_ms, view)| (*at_ms, view.clone())));
         for view in views.values_mut() {
             if view.hosts.insert(host.to_owned(), HostState::Unresponsive).is_some() {
@@ -208,17 +219,17 @@ impl Observer {
         let mut changes = Vec::new();
         for (subject, state) in &self.subjects {
             if !state.confirmed || subjects.get(subject) != Some(&true) {
-                self.blips.remove(subject);
+                self.interruption_ends_ms.remove(subject);
                 continue;
             }
             // The lost writer's last snapshot hides the interruption until its poll times out.
             if state.is_pending() || (has_new_writer && subject == Capability::Database.id()) {
-                self.blips.insert(subject.clone(), round.now_ms);
+                self.interruption_ends_ms.insert(subject.clone(), round.now_ms);
             }
-            if let Some((loss_ms, &end_ms)) = self.loss_ms.zip(self.blips.get(subject))
+            if let Some((loss_ms, &end_ms)) = self.loss_ms.zip(self.interruption_ends_ms.get(subject))
                 && (1..=DETECTION_MS).contains(&(end_ms - loss_ms))
             {
-                self.blips.remove(subject);
+                self.interruption_ends_ms.remove(subject);
                 let change = |works| Change::Subject(subject.clone(), Some(works));
                 changes.extend([(loss_ms, change(false)), (end_ms, change(true))]);
             }
@@ -236,7 +247,7 @@ impl Observer {
         }
         let mut changes = Vec::new();
         for (member, state) in &mut self.healing {
-            let at_ms = state.update(current.contains(member), now_ms, now_ms, HEALING_HOLD_MS);
+            let at_ms = state.update(current.contains(member), now_ms, now_ms, HEALING_DEBOUNCE_MS);
             let at_ms = at_ms.or(self.recorded.is_none().then_some(now_ms));
             changes.extend(at_ms.map(|at_ms| (at_ms, Change::Healing(member.clone(), state.confirmed))));
         }
@@ -253,7 +264,7 @@ fn track<T: PartialEq>(
     now_ms: i64,
 ) -> Option<i64> {
     match states.get_mut(key) {
-        Some(state) => state.update(value, began_ms, now_ms, HOLD_MS),
+        Some(state) => state.update(value, began_ms, now_ms, DEBOUNCE_MS),
         None => {
             states.insert(key.to_owned(), Debounced::new(value));
             Some(now_ms)

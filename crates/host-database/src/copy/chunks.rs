@@ -23,7 +23,7 @@ impl Range {
         table.range(self.after.as_ref(), self.through.as_ref())
     }
 
-    pub fn sum(&self, session: &mut Session, table: &Table) -> Result<RowChecksum, SessionError> {
+    pub fn checksum(&self, session: &mut Session, table: &Table) -> Result<RowChecksum, SessionError> {
         let query = table.checksum_query(self.after.as_ref(), self.through.as_ref());
         session.first(&query)?.ok_or_else(|| SessionError::unexpected("the checksum query returned no row"))
     }
@@ -56,7 +56,7 @@ impl Cursor {
         }
         let mut through = self.after.clone();
         loop {
-            worker.shared.checkpoint()?;
+            worker.shared.check_cancelled()?;
             let end = tables.source.chunk_end(worker.source, through.as_ref(), tables.chunk_rows());
             through = end.map_err(CopyError::source)?;
             let (Some(first), Some(last), false) = (&self.after, &through, tables.has_integer_key()) else { break };

@@ -5,7 +5,7 @@ use super::workers::Worker;
 use super::{Policy, TablePair};
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
-use crate::mariadb::zoned::ZonedTable;
+use crate::mariadb::zone_dependent::ZoneDependentTable;
 use crate::mariadb::{Session, SessionError};
 
 /// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row gets its own
@@ -32,7 +32,7 @@ pub(super) struct Definition {
     pub copied: Vec<Column>,
     /// Stored generated columns that may differ. They are not among the compared columns.
     pub tolerated: Vec<Column>,
-    pub zoned: Option<ZonedTable>,
+    pub zoned: Option<ZoneDependentTable>,
     /// The estimated average size of a row.
     pub row_bytes: u64,
 }
@@ -45,7 +45,7 @@ impl Definition {
             .map_err(|error| CopyError::target(id, error))?;
         let mut definition = Self::new(source, target, kind, source_bytes.max(target_bytes), worker.is_mysql)
             .map_err(|fault| CopyError::Table(id.clone(), fault))?;
-        let zoned = ZonedTable::read(&mut worker.target, &pair.staging_schema, &id.table);
+        let zoned = ZoneDependentTable::read(&mut worker.target, &pair.staging_schema, &id.table);
         if let Some(zoned) = zoned.map_err(|error| CopyError::target(id, error))? {
             definition.adapt_to_time_zone(zoned);
         }
@@ -55,7 +55,7 @@ impl Definition {
         Ok(definition)
     }
 
-    fn adapt_to_time_zone(&mut self, zoned: ZonedTable) {
+    fn adapt_to_time_zone(&mut self, zoned: ZoneDependentTable) {
         // Rows are deleted in the server's zone, in which a TIMESTAMP literal can be ambiguous.
         if let Some(position) = self.target.key.iter().position(|column| column.data_type == "timestamp") {
             self.source.key.truncate(position);

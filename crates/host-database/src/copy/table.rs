@@ -12,11 +12,11 @@ use super::{Report, TablePair, lock};
 use crate::mariadb::SessionError;
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
-use crate::mariadb::zoned::in_server_zone;
+use crate::mariadb::zone_dependent::in_server_zone;
 
 pub(super) struct TableSync<'p> {
     pub pair: &'p TablePair,
-    tables: Definition,
+    definition: Definition,
     /// Whether the target table was empty, in which case it is filled during the scan.
     was_empty: bool,
     cursor: Mutex<Cursor>,
@@ -48,7 +48,7 @@ impl<'p> TableSync<'p> {
         let tables = Definition::read(worker, pair)?;
         let row = worker.target.first::<u8>(&format!("SELECT 1 FROM {} LIMIT 1", tables.target.all_rows()));
         let was_empty = row.map_err(|error| CopyError::target(&pair.id, error))?.is_none();
-        Ok(Self { pair, tables, was_empty, cursor: Mutex::default(), state: Mutex::default() })
+        Ok(Self { pair, definition: tables, was_empty, cursor: Mutex::default(), state: Mutex::default() })
     }
 
     /// Compares chunks until none is left. The thread that completes the scan finishes the table, or else returns the chunks
@@ -57,9 +57,9 @@ impl<'p> TableSync<'p> {
         loop {
             let mut cursor = lock(&self.cursor);
             let started = Instant::now();
-            let Some(range) = cursor.next(worker, &self.pair.id, &self.tables)? else { return Ok(Vec::new()) };
+            let Some(range) = cursor.next(worker, &self.pair.id, &self.definition)? else { return Ok(Vec::new()) };
             drop(cursor);
-            let source = range.sum(worker.source, &self.tables.source).map_err(CopyError::source)?;
+            let source = range.checksum(worker.source, &self.definition.source).map_err(CopyError::source)?;
             let target = if self.was_empty { (0, 0) } else { self.target_sum(worker, &range)? };
             lock(&self.state).compare_time += started.elapsed();
             let chunk = Chunk { range, source, target };
@@ -85,15 +85,16 @@ impl<'p> TableSync<'p> {
 
     /// Deletes the target's rows in these chunks, in small transactions.
     pub fn delete(&self, worker: &mut Worker<'_>, outdated: &[Chunk]) -> Result<(), CopyError> {
-        let (table, limit) = (&self.tables.target, self.tables.chunk_rows());
+        let (table, limit) = (&self.definition.target, self.definition.chunk_rows());
         let mut change = |statement: &str| {
             // The server finds a row's index entries by computing its virtual columns.
-            let statement = if self.tables.zoned.is_some() { in_server_zone(statement) } else { statement.to_owned() };
+            let statement =
+                if self.definition.zoned.is_some() { in_server_zone(statement) } else { statement.to_owned() };
             worker.shared.write(&mut worker.target, &self.pair.id, |target| target.execute(&statement))
         };
         let rows = |chunks: &[Chunk]| chunks::total(chunks.iter().map(|chunk| chunk.target)).0;
         let is_everything = rows(outdated) == rows(&lock(&self.state).chunks);
-        match self.tables.kind {
+        match self.definition.kind {
             Kind::Sequence => return Ok(()),
             // Without a key, a replica would scan the table for each deleted row.
             Kind::Table if is_everything && (table.key.is_empty() || rows(outdated) > 2 * limit) => {
@@ -106,7 +107,7 @@ impl<'p> TableSync<'p> {
             let mut deleted = limit;
             while deleted == limit {
                 deleted = change(&statement)?;
-                if self.tables.kind == Kind::Versioned {
+                if self.definition.kind == Kind::Versioned {
                     change(&format!("DELETE HISTORY FROM {}", table.name))?;
                 }
             }
@@ -116,7 +117,7 @@ impl<'p> TableSync<'p> {
 
     /// Copies a chunk that the target lacks, and compares it.
     pub fn copy(&self, worker: &mut Worker<'_>, chunk: &Chunk) -> Result<(), CopyError> {
-        let warning = transfer(worker, &self.pair.id, &self.tables, &chunk.range)?;
+        let warning = transfer(worker, &self.pair.id, &self.definition, &chunk.range)?;
         let started = Instant::now();
         let is_equal = self.target_sum(worker, &chunk.range)? == chunk.source;
         self.advance(worker, chunk.source.0);
@@ -139,19 +140,19 @@ impl<'p> TableSync<'p> {
             && (self.pair.is_stable || state.warning.is_some())
             && self.target_sum(worker, &whole)? != expected
             && (self.pair.is_stable
-                || whole.sum(worker.source, &self.tables.source).map_err(CopyError::source)? == expected)
+                || whole.checksum(worker.source, &self.definition.source).map_err(CopyError::source)? == expected)
         {
-            let columns = self.different_columns(worker, &self.tables.source.columns)?;
+            let columns = self.different_columns(worker, &self.definition.source.columns)?;
             return Err(self.table_error(TableError::ValuesDiffer { columns, warning: state.warning.clone() }));
         }
-        state.is_recomputed = !self.different_columns(worker, &self.tables.tolerated)?.is_empty();
-        if let Some(zoned) = &self.tables.zoned {
-            let indexes = zoned.wrong_indexes(&mut worker.target).map_err(|it| self.target_error(it))?;
+        state.is_recomputed = !self.different_columns(worker, &self.definition.tolerated)?.is_empty();
+        if let Some(zoned) = &self.definition.zoned {
+            let indexes = zoned.inconsistent_indexes(&mut worker.target).map_err(|it| self.target_error(it))?;
             if !indexes.is_empty() {
                 return Err(self.table_error(TableError::IndexesDiffer(indexes)));
             }
         }
-        if self.pair.is_stable && state.chunks.len() > 1 && !self.tables.has_integer_key() {
+        if self.pair.is_stable && state.chunks.len() > 1 && !self.definition.has_integer_key() {
             let started = Instant::now();
             self.check_coverage(worker, expected.0)?;
             state.compare_time += started.elapsed();
@@ -173,8 +174,8 @@ impl<'p> TableSync<'p> {
     /// comparison does.
     fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), CopyError> {
         let count = |table: &Table| format!("SELECT COUNT(*) FROM {}", table.name);
-        let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(CopyError::source)?;
-        let target = worker.target.first::<u64>(&count(&self.tables.target)).map_err(|it| self.target_error(it))?;
+        let source = worker.source.first::<u64>(&count(&self.definition.source)).map_err(CopyError::source)?;
+        let target = worker.target.first::<u64>(&count(&self.definition.target)).map_err(|it| self.target_error(it))?;
         if source == Some(rows) && target == Some(rows) {
             return Ok(());
         }
@@ -189,13 +190,14 @@ impl<'p> TableSync<'p> {
     fn different_columns(&self, worker: &mut Worker<'_>, columns: &[Column]) -> Result<Vec<String>, CopyError> {
         let (mut different, whole) = (Vec::new(), Range::default());
         // The history is visible only if the period is among the columns.
-        let period = self.tables.source.columns.iter().filter(|column| column.origin == Origin::RowEnd);
+        let period = self.definition.source.columns.iter().filter(|column| column.origin == Origin::RowEnd);
         for column in columns {
-            worker.shared.checkpoint()?;
+            worker.shared.check_cancelled()?;
             let only =
                 |table: &Table| Table { columns: period.clone().chain([column]).cloned().collect(), ..table.clone() };
-            let source = whole.sum(worker.source, &only(&self.tables.source)).map_err(CopyError::source)?;
-            if whole.sum(&mut worker.target, &only(&self.tables.target)).map_err(|it| self.target_error(it))? != source
+            let source = whole.checksum(worker.source, &only(&self.definition.source)).map_err(CopyError::source)?;
+            if whole.checksum(&mut worker.target, &only(&self.definition.target)).map_err(|it| self.target_error(it))?
+                != source
             {
                 different.push(column.name.clone());
             }
@@ -204,12 +206,12 @@ impl<'p> TableSync<'p> {
     }
 
     fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<RowChecksum, CopyError> {
-        range.sum(&mut worker.target, &self.tables.target).map_err(|error| self.target_error(error))
+        range.checksum(&mut worker.target, &self.definition.target).map_err(|error| self.target_error(error))
     }
 
     fn advance(&self, worker: &Worker<'_>, rows: u64) {
         let mut state = lock(&self.state);
-        let bytes = rows.saturating_mul(self.tables.row_bytes).min(self.pair.data_bytes - state.reported_bytes);
+        let bytes = rows.saturating_mul(self.definition.row_bytes).min(self.pair.data_bytes - state.reported_bytes);
         state.reported_bytes += bytes;
         worker.shared.advance(0, bytes);
     }

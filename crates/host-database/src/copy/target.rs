@@ -66,7 +66,7 @@ impl Target {
         if is_galera(session)? {
             // A Galera cluster without an agreed writer has no such table.
             return match writer::read(session) {
-                Err(SessionError::Missing(_)) => Ok(false),
+                Err(SessionError::NoSuchTable(_)) => Ok(false),
                 row => Ok(row?.is_some_and(|row| row.host == self.host)),
             };
         }

@@ -15,8 +15,8 @@ use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::{Session, SessionError};
 
 /// Makes the server store the parameters without a character set conversion.
-const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
-const TEXT: &str = "SET NAMES utf8mb4";
+const SET_BINARY_CHARSET: &str = "SET character_set_client = binary, character_set_connection = binary";
+const SET_UTF8_CHARSET: &str = "SET NAMES utf8mb4";
 const INSERT_HISTORY: &str = "SET SESSION system_versioning_insert_history = 1";
 const MAX_TIMESTAMP: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
 
@@ -33,7 +33,7 @@ pub(super) fn transfer(
     if tables.kind == Kind::Versioned {
         set(target, INSERT_HISTORY)?;
     }
-    set(target, BINARY)?;
+    set(target, SET_BINARY_CHARSET)?;
     let values: Vec<_> = tables.copied.iter().map(Column::exact_value).collect();
     let (table, condition) = (tables.source.all_rows(), range.condition(&tables.source));
     let query = format!("SELECT SQL_NO_CACHE {} FROM {table} WHERE {condition}", values.join(", "));
@@ -53,7 +53,7 @@ pub(super) fn transfer(
             batch.clear();
         }
         if bytes < TRANSACTION_BYTES {
-            return set(target, TEXT).map(|_| warning);
+            return set(target, SET_UTF8_CHARSET).map(|_| warning);
         }
     }
 }
@@ -70,7 +70,7 @@ fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Res
     target.connection().exec_batch(statement, rows.iter().cloned().map(Params::Positional))?;
     let warning = first_warning(target)?;
     let Some(zoned) = &tables.zoned else { return Ok(warning) };
-    target.execute(&zoned.flush_buffer(&names))?;
+    target.execute(&zoned.flush_statement(&names))?;
     Ok(warning.or(first_warning(target)?))
 }
 

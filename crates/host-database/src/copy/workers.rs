@@ -36,10 +36,10 @@ impl<'a> Shared<'a> {
         Self { monitor, policy, throttle: Throttle::for_host(&target.host), failure: Mutex::default() }
     }
 
-    pub fn checkpoint(&self) -> Result<(), CopyError> {
+    pub fn check_cancelled(&self) -> Result<(), CopyError> {
         self.monitor.checkpoint()?;
         if lock(&self.failure).is_some() {
-            Err(Error::Damaged("another thread has failed".to_owned()).into())
+            Err(Error::Other("another thread has failed".to_owned()).into())
         } else {
             Ok(())
         }
@@ -59,7 +59,7 @@ impl<'a> Shared<'a> {
         self.throttle.wait(|| self.monitor.checkpoint().is_err());
         let mut attempt = 1;
         loop {
-            self.checkpoint()?;
+            self.check_cancelled()?;
             match transaction(target) {
                 Err(error) if attempt < MAX_ATTEMPTS && error.is_lock_conflict() => {
                     sleep(BACKOFF_STEP * attempt);
@@ -102,7 +102,7 @@ pub(super) fn in_parallel<'a, T, R: Send>(
     let drain = |worker: &mut Worker<'a>| {
         let mut results = Vec::new();
         while let Some(item) = next() {
-            match worker.shared.checkpoint().and_then(|()| work(worker, item)) {
+            match worker.shared.check_cancelled().and_then(|()| work(worker, item)) {
                 Ok(result) => results.push(result),
                 Err(error) => {
                     lock(&worker.shared.failure).get_or_insert(error);

@@ -7,7 +7,7 @@ use wire::Note;
 use super::{Membership, Status, writability};
 use crate::mariadb::{Session, blocker};
 
-const CHANGES_SCHEMA: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
+const IS_LONG_DDL: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
 /// The time between the two samples that show whether a write set is being sent.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -33,7 +33,7 @@ impl Blocker {
         }
         // A desynced member does not delay the other members, as in a rolling schema upgrade.
         Status::read(session).ok().filter(|status| status.membership == Membership::Synced)?;
-        let note = blocker::oldest_statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
+        let note = blocker::oldest_statement(session, IS_LONG_DDL).ok()?.or_else(|| large_commit(session))?;
         Some(Self { note, blocks_cluster: true })
     }
 }

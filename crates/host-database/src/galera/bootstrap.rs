@@ -76,7 +76,7 @@ fn with_safe_to_bootstrap(text: &str) -> String {
 /// Writes the seed into a pristine data directory; refuses any other.
 pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Result<(), Error> {
     let Some(seed) = seed else {
-        return Err(Error::Damaged("the step is missing the Galera member identities".to_owned()));
+        return Err(Error::Other("the step is missing the Galera member identities".to_owned()));
     };
     if has_formed() {
         return Err(Error::Noted(Note::new("galera-already-formed").with("host", member)));
@@ -101,7 +101,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
         }
     }
     let Some(own_uuid) = seed.members.get(member) else {
-        return Err(Error::Damaged(format!("the Galera bootstrap state does not list {member}")));
+        return Err(Error::Other(format!("the Galera bootstrap state does not list {member}")));
     };
     crate::mariadb::initialize_if_empty()?;
     let data = Path::new(DATA_DIR);

@@ -3,11 +3,11 @@
 
 mod arbitrator;
 mod backoff;
+pub mod binlog_failure;
 mod blocker;
 mod bootstrap;
 mod divergence;
 mod donors;
-pub mod failed_log;
 mod isolation;
 mod position;
 mod position_lock;
@@ -25,7 +25,7 @@ pub mod writer;
 
 pub use arbitrator::probe_arbitrator;
 pub use blocker::Blocker;
-pub use bootstrap::{reset_cluster_identity, seed, set_safe_to_bootstrap as mark_leader};
+pub use bootstrap::{reset_cluster_identity, seed, set_safe_to_bootstrap};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};

@@ -12,7 +12,7 @@ use wire::facts::GaleraPosition;
 use super::Status;
 use super::bootstrap::has_formed;
 use super::position_lock::PositionLock;
-use super::saved_state::{SavedState, is_uuid, read_saved_state};
+use super::saved_state::{SavedState, is_non_nil_uuid, read_saved_state};
 use crate::mariadb::{DATA_DIR, Session, UNIT, foreign_servers};
 
 /// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
@@ -31,7 +31,7 @@ pub fn position() -> GaleraPosition {
             unit_active: true,
             primary: status.primary,
             cluster_size: status.size,
-            uuid: Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u)),
+            uuid: Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_non_nil_uuid(u)),
             seqno: status.value("wsrep_last_committed").parse().ok().filter(|s| *s >= 0),
             initialised: true,
             local_state: Some(net::sanitize_line(status.value("wsrep_local_state_comment"))),
@@ -41,7 +41,7 @@ pub fn position() -> GaleraPosition {
     let unit_state = || unit::active_state(UNIT).unwrap_or_default();
     let mut state = unit_state();
     let data = Path::new(DATA_DIR);
-    let SavedState { mut uuid, mut seqno, given_up } = read_saved_state();
+    let SavedState { mut uuid, mut seqno, is_uuid_cleared: given_up } = read_saved_state();
     let initialised = data.join("mysql").is_dir();
     // A crash while the position was being saved may have lost the cluster UUID too.
     let needs_recovery = !given_up && seqno.is_none() && (uuid.is_some() || has_formed());
@@ -118,13 +118,13 @@ fn parse_position(position: &str) -> Option<(String, i64)> {
     // A GTID position may follow after a comma.
     let (uuid, seqno) = position.split_whitespace().next()?.split(',').next()?.split_once(':')?;
     let seqno = seqno.parse().ok().filter(|s: &i64| *s >= 0)?;
-    is_uuid(uuid).then(|| (uuid.to_owned(), seqno))
+    is_non_nil_uuid(uuid).then(|| (uuid.to_owned(), seqno))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::galera::saved_state::NO_UUID;
+    use crate::galera::saved_state::NIL_UUID;
 
     const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
 
@@ -133,7 +133,7 @@ mod tests {
         for (arguments, expected) in [
             (format!("--wsrep_start_position={UUID}:41"), Some(41)),
             (format!("--wsrep-sst-donor=a,\0--wsrep-start-position={UUID}:41,0-1-7"), Some(41)),
-            (format!("--wsrep_start_position={NO_UUID}:-1"), None),
+            (format!("--wsrep_start_position={NIL_UUID}:-1"), None),
             (String::new(), None),
         ] {
             assert_eq!(start_position(&format!("/usr/sbin/mariadbd\0{arguments}\0")), expected, "{arguments}");
@@ -160,7 +160,7 @@ mod tests {
             "x [Note] WSREP: Recovered position: {UUID}:7\ny [Note] WSREP: Recovered position: {UUID}:9,0-1-2\nend\n"
         );
         assert_eq!(parse_recovered(&log), Some((UUID.to_owned(), 9)));
-        assert_eq!(parse_recovered(&format!("WSREP: Recovered position: {NO_UUID}:-1\n")), None);
+        assert_eq!(parse_recovered(&format!("WSREP: Recovered position: {NIL_UUID}:-1\n")), None);
         assert_eq!(parse_recovered("[ERROR] cannot lock"), None);
     }
 }

@@ -18,7 +18,7 @@ use wire::Note;
 use super::saved_state::read_saved_state;
 use super::suspect_data::{may_differ, may_have_only_copy};
 use super::transfer::{self, SST_DIRECTORY};
-use super::{Status, failed_log, writer};
+use super::{Status, binlog_failure, writer};
 use crate::agent;
 use crate::mariadb::{DATA_DIR, Session};
 
@@ -32,7 +32,7 @@ const STARTED_FILE: &str = "/run/quorate/galera-started.json";
 /// The SST keeps these, and the server then overwrites them.
 const REUSED_FILES: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
 /// The share of the disk that must remain free after the SST.
-const RESERVE_PERCENT: u64 = 10;
+const MIN_FREE_PERCENT: u64 = 10;
 
 /// Records that this member lost an inconsistency vote. If it was the writer, it has acknowledged the transaction that
 /// the others could not apply.
@@ -120,7 +120,7 @@ pub fn after_start(session: &mut Session) -> Result<(), Error> {
         record_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
         if started.is_none() {
             // An operator has requested this SST.
-            store::remove_if_present(&path.join(failed_log::MARKER))?;
+            store::remove_if_present(&path.join(binlog_failure::MARKER_FILE))?;
         }
     } else if started.is_some() && started != tablespace_id(data) {
         record_repair(Some("galera"), Note::new("history-galera-copied"));
@@ -132,8 +132,9 @@ pub fn after_start(session: &mut Session) -> Result<(), Error> {
 /// The warning about a failed binary log outlasts an automatic SST, until an operator deletes the replaced data.
 pub(super) fn preserved_copy_note() -> Option<Note> {
     let copies = fs::read_dir(Path::new(DATA_DIR).join(GALERA_PRESERVED)).ok()?.flatten().map(|entry| entry.path());
-    let path =
-        copies.filter(|path| !path.ends_with(PENDING_DATA_DIR) && path.join(failed_log::MARKER).exists()).min()?;
+    let path = copies
+        .filter(|path| !path.ends_with(PENDING_DATA_DIR) && path.join(binlog_failure::MARKER_FILE).exists())
+        .min()?;
     Some(Note::new("galera-only-copy-kept").with("path", path.display()))
 }
 
@@ -147,7 +148,7 @@ fn tablespace_id(data: &Path) -> Option<FileId> {
 fn has_space_for_sst(data: &Path) -> bool {
     let Some((disk, entries)) = disk::usage_of_mount(data).zip(entries(data).ok()) else { return false };
     let size: u64 = entries.iter().map(|(_, metadata)| metadata.len()).sum();
-    disk.free > size + disk.size / 100 * RESERVE_PERCENT
+    disk.free > size + disk.size / 100 * MIN_FREE_PERCENT
 }
 
 /// The data's files and directories by relative path, parents first.

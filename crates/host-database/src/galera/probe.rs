@@ -27,7 +27,7 @@ impl Status {
             ProbeResult::failed(Note::new("galera-joining").with("state", comment))
         } else if !self.ready || self.membership == Membership::Other {
             ProbeResult::failed(Note::new("galera-not-ready"))
-        } else if self.full {
+        } else if self.is_disk_full {
             ProbeResult::failed(Note::new("galera-disk-full").with("path", DATA_DIR))
         } else {
             // This member is healthy. A missing member fails its own probe.
@@ -35,7 +35,7 @@ impl Status {
                 Some(Note::new("galera-cluster-small").with("size", self.size).with("members", members))
             } else if self.size > members {
                 let note = Note::new(wire::FOREIGN_MEMBER).with("size", self.size).with("members", members);
-                Some(note.with("addresses", self.incoming.replace(',', ", ")))
+                Some(note.with("addresses", self.incoming_addresses.replace(',', ", ")))
             } else if self.membership == Membership::Donor {
                 Some(Note::new("galera-donor"))
             } else {
@@ -84,7 +84,7 @@ pub fn probe_member(members: usize) -> ProbeResult {
         Err(error) => unresponsive_result(&error, false),
         Ok(status) => {
             let mut seen = transfer::add_progress(status.probe_result(members), &status);
-            if status.full {
+            if status.is_disk_full {
                 // The disk probe reports this in more detail.
                 seen.note = None;
             }
@@ -138,7 +138,7 @@ mod tests {
         let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
         assert_eq!(probe(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
         assert!(!Status::new(BTreeMap::new()).probe_result(3).ok);
-        let full = Status { full: true, ..status(&[]) }.probe_result(3);
+        let full = Status { is_disk_full: true, ..status(&[]) }.probe_result(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
     }
 }

@@ -16,7 +16,7 @@ use wire::facts::GaleraPosition;
 
 use super::position::{self, HELD_FILE, read_held};
 use super::position_lock::PositionLock;
-use super::saved_state::{SavedState, is_uuid, read_saved_state};
+use super::saved_state::{SavedState, is_non_nil_uuid, read_saved_state};
 use super::{GROUP_PORT, Status, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA_DIR, Session, SessionError, UNIT, foreign_schemas, log_files};
@@ -27,13 +27,13 @@ const NOTE_FILE: &str = "/run/quorate/galera-recovery.json";
 const NOTE_MAX_AGE: Duration = Duration::from_secs(30);
 /// The saved view, which Galera restores after a crash. With it, some members might form a component without the
 /// others.
-const VIEW: &str = "gvwstate.dat";
+const SAVED_VIEW_FILE: &str = "gvwstate.dat";
 /// Covers a recovery, including its state transfers. A step's own timeout is shorter.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(890);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Selects Galera's applier threads that are executing a statement or row event.
-const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
+const BUSY_APPLIERS_QUERY: &str = "SELECT ID FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND (INFO IS NOT NULL OR STATE LIKE '%rows_log_event%')";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,9 +87,9 @@ pub fn current_activity() -> MemberActivity {
 fn query_running_state() -> Result<MemberActivity, SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let status = Status::read(&mut session)?;
-    let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u));
+    let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_non_nil_uuid(u));
     let catching_up = if status.is_catching_up() {
-        let applying = session.first::<u64>(APPLYING)?.is_some();
+        let applying = session.first::<u64>(BUSY_APPLIERS_QUERY)?.is_some();
         Some(CatchUp { committed: status.number("wsrep_last_committed"), applying })
     } else {
         None
@@ -121,7 +121,7 @@ pub fn facts() -> GaleraPosition {
 
 /// A position with only the cluster UUID from `grastate.dat`, for a member that is not stopped.
 pub fn saved_identity() -> GaleraPosition {
-    let SavedState { uuid, given_up, .. } = read_saved_state();
+    let SavedState { uuid, is_uuid_cleared: given_up, .. } = read_saved_state();
     GaleraPosition { uuid, given_up, formed: bootstrap::has_formed(), ..GaleraPosition::default() }
 }
 
@@ -131,7 +131,7 @@ pub fn hold() -> Result<GaleraPosition, Error> {
     // Written first, so that a process that waits for the current start can tell why it ends.
     write_flag(Path::new(HELD_FILE), "")?;
     unit::kill(UNIT)?;
-    let view = Path::new(DATA_DIR).join(VIEW);
+    let view = Path::new(DATA_DIR).join(SAVED_VIEW_FILE);
     match fs::remove_file(&view) {
         Err(e) if e.kind() != std::io::ErrorKind::NotFound => return Err(Error::file("cannot remove", &view)(e)),
         _ => {}
@@ -151,7 +151,7 @@ pub fn bootstrap_cluster(flag: &Path, content: &str) -> Result<(), Error> {
 /// Starts the member.
 pub fn join() -> Result<(), Error> {
     // Some packages' units open the data before they call `pre_start`.
-    PositionLock::local().wait_with_flag(Path::new(components::GALERA_FLAG));
+    PositionLock::local().wait_with_flag(Path::new(components::GALERA_BOOTSTRAP_ENV_FILE));
     let _ = command::run("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT);
     command::run_checked("systemctl", &["start", "--no-block", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
@@ -159,7 +159,7 @@ pub fn join() -> Result<(), Error> {
 /// Runs in the member's unit before each start, whether manual or automatic.
 pub fn pre_start() -> Result<(), Error> {
     chroot::leave();
-    PositionLock::local().wait_with_flag(Path::new(components::GALERA_FLAG));
+    PositionLock::local().wait_with_flag(Path::new(components::GALERA_BOOTSTRAP_ENV_FILE));
     let index =
         log_files::repair_index(Path::new(DATA_DIR)).map_err(Error::file("cannot repair the log index in", DATA_DIR));
     backoff::wait().and(index).and(preserve::before_start()).and(donors::choose_donors())

@@ -6,8 +6,8 @@ use std::path::Path;
 use host_system::{Error, json_file, store};
 use wire::Note;
 
-use super::{failed_log, preserve};
-use crate::mariadb::guarded::{self, GuardedVariable};
+use super::{binlog_failure, preserve};
+use crate::mariadb::guarded_variables::{self, GuardedVariable};
 use crate::mariadb::{Session, SessionError};
 
 const HAZARD_FILE: &str = "/run/quorate/galera-hazard.json";
@@ -24,7 +24,7 @@ const VARIABLES: &[GuardedVariable<'_>] = &[
     GuardedVariable { name: "wsrep_dirty_reads", value: "0" },
 ];
 /// Guarded only if the binary log is on, because commits are then durable only once that log is synced.
-const BINLOG: &[GuardedVariable<'_>] = &[GuardedVariable { name: "sync_binlog", value: "1" }];
+const BINLOG_VARIABLES: &[GuardedVariable<'_>] = &[GuardedVariable { name: "sync_binlog", value: "1" }];
 /// With other values, a minority could accept writes.
 const PROVIDER_OPTIONS: [(&str, &str); 3] =
     [("pc.ignore_quorum", "false"), ("pc.ignore_sb", "false"), ("pc.weight", "1")];
@@ -34,11 +34,11 @@ pub fn restore_settings(session: &mut Session) -> Result<(), SessionError> {
     let options = session.first::<Option<String>>("SELECT @@GLOBAL.wsrep_provider_options")?.flatten();
     // The distribution's server runs without a provider until the first deployment restarts it.
     let Some(options) = options.filter(|options| !options.is_empty()) else { return Ok(()) };
-    let binlog = if failed_log::has_binlog(session)? { BINLOG } else { &[] };
-    guarded::restore(session, "galera", &[guarded::COMMON, VARIABLES, binlog].concat())?;
+    let binlog = if binlog_failure::has_binlog(session)? { BINLOG_VARIABLES } else { &[] };
+    guarded_variables::restore(session, "galera", &[guarded_variables::COMMON, VARIABLES, binlog].concat())?;
     for (name, found, value) in changed_options(&options) {
         session.execute(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
-        guarded::record("galera", name, found, value);
+        guarded_variables::record("galera", name, found, value);
     }
     Ok(())
 }
@@ -55,9 +55,9 @@ fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
 /// Checks for writes that do not reach the other members or the backups. It reads every table definition, which is too
 /// slow for a probe. Returns whether the binary log has failed, in which case it reads no definitions.
 pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
-    let (unreplicated, has_log_failed) = (components::GALERA_UNREPLICATED, failed_log::has_failed(session)?);
+    let (unreplicated, has_log_failed) = (components::GALERA_NON_INNODB_TABLES, binlog_failure::has_failed(session)?);
     let note = if has_log_failed {
-        Some(failed_log::note())
+        Some(binlog_failure::note())
     } else if let Some(filter) = find_filter(session)? {
         Some(Note::new("galera-filtered").with("filter", net::sanitize_line(&filter)))
     } else {

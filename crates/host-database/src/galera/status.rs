@@ -34,16 +34,16 @@ pub struct Status {
     /// Members in the present view.
     pub size: usize,
     /// The addresses of the view's members, separated by commas.
-    pub incoming: String,
+    pub incoming_addresses: String,
     /// The data disk is full. The member stays in the cluster, but rejects clients' writes.
-    pub full: bool,
+    pub is_disk_full: bool,
     pub(super) values: BTreeMap<String, String>,
 }
 
 impl Status {
     pub fn read(session: &mut Session) -> Result<Self, SessionError> {
         let values = session.status("wsrep\\_%")?;
-        Ok(Self { full: disk::is_full(Path::new(DATA_DIR)), ..Self::new(values) })
+        Ok(Self { is_disk_full: disk::is_full(Path::new(DATA_DIR)), ..Self::new(values) })
     }
 
     pub(super) fn new(values: BTreeMap<String, String>) -> Self {
@@ -58,8 +58,8 @@ impl Status {
                 _ => Membership::Other,
             },
             size: value("wsrep_cluster_size").parse().unwrap_or(0),
-            incoming: value("wsrep_incoming_addresses").to_owned(),
-            full: false,
+            incoming_addresses: value("wsrep_incoming_addresses").to_owned(),
+            is_disk_full: false,
             values,
         }
     }
@@ -93,13 +93,17 @@ impl Status {
 
     /// The addresses of the primary component's members; empty outside of one.
     pub fn view(&self) -> Vec<String> {
-        let is_member = self.primary && !self.incoming.is_empty();
-        self.incoming.split(',').filter(|_| is_member).map(|address| address.trim().to_owned()).collect()
+        let is_member = self.primary && !self.incoming_addresses.is_empty();
+        self.incoming_addresses.split(',').filter(|_| is_member).map(|address| address.trim().to_owned()).collect()
     }
 
     /// The number of arbitrators. Each has an empty entry in the list of addresses.
     pub fn arbitrators(&self) -> usize {
-        if self.incoming.is_empty() { 0 } else { self.incoming.split(',').filter(|e| e.trim().is_empty()).count() }
+        if self.incoming_addresses.is_empty() {
+            0
+        } else {
+            self.incoming_addresses.split(',').filter(|e| e.trim().is_empty()).count()
+        }
     }
 
     /// Whether the member left the cluster because it lost an inconsistency vote.

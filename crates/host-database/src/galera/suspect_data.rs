@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use host_system::{Error, store};
 
-use super::{Divergence, failed_log};
+use super::{Divergence, binlog_failure};
 use crate::mariadb::{DATA_DIR, Session};
 
 /// Marks a server that has run with `wsrep_on` off. It is in the data directory, so a full state transfer deletes it.
@@ -18,7 +18,7 @@ pub fn was_wsrep_off() -> bool {
 }
 
 fn has_bypassed_cluster() -> bool {
-    was_wsrep_off() || failed_log::marker().exists()
+    was_wsrep_off() || binlog_failure::marker_path().exists()
 }
 
 /// Whether this member may have the only copy of acknowledged writes.

@@ -14,7 +14,7 @@ use crate::mariadb::{DATA_DIR, UNIT, data_size};
 /// Where `wsrep_sst_mariabackup` unpacks and prepares the copy.
 pub(super) const SST_DIRECTORY: &str = ".sst";
 /// The name prefixes of the files that a server creates in an empty data directory.
-const ENGINE_FILES: [&str; 4] = ["ibdata", "ib_logfile", "undo0", "aria_log"];
+const ENGINE_FILE_PREFIXES: [&str; 4] = ["ibdata", "ib_logfile", "undo0", "aria_log"];
 
 /// Deletes the empty engine files that a start has created after a failed SST. If that start ran out of space, they are
 /// incomplete, and every later start would fail before it could request another SST.
@@ -30,7 +30,7 @@ pub(super) fn remove_stubs(data: &Path) -> io::Result<()> {
     if !has_no_data {
         return Ok(());
     }
-    let is_stub = |name: &&String| ENGINE_FILES.iter().any(|prefix| name.starts_with(prefix));
+    let is_stub = |name: &&String| ENGINE_FILE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
     names(data)?
         .iter()
         .filter(is_stub)
@@ -48,7 +48,7 @@ pub(super) fn receiving_sst() -> Option<ProbeResult> {
     }
     let result = ProbeResult::failed(Note::new("galera-joining").with("state", "SST"));
     Some(match data_size(&directory) {
-        Some(bytes) => result.with_reading(&Kind::Sst.done_reading(), bytes),
+        Some(bytes) => result.with_reading(&Kind::Sst.done_key(), bytes),
         None => result,
     })
 }
@@ -57,13 +57,13 @@ pub(super) fn receiving_sst() -> Option<ProbeResult> {
 pub(super) fn add_progress(mut result: ProbeResult, status: &Status) -> ProbeResult {
     if let Some(seqno) = status.number("wsrep_last_committed") {
         if status.is_joining() {
-            result = result.with_reading(&Kind::Ist.done_reading(), seqno);
+            result = result.with_reading(&Kind::Ist.done_key(), seqno);
         } else if status.primary {
-            result = result.with_reading(&Kind::Ist.total_reading(), seqno);
+            result = result.with_reading(&Kind::Ist.total_key(), seqno);
         }
     }
     match (status.membership == Membership::Donor).then(|| data_size(Path::new(DATA_DIR))).flatten() {
-        Some(bytes) => result.with_reading(&Kind::Sst.total_reading(), bytes),
+        Some(bytes) => result.with_reading(&Kind::Sst.total_key(), bytes),
         None => result,
     }
 }

@@ -18,7 +18,7 @@ use components::agent_config::{ReservedAccess, Writer};
 use components::server::{CERTIFICATE_DIR, CERTIFICATE_NAME, CHECKSUM_ACCOUNT, PORT};
 use host_system::Error;
 use wire::Note;
-use wire::database::replication::Verification;
+use wire::database::replication::TableComparison;
 
 use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};
@@ -31,8 +31,8 @@ const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Compares all InnoDB application tables and records those that differ.
-pub fn verify(is_cancelled: &dyn Fn() -> bool) -> Verification {
-    let mut result = Verification::default();
+pub fn verify(is_cancelled: &dyn Fn() -> bool) -> TableComparison {
+    let mut result = TableComparison::default();
     let finished = Comparison::connect(is_cancelled).and_then(|mut comparison| comparison.run(&mut result));
     result.error = finished.err().map(|error| error.note());
     result
@@ -93,7 +93,7 @@ struct Comparison<'c> {
     /// The synced members, starting with this one. Each host rotates the order, which spreads the reads evenly.
     members: Vec<Member>,
     /// The number of members in the cluster file.
-    total: usize,
+    member_count: usize,
     /// The writer's index in `members` at the start of the current chunk.
     writer: Option<usize>,
     /// The columns that differ in the last confirmed mismatch.
@@ -108,7 +108,7 @@ impl<'c> Comparison<'c> {
         let mut me = Member::connect(me)?;
         let own_status = me.synced_status()?;
         let mut members = vec![me];
-        for peer in peers.iter().filter(|peer| is_in_view(&own_status.incoming, peer.address)) {
+        for peer in peers.iter().filter(|peer| is_in_view(&own_status.incoming_addresses, peer.address)) {
             match Member::connect(peer).and_then(|mut member| member.synced_status().map(|_| member)) {
                 Ok(member) => members.push(member),
                 Err(error) => tracing::warn!(%error, "comparing the tables without a member"),
@@ -118,10 +118,10 @@ impl<'c> Comparison<'c> {
             let note = Note::new("galera-verify-too-few").with("size", members.len()).with("members", hosts.len());
             return Err(Error::Noted(note));
         }
-        Ok(Self { members, total: hosts.len(), writer: None, columns: vec![], is_cancelled })
+        Ok(Self { members, member_count: hosts.len(), writer: None, columns: vec![], is_cancelled })
     }
 
-    fn run(&mut self, result: &mut Verification) -> Result<(), Error> {
+    fn run(&mut self, result: &mut TableComparison) -> Result<(), Error> {
         let tables = self.tables()?;
         let qualified = |(schema, table): &TableName| format!("{schema}.{table}");
         for (table, holders) in &tables {
@@ -131,7 +131,7 @@ impl<'c> Comparison<'c> {
                 .and_then(|outcome| self.inspect(table, result).map(|()| outcome))
             {
                 Ok(outcome) => outcome,
-                Err(error @ (SessionError::Refused(_) | SessionError::Missing(_))) => {
+                Err(error @ (SessionError::Refused(_) | SessionError::NoSuchTable(_))) => {
                     tracing::warn!(table = name, %error, "cannot compare the table");
                     Outcome::Skipped
                 }
@@ -155,7 +155,7 @@ impl<'c> Comparison<'c> {
         Divergence::update(|divergence| divergence.retain(|name| tables.keys().any(|table| qualified(table) == name)))
     }
 
-    fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), SessionError> {
+    fn inspect(&mut self, (schema, table): &TableName, result: &mut TableComparison) -> Result<(), SessionError> {
         damage::compare_defaults(self.members.iter_mut().map(|member| &mut member.session), schema, table, result)?;
         damage::check_sequences(&mut self.members[0].session, schema, table, result)?;
         damage::check_generated(&mut self.members[0].session, schema, table, result)
@@ -192,8 +192,11 @@ impl<'c> Comparison<'c> {
             let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;
             outcome = outcome.max(self.compare_chunk(&table, (after.as_ref(), through.as_ref()))?);
             // After a disputed chunk, a later one can still outvote this member.
-            let worst =
-                if is_majority(self.members.len() - 1, self.total) { Outcome::Outvoted } else { Outcome::Disputed };
+            let worst = if is_majority(self.members.len() - 1, self.member_count) {
+                Outcome::Outvoted
+            } else {
+                Outcome::Disputed
+            };
             if through.is_none() || outcome == worst {
                 return Ok(outcome);
             }
@@ -210,7 +213,7 @@ impl<'c> Comparison<'c> {
         for attempt in 0..ATTEMPTS {
             let started = Instant::now();
             let checksums = self.checksums(query)?;
-            if vote(&checksums, self.total, self.writer) == Outcome::Identical {
+            if vote(&checksums, self.member_count, self.writer) == Outcome::Identical {
                 return Ok(Outcome::Identical);
             }
             if attempt == 0 || started.elapsed() > MAX_LOCK_TIME {
@@ -240,7 +243,7 @@ impl<'c> Comparison<'c> {
         let mut checksums = Vec::new();
         for member in &mut self.members {
             checksums.push(checksum::read(&mut member.session, query)?);
-            if vote(&checksums, self.total, self.writer) == Outcome::Identical {
+            if vote(&checksums, self.member_count, self.writer) == Outcome::Identical {
                 break;
             }
         }
@@ -263,7 +266,7 @@ impl<'c> Comparison<'c> {
         let query = checksum::with_time_limit(query);
         lock.execute("BEGIN")?;
         let locked: Checksum = lock.first(&format!("{query} LOCK IN SHARE MODE"))?;
-        let outcome = vote(&self.checksums(&query)?, self.total, self.writer);
+        let outcome = vote(&self.checksums(&query)?, self.member_count, self.writer);
         if outcome == Outcome::Identical {
             return Ok(outcome);
         }

@@ -6,13 +6,13 @@ use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
 use super::suspect_data::{was_wsrep_off, wsrep_off_marker};
-use super::{Divergence, Status, failed_log, safeguards, writer};
+use super::{Divergence, Status, binlog_failure, safeguards, writer};
 use crate::mariadb::{Session, allows_writes, blocker};
 
 /// A member is stalled after this long without a heartbeat, which the writer sends every second. A merely slow member
 /// also pauses the others, but still applies heartbeats.
 const STALLED_MS: u64 = 5_000;
-const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
+const APPLIER_STATE_QUERY: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
 
 /// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
@@ -27,12 +27,12 @@ pub fn probe_writer_eligibility() -> ProbeResult {
         ProbeResult::failed(Note::new("galera-refuses-writes").with("variable", name).with("value", value))
     };
     match () {
-        () if reject_queries != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
-            ProbeResult::failed(failed_log::note())
+        () if reject_queries != "NONE" && binlog_failure::has_failed(&mut session) == Ok(true) => {
+            ProbeResult::failed(binlog_failure::note())
         }
-        () if failed_log::marker().exists() => {
-            ProbeResult::failed(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))
-        }
+        () if binlog_failure::marker_path().exists() => ProbeResult::failed(
+            Note::new("galera-binlog-bypassed").with("path", binlog_failure::marker_path().display()),
+        ),
         () if was_wsrep_off() => {
             ProbeResult::failed(Note::new("galera-was-switched-off").with("path", wsrep_off_marker().display()))
         }
@@ -59,8 +59,8 @@ pub(super) fn flow_control_stall(status: &Status, session: &mut Session) -> Opti
     if !status.pauses_others() {
         return None;
     }
-    let age = canary_age_ms().filter(|age| *age >= STALLED_MS)?;
-    let state = session.first::<String>(APPLIER_STATE).ok().flatten().unwrap_or_else(|| "-".to_owned());
+    let age = heartbeat_age_ms().filter(|age| *age >= STALLED_MS)?;
+    let state = session.first::<String>(APPLIER_STATE_QUERY).ok().flatten().unwrap_or_else(|| "-".to_owned());
     Some(Note::new("galera-holds-all-up").with("seconds", age / 1000).with("state", state))
 }
 
@@ -71,11 +71,11 @@ pub fn delay_cause(status: &Status, canary_age_ms: u64) -> Option<Note> {
 }
 
 pub(super) fn is_heartbeat_overdue() -> bool {
-    canary_age_ms().is_some_and(|age| age >= STALLED_MS / 2)
+    heartbeat_age_ms().is_some_and(|age| age >= STALLED_MS / 2)
 }
 
 /// The time since the last heartbeat, from the metric that the alerts use too. Only the agent observes the heartbeat
 /// continuously.
-fn canary_age_ms() -> Option<u64> {
+fn heartbeat_age_ms() -> Option<u64> {
     http::gauge(SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT)), "quorate_canary_age_milliseconds")
 }

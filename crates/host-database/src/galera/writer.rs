@@ -47,13 +47,13 @@ pub fn local_name_if_writer(session: &mut Session) -> Result<Option<String>, Ses
 
 /// Whether the table or its row does not exist.
 pub fn is_missing(row: &Result<Option<WriterRow>, SessionError>) -> bool {
-    matches!(row, Ok(None) | Err(SessionError::Missing(_)))
+    matches!(row, Ok(None) | Err(SessionError::NoSuchTable(_)))
 }
 
 /// Recreates the table or its row after an administrator has deleted it. The agents' privileges survive the deletion.
 /// Root only.
 pub fn recreate(session: &mut Session, last_epoch: u64) -> Result<(), SessionError> {
-    let [table, row] = sql::writer_table(last_epoch + 1);
+    let [table, row] = sql::writer_table_statements(last_epoch + 1);
     session.execute("CREATE DATABASE IF NOT EXISTS quorate CHARACTER SET utf8mb4")?;
     session.execute(&table)?;
     if session.execute(&row)? == 1 {

@@ -47,7 +47,7 @@ pub(crate) fn list_tables(column: &str, engines: &str) -> String {
 /// Runs a [`Table::checksum_query`].
 pub(crate) fn read(session: &mut Session, query: &str) -> Result<Checksum, SessionError> {
     match session.first(query) {
-        Err(SessionError::Missing(_)) => Ok(None),
+        Err(SessionError::NoSuchTable(_)) => Ok(None),
         Err(SessionError::Refused(error)) if error.code == code::UNKNOWN_COLUMN => Ok(None),
         checksum => checksum,
     }

@@ -13,7 +13,7 @@ pub fn probe_usage() -> ProbeResult {
     let usage = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.connections());
     match usage {
         Ok((used, limit)) => evaluate(used, limit),
-        Err(SessionError::TooMany) => {
+        Err(SessionError::TooManyConnections) => {
             ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::passed() }
         }
         // Other probes report an unresponsive server.

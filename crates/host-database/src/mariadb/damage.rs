@@ -2,26 +2,26 @@
 //! time zone.
 
 use wire::Note;
-use wire::database::replication::Verification;
+use wire::database::replication::TableComparison;
 
-use super::zoned::ZonedTable;
+use super::zone_dependent::ZoneDependentTable;
 use super::{Session, SessionError, checksum, code, literal, quote, sequences};
 
 /// Checks all application tables of a server that has no replicas.
-pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
-    let mut result = Verification::default();
+pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> TableComparison {
+    let mut result = TableComparison::default();
     result.error = inspect_tables(is_cancelled, &mut result).err().map(|error| error.note());
     result
 }
 
-fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut Verification) -> Result<(), SessionError> {
+fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut TableComparison) -> Result<(), SessionError> {
     let mut session = Session::open(checksum::TIMEOUT)?;
     checksum::prepare(&mut session)?;
     let tables: Vec<(String, String, u8)> = session.rows(&checksum::list_tables("0", "'InnoDB', 'Aria', 'MyISAM'"))?;
     for (schema, table, _) in tables.into_iter().take_while(|_| !is_cancelled()) {
         match check_generated(&mut session, &schema, &table, result) {
             Ok(()) => result.identical += 1,
-            Err(SessionError::Refused(_) | SessionError::Missing(_)) => {
+            Err(SessionError::Refused(_) | SessionError::NoSuchTable(_)) => {
                 result.skipped.push(format!("{schema}.{table}"))
             }
             Err(error) => return Err(error),
@@ -36,9 +36,9 @@ pub fn check_generated(
     session: &mut Session,
     schema: &str,
     table: &str,
-    result: &mut Verification,
+    result: &mut TableComparison,
 ) -> Result<(), SessionError> {
-    let Some(zoned) = ZonedTable::read(session, schema, table)? else { return Ok(()) };
+    let Some(zoned) = ZoneDependentTable::read(session, schema, table)? else { return Ok(()) };
     let name = format!("{}.{}", quote(schema), quote(table));
     let report = |notes: &mut Vec<Note>, note: Note, names: &[String]| {
         let note = note.with("table", &name).with("names", names.join(", "));
@@ -46,7 +46,8 @@ pub fn check_generated(
             notes.push(note);
         }
     };
-    match zoned.wrong_indexes(session).and_then(|indexes| Ok((indexes, zoned.columns_from_other_zone(session)?))) {
+    match zoned.inconsistent_indexes(session).and_then(|indexes| Ok((indexes, zoned.columns_from_other_zone(session)?)))
+    {
         Ok((indexes, columns)) => {
             report(&mut result.damaged, Note::new("db-verify-index-zone"), &indexes);
             // Only a warning, because clients whose sessions use another zone cause this too.
@@ -66,7 +67,7 @@ pub(crate) fn check_sequences(
     session: &mut Session,
     schema: &str,
     table: &str,
-    result: &mut Verification,
+    result: &mut TableComparison,
 ) -> Result<(), SessionError> {
     for lagging in sequences::lagging(session, schema, table)? {
         let note = Note::new("db-verify-sequence").with("table", format!("{}.{}", quote(schema), quote(table)));
@@ -82,7 +83,7 @@ pub(crate) fn compare_defaults<'s>(
     sessions: impl IntoIterator<Item = &'s mut Session>,
     schema: &str,
     table: &str,
-    result: &mut Verification,
+    result: &mut TableComparison,
 ) -> Result<(), SessionError> {
     let query = format!(
         "SELECT COLUMN_NAME, COLUMN_DEFAULT FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {} \

@@ -45,12 +45,12 @@ pub enum SessionError {
     #[error("access denied: {0}")]
     Denied(String),
     #[error("all server connections are in use")]
-    TooMany,
+    TooManyConnections,
     #[error("the member is not in the primary component")]
-    NotPrepared,
+    NoQuorum,
     /// The table or its schema does not exist.
     #[error("there is no such table: {0}")]
-    Missing(String),
+    NoSuchTable(String),
     #[error("the server returned an error: {0}")]
     Refused(ServerError),
 }
@@ -103,9 +103,9 @@ impl SessionError {
         match self {
             Self::Unresponsive(error) => Note::new("database-silent").with("error", error),
             Self::Denied(_) => Note::new("database-no-account").with("account", account().unwrap_or_default()),
-            Self::TooMany => Note::new("database-connections-used-up"),
-            Self::NotPrepared => Note::new("galera-not-primary"),
-            Self::Missing(_) => Note::new("database-no-table"),
+            Self::TooManyConnections => Note::new("database-connections-used-up"),
+            Self::NoQuorum => Note::new("galera-not-primary"),
+            Self::NoSuchTable(_) => Note::new("database-no-table"),
             Self::Refused(error) => Note::new("database-refuses").with("error", error),
         }
     }
@@ -115,9 +115,9 @@ impl From<mysql::Error> for SessionError {
     fn from(error: mysql::Error) -> Self {
         match error {
             mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => Self::Denied(e.message),
-            mysql::Error::MySqlError(e) if TOO_MANY_CONNECTIONS.contains(&e.code) => Self::TooMany,
-            mysql::Error::MySqlError(e) if e.code == WSREP_NOT_READY => Self::NotPrepared,
-            mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
+            mysql::Error::MySqlError(e) if TOO_MANY_CONNECTIONS.contains(&e.code) => Self::TooManyConnections,
+            mysql::Error::MySqlError(e) if e.code == WSREP_NOT_READY => Self::NoQuorum,
+            mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::NoSuchTable(e.message),
             mysql::Error::MySqlError(e) => Self::refused(e.code, e.message),
             error if is_timeout(&error) => Self::Unresponsive(TIMED_OUT.to_owned()),
             mysql::Error::IoError(e) => Self::Unresponsive(e.to_string()),
@@ -156,9 +156,9 @@ mod tests {
     #[test]
     fn server_errors_are_classified_by_code() {
         assert_eq!(error(1698), SessionError::Denied("no".into()));
-        assert_eq!(error(1047), SessionError::NotPrepared);
-        assert_eq!(error(1040), SessionError::TooMany);
-        assert_eq!(error(1146), SessionError::Missing("no".into()));
+        assert_eq!(error(1047), SessionError::NoQuorum);
+        assert_eq!(error(1040), SessionError::TooManyConnections);
+        assert_eq!(error(1146), SessionError::NoSuchTable("no".into()));
         assert_eq!(error(1213), SessionError::refused(code::DEADLOCK, "no"));
         assert_eq!(error(1213).to_string(), "the server returned an error: 1213 no");
         let timeout = || std::io::Error::from(std::io::ErrorKind::WouldBlock);

@@ -14,16 +14,16 @@ use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
 use net::web::TlsFailure;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
-use wire::{Difference, ExternalError, ExternalFacts, ExternalServer, Grant, SchemaFacts, Verification};
+use wire::{Difference, ExternalError, ExternalFacts, ExternalServer, Grant, SchemaFacts, TlsVerification};
 
-use super::{allows_writes, first, flatten_row, rows, sql, verified};
+use super::{allows_writes, first, flatten_row, rows, sql, verified_tls};
 
 /// The timeout for connecting, and for each read and write.
 pub(crate) const IO_TIMEOUT: Duration = Duration::from_secs(3);
 /// Detects a lost server during a long query.
 const KEEPALIVE_MS: u32 = 15_000;
 /// The minimum number of round trips to measure. The fastest one is used, because a slow one may be due to load.
-const SAMPLES: usize = 5;
+const MIN_LATENCY_SAMPLES: usize = 5;
 /// The errors for a wrong user or password (1044, 1045, 1698), and for a locked account (3118).
 const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
 /// The client host is blocked after too many errors (1129), or is not allowed to connect (1130).
@@ -39,11 +39,11 @@ const TLS_RETRY_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Servers whose last TLS handshake failed. MySQL blocks a client host after 100 aborted handshakes in a row
 /// (`max_connect_errors`), including the applications on that host, so the agent must not try at every probe.
-static FAILED_HANDSHAKES: Mutex<BTreeMap<Handshake, FailedHandshake>> = Mutex::new(BTreeMap::new());
+static FAILED_HANDSHAKES: Mutex<BTreeMap<HandshakeKey, FailedHandshake>> = Mutex::new(BTreeMap::new());
 const MAX_HANDSHAKE_PAUSE: Duration = Duration::from_secs(4 * 3600);
 
 /// The backoff key: address, host name and verification settings. A corrected name or CA is thus tried at once.
-type Handshake = (SocketAddr, String, Option<Verification>);
+type HandshakeKey = (SocketAddr, String, Option<TlsVerification>);
 
 struct FailedHandshake {
     first: Instant,
@@ -85,7 +85,7 @@ pub fn connect_with_limits(server: &ExternalServer, limits: Limits) -> Result<(C
 }
 
 fn with_handshake_backoff<T>(
-    handshake: &Handshake,
+    handshake: &HandshakeKey,
     now: Instant,
     attempt: impl FnOnce() -> Result<T, ExternalError>,
 ) -> Result<T, ExternalError> {
@@ -120,7 +120,8 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
             .max_allowed_packet(Some(limits.packet))
     };
     if let Some(verification) = &server.verify {
-        let connection = verified::connect(options(), &server.host, address, verification).map_err(classify_error)?;
+        let connection =
+            verified_tls::connect(options(), &server.host, address, verification).map_err(classify_error)?;
         return Ok((connection, true));
     }
     let servers_without_tls = || SERVERS_WITHOUT_TLS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -209,7 +210,7 @@ fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<Extern
     let started = Instant::now();
     for sample in 0.. {
         // Slow samples are repeated for longer: a busy host is slow only at times, but a distant server always is.
-        if sample >= SAMPLES && (facts.round_trip_us < 2000 || started.elapsed().as_millis() > 500) {
+        if sample >= MIN_LATENCY_SAMPLES && (facts.round_trip_us < 2000 || started.elapsed().as_millis() > 500) {
             break;
         }
         let sample_start = Instant::now();
@@ -254,7 +255,7 @@ pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference,
 pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
     let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
     connection
-        .query_drop(sql::create_schema(name, charset, collation))
+        .query_drop(sql::create_schema_statement(name, charset, collation))
         .map_err(|e| external_error(server, &classify_error(e)))
 }
 

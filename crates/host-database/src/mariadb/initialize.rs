@@ -12,7 +12,7 @@ use super::{DATA_DIR, UNIT, foreign_schemas, was_ever_healthy};
 
 const TIMEOUT: Duration = Duration::from_secs(300);
 const SYSTEM_SCHEMA: &str = "mysql";
-const STAGING: &str = ".quorate-init";
+const STAGING_DIR: &str = ".quorate-init";
 
 /// Does nothing if the server has ever run in this cluster: its data may then be on a disk that is not mounted.
 pub fn initialize_if_empty() -> Result<(), Error> {
@@ -21,7 +21,7 @@ pub fn initialize_if_empty() -> Result<(), Error> {
     if has_data || was_ever_healthy() || mounts::find_unmounted(data).is_some() || !unit::is_stopped(UNIT) {
         return Ok(());
     }
-    let staging = data.join(STAGING);
+    let staging = data.join(STAGING_DIR);
     let _ = fs::remove_dir_all(&staging);
     fs::create_dir_all(&staging).map_err(Error::file("cannot create", &staging))?;
     command::run_checked("chown", &["mysql:mysql", DATA_DIR, &staging.to_string_lossy()], command::DEFAULT_TIMEOUT)?;

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use host_system::{Error, command};
 use mysql::{Conn, OptsBuilder};
 use secret::Secret;
-use wire::{Note, Verification};
+use wire::{Note, TlsVerification};
 
-use super::{SessionError, verified};
+use super::{SessionError, verified_tls};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
 const ATTEMPT_TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
@@ -29,9 +29,9 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
     // TLS is the fallback for servers with `require_secure_transport`. A proxy passes on the certificate of a member,
     // which need not list the endpoint's name, so only the issuer is checked.
     let with_tls = |address: IpAddr| {
-        let ca = fs::read_to_string(components::etcd_access_of_agent(&[]).ca)?;
-        let verification = Verification { ca, checks_name: false };
-        verified::connect(options.clone(), host, SocketAddr::new(address, port), &verification)
+        let ca = fs::read_to_string(components::etcd_agent_access(&[]).ca)?;
+        let verification = TlsVerification { ca, checks_name: false };
+        verified_tls::connect(options.clone(), host, SocketAddr::new(address, port), &verification)
     };
     let log_in_at = |address: IpAddr| {
         Conn::new(options.clone().ip_or_hostname(Some(address.to_string())))

@@ -12,7 +12,7 @@ use super::{Session, SessionError, literal};
 
 /// MariaDB creates this account for its own operating system user, with all privileges.
 const SERVER_ACCOUNT: &str = "mysql";
-const WITHOUT_SOCKET: &str = "SELECT IFNULL(JSON_VALUE(Priv, '$.plugin'), 'mysql_native_password'), \
+const ROOT_WITHOUT_SOCKET_AUTH_QUERY: &str = "SELECT IFNULL(JSON_VALUE(Priv, '$.plugin'), 'mysql_native_password'), \
     IFNULL(JSON_VALUE(Priv, '$.authentication_string'), '') FROM mysql.global_priv \
     WHERE User = 'root' AND Host = 'localhost' AND Priv NOT LIKE '%unix_socket%'";
 
@@ -40,11 +40,11 @@ fn connect_as_server(options: OptsBuilder, socket: &str) -> Option<Conn> {
 
 /// Adds socket authentication to root's password again. The statement is replicated, so only the writer runs it.
 pub fn restore(session: &mut Session, component: &'static str) -> Result<(), SessionError> {
-    let query = format!("SET STATEMENT lock_wait_timeout = 0 FOR {WITHOUT_SOCKET}");
+    let query = format!("SET STATEMENT lock_wait_timeout = 0 FOR {ROOT_WITHOUT_SOCKET_AUTH_QUERY}");
     let (plugin, hash): (String, String) = match session.first(&query) {
         Ok(Some(authentication)) => authentication,
         // A dump that is being loaded locks the table.
-        Ok(None) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::NotPrepared) => {
+        Ok(None) | Err(SessionError::Refused(_) | SessionError::NoSuchTable(_) | SessionError::NoQuorum) => {
             return Ok(());
         }
         Err(error) => return Err(error),

@@ -65,14 +65,14 @@ impl Instance {
     }
 
     pub fn create_directories(&self) -> Result<(), Error> {
-        for directory in [self.root.clone(), self.data()] {
+        for directory in [self.root.clone(), self.data_dir()] {
             fs::create_dir_all(&directory).map_err(Error::file("cannot create the directory", &directory))?;
             resources::set_attributes(&directory, "mysql", "mysql", 0o700)?;
         }
         Ok(())
     }
 
-    pub fn data(&self) -> PathBuf {
+    pub fn data_dir(&self) -> PathBuf {
         self.root.join("data")
     }
 
@@ -86,7 +86,7 @@ impl Instance {
         let defaults = INSTALL_DB[1..].iter().filter(|option| !option.starts_with("--user="));
         let options: Vec<&str> = defaults.copied().chain(options.iter().map(String::as_str)).collect();
         let command_line = format!("{} {} --no-defaults", image::ENV_PROGRAM, INSTALL_DB[0]);
-        format!("ExecStartPre={command_line} --datadir={} {}", self.data().display(), options.join(" "))
+        format!("ExecStartPre={command_line} --datadir={} {}", self.data_dir().display(), options.join(" "))
     }
 
     pub fn start(&self, launch: LaunchOptions<'_>) -> Result<Session, Error> {
@@ -97,10 +97,10 @@ impl Instance {
         let properties = SANDBOX.into_iter().chain(paths.iter().chain(launch.properties).map(String::as_str));
         arguments.extend(properties.map(|property| format!("--property={property}")));
         arguments.extend(image::unit_properties());
-        arguments.extend(time_zone::pinned().map(|zone| format!("--setenv=TZ={zone}")));
+        arguments.extend(time_zone::pinned_zone().map(|zone| format!("--setenv=TZ={zone}")));
         arguments.extend([image::ENV_PROGRAM, "/usr/sbin/mariadbd", "--no-defaults"].map(str::to_owned));
         arguments.extend([
-            format!("--datadir={}", self.data().display()),
+            format!("--datadir={}", self.data_dir().display()),
             format!("--socket={}", self.socket()),
             format!("--pid-file={root}/pid"),
             format!("--log-error={}", log.display()),

@@ -22,7 +22,7 @@ impl LaggingSequence {
 /// The lagging sequences among the defaults of a table. There are none if a sequence cannot be read, as after it was dropped.
 pub fn lagging(session: &mut Session, schema: &str, table: &str) -> Result<Vec<LaggingSequence>, SessionError> {
     match find(session, schema, table) {
-        Err(SessionError::Missing(_) | SessionError::Refused(_) | SessionError::Denied(_)) => Ok(Vec::new()),
+        Err(SessionError::NoSuchTable(_) | SessionError::Refused(_) | SessionError::Denied(_)) => Ok(Vec::new()),
         found => found,
     }
 }

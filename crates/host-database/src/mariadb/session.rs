@@ -41,8 +41,8 @@ impl Session {
     /// Connects as this process's operating system user. If clients have taken all connections, uses the login from
     /// [`set_reserved_login`], if there is one.
     pub fn open(timeout: Duration) -> Result<Self, SessionError> {
-        match (Self::open_at(SOCKET, timeout), RESERVE.get()) {
-            (Err(SessionError::TooMany), Some(reserve)) => Self::open_reserved(reserve, timeout),
+        match (Self::open_at(SOCKET, timeout), RESERVED_LOGIN.get()) {
+            (Err(SessionError::TooManyConnections), Some(reserve)) => Self::open_reserved(reserve, timeout),
             (opened, _) => opened,
         }
     }
@@ -191,11 +191,11 @@ impl Session {
     }
 }
 
-static RESERVE: OnceLock<ReservedAccess> = OnceLock::new();
+static RESERVED_LOGIN: OnceLock<ReservedAccess> = OnceLock::new();
 
 /// Sets the reserved login that every session of this process falls back to if clients have taken all connections.
 pub fn set_reserved_login(reserve: ReservedAccess) {
-    let _ = RESERVE.set(reserve);
+    let _ = RESERVED_LOGIN.set(reserve);
 }
 
 impl Session {
@@ -238,7 +238,7 @@ pub(crate) fn flatten_row<R>(result: mysql::Result<Option<Result<R, FromRowError
     Ok(result?.transpose()?)
 }
 
-pub fn writable() -> ProbeResult {
+pub fn probe_writable() -> ProbeResult {
     match Session::open(PROBE_TIMEOUT) {
         Ok(mut session) => evaluate_writable(session.is_writable()),
         Err(error) => start_failure_note().map_or_else(|| evaluate_writable(Err(error)), ProbeResult::failed),
@@ -272,6 +272,6 @@ mod tests {
     fn a_read_only_server_fails_the_probe() {
         assert_eq!(evaluate_writable(Ok(true)), ProbeResult::passed());
         assert_eq!(evaluate_writable(Ok(false)).note.unwrap().code, "database-read-only");
-        assert_eq!(evaluate_writable(Err(SessionError::NotPrepared)).note.unwrap().code, "galera-not-primary");
+        assert_eq!(evaluate_writable(Err(SessionError::NoQuorum)).note.unwrap().code, "galera-not-primary");
     }
 }

@@ -75,7 +75,7 @@ pub fn observe_schema(
     Ok(if is_enforced || changes.is_empty() { from_changes(changes) } else { Difference::Left(changes) })
 }
 
-pub(crate) fn create_schema(name: &str, charset: &str, collation: Option<&str>) -> String {
+pub(crate) fn create_schema_statement(name: &str, charset: &str, collation: Option<&str>) -> String {
     format!("CREATE DATABASE IF NOT EXISTS {} {}", quote(name), character_set(charset, collation))
 }
 
@@ -93,7 +93,7 @@ pub fn apply_schema(
 ) -> Result<(), Error> {
     store.record_original(cluster, &format!("schema:{name}"), || Ok(OriginalState::Nothing))?;
     let mut connection = require_connection()?;
-    connection.query_drop(create_schema(name, charset, collation)).map_err(sql_error)?;
+    connection.query_drop(create_schema_statement(name, charset, collation)).map_err(sql_error)?;
     // In an existing schema, this affects only tables that are created later.
     let alter = format!("ALTER DATABASE {} {}", quote(name), character_set(charset, collation));
     connection.query_drop(alter).map_err(sql_error)
@@ -111,11 +111,11 @@ pub fn observe_writer_table() -> Result<Difference, Error> {
 pub fn apply_writer_table(store: &Store, cluster: &str) -> Result<(), Error> {
     store.record_original(cluster, "table:quorate.writer", || Ok(OriginalState::Nothing))?;
     let mut connection = require_connection()?;
-    writer_table(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql_error)
+    writer_table_statements(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql_error)
 }
 
 /// The statements that create the table and its row, with no writer in this epoch.
-pub(crate) fn writer_table(epoch: u64) -> [String; 2] {
+pub(crate) fn writer_table_statements(epoch: u64) -> [String; 2] {
     let create = "CREATE TABLE IF NOT EXISTS quorate.writer (\
         id TINYINT UNSIGNED NOT NULL PRIMARY KEY CHECK (id = 1), host VARCHAR(64) NOT NULL, \
         epoch BIGINT UNSIGNED NOT NULL, beat BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB";
@@ -140,7 +140,7 @@ fn auth_clause(auth: &SqlAuth) -> Result<(String, String), Error> {
             Ok(("mysql_native_password".to_owned(), native_hash(password.expose())))
         }
         SqlAuth::Password { name, value: None } => {
-            Err(Error::Damaged(format!("the step is missing the password of the account {name}")))
+            Err(Error::Other(format!("the step is missing the password of the account {name}")))
         }
     }
 }
@@ -394,7 +394,7 @@ mod tests {
             [canonical_charset("utf8mb3_bin"), canonical_charset("utf8mb4"), canonical_charset("utf8")],
             ["utf8_bin", "utf8mb4", "utf8"]
         );
-        let statement = create_schema("a", "utf8", Some("utf8mb3_general_ci"));
+        let statement = create_schema_statement("a", "utf8", Some("utf8mb3_general_ci"));
         assert_eq!(statement, "CREATE DATABASE IF NOT EXISTS `a` CHARACTER SET utf8 COLLATE utf8_general_ci");
     }
 

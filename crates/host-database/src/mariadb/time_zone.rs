@@ -8,7 +8,7 @@ use host_system::command;
 use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use time::OffsetDateTime;
 use tz::TimeZone;
-use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, UTC, ZONEINFO, Zone, ZoneFacts};
+use wire::database::time_zone::{DROP_IN, OFFSETS, TZ_SETTING_PREFIX, UTC, ZONEINFO, Zone, ZoneFacts};
 
 use super::{Session, UNIT};
 
@@ -17,8 +17,8 @@ const LOCALTIME: &str = "/etc/localtime";
 const MONTH_S: i64 = 2_629_746;
 
 /// The zone that the server's unit is pinned to.
-pub fn pinned() -> Option<String> {
-    fs::read_to_string(DROP_IN).ok()?.lines().find_map(|line| line.strip_prefix(SETTING)).map(str::to_owned)
+pub fn pinned_zone() -> Option<String> {
+    fs::read_to_string(DROP_IN).ok()?.lines().find_map(|line| line.strip_prefix(TZ_SETTING_PREFIX)).map(str::to_owned)
 }
 
 /// Whether two zones have different offsets. Aliases of one zone are equal. A zone that is not installed counts as
@@ -36,7 +36,7 @@ pub fn facts() -> ZoneFacts {
     let named = linked.or_else(|| Some(fs::read_to_string("/etc/timezone").ok()?.trim().to_owned()));
     // /etc/localtime is often a copy, and /etc/timezone out of date.
     let host = identify(&offsets(LOCALTIME, &instants), &instants, named.iter().chain(&installed));
-    let server = pinned().unwrap_or_else(|| {
+    let server = pinned_zone().unwrap_or_else(|| {
         // The host's zone may have been changed since the server started.
         let configured = configured(&host);
         let observed = server_offsets(&instants).unwrap_or_else(|| offsets(&configured, &instants));

@@ -9,7 +9,7 @@ use std::time::Duration;
 use components::agent_config::ReservedAccess;
 use wire::database::replication::AGENT_ACCOUNT;
 
-use super::{Site, binary_log};
+use super::{ReplicationHost, binary_log};
 use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
 
 /// The replication account's user name. There is one account for each host's address.
@@ -25,11 +25,11 @@ const CREATE_AGENT_ACCOUNT: [&str; 2] = [
 
 /// Counts the heartbeat table, which exists once the data has belonged to a primary. The schema alone proves nothing:
 /// backups have a table there too.
-const COUNT_CANARY_TABLE: &str =
+const COUNT_HEARTBEAT_TABLE: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
-pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
+pub fn ensure_accounts(site: &ReplicationHost) -> Result<(), SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let existing: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA_USER)))?;
@@ -48,7 +48,7 @@ pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
             session.execute(statement)?;
         }
     }
-    if session.first::<u64>(COUNT_CANARY_TABLE)? != Some(1) {
+    if session.first::<u64>(COUNT_HEARTBEAT_TABLE)? != Some(1) {
         session.execute("CREATE DATABASE IF NOT EXISTS quorate")?;
         session.execute(
             "CREATE TABLE IF NOT EXISTS quorate.canary (id TINYINT PRIMARY KEY, host VARCHAR(255) NOT NULL, \
@@ -61,7 +61,7 @@ pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
 /// The first primary may have been a standalone server, with data that is not in its log. The log is therefore reset to
 /// start after a gap in the GTIDs, which makes every replica clone the data.
 fn initialize_binlog(session: &mut Session) -> Result<(), SessionError> {
-    if session.first::<u64>(COUNT_CANARY_TABLE)? != Some(0) || foreign_schemas().is_empty() {
+    if session.first::<u64>(COUNT_HEARTBEAT_TABLE)? != Some(0) || foreign_schemas().is_empty() {
         return Ok(());
     }
     let last: Option<u64> = session.first("SELECT MAX(seq_no) FROM mysql.gtid_slave_pos")?.flatten();

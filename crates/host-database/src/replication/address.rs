@@ -13,7 +13,7 @@ const VIP_CHANGE_FILE: &str = "/run/quorate/moving-addresses.json";
 pub fn finish_vip_change(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     let before: Vec<Vip> = json_file::read(VIP_CHANGE_FILE).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.is_held()) {
-        gate.refuse_at(vip.address)?;
+        gate.reject_address(vip.address)?;
         host_system::network::close_connections_to(vip.address)?;
         vip.release()?;
     }
@@ -29,7 +29,7 @@ pub fn release_address(vip: &Vip, gate: &Gate) -> Result<(), Error> {
     if !vip.is_held() {
         return Ok(());
     }
-    if let Err(error) = gate.refuse_at(vip.address) {
+    if let Err(error) = gate.reject_address(vip.address) {
         tracing::warn!(%error, "cannot reject connections to the virtual IP; clients will take longer to reconnect");
     }
     vip.release()

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use host_system::{Error, json_file, store};
 use serde::{Deserialize, Serialize};
 
-use super::{RUN, divergence, instance};
+use super::{RUN_DIR, divergence, instance};
 
 const FILE: &str = "mariadb-applier.json";
 
@@ -37,7 +37,7 @@ struct Checkpoint {
 /// Records which transactions a manual restart may have skipped. `current` is `None` on a primary, and while the binary
 /// log cannot show what was applied.
 pub(super) fn track(data: &Path, current: Option<&Applier>) -> Result<(), Error> {
-    let path = Path::new(RUN).join(FILE);
+    let path = Path::new(RUN_DIR).join(FILE);
     let before: Option<Checkpoint> = json_file::read(&path);
     let (after, suspect) = current.map_or((None, None), |current| compare(before.as_ref(), current));
     if let Some((suspect, current)) = suspect.zip(current) {

@@ -148,7 +148,7 @@ fn stored_states(session: &mut Session) -> Result<BTreeMap<EventName, String>, S
 /// which stay disabled.
 pub fn restore(session: &mut Session, schema: &str, disable_all: bool) -> Result<Vec<String>, SessionError> {
     let stored = match stored_states(session) {
-        Err(SessionError::Missing(_)) => BTreeMap::new(),
+        Err(SessionError::NoSuchTable(_)) => BTreeMap::new(),
         other => other?,
     };
     let mut unknown = Vec::new();
@@ -237,7 +237,7 @@ pub fn hand_over_events(session: &mut Session) -> Result<(), SessionError> {
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
 pub fn store_own_states(session: &mut Session) -> Result<bool, SessionError> {
     let stored = match stored_states(session) {
-        Err(SessionError::Missing(_)) => return Ok(false),
+        Err(SessionError::NoSuchTable(_)) => return Ok(false),
         other => other?,
     };
     let events = read_events(session)?;

@@ -11,7 +11,7 @@ use crate::agent;
 use crate::mariadb::{DATA_DIR, foreign_schemas};
 
 /// The definition file of the heartbeat table, which the first primary creates.
-const CANARY_FILE: &str = "quorate/canary.frm";
+const HEARTBEAT_TABLE_FILE: &str = "quorate/canary.frm";
 /// The index of the binary logs, oldest first.
 const BINLOG_INDEX: &str = "mariadb-bin.index";
 
@@ -39,7 +39,7 @@ fn logged_position() -> Option<u64> {
 
 /// Whether this data has ever been served by a primary.
 pub fn has_had_primary() -> bool {
-    data_file_exists(CANARY_FILE)
+    data_file_exists(HEARTBEAT_TABLE_FILE)
 }
 
 fn data_file_exists(file: &str) -> bool {

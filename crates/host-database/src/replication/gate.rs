@@ -35,7 +35,7 @@ impl Gate {
     /// disconnects no clients. Otherwise the gate starts closed.
     pub fn prepare(&self) -> Result<(), Error> {
         run(&self.rules())?;
-        if let Err(error) = run(&self.refusal_rules()) {
+        if let Err(error) = run(&self.released_vip_rules()) {
             tracing::warn!(%error, "cannot install the reject rules (Linux 5.9 or later is required); clients will wait a second \
              longer when the virtual IP moves");
         }
@@ -81,7 +81,7 @@ impl Gate {
     }
 
     /// Temporarily rejects connections to an address that this host is about to release.
-    pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
+    pub fn reject_address(&self, address: IpAddr) -> Result<(), Error> {
         change(&[SetChange::Add {
             set: set_of("yielded", address),
             key: key(address),
@@ -140,7 +140,7 @@ add rule inet {NFTABLES_TABLE} leaving tcp dport {replication_port} tcp flags sy
     }
 
     /// The rules for a released virtual IP. It is no longer local, so they reject in prerouting, which needs Linux 5.9.
-    fn refusal_rules(&self) -> String {
+    fn released_vip_rules(&self) -> String {
         let port = self.port;
         format!(
             "add chain inet {NFTABLES_TABLE} passing {{ type filter hook prerouting priority -10; policy accept; }}
@@ -185,7 +185,7 @@ fn key(address: IpAddr) -> Vec<u8> {
 
 fn change(changes: &[SetChange<'_>]) -> Result<(), Error> {
     netlink::change_sets(NFTABLES_TABLE, changes)
-        .map_err(|e| Error::Damaged(format!("cannot update the database's nftables rules: {e}")))
+        .map_err(|e| Error::Other(format!("cannot update the database's nftables rules: {e}")))
 }
 
 /// Runs an `nft` script as one transaction.
@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn a_released_vip_is_rejected_in_prerouting() {
-        let rules = GATE.refusal_rules();
+        let rules = GATE.released_vip_rules();
         assert!(rules.contains("hook prerouting") && rules.contains("ip6 daddr @yielded6 reject"), "{rules}");
         assert!(!GATE.rules().contains("prerouting"));
     }

@@ -7,7 +7,7 @@ use host_system::{Error, command};
 use retry::Retry;
 use wire::Note;
 use wire::database::replication::{
-    AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT,
+    AgentReply, AgentRequest, IS_PRIMARY, MAY_TAKE_OVER, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT,
 };
 
 use crate::agent;
@@ -47,7 +47,7 @@ pub(super) fn release_roles() -> Result<(), Error> {
         }
         if started.elapsed() >= SYNC_HANDOVER_TIMEOUT {
             return match why.code.as_str() {
-                LEADS => hand_over(),
+                IS_PRIMARY => hand_over(),
                 MAY_TAKE_OVER => Err(Error::Noted(why.clone())),
                 _ => Ok(()),
             };

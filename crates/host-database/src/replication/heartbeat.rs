@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use host_system::pause;
 
-use super::{COMPONENT, Site, accounts};
+use super::{COMPONENT, ReplicationHost, accounts};
 use crate::mariadb::{Session, SessionError, blocker, code, literal, root_login};
 
 /// Long, because a heartbeat that timed out keeps its row lock, which the next heartbeat would mistake for a client's.
@@ -26,10 +26,10 @@ pub enum HeartbeatOutcome {
 }
 
 /// Writes a heartbeat, and returns when it was acknowledged.
-pub fn write_heartbeat(site: &Site, persistent: &mut Option<Session>) -> HeartbeatOutcome {
+pub fn write_heartbeat(site: &ReplicationHost, persistent: &mut Option<Session>) -> HeartbeatOutcome {
     let outcome = Session::reuse_or_open(persistent, QUERY_TIMEOUT).and_then(|session| {
         let written = match write(session, &site.me) {
-            Err(SessionError::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
+            Err(SessionError::NoSuchTable(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
             written => written,
         };
         let outcome = written.map_or_else(classify, |()| HeartbeatOutcome::Committed);
@@ -69,7 +69,7 @@ fn write(session: &mut Session, host: &str) -> Result<(), SessionError> {
     session.execute("COMMIT").map(drop)
 }
 
-fn create_tables(session: &mut Session, site: &Site) -> Result<(), SessionError> {
+fn create_tables(session: &mut Session, site: &ReplicationHost) -> Result<(), SessionError> {
     session.execute("ROLLBACK")?;
     accounts::ensure_accounts(site)?;
     session
@@ -100,6 +100,6 @@ mod tests {
             refused(1792, "Cannot execute statement in a READ ONLY transaction"),
             HeartbeatOutcome::Rejected(_)
         ));
-        assert!(matches!(classify(SessionError::TooMany), HeartbeatOutcome::Rejected(_)));
+        assert!(matches!(classify(SessionError::TooManyConnections), HeartbeatOutcome::Rejected(_)));
     }
 }

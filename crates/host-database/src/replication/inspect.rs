@@ -12,7 +12,7 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{Site, accounts, binary_log, data_identity, divergence, filter, instance};
+use super::{ReplicationHost, accounts, binary_log, data_identity, divergence, filter, instance};
 use crate::mariadb::{Session, SessionError, allows_writes, blocker, log_files};
 
 /// The timeout of each query.
@@ -40,7 +40,7 @@ pub struct Inspection {
 
 /// Inspects one server repeatedly.
 pub struct Inspector {
-    site: Site,
+    site: ReplicationHost,
     settings: Settings,
     session: Option<Session>,
     /// An instance ID, and whether that instance's binary log is filtered.
@@ -51,7 +51,7 @@ pub struct Inspector {
 }
 
 impl Inspector {
-    pub fn new(site: Site, settings: Settings) -> Self {
+    pub fn new(site: ReplicationHost, settings: Settings) -> Self {
         Self { site, settings, session: None, filtered: None, relay_failed: None, index_missing_since: None }
     }
 
@@ -117,7 +117,7 @@ impl Inspector {
         let current = current.map(|(process, applied)| Applier {
             process,
             instance: status.instance.clone(),
-            thread: raw.applier,
+            thread: raw.applier_thread_id,
             has_failed: raw.apply_error().is_some(),
             applied: applied.sequence(),
         });
@@ -164,7 +164,7 @@ struct RawStatus {
     status: BTreeMap<String, String>,
     /// The row of `SHOW ALL SLAVES STATUS`, if a source is set.
     source: Option<BTreeMap<String, String>>,
-    applier: Option<u64>,
+    applier_thread_id: Option<u64>,
     foreign_replica: bool,
 }
 
@@ -174,7 +174,7 @@ const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_b
     @@GLOBAL.slave_skip_errors AS slave_skip_errors, \
     @@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, \
     @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
-const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
+const THREADS_QUERY: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
 fn read(session: &mut Session) -> Result<RawStatus, SessionError> {
     // The replica status is read first, so that the log position is at least as recent as the received position.
@@ -186,14 +186,14 @@ fn read(session: &mut Session) -> Result<RawStatus, SessionError> {
             filter::VARIABLES.iter().filter_map(|(name, _)| Some(((*name).to_owned(), variables.get(*name)?.clone()))),
         );
     }
-    let threads: Vec<(u64, bool, String)> = match session.rows(THREADS) {
+    let threads: Vec<(u64, bool, String)> = match session.rows(THREADS_QUERY) {
         // The query needs a temporary table.
         Err(SessionError::Refused(_)) => vec![],
         threads => threads?,
     };
     let applier = threads.iter().find(|(_, applies, _)| *applies).map(|(id, ..)| *id);
     let foreign_replica = threads.iter().any(|(_, applies, user)| !applies && user != accounts::REPLICA_USER);
-    Ok(RawStatus { variables, status, source, applier, foreign_replica })
+    Ok(RawStatus { variables, status, source, applier_thread_id: applier, foreign_replica })
 }
 
 pub(super) fn role(session: &mut Session) -> Result<Role, SessionError> {
@@ -204,7 +204,7 @@ impl RawStatus {
     fn role(&self) -> Role {
         let acknowledges = self.variables.get("semi_replica").is_some_and(|on| on == "1");
         match &self.source {
-            Some(_) => Role::Replica { applies: self.applier.is_some(), acknowledges },
+            Some(_) => Role::Replica { applies: self.applier_thread_id.is_some(), acknowledges },
             None if self.variables.get("read_only").is_some_and(|it| allows_writes(it)) => Role::Primary,
             None => Role::Unassigned,
         }
@@ -247,7 +247,7 @@ impl RawStatus {
         Some(format!("{domain}-{server_id}-{}", gtid.sequence))
     }
 
-    fn halt_reason(&self, site: &Site, server: &ServerStatus) -> Option<Note> {
+    fn halt_reason(&self, site: &ReplicationHost, server: &ServerStatus) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::find(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
@@ -282,7 +282,7 @@ impl RawStatus {
         status.get("seconds_behind_master")?.parse().ok().map(Duration::from_secs)
     }
 
-    fn evaluate(&self, site: &Site, instance: String) -> Option<ServerStatus> {
+    fn evaluate(&self, site: &ReplicationHost, instance: String) -> Option<ServerStatus> {
         let variable = |name: &str| self.variables.get(name).map(String::as_str);
         let position = |text: Option<&str>| text.unwrap_or_default().parse::<Position>().ok();
         let status = |name: &str| self.status.get(&format!("rpl_semi_sync_{name}")).map(String::as_str);
@@ -310,7 +310,7 @@ impl RawStatus {
     }
 }
 
-fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) -> Option<Source> {
+fn source(site: &ReplicationHost, status: &BTreeMap<String, String>, applied: &Position) -> Option<Source> {
     let field = |name: &str| status.get(name).map_or("", String::as_str);
     let address = field("master_host");
     if address.is_empty() {
@@ -345,8 +345,8 @@ mod tests {
         pairs.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect()
     }
 
-    fn site() -> Site {
-        Site {
+    fn site() -> ReplicationHost {
+        ReplicationHost {
             me: "a".into(),
             addresses: [("a".into(), "10.0.0.1".parse().unwrap()), ("b".into(), "10.0.0.2".parse().unwrap())].into(),
             port: 3306,

@@ -8,14 +8,14 @@ use std::{fs, io};
 
 use host_system::Error;
 
-use super::RUN;
+use super::RUN_DIR;
 
 const FILE: &str = "mariadb-instance";
 
 /// The current instance ID. `None` while no process of the unit is known.
 pub fn current_id(unit: &str) -> Option<String> {
     let invocation = host_system::systemd::invocation(unit)?;
-    let suffix = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
+    let suffix = fs::read_to_string(Path::new(RUN_DIR).join(FILE)).unwrap_or_default();
     Some(format_id(&invocation.to_string_lossy(), suffix.trim()))
 }
 
@@ -25,7 +25,7 @@ fn format_id(invocation: &str, suffix: &str) -> String {
 
 /// Starts a new instance. Returns the previous suffix, for [`restore`] if the relay log turns out to be intact.
 pub fn renew() -> Result<String, Error> {
-    let path = Path::new(RUN).join(FILE);
+    let path = Path::new(RUN_DIR).join(FILE);
     let before = fs::read_to_string(&path).unwrap_or_default();
     write_suffix(&random_hex()?)?;
     Ok(before)
@@ -37,8 +37,8 @@ pub fn restore(before: &str) -> Result<(), Error> {
 }
 
 fn write_suffix(suffix: &str) -> Result<(), Error> {
-    let path = Path::new(RUN).join(FILE);
-    fs::create_dir_all(RUN)
+    let path = Path::new(RUN_DIR).join(FILE);
+    fs::create_dir_all(RUN_DIR)
         .and_then(|()| atomic_file::write_unsynced(&path, suffix.as_bytes(), atomic_file::DEFAULT_MODE))
         .map_err(Error::file("writing", path))
 }

@@ -91,7 +91,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     if !is_owned {
         crate::mariadb::initialize_if_empty()?;
     }
-    unit::take_over(store, cluster, name)?;
+    unit::disable_at_boot(store, cluster, name)?;
     own_gate_and_address(store, cluster, address)?;
     let pending_effect = store.pending_effects()?.get(name).copied();
     if unit::is_running_state(&before.active) {

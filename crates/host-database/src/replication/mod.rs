@@ -37,7 +37,7 @@ pub use address::{finish_vip_change, release_address};
 pub use copy::{Donor, serve_clone};
 pub use copy::{LogSelection, fetch_logs};
 pub use events::{EventSyncState, hand_over_events, stop_scheduler, sync_events_on_primary};
-pub use events::{restore as restore_events, store_own_states as remember_events};
+pub use events::{restore as restore_events, store_own_states as store_own_event_states};
 pub use facts::facts;
 pub use facts::has_had_primary;
 pub use gate::Gate;
@@ -48,18 +48,18 @@ pub use probe::probe_member;
 pub use server::allow_start;
 pub use settings::Settings;
 pub use stale::{close_dead_connections, close_stale_connections};
-pub use tasks::Tasks;
+pub use tasks::TaskRunner;
 pub use verify::verify;
 
 /// The component name under which this module records history events.
 pub const COMPONENT: &str = "replication";
 
 /// The directory for state that must not survive a reboot.
-const RUN: &str = "/run/quorate";
+const RUN_DIR: &str = "/run/quorate";
 
 /// This host's replication settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Site {
+pub struct ReplicationHost {
     /// This host's name.
     pub me: String,
     /// The address at which the other hosts reach each database host.
@@ -73,7 +73,7 @@ pub struct Site {
     pub data_dir: PathBuf,
 }
 
-impl Site {
+impl ReplicationHost {
     /// The host with this address.
     pub fn host_at(&self, address: IpAddr) -> Option<&str> {
         self.addresses.iter().find(|(_, a)| **a == address).map(|(host, _)| host.as_str())

@@ -22,7 +22,7 @@ const MARKER: &str = "quorate-relay-acknowledged";
 /// MariaDB rarely flushes these files. After a power loss they can be empty or refer to deleted logs.
 const POSITION_FILES: [&str; 2] = ["master.info", "relay-log.info"];
 /// The source during a replay. No host has this address, so the agent never starts to receive from it.
-const NO_SOURCE: &str = "relay-log.invalid";
+const PLACEHOLDER_SOURCE: &str = "relay-log.invalid";
 /// The SQL thread's error code at an event that a power loss has truncated.
 const TRUNCATED_EVENT: &str = "1594";
 /// The offset of a log's first event.
@@ -44,7 +44,7 @@ pub(super) type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
 
 /// Whether a [`replay`] has failed or was interrupted, and replication has not resumed since.
 pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Result<bool, SessionError> {
-    let is_replay = |host: &String| host.is_empty() || host == NO_SOURCE;
+    let is_replay = |host: &String| host.is_empty() || host == PLACEHOLDER_SOURCE;
     Ok(is_marked(data)
         && replica_status(session)?.get("master_host").is_none_or(is_replay)
         && !session.is_writable()?)
@@ -132,7 +132,7 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
 /// event that a power loss truncated.
 fn apply(session: &mut Session) -> Result<Option<String>, Error> {
     if let Some(filter) = filter::find(&replica_status(session)?) {
-        return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
+        return Err(Error::Other(format!("cannot apply the relay log while {filter} is set")));
     }
     // Parallel replication reports the end of the log before its workers have committed.
     session.execute("SET GLOBAL slave_parallel_mode = 'none'")?;
@@ -192,7 +192,7 @@ pub(super) fn gtid_of(description: &[u8]) -> Option<Position> {
 /// Positions the SQL thread. Only a replica without GTID positioning keeps its relay log when it starts.
 fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), SessionError> {
     let statement = format!(
-        "CHANGE MASTER TO MASTER_HOST = '{NO_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",
+        "CHANGE MASTER TO MASTER_HOST = '{PLACEHOLDER_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",
         literal(file)
     );
     session.execute(&statement).map(drop)

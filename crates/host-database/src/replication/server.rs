@@ -10,7 +10,7 @@ use retry::Retry;
 use wire::database::replication::ROLE_FILE;
 use wire::{Note, code};
 
-use super::{RUN, events};
+use super::{RUN_DIR, events};
 use crate::mariadb::{is_failed_recovery, start_error};
 
 /// Allows for crash recovery with a large log.
@@ -50,7 +50,7 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
     };
     // Only the writable primary runs scheduled events, and its agent enables the scheduler.
     let events = if events::is_scheduler_configured() { " --event-scheduler=OFF" } else { "" };
-    fs::create_dir_all(RUN)
+    fs::create_dir_all(RUN_DIR)
         .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={role_name}{events}\n")))
         .map_err(Error::file("writing", ROLE_FILE))
 }

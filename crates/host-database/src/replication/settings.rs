@@ -2,7 +2,7 @@
 //! semi-sync switches.
 
 use super::COMPONENT;
-use crate::mariadb::guarded::{self, COMMON, GuardedVariable};
+use crate::mariadb::guarded_variables::{self, COMMON, GuardedVariable};
 use crate::mariadb::{Session, SessionError};
 
 const REQUIRED: &[GuardedVariable<'_>] = &[
@@ -47,11 +47,11 @@ impl Settings {
     }
 
     pub(super) fn have_changed(self, session: &mut Session, role: Role) -> Result<bool, SessionError> {
-        self.with_required(role, |required| Ok(!guarded::changed(session, required)?.is_empty()))
+        self.with_required(role, |required| Ok(!guarded_variables::changed(session, required)?.is_empty()))
     }
 
     pub(super) fn restore(self, session: &mut Session, role: Role) -> Result<(), SessionError> {
-        self.with_required(role, |required| guarded::restore(session, COMPONENT, required).map(drop))
+        self.with_required(role, |required| guarded_variables::restore(session, COMPONENT, required).map(drop))
     }
 
     fn with_required<T>(self, role: Role, action: impl FnOnce(&[GuardedVariable<'_>]) -> T) -> T {

@@ -12,10 +12,10 @@ use host_system::tls::TlsFiles;
 use host_system::{Error, clock, processes};
 
 use super::{
-    COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, data_identity, divergence, events,
-    filter, inspect, instance, relay, server, upgrade,
+    COMPONENT, Donor, Gate, ReplicationHost, Settings, accounts, audit, binary_log, copy, data_identity, divergence,
+    events, filter, inspect, instance, relay, server, upgrade,
 };
-use crate::mariadb::{Session, SessionError, blocker, guarded, literal, log_files, quote};
+use crate::mariadb::{Session, SessionError, blocker, guarded_variables, literal, log_files, quote};
 
 /// Allows for statements that wait for threads to end.
 const STATEMENT_TIMEOUT: Duration = Duration::from_secs(20);
@@ -26,8 +26,8 @@ const NET_TIMEOUT_S: u32 = 2;
 
 /// Executes tasks on the local server.
 #[derive(Clone, Debug)]
-pub struct Tasks {
-    pub site: Site,
+pub struct TaskRunner {
+    pub site: ReplicationHost,
     pub gate: Gate,
     pub settings: Settings,
     /// The directory of the certificate with which the server authenticates to a source.
@@ -37,7 +37,7 @@ pub struct Tasks {
     pub trust: TlsFiles,
 }
 
-impl Tasks {
+impl TaskRunner {
     pub fn run(&self, task: &Task) -> Result<(), Error> {
         match task {
             Task::Start(role) => self.start(*role),
@@ -79,14 +79,14 @@ impl Tasks {
     }
 
     fn start(&self, role: failover::Role) -> Result<(), Error> {
-        copy::repair(&self.site.data_dir)?;
+        copy::resume_swap(&self.site.data_dir)?;
         if data_identity::identity(&self.site.data_dir).is_none() {
             let data = self.site.data_dir.display();
             let message = format!(
                 "{data} holds no database; mount its disk or, if the disk is new, run `quorate apply` to copy \
                  the data"
             );
-            return Err(Error::Damaged(message));
+            return Err(Error::Other(message));
         }
         let replays = relay::is_marked(&self.site.data_dir);
         if replays {
@@ -160,11 +160,11 @@ impl Tasks {
         execute(&mut session, "RESET SLAVE")?;
         execute(&mut session, &self.change_master(address))?;
         if let Some(delay) = delay {
-            guarded::record(COMPONENT, "MASTER_DELAY", &delay, "0");
+            guarded_variables::record(COMPONENT, "MASTER_DELAY", &delay, "0");
         }
         execute(&mut session, relay::LIMIT_SIZE)?;
         if let Some(filter) = replica_status(&mut session)?.as_ref().and_then(filter::find) {
-            return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
+            return Err(Error::Other(format!("cannot apply the relay log while {filter} is set")));
         }
         execute(&mut session, "START SLAVE")?;
         copy::remove_position(&self.site.data_dir)
@@ -278,7 +278,7 @@ impl Tasks {
     /// Replaces the data with a clone of `host`.
     fn rebuild(&self, host: &str) -> Result<(), Error> {
         let donor = Donor { host: host.to_owned(), address: (self.address(host)?, self.copy_port).into() };
-        copy::repair(&self.site.data_dir)?;
+        copy::resume_swap(&self.site.data_dir)?;
         // The donor refuses other clones while the connection is open, so only one replica is rebuilt at a time.
         let (new, _connection) = copy::receive(&donor, &self.trust, &self.site.data_dir)?;
         processes::stop(&self.site.unit);
@@ -287,7 +287,7 @@ impl Tasks {
 
     fn address(&self, host: &str) -> Result<IpAddr, Error> {
         let known = self.site.addresses.get(host).copied();
-        known.ok_or_else(|| Error::Damaged(format!("the agent's configuration has no address for {host}")))
+        known.ok_or_else(|| Error::Other(format!("the agent's configuration has no address for {host}")))
     }
 
     fn block_failed_source(&self, session: &mut Session) {
@@ -322,7 +322,7 @@ fn restore_read_only(on: bool) -> Result<(), Error> {
         kill_client_sessions(&mut session)?;
     }
     execute(&mut session, &format!("SET GLOBAL read_only = {value}"))?;
-    guarded::record(COMPONENT, "read_only", found, value);
+    guarded_variables::record(COMPONENT, "read_only", found, value);
     Ok(())
 }
 
@@ -471,8 +471,8 @@ mod tests {
 
     #[test]
     fn replication_uses_the_source_address_and_mutual_tls() {
-        let tasks = Tasks {
-            site: Site {
+        let tasks = TaskRunner {
+            site: ReplicationHost {
                 me: "a".into(),
                 addresses: [].into(),
                 port: 3306,

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::ReservedAccess;
 use host_system::Error;
-use wire::database::replication::Verification;
+use wire::database::replication::TableComparison;
 
 use super::{divergence, source_login};
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
@@ -28,10 +28,10 @@ enum Outcome {
 }
 
 /// Compares all application tables and records those that differ. Returns `None` if the server is not a running replica.
-pub fn verify(data: &Path) -> Option<Verification> {
+pub fn verify(data: &Path) -> Option<TableComparison> {
     let mut replica = Session::open(TIMEOUT).ok()?;
     let source = current_source(&mut replica)?;
-    let mut result = Verification::default();
+    let mut result = TableComparison::default();
     let finished =
         Comparison::connect(replica, &source).map_err(Error::from).and_then(|mut c| c.run(data, &mut result));
     result.error = finished.err().map(|error| error.note());
@@ -60,14 +60,14 @@ impl Comparison {
         Ok(Self { replica, primary, source: source.address, columns: vec![] })
     }
 
-    fn run(&mut self, data: &Path, result: &mut Verification) -> Result<(), Error> {
+    fn run(&mut self, data: &Path, result: &mut TableComparison) -> Result<(), Error> {
         let tables: Vec<(String, String, bool)> =
             self.primary.rows(&checksum::list_tables("ENGINE = 'InnoDB'", "'InnoDB', 'Aria', 'MyISAM'"))?;
         let mut recorded = divergence::differing_tables(data);
         for (schema, table, has_row_locks) in tables {
             let name = format!("{schema}.{table}");
             let outcome = self.compare_table(&schema, &table, has_row_locks);
-            match outcome.and_then(|outcome| self.inspect(&schema, &table, result).map(|()| outcome)) {
+            match outcome.and_then(|outcome| self.check_for_damage(&schema, &table, result).map(|()| outcome)) {
                 Ok(Outcome::Identical) => result.identical += 1,
                 Ok(Outcome::Different) => {
                     let columns = std::mem::take(&mut self.columns);
@@ -77,7 +77,7 @@ impl Comparison {
                     divergence::record_tables(data, &recorded)?;
                 }
                 Ok(Outcome::Skipped) => result.skipped.push(name),
-                Err(error @ (SessionError::Refused(_) | SessionError::Missing(_))) => {
+                Err(error @ (SessionError::Refused(_) | SessionError::NoSuchTable(_))) => {
                     tracing::warn!(table = name, %error, "cannot compare the table");
                     result.skipped.push(name);
                 }
@@ -90,7 +90,12 @@ impl Comparison {
 
     /// Checks defaults, sequences and generated columns. The primary runs no comparison itself, so its generated
     /// columns are checked too.
-    fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), SessionError> {
+    fn check_for_damage(
+        &mut self,
+        schema: &str,
+        table: &str,
+        result: &mut TableComparison,
+    ) -> Result<(), SessionError> {
         damage::compare_defaults([&mut self.replica, &mut self.primary], schema, table, result)?;
         damage::check_sequences(&mut self.replica, schema, table, result)?;
         damage::check_generated(&mut self.replica, schema, table, result)?;

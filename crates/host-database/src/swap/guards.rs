@@ -40,7 +40,7 @@ pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), SessionE
     for event in EVENTS {
         match session.execute(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
             // The swap was interrupted before its schema was created.
-            Ok(_) | Err(SessionError::Missing(_)) => {}
+            Ok(_) | Err(SessionError::NoSuchTable(_)) => {}
             Err(error) => return Err(error),
         }
     }

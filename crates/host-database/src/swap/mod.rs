@@ -26,7 +26,7 @@ use sha2::{Digest, Sha256};
 
 pub use self::guards::discard_leftovers;
 pub use self::plan::Move;
-use crate::mariadb::keys::ForeignKey;
+use crate::mariadb::foreign_keys::ForeignKey;
 use crate::mariadb::{Session, SessionError, literal, qualified};
 
 const NEW_PREFIX: &str = "quorate_new_";

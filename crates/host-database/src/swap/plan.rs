@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Swap, TableName, in_schemas, keys_of, triggers};
-use crate::mariadb::keys::ForeignKey;
+use crate::mariadb::foreign_keys::ForeignKey;
 use crate::mariadb::{Session, SessionError};
 
 /// The two names of a table that enters or leaves a live schema.

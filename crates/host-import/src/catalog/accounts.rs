@@ -20,12 +20,12 @@ const LIMIT_COLUMNS: [(&str, &str); 5] = [
     ("max_statement_time", "MAX_STATEMENT_TIME"),
 ];
 /// MariaDB's `mysql.user` does not show locks.
-const LOCKED_ACCOUNTS: &str =
+const LOCKED_ACCOUNTS_QUERY: &str =
     "SELECT user, host FROM mysql.global_priv WHERE JSON_VALUE(priv, '$.account_locked') IN ('1', 'true')";
 /// MySQL's granted roles, and those that are active after a login.
-const ROLES: &str =
+const ROLES_QUERY: &str =
     "SELECT to_user AS user, to_host AS host, from_user AS role_user, from_host AS role_host FROM mysql.role_edges";
-const DEFAULT_ROLES: &str =
+const DEFAULT_ROLES_QUERY: &str =
     "SELECT user, host, default_role_user AS role_user, default_role_host AS role_host FROM mysql.default_roles";
 
 pub(super) fn read(
@@ -34,10 +34,11 @@ pub(super) fn read(
     login: &ExternalServer,
 ) -> Result<Vec<Account>, SessionError> {
     let users = session.named_rows("SELECT * FROM mysql.user ORDER BY user, host")?;
-    let locked = query_first_supported(session, &[LOCKED_ACCOUNTS])?;
-    let roles = query_first_supported(session, &[ROLES])?;
+    let locked = query_first_supported(session, &[LOCKED_ACCOUNTS_QUERY])?;
+    let roles = query_first_supported(session, &[ROLES_QUERY])?;
     let activates_all = server.variables.get("activate_all_roles_on_login").is_some_and(|value| value == "ON");
-    let default_roles = if activates_all { roles.clone() } else { query_first_supported(session, &[DEFAULT_ROLES])? };
+    let default_roles =
+        if activates_all { roles.clone() } else { query_first_supported(session, &[DEFAULT_ROLES_QUERY])? };
     let mandatory = server.variables.get("mandatory_roles").filter(|roles| !roles.is_empty());
 
     let mut accounts = Vec::new();

@@ -10,7 +10,7 @@ use wire::database::import::{Catalog, Options, TableId};
 use super::{server, sql_list};
 
 /// The collations of Unicode 14 are listed once for all character sets, without a prefix.
-const COLLATIONS: &str = "SELECT IF(collation_name LIKE 'uca%', CONCAT(character_set_name, '_', collation_name), \
+const COLLATIONS_QUERY: &str = "SELECT IF(collation_name LIKE 'uca%', CONCAT(character_set_name, '_', collation_name), \
      collation_name) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY";
 
 pub(super) fn read(
@@ -28,7 +28,7 @@ pub(super) fn read(
     let replaces = options.replace && !occupied_schemas.is_empty();
     Ok(TargetFacts {
         variables,
-        collations: session.column::<String>(COLLATIONS)?.into_iter().collect(),
+        collations: session.column::<String>(COLLATIONS_QUERY)?.into_iter().collect(),
         dependent_tables: if replaces { dependent_tables(session, &occupied_schemas)? } else { Vec::new() },
         occupied_schemas,
         accounts: session.rows::<(String, String)>("SELECT user, host FROM mysql.global_priv")?.into_iter().collect(),

@@ -71,7 +71,7 @@ fn sql_list<'n>(names: impl Iterator<Item = &'n String>) -> String {
 fn query_first_supported(session: &mut Session, queries: &[&str]) -> Result<Vec<Row>, SessionError> {
     for query in queries {
         match session.named_rows(query) {
-            Err(SessionError::Refused(_) | SessionError::Denied(_) | SessionError::Missing(_)) => {}
+            Err(SessionError::Refused(_) | SessionError::Denied(_) | SessionError::NoSuchTable(_)) => {}
             result => return result,
         }
     }

@@ -11,7 +11,7 @@ use wire::Note;
 use wire::database::import::{Options, Phase, Schema};
 
 use crate::source::{self, Snapshot};
-use crate::worker::Run;
+use crate::worker::ActiveImport;
 use crate::{catalog, freeze};
 
 /// The imported schemas must stay unchanged for at least this long.
@@ -19,7 +19,7 @@ const MIN_IDLE_TIME: Duration = Duration::from_secs(5);
 /// An open transaction of this age blocks the cutover. Younger ones can be the cloud provider's, or use other schemas.
 const OPEN_TRANSACTION_SECONDS: u64 = 3;
 
-impl Run<'_> {
+impl ActiveImport<'_> {
     /// Does the work that needs no write pause, and finds blocking problems before the operator stops the applications.
     pub fn prepare_manual_cutover(&mut self) -> Result<(), Error> {
         self.require_log()?;
@@ -28,8 +28,8 @@ impl Run<'_> {
         // This call only checks that the account has the required privilege.
         freeze::oldest_uncommitted_seconds(&mut session)?;
         self.refresh_for_cutover()?;
-        self.converge()?;
-        (self.job.order, self.job.verified) = (None, Some(self.suspect.clone()));
+        self.catch_up_until_close()?;
+        (self.job.order, self.job.verified) = (None, Some(self.diverged.clone()));
         self.enter(Phase::Following)
     }
 

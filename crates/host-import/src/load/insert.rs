@@ -1,6 +1,6 @@
 //! Inserts one batch, and verifies that the server has stored its values without a warning.
 
-use host_database::mariadb::zoned::ZonedTable;
+use host_database::mariadb::zone_dependent::ZoneDependentTable;
 use host_database::mariadb::{Session, SessionError, code, literal, quote};
 use host_system::Error;
 use wire::Note;
@@ -13,7 +13,12 @@ const ATTEMPTS: u32 = 10;
 const DATA_TRUNCATED: u16 = 1265;
 
 /// Inserts into the staging schema `schema`. Returns the number of duplicate rows that were skipped or replaced.
-pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable>, batch: Batch) -> Result<u64, Error> {
+pub(super) fn run(
+    session: &mut Session,
+    schema: &str,
+    zoned: Option<&ZoneDependentTable>,
+    batch: Batch,
+) -> Result<u64, Error> {
     let Batch { head, line, empty_enums, values, .. } = batch;
     let table = format!("{}.{}", quote(schema), quote(&head.table.table));
     let failure = |note: Note, error: &str| {
@@ -35,7 +40,7 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.execute(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
     let mut unproven_error = None;
-    for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
+    for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_statement(&columns))) {
         match execute(session, &statement, None) {
             Err(SessionError::Refused(error)) if error.code == code::DUPLICATE_KEY => {
                 let Some(rule) = &head.on_duplicate else {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use host_database::mariadb::zoned::ZonedTable;
+use host_database::mariadb::zone_dependent::ZoneDependentTable;
 use host_database::mariadb::{Session, SessionError, code, literal, quote};
 use host_system::Error;
 use import::Plan;
@@ -69,7 +69,7 @@ fn hold(is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
         if is_abandoned() {
             control.cancel();
         }
-        control.checkpoint().inspect_err(|_| end_load())?;
+        control.check_cancelled().inspect_err(|_| end_load())?;
         std::thread::sleep(HOLD_POLL_INTERVAL);
     }
 }
@@ -86,9 +86,9 @@ struct Load {
     tables: Vec<TableId>,
     /// The number of rows of each table that `INSERT IGNORE` has skipped or `REPLACE` has replaced.
     duplicates: Mutex<BTreeMap<TableId, u64>>,
-    zoned: BTreeMap<TableId, ZonedTable>,
+    timestamp_tables: BTreeMap<TableId, ZoneDependentTable>,
     /// The session pool. It grows to the number of batches that the CLI sends in parallel.
-    idle: Mutex<Vec<Session>>,
+    idle_sessions: Mutex<Vec<Session>>,
     parts: Mutex<BTreeMap<u64, Vec<u8>>>,
     lease: Lease,
 }
@@ -101,12 +101,12 @@ impl Load {
         let staging = Staging::new(&id, &plan);
         staging.reconcile(&mut session, &plan)?;
         require_single_statements(&mut target.bulk_writer()?, &staging, &plan)?;
-        lease.control().checkpoint()?;
+        lease.control().check_cancelled()?;
         staging.rehearse(&mut session, &plan)?;
         let tables: Vec<_> = plan.tables().map(|(id, _)| id).collect();
         let mut zoned = BTreeMap::new();
         for id in &tables {
-            let table = ZonedTable::read(&mut session, &staging.name_of(&id.schema), &id.table)?;
+            let table = ZoneDependentTable::read(&mut session, &staging.name_of(&id.schema), &id.table)?;
             zoned.extend(table.map(|table| (id.clone(), table)));
         }
         lease.control().begin(Stage::Rows, tables.len() as u64, plan.check.bytes);
@@ -117,8 +117,8 @@ impl Load {
             is_from_mariadb: plan.check.version.as_ref().is_some_and(|version| version.contains("MariaDB")),
             tables,
             duplicates: Mutex::default(),
-            zoned,
-            idle: Mutex::default(),
+            timestamp_tables: zoned,
+            idle_sessions: Mutex::default(),
             parts: Mutex::default(),
             lease,
         })
@@ -130,14 +130,15 @@ impl Load {
             batch.values = values;
         }
         let (control, bytes) = (self.lease.control(), batch.values.len() as u64);
-        let idle = lock(&self.idle).pop();
+        let idle = lock(&self.idle_sessions).pop();
         let mut session = idle.map_or_else(|| self.connect(), Ok)?;
-        control.checkpoint()?;
+        control.check_cancelled()?;
         let table = batch.head.table.clone();
-        let duplicates = insert::run(&mut session, &self.staged_schema(&table)?, self.zoned.get(&table), batch)?;
+        let duplicates =
+            insert::run(&mut session, &self.staged_schema(&table)?, self.timestamp_tables.get(&table), batch)?;
         *lock(&self.duplicates).entry(table).or_default() += duplicates;
         control.advance(0, bytes);
-        lock(&self.idle).push(session);
+        lock(&self.idle_sessions).push(session);
         Ok(())
     }
 
@@ -159,7 +160,7 @@ impl Load {
             if is_abandoned() {
                 control.cancel();
             }
-            control.checkpoint()?;
+            control.check_cancelled()?;
             let expected = counts.get(table).copied().unwrap_or(0);
             let staged = format!("{}.{}", quote(&self.staged_schema(table)?), quote(&table.table));
             let found: u64 = session.first(&format!("SELECT COUNT(*) FROM {staged}"))?.unwrap_or(0);
@@ -194,7 +195,7 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
                 }
                 // `Staging::rehearse` reports other errors in the definition.
-                Ok(_) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::Denied(_)) => {}
+                Ok(_) | Err(SessionError::Refused(_) | SessionError::NoSuchTable(_) | SessionError::Denied(_)) => {}
                 Err(error) => return Err(error.into()),
             }
         }

@@ -10,7 +10,7 @@ mod replaced;
 mod tasks;
 
 use host_database::mariadb::Session;
-use host_database::replication::remember_events;
+use host_database::replication::store_own_event_states;
 use host_database::swap::{Move, Swap, TableName};
 use host_system::Error;
 use import::{Plan, PlannedSchema};
@@ -58,7 +58,7 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     if let Some(table) = staging.missing(session, plan)?.first() {
         return Err(Error::Noted(Note::new("import-publish-not-staged").with("table", table)));
     }
-    staging.raise_counters(session, plan)?;
+    staging.raise_auto_increments(session, plan)?;
     let (mut record, mut occupied) = (Record::default(), Vec::new());
     let present = schemas_with_prefix(session, "")?;
     for schema in &plan.schemas {
@@ -114,7 +114,7 @@ fn incomplete_tables(schema: &PlannedSchema) -> impl Iterator<Item = TableName> 
 fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec<Note>, Error> {
     let state = State::published(staging.id());
     let mut record =
-        Record::read(session, &state)?.ok_or_else(|| Error::Damaged(format!("{} is empty", state.name())))?;
+        Record::read(session, &state)?.ok_or_else(|| Error::Other(format!("{} is empty", state.name())))?;
     record.drop_replaced_objects(session, staging, plan)?;
     let mut work = Work::default();
     for account in &plan.accounts {
@@ -138,7 +138,7 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
     notes.extend(tasks::run(session, work.for_writes)?);
     record.swap.iter().try_for_each(|swap| swap.release(session))?;
     notes.extend(tasks::run(session, work.events)?);
-    remember_events(session)?;
+    store_own_event_states(session)?;
     Ok(notes)
 }
 

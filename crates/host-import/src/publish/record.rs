@@ -1,7 +1,7 @@
 //! The state that is stored before the staged tables are swapped into the live schemas (the publication). Afterwards,
 //! old and new contents cannot be distinguished.
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, quote};
 use host_database::swap::Swap;
 use host_system::Error;
@@ -30,12 +30,12 @@ pub(crate) struct Record {
 impl Record {
     pub(super) fn read(session: &mut Session, state: &State) -> Result<Option<Self>, Error> {
         let stored = state.read(session)?.remove(STATE_KEY);
-        let damaged = |error| Error::Damaged(format!("{} is damaged: {error}", state.name()));
+        let damaged = |error| Error::Other(format!("{} is damaged: {error}", state.name()));
         stored.map(|stored| serde_json::from_str(&stored).map_err(damaged)).transpose()
     }
 
     pub(super) fn store(&self, session: &mut Session, state: &State) -> Result<(), Error> {
-        let text = serde_json::to_string(self).map_err(|error| Error::Damaged(error.to_string()))?;
+        let text = serde_json::to_string(self).map_err(|error| Error::Other(error.to_string()))?;
         Ok(state.write(session, [(STATE_KEY.to_owned(), text)])?)
     }
 

@@ -2,7 +2,7 @@
 //! one more table holds the definitions of the views, routines, triggers and events. Only the operator ever drops that
 //! schema.
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, SessionError, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
@@ -104,7 +104,7 @@ fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Res
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
     let create_row = match object.in_dialect(session, |session| session.named_rows(&query)) {
         // The server cannot open a broken view, but still has its text.
-        Err(SessionError::Refused(_) | SessionError::Missing(_)) if object.kind == "VIEW" => session.named_rows(&format!(
+        Err(SessionError::Refused(_) | SessionError::NoSuchTable(_)) if object.kind == "VIEW" => session.named_rows(&format!(
             "SELECT CONCAT({}, view_definition) AS `create view`, collation_connection FROM information_schema.views \
              WHERE table_schema = {} AND table_name = {} AND view_definition <> ''",
             literal(&format!("CREATE VIEW {} AS ", quote(&object.name))),

@@ -1,6 +1,6 @@
 //! The statements that run after the staged tables go live. A rejected one is reported, and does not stop the import.
 
-use host_database::mariadb::keys::ForeignKey;
+use host_database::mariadb::foreign_keys::ForeignKey;
 use host_database::mariadb::{Session, SessionError, quote};
 use host_system::Error;
 use import::PlannedAccount;

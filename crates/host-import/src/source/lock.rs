@@ -14,12 +14,13 @@ use super::{error, open_short};
 /// Timeout of the whole statement. `lock_wait_timeout` is per lock, and locks already taken block writers meanwhile.
 const LOCK_WAIT: Duration = Duration::from_millis(600);
 /// If this host stalls or disconnects, the source closes the session, which releases the lock.
-const TIMEOUTS: &str = "SET SESSION lock_wait_timeout = 1, wait_timeout = 1";
-const CONTENTION: [u16; 4] = [code::LOCK_WAIT_TIMEOUT, code::DEADLOCK, code::STATEMENT_KILLED, code::CONNECTION_KILLED];
+const SET_TIMEOUTS: &str = "SET SESSION lock_wait_timeout = 1, wait_timeout = 1";
+const CONTENTION_ERRORS: [u16; 4] =
+    [code::LOCK_WAIT_TIMEOUT, code::DEADLOCK, code::STATEMENT_KILLED, code::CONNECTION_KILLED];
 const SAMPLES: u32 = 50;
 const SAMPLE_PAUSE: Duration = Duration::from_millis(10);
 /// Lists running statements, except those that only sleep or wait for a named lock.
-const STATEMENTS: &str = "SELECT ID, TIME, CAST(LEFT(INFO, 4000) AS BINARY) FROM information_schema.PROCESSLIST \
+const STATEMENTS_QUERY: &str = "SELECT ID, TIME, CAST(LEFT(INFO, 4000) AS BINARY) FROM information_schema.PROCESSLIST \
      WHERE ID <> CONNECTION_ID() AND INFO IS NOT NULL \
      AND NOT (IFNULL(STATE, '') IN ('User sleep', 'User lock') AND INFO NOT LIKE '%FROM%')";
 
@@ -75,7 +76,7 @@ fn with_lock<T>(
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
 ) -> Result<Attempt<T>, Error> {
     let id = holder.connection().connection_id();
-    holder.execute(TIMEOUTS).map_err(error)?;
+    holder.execute(SET_TIMEOUTS).map_err(error)?;
     let (sender, receiver) = mpsc::channel();
     let locked = scope(|threads| {
         threads.spawn(|| sender.send(holder.execute(statement)).is_ok());
@@ -89,8 +90,8 @@ fn with_lock<T>(
     });
     match locked {
         Some(Ok(_)) => {}
-        None | Some(Err(SessionError::Unresponsive(_) | SessionError::Missing(_))) => return Ok(Attempt::Blocked),
-        Some(Err(SessionError::Refused(why))) if CONTENTION.contains(&why.code) => {
+        None | Some(Err(SessionError::Unresponsive(_) | SessionError::NoSuchTable(_))) => return Ok(Attempt::Blocked),
+        Some(Err(SessionError::Refused(why))) if CONTENTION_ERRORS.contains(&why.code) => {
             return Ok(Attempt::Blocked);
         }
         Some(Err(error)) => return Ok(Attempt::Refused(error)),
@@ -130,7 +131,7 @@ struct Activity {
 impl Activity {
     fn read(session: &mut Session) -> Result<Self, SessionError> {
         let tables = session.named_rows("SHOW OPEN TABLES WHERE In_use > 0")?;
-        let statements: Vec<(u64, i64, Vec<u8>)> = session.rows(STATEMENTS)?;
+        let statements: Vec<(u64, i64, Vec<u8>)> = session.rows(STATEMENTS_QUERY)?;
         let decode =
             |(id, seconds, text): (_, _, Vec<u8>)| (id, seconds, String::from_utf8_lossy(&text).to_lowercase());
         Ok(Self {

@@ -16,7 +16,7 @@ use crate::control::Control;
 use crate::record::Cursor;
 
 /// How long each round tries to get a snapshot without a lock.
-const LOCK_FREE_TIMEOUT: Duration = Duration::from_secs(1);
+const TIMEOUT_WITHOUT_LOCK: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_millis(2);
 const ROUNDS: u32 = 10;
 /// A snapshot without a position can fall back to one session, so it gives up earlier.
@@ -89,7 +89,7 @@ fn begin_on_mariadb(monitor: &mut Session, sessions: &mut Vec<Session>) -> Resul
         let count = |position: &Position| positions.iter().filter(|other| *other == position).count();
         let Some(best) = positions.iter().max_by_key(|position| count(position)) else { return Ok(None) };
         // Halve the required number of matching sessions after each `TIMEOUT_WITHOUT_LOCK`.
-        let needed = sessions.len() >> (started.elapsed().as_millis() / LOCK_FREE_TIMEOUT.as_millis()).min(8);
+        let needed = sessions.len() >> (started.elapsed().as_millis() / TIMEOUT_WITHOUT_LOCK.as_millis()).min(8);
         if needed == 0 || (count(best) >= needed && best.has_reached(&logged)) {
             let mut agrees = positions.iter().map(|position| position == best);
             sessions.retain(|_| agrees.next() == Some(true));
@@ -118,9 +118,9 @@ fn begin_on_mysql(
 ) -> Result<Option<Position>, Error> {
     let mut failure = Note::new(BUSY);
     for _ in 0..ROUNDS {
-        control.checkpoint()?;
+        control.check_cancelled()?;
         let started = Instant::now();
-        while started.elapsed() < LOCK_FREE_TIMEOUT {
+        while started.elapsed() < TIMEOUT_WITHOUT_LOCK {
             // MySQL logs a transaction before it commits it. The sessions therefore see everything up to `before` if no
             // commit is in progress, and nothing else if the log has not grown.
             let before = position(monitor)?;

@@ -8,13 +8,13 @@ use wire::database::import::{Object, ObjectKind};
 
 /// Errors that the statement did not cause: a full disk (1021, 1114), no memory (1037, 1041), a shutdown or a kill
 /// (1053, 1317, 1927), a failed commit (1180), a lock conflict (1205, 1213) and a read-only server (1290).
-const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
+const TRANSIENT_ERRORS: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
 /// The server's reason for rejecting a statement, or the error if another attempt might succeed.
 pub(crate) fn rejection_reason(error: SessionError) -> Result<String, Error> {
     match error {
-        SessionError::Denied(reason) | SessionError::Missing(reason) => Ok(reason),
-        SessionError::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
+        SessionError::Denied(reason) | SessionError::NoSuchTable(reason) => Ok(reason),
+        SessionError::Refused(reason) if !TRANSIENT_ERRORS.contains(&reason.code) => Ok(reason.to_string()),
         error => Err(error.into()),
     }
 }
@@ -90,12 +90,12 @@ mod tests {
     fn transient_errors_do_not_count_as_a_rejected_statement() {
         for (error, is_rejection) in [
             (SessionError::refused(1064, "syntax"), true),
-            (SessionError::Missing("no table".into()), true),
+            (SessionError::NoSuchTable("no table".into()), true),
             (SessionError::Denied("the definer may not".into()), true),
             (SessionError::refused(1205, "lock wait"), false),
             (SessionError::refused(1927, "killed"), false),
             (SessionError::Unresponsive("reset".into()), false),
-            (SessionError::NotPrepared, false),
+            (SessionError::NoQuorum, false),
         ] {
             assert_eq!(rejection_reason(error.clone()).is_ok(), is_rejection, "{error}");
         }

@@ -70,7 +70,7 @@ impl Staging {
             }
             state.write(session, created.iter().map(|(id, table)| (fingerprint_key(id), digest(&table.create))))?;
             // Raising the counters now shortens the cutover's write pause.
-            self.raise_counters(session, plan)?;
+            self.raise_auto_increments(session, plan)?;
             Ok(created.into_iter().map(|(id, _)| id).collect())
         })
     }
@@ -98,7 +98,7 @@ impl Staging {
     }
 
     /// Raises the `AUTO_INCREMENT` counters to the source's, so that deleted and skipped values are not reused.
-    pub(crate) fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
+    pub(crate) fn raise_auto_increments(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         for schema in &plan.schemas {
             let name = self.name_of(&schema.name);
             let staged = Contents::read_tables(session, &name)?;

@@ -14,7 +14,7 @@ use super::execute::{create_object, drop_tables, qualified, rejection_reason, ru
 use super::{Staging, TableError, hidden_name, rewrite, set_defaults};
 
 /// The error codes of a dangling view: an unknown column, a broken view outside the import, or a missing definer.
-const DANGLING: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
+const DANGLING_VIEW_ERRORS: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
 
 /// The names of the tables, views and routines in each schema.
 type Names<'p> = BTreeMap<&'p str, BTreeSet<&'p str>>;
@@ -69,7 +69,7 @@ impl Staging {
             let error = readable(&rejection_reason(failure.clone())?);
             let cause = match failure {
                 _ if is_dangling_view(object, &failure) => Cause::Dangling(error),
-                SessionError::Missing(_) => Cause::Missing(error),
+                SessionError::NoSuchTable(_) => Cause::Missing(error),
                 _ => Cause::Invalid { code: failure.code(), error },
             };
             let name = format!("{}.{}", schema.name, object.name);
@@ -163,11 +163,11 @@ fn is_dangling_view(object: &Object, error: &SessionError) -> bool {
     };
     object.kind == ObjectKind::View
         && match error {
-            SessionError::Missing(_) | SessionError::Denied(_) => true,
+            SessionError::NoSuchTable(_) | SessionError::Denied(_) => true,
             SessionError::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => {
                 mentions_stored_function(&reason.message)
             }
-            SessionError::Refused(reason) => DANGLING.contains(&reason.code),
+            SessionError::Refused(reason) => DANGLING_VIEW_ERRORS.contains(&reason.code),
             _ => false,
         }
 }
@@ -180,7 +180,7 @@ mod tests {
     fn dangling_views_are_tolerated_but_incompatible_ones_are_not() {
         let refused = |code, message: &str| SessionError::refused(code, message);
         for (kind, error, is_tolerated) in [
-            (ObjectKind::View, SessionError::Missing("Table 'other.t' doesn't exist".into()), true),
+            (ObjectKind::View, SessionError::NoSuchTable("Table 'other.t' doesn't exist".into()), true),
             (ObjectKind::View, refused(1054, "Unknown column 'a'"), true),
             (ObjectKind::View, refused(1305, "FUNCTION shop.gone does not exist"), true),
             (ObjectKind::View, refused(1305, "FUNCTION shop.regexp_like does not exist"), false),

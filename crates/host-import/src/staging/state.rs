@@ -13,7 +13,7 @@ use super::contents::Contents;
 use super::execute::{drop_tables, qualified};
 
 const PREFIX: &str = "import_";
-const PUBLISHED: &str = "_published";
+const PUBLISHED_SUFFIX: &str = "_published";
 
 pub(crate) struct State {
     table: String,
@@ -25,7 +25,7 @@ impl State {
     }
 
     pub fn published(id: &str) -> Self {
-        Self { table: format!("{PREFIX}{id}{PUBLISHED}") }
+        Self { table: format!("{PREFIX}{id}{PUBLISHED_SUFFIX}") }
     }
 
     pub fn name(&self) -> String {
@@ -36,7 +36,7 @@ impl State {
         // Unlike a query of `information_schema`, this waits for a running `RENAME` whose client has died.
         match session.execute(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
             Ok(_) => Ok(true),
-            Err(SessionError::Missing(_)) => Ok(false),
+            Err(SessionError::NoSuchTable(_)) => Ok(false),
             Err(error) => Err(error),
         }
     }
@@ -47,7 +47,7 @@ impl State {
         }
         session.execute(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)))?;
         let own = Contents::read_tables(session, OWN_SCHEMA)?;
-        let earlier = own.tables.iter().filter(|table| table.starts_with(PREFIX) && table.ends_with(PUBLISHED));
+        let earlier = own.tables.iter().filter(|table| table.starts_with(PREFIX) && table.ends_with(PUBLISHED_SUFFIX));
         drop_tables(session, OWN_SCHEMA, earlier)?;
         let columns = "name VARCHAR(64) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL";
         let options = "ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
@@ -61,7 +61,7 @@ impl State {
     /// Empty if the table does not exist.
     pub fn read(&self, session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
         match session.rows::<(String, String)>(&format!("SELECT name, value FROM {}", self.name())) {
-            Err(SessionError::Missing(_)) => Ok(BTreeMap::new()),
+            Err(SessionError::NoSuchTable(_)) => Ok(BTreeMap::new()),
             rows => Ok(rows?.into_iter().collect()),
         }
     }

@@ -13,7 +13,7 @@ use wire::Note;
 use wire::kubernetes::{KUBELET, Node};
 
 use super::lock::{self, Lock};
-use super::{claims, gate, is_terminating, node_pods_path};
+use super::{claims, is_terminating, node_pods_path, volume_link};
 use crate::api::has_terminated;
 use crate::{api, stale_mounts};
 
@@ -69,7 +69,7 @@ impl Attacher {
         // From the API server's cache. An outdated list causes a delay, but safety does not depend on it.
         let pods = api.list(&format!("{}&resourceVersion=0", node_pods_path(&node.name))).map_err(Error::Noted)?;
         let (wanted, mut outcome) = self.demands(&api, &pods);
-        let open = gate::list_open()?;
+        let open = volume_link::list_open()?;
         if self.idle && wanted.is_empty() && open.is_empty() {
             return outcome;
         }
@@ -123,7 +123,7 @@ fn look_up_volume(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note
     let object = api.get(&path)?.unwrap_or_default();
     let Some(name) = object["spec"]["volumeName"].as_str() else { return Ok(None) };
     Ok(api.get(&format!("/api/v1/persistentvolumes/{name}"))?.map(|volume| {
-        let (id, storage) = gate::of_volume(&volume)?;
+        let (id, storage) = volume_link::of_volume(&volume)?;
         Some(Volume { id: id.to_owned(), storage: storage.to_owned(), claim: claim.to_owned() })
     }))
 }
@@ -136,15 +136,16 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
             return Ok(());
         }
         tracing::info!("acquired volume {id} ({claim})");
-        return volume.map_or(Ok(()), |volume| gate::open(id, &volume.storage));
+        return volume.map_or(Ok(()), |volume| volume_link::open(id, &volume.storage));
     }
     if is_open {
-        let kill =
-            || stale_mounts::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
+        let kill = || {
+            stale_mounts::kill_containers("another node holds its volume", |mount| volume_link::is_mount_of(id, mount))
+        };
         // Kill before closing, because only an open link triggers a retry. The second kill catches restarted
         // containers.
         kill()?;
-        gate::close(id)?;
+        volume_link::close(id)?;
         kill()?;
     }
     Ok(())
@@ -155,10 +156,10 @@ fn release(api: &Api, locks: &[&Lock]) -> Result<(), Error> {
     if locks.is_empty() {
         return Ok(());
     }
-    locks.iter().try_for_each(|lock| gate::close(&lock.id))?;
+    locks.iter().try_for_each(|lock| volume_link::close(&lock.id))?;
     std::thread::sleep(MOUNT_SETTLE_TIME);
-    let mounts = gate::all_mounts()?;
-    for lock in locks.iter().filter(|lock| !mounts.iter().any(|mount| gate::is_mount_of(&lock.id, mount))) {
+    let mounts = volume_link::all_mounts()?;
+    for lock in locks.iter().filter(|lock| !mounts.iter().any(|mount| volume_link::is_mount_of(&lock.id, mount))) {
         lock.release(api).map_err(Error::Noted)?;
         tracing::info!("released volume {} ({})", lock.id, lock.claim);
     }

@@ -7,8 +7,8 @@ use wire::Note;
 use crate::api::{items, namespaced_name};
 
 const NAMESPACE: &str = "quorate-volumes";
-const LOCKS: &str = "/api/v1/namespaces/quorate-volumes/configmaps";
-const HOLDER: &str = "quorate.dev/node";
+const LOCKS_PATH: &str = "/api/v1/namespaces/quorate-volumes/configmaps";
+const HOLDER_LABEL: &str = "quorate.dev/node";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lock {
@@ -23,7 +23,7 @@ impl Lock {
     pub fn parse(map: &Value) -> Option<Self> {
         Some(Self {
             id: namespaced_name(map)[1].to_owned(),
-            node: map["metadata"]["labels"][HOLDER].as_str()?.to_owned(),
+            node: map["metadata"]["labels"][HOLDER_LABEL].as_str()?.to_owned(),
             claim: map["data"]["claim"].as_str()?.to_owned(),
             version: map["metadata"]["resourceVersion"].as_str()?.to_owned(),
         })
@@ -32,7 +32,7 @@ impl Lock {
     /// Deletes the lock, unless it was written after it was read.
     pub fn release(&self, api: &Api) -> Result<(), Note> {
         let options = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "resourceVersion": self.version } });
-        api.request("DELETE", &format!("{LOCKS}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)
+        api.request("DELETE", &format!("{LOCKS_PATH}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)
     }
 }
 
@@ -54,24 +54,25 @@ pub(crate) fn prepare(api: &Api) -> Result<(), Note> {
 }
 
 pub(super) fn all(api: &Api) -> Result<Vec<Lock>, Note> {
-    Ok(api.list(LOCKS)?.iter().filter_map(Lock::parse).collect())
+    Ok(api.list(LOCKS_PATH)?.iter().filter_map(Lock::parse).collect())
 }
 
 pub(super) fn held_by(api: &Api, node: &str) -> Result<Vec<Lock>, Note> {
     // Nodes have no access until the namespace exists.
-    let list =
-        api.request("GET", &format!("{LOCKS}?labelSelector={HOLDER}%3D{node}"), None, &[403])?.unwrap_or_default();
+    let list = api
+        .request("GET", &format!("{LOCKS_PATH}?labelSelector={HOLDER_LABEL}%3D{node}"), None, &[403])?
+        .unwrap_or_default();
     Ok(items(&list["items"]).filter_map(Lock::parse).collect())
 }
 
 /// Returns whether this node now holds the lock. `false` means that another node does.
 pub(super) fn acquire(api: &Api, id: &str, node: &str, claim: &str) -> Result<bool, Note> {
-    let path = format!("{LOCKS}/{id}");
+    let path = format!("{LOCKS_PATH}/{id}");
     let data = json!({ "claim": claim, "since": host_system::clock::now_ms().to_string() });
-    let mut map = json!({ "metadata": { "name": id, "labels": { HOLDER: node } }, "data": data });
+    let mut map = json!({ "metadata": { "name": id, "labels": { HOLDER_LABEL: node } }, "data": data });
     match api.get(&path)? {
-        None => api.request("POST", LOCKS, Some(("json", &map)), &[])?,
-        Some(present) if present["metadata"]["labels"][HOLDER] != node => return Ok(false),
+        None => api.request("POST", LOCKS_PATH, Some(("json", &map)), &[])?,
+        Some(present) if present["metadata"]["labels"][HOLDER_LABEL] != node => return Ok(false),
         // Write a new version, so that a delayed release request from an earlier attempt fails its precondition.
         Some(present) => {
             map["metadata"]["resourceVersion"] = present["metadata"]["resourceVersion"].clone();

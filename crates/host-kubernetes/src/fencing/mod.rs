@@ -5,10 +5,10 @@
 //! holder releases its lock ([`attach`]), or the operator confirms that the holder is powered off ([`node`]).
 
 pub(crate) mod attach;
-pub(crate) mod gate;
 pub(crate) mod lock;
 pub(crate) mod node;
 pub(crate) mod restore;
+pub(crate) mod volume_link;
 pub(crate) mod waiting;
 
 use serde_json::Value;

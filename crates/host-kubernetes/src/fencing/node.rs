@@ -17,7 +17,7 @@ use crate::retry_until;
 /// From Kubernetes 1.26 on, this taint also detaches CSI volumes.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 /// The label that distinguishes Quorate's taint from one that an administrator has set.
-const FENCED: &str = "quorate.dev/fenced";
+const FENCED_LABEL: &str = "quorate.dev/fenced";
 /// Covers Kubernetes' default grace period, during which a lost node still counts as ready.
 const FENCE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Several rounds of the node daemon.
@@ -80,7 +80,7 @@ fn patch(node: &Value, fenced: bool) -> Value {
     let others = items(&node["spec"]["taints"]).filter(|taint| taint["key"] != OUT_OF_SERVICE).cloned();
     let taint = fenced.then(|| json!({ "key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute" }));
     json!({
-        "metadata": { "labels": { FENCED: fenced.then_some("true") }, "resourceVersion": node["metadata"]["resourceVersion"] },
+        "metadata": { "labels": { FENCED_LABEL: fenced.then_some("true") }, "resourceVersion": node["metadata"]["resourceVersion"] },
         "spec": { "taints": others.chain(taint).collect::<Vec<_>>() },
     })
 }
@@ -91,7 +91,7 @@ pub(crate) fn unfence_ready_nodes() -> Result<(), Note> {
         return Ok(());
     }
     let api = api::admin_client()?;
-    for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED}&resourceVersion=0"))? {
+    for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED_LABEL}&resourceVersion=0"))? {
         let [_, name] = namespaced_name(&node);
         if check_node_ready(name, Some(&node)).is_ok() {
             api.request("PATCH", &node_path(name), Some(("merge-patch+json", &patch(&node, false))), &[404, 409])?;
@@ -113,6 +113,6 @@ mod tests {
             ["gpu", OUT_OF_SERVICE]
         );
         let lifted = patch(&fenced, false);
-        assert_eq!((&lifted["spec"], &lifted["metadata"]["labels"]), (&node["spec"], &json!({ FENCED: null })));
+        assert_eq!((&lifted["spec"], &lifted["metadata"]["labels"]), (&node["spec"], &json!({ FENCED_LABEL: null })));
     }
 }

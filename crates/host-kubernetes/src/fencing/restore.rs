@@ -3,7 +3,7 @@
 use host_system::Error;
 use wire::Note;
 
-use super::gate;
+use super::volume_link;
 use crate::ctr::POD_GRACE;
 use crate::{ctr, retry_until, stale_mounts};
 
@@ -11,12 +11,12 @@ use crate::{ctr, retry_until, stale_mounts};
 /// is enabled again.
 pub(crate) fn stop_writers() -> Result<(), Error> {
     // After an interrupted attempt, containers may still use volumes whose symlinks are disabled.
-    let gates = gate::list_all()?;
+    let gates = volume_link::list_all()?;
     if gates.is_empty() {
         return Ok(());
     }
-    gates.iter().try_for_each(|id| gate::close(id))?;
-    let writers = || stale_mounts::containers_with(|mount| gates.iter().any(|id| gate::is_mount_of(id, mount)));
+    gates.iter().try_for_each(|id| volume_link::close(id))?;
+    let writers = || stale_mounts::containers_with(|mount| gates.iter().any(|id| volume_link::is_mount_of(id, mount)));
     let stop = |signal: &str| -> Result<(), Error> {
         for id in writers()? {
             // The container may have exited meanwhile. The check below detects a real failure.

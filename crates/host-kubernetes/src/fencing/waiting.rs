@@ -24,7 +24,7 @@ const MAX_NORMAL_WAIT: Duration = Duration::seconds(60);
 pub(crate) fn probe() -> ProbeResult {
     let found = api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| {
         let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;
-        let Untainted { stalled, withheld } = eviction::untainted(&api, &nodes)?;
+        let Untainted { stalled, throttled: withheld } = eviction::untainted(&api, &nodes)?;
         let not_evicted = (!stalled.is_empty())
             .then(|| Note::new("kubernetes-eviction-stalled").with("nodes", abbreviated_list(&stalled)));
         let result = ProbeResult { note: inspect(&api, &nodes)?.or(not_evicted), ..ProbeResult::passed() };

@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 use host_system::Error;
 use host_system::store::replace;
 use net::hash;
-use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
+use wire::registry::{Digest, Image, Revision, UPLOADS_FILE, Uploads, is_repository, is_tag};
 
 use crate::blobs::{create_directory, digest_in_name, entries};
 use crate::generations::incomplete_error;
@@ -45,25 +45,25 @@ impl BlobStore {
 
     /// `None` if the list is damaged.
     pub(crate) fn uploads(&self) -> Option<Uploads> {
-        match fs::read(self.root.join(UPLOADS)) {
+        match fs::read(self.root.join(UPLOADS_FILE)) {
             Ok(file) => read(&file),
             Err(error) => (error.kind() == ErrorKind::NotFound).then(Uploads::default),
         }
     }
 
     pub(crate) fn require_uploads(&self) -> Result<Uploads, Error> {
-        self.uploads().ok_or_else(|| incomplete_error(&[UPLOADS.to_owned()]))
+        self.uploads().ok_or_else(|| incomplete_error(&[UPLOADS_FILE.to_owned()]))
     }
 
     /// Reads only the digest at the start of the list.
     pub(crate) fn uploads_digest(&self) -> Option<Digest> {
         let mut digits = [0; DIGEST_HEX_LENGTH];
-        File::open(self.root.join(UPLOADS)).ok()?.read_exact(&mut digits).ok()?;
+        File::open(self.root.join(UPLOADS_FILE)).ok()?.read_exact(&mut digits).ok()?;
         Digest::from_hex(std::str::from_utf8(&digits).ok()?)
     }
 
     pub(crate) fn uploads_size(&self) -> u64 {
-        fs::metadata(self.root.join(UPLOADS)).map_or(0, |file| file.len())
+        fs::metadata(self.root.join(UPLOADS_FILE)).map_or(0, |file| file.len())
     }
 
     fn uploads_count(&self) -> u64 {
@@ -81,7 +81,9 @@ impl BlobStore {
     }
 
     pub(crate) fn damaged_uploads(&self) -> Vec<String> {
-        let Some(uploads) = self.uploads().map(|uploads| uploads.catalogue()) else { return vec![UPLOADS.to_owned()] };
+        let Some(uploads) = self.uploads().map(|uploads| uploads.catalogue()) else {
+            return vec![UPLOADS_FILE.to_owned()];
+        };
         uploads.items_using(&self.missing_blobs(&uploads.sizes).into_keys().collect())
     }
 
@@ -138,7 +140,7 @@ impl BlobStore {
 
     fn merge(&self, lock: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
         let (is_intact, mut uploads) = (own.is_some(), own.unwrap_or_default());
-        let (changes, path) = (uploads.newer_in(other), self.root.join(UPLOADS));
+        let (changes, path) = (uploads.newer_in(other), self.root.join(UPLOADS_FILE));
         if !is_intact || !changes.0.is_empty() {
             let replaced =
                 changes.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);

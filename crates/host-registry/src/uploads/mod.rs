@@ -17,7 +17,7 @@ use std::time::Duration;
 use host_system::Error;
 use host_system::clock::now_ms;
 use ureq::http::{Request, Response};
-use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
+use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD_FILE, Uploads};
 
 use self::account::Account;
 use self::protocol::Registry;
@@ -71,8 +71,8 @@ impl Peer for Settings {
 }
 
 /// Handles a request that nginx has proxied. Blocks until it is done.
-pub fn answer(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
-    let password = std::fs::read_to_string(UPLOAD_PASSWORD).ok().filter(|password| !password.is_empty());
+pub fn handle_request(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
+    let password = std::fs::read_to_string(UPLOAD_PASSWORD_FILE).ok().filter(|password| !password.is_empty());
     let (Ok(settings), Some(password)) = (settings(), password) else {
         return Refusal::unsupported("uploads are disabled on this registry: see `bootstrap.uploads`").into();
     };

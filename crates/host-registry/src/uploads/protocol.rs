@@ -10,7 +10,7 @@ use net::registry::OFFER_PATH;
 use serde_json::json;
 use ureq::http::request::Parts;
 use ureq::http::{Request, Response};
-use wire::registry::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag};
+use wire::registry::{Digest, UPLOADER, UploadedImage, Uploads, is_repository, is_tag};
 use wire::{Note, code};
 
 use super::account::field;
@@ -23,7 +23,7 @@ use crate::BlobStore;
 pub(super) const MAX_NAMES: usize = 10_000;
 /// The token endpoint to which nginx refers clients.
 const TOKEN_PATH: &str = "/quorate/token";
-const NO_IMAGE: &str =
+const NOT_AN_IMAGE_MESSAGE: &str =
     "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
 const MAX_FORM_BYTES: u64 = 16 << 10;
 
@@ -107,7 +107,7 @@ impl Registry<'_> {
         let token = self.account.token();
         match (method, path, route(path)) {
             (_, TOKEN_PATH, _) => Ok(json_response(&json!({ "token": token, "access_token": token }))),
-            ("POST", OFFER_PATH, _) => self.accept_offer(body),
+            ("POST", OFFER_PATH, _) => self.accept_peer_uploads(body),
             (.., Some((repository, ..))) if !is_repository(repository) => {
                 Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
             }
@@ -204,7 +204,7 @@ impl Registry<'_> {
     }
 
     /// The image of a manifest. Fails if a blob that it references is missing.
-    fn complete_image(&self, manifest_digest: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
+    fn complete_image(&self, manifest_digest: &Digest, bytes: &[u8]) -> Result<UploadedImage, Refusal> {
         const ABSENT: &str = "absent";
         let mut sizes = BTreeMap::new();
         let mut read = |manifest: &Descriptor| {
@@ -225,7 +225,7 @@ impl Registry<'_> {
                 code::BUNDLE_FOREIGN => {
                     Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {details}"))
                 }
-                _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({details})")),
+                _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NOT_AN_IMAGE_MESSAGE} ({details})")),
             }
         })?;
         sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
@@ -235,7 +235,7 @@ impl Registry<'_> {
                 "MANIFEST_BLOB_UNKNOWN",
                 format!("blob {digest} is missing or differs from its declared size"),
             )),
-            None => Ok(Uploaded { image, sizes, tagged: false }),
+            None => Ok(UploadedImage { image, sizes, tagged: false }),
         }
     }
 
@@ -259,7 +259,7 @@ impl Registry<'_> {
         Ok(self.store.accept_uploads(changes)?)
     }
 
-    fn accept_offer(&self, body: &mut dyn Read) -> HttpResult {
+    fn accept_peer_uploads(&self, body: &mut dyn Read) -> HttpResult {
         let changes = serde_json::from_slice(&read_limited(body, MAX_INDEX_BYTES)?).ok().filter(list::has_valid_names);
         let changes = changes.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
         let blobs = changes.catalogue().sizes;

@@ -8,7 +8,7 @@ use base64::Engine;
 use net::hash;
 use net::registry::OFFER_PATH;
 use serde_json::json;
-use wire::registry::{Catalogue, Image, UPLOADS, Upload};
+use wire::registry::{Catalogue, Image, UPLOADS_FILE, Upload};
 
 use super::*;
 use crate::tests::{activate, next_generation, push, put};
@@ -213,11 +213,11 @@ fn a_damaged_upload_list_loses_no_blob_and_is_restored_from_the_peer() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let [first, second] = &pair.stores;
-    let list = fs::read_to_string(first.root.join(UPLOADS)).unwrap();
-    fs::write(first.root.join(UPLOADS), list.replace("a/b:1", "a/b:3")).unwrap();
+    let list = fs::read_to_string(first.root.join(UPLOADS_FILE)).unwrap();
+    fs::write(first.root.join(UPLOADS_FILE), list.replace("a/b:1", "a/b:3")).unwrap();
     pair.expire_holds();
     push(first, "second");
-    assert_eq!((first.damaged(), pair.upload("2", b"two")), (vec![UPLOADS.to_owned()], 403));
+    assert_eq!((first.damaged(), pair.upload("2", b"two")), (vec![UPLOADS_FILE.to_owned()], 403));
     first.restore_uploads(&second.uploads().unwrap()).unwrap();
     pair.assert_tag("1", Some(b"one"));
     assert!(first.damaged().is_empty());
@@ -275,7 +275,7 @@ fn every_acknowledged_change_raises_the_revision_of_both_hosts() {
     assert_eq!((pair.upload("2", b"two"), counts()), (403, [2, 2]));
 
     // A merge alone does not raise the count, because the peer may be stale too.
-    fs::remove_file(pair.stores[0].root.join(UPLOADS)).unwrap();
+    fs::remove_file(pair.stores[0].root.join(UPLOADS_FILE)).unwrap();
     pair.stores[0].restore_uploads(&pair.stores[1].uploads().unwrap()).unwrap();
     assert_eq!(counts(), [2, 2]);
     pair.stores[0].adopt_uploads_count(5).unwrap();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 use std::time::Duration;
 
-use components::SingletonSite;
+use components::SingletonConfig;
 use host_system::addresses::interface_of;
 use host_system::vip::{Vip, announce};
 use host_system::{Error, clock};
@@ -15,7 +15,7 @@ use ipnet::IpNet;
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The host's own address, and any other source address that the kernel would use to reach a brick.
-pub(super) fn brick_source_addresses(site: &SingletonSite) -> BTreeSet<IpAddr> {
+pub(super) fn brick_source_addresses(site: &SingletonConfig) -> BTreeSet<IpAddr> {
     let source = |brick: &String| {
         let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
         socket.connect((*site.addresses.get(brick)?, wire::storage::PORT)).ok()?;
@@ -32,16 +32,14 @@ pub(super) fn brick_source_addresses(site: &SingletonSite) -> BTreeSet<IpAddr> {
 /// Holds the virtual IP until `until`, when the kernel removes it. `announced` is the time of the last announcement.
 pub(super) fn hold_vip(
     vip: IpNet,
-    site: &SingletonSite,
+    site: &SingletonConfig,
     until: Duration,
     announced: &mut Option<Duration>,
 ) -> Result<(), Error> {
     let own = site.service_addresses.get(&vip.addr()).or_else(|| site.addresses.get(&site.host));
     let interface = own.and_then(|own| interface_of(*own));
-    let vip = vip_on_interface(
-        vip,
-        interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?,
-    );
+    let vip =
+        vip_on_interface(vip, interface.ok_or_else(|| Error::Other("no interface has the host's address".to_owned()))?);
     vip.hold(until)?;
     if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE_INTERVAL) {
         *announced = Some(clock::now());
@@ -51,7 +49,7 @@ pub(super) fn hold_vip(
 }
 
 /// Whether the virtual IP is on a service network to which this host, unlike others, has lost its link.
-pub(super) fn is_isolated(vip: IpNet, site: &SingletonSite) -> bool {
+pub(super) fn is_isolated(vip: IpNet, site: &SingletonConfig) -> bool {
     site.service_addresses.get(&vip.addr()).is_some_and(|own| host_system::link::state(*own).isolated)
 }
 

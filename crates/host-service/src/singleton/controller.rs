@@ -64,7 +64,7 @@ pub fn run_controller(service: &str, server: &str, stop_timeout: Duration, vip: 
         }
         let (etcd, address) =
             (records.err().map(|e| e.to_string()).unwrap_or_default(), vip_result.err().map(|e| e.to_string()));
-        let (process, at, term) = (std::process::id(), clock::now(), driver.controller.term());
+        let (process, at, term) = (std::process::id(), clock::now(), driver.controller.lease());
         State { process, at, term, activity, etcd, address }.write(service)?;
         match order {
             Some(ControllerAction::Exit) => return Ok(()),
@@ -79,10 +79,10 @@ impl Driver<'_> {
     fn read(&mut self) -> Result<Records, EtcdError> {
         self.connection.refresh();
         let sent_at = clock::now();
-        let renew = |term: failover::singleton::Term| {
+        let renew = |term: failover::singleton::AcquiredLease| {
             self.connection.request(|etcd, deadline| etcd.renew_lease(term.lease, deadline))
         };
-        let renewed = self.controller.term().map(renew).transpose()? == Some(true);
+        let renewed = self.controller.lease().map(renew).transpose()? == Some(true);
         let range = self.connection.range()?;
         if renewed {
             self.controller.on_renewed(sent_at);
@@ -153,7 +153,7 @@ impl Driver<'_> {
     }
 
     fn publish_serving(&mut self) -> Result<(), EtcdError> {
-        let Some(term) = self.controller.term() else { return Ok(()) };
+        let Some(term) = self.controller.lease() else { return Ok(()) };
         let txn = Txn {
             compares: vec![Compare::Modified { key: Key::Lease.path(self.service), revision: term.revision }],
             changes: vec![Change::Put { key: Key::Serving.path(self.service), value: vec![], lease: Some(term.lease) }],

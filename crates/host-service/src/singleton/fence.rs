@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use components::SingletonSite;
+use components::SingletonConfig;
 use failover::singleton::{Key, Records};
 use host_system::json_file::{publish, read};
 use host_system::probes::unit;
@@ -45,7 +45,7 @@ fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
 
-fn addresses_to_fence(site: &SingletonSite, all: &[(String, Records)]) -> FencedAddresses {
+fn addresses_to_fence(site: &SingletonConfig, all: &[(String, Records)]) -> FencedAddresses {
     // A permanently lost host never deletes its key, and another host may get its address.
     let is_reassigned =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
@@ -78,7 +78,7 @@ pub fn restore_rules() -> Result<(), Error> {
 }
 
 /// Removes the rules and their state, when the unit is uninstalled.
-pub fn lift() -> Result<(), Error> {
+pub fn remove_rules() -> Result<(), Error> {
     let _ = fs::remove_file(saved_path());
     let _ = Path::new(STATUS_FILE).parent().map(fs::remove_dir_all);
     command::run_checked("nft", &[&format!("add table {TABLE}\ndelete table {TABLE}")], SYNC_TIMEOUT).map(drop)
@@ -108,7 +108,7 @@ pub fn watch() -> Result<(), Error> {
 
 /// Loads and saves the rules. Only then, when they would survive a power loss, confirms that to the lease holder.
 fn sync_rules(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
-    let etcd_error = |error| Error::Damaged(format!("etcd: {error}"));
+    let etcd_error = |error| Error::Other(format!("etcd: {error}"));
     let range = connection.range().map_err(etcd_error)?;
     let all: Vec<_> =
         connection.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
@@ -156,7 +156,7 @@ mod tests {
         let keys = keys.map(|(key, value)| (key.path("s"), value));
         let records = Records::parse("s", keys.iter().map(|(key, value)| (key.as_str(), value.as_bytes(), 1)));
         let addresses = [("a", 1), ("b", 2), ("c", 3)].map(|(host, n)| (host.to_owned(), IpAddr::from([10, 0, 0, n])));
-        let site = SingletonSite {
+        let site = SingletonConfig {
             host: "c".into(),
             etcd: host_etcd::local_access(),
             services: vec![],

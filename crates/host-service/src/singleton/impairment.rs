@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use components::SingletonSite;
+use components::SingletonConfig;
 use host_system::json_file::read;
 use host_system::network_quality;
 use wire::singleton::MOUNT_FENCE_CONFIG;
@@ -22,7 +22,7 @@ pub(super) fn watch() -> Arc<AtomicBool> {
     thread::spawn(move || {
         let mut unanswered = 0_u32;
         loop {
-            let report = read::<SingletonSite>(MOUNT_FENCE_CONFIG).and_then(|site| {
+            let report = read::<SingletonConfig>(MOUNT_FENCE_CONFIG).and_then(|site| {
                 let etcd = site.etcd.endpoints.iter().map(std::net::SocketAddr::ip);
                 let peers =
                     || site.addresses.values().copied().chain(etcd).collect::<BTreeSet<_>>().into_iter().collect();

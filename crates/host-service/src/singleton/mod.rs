@@ -12,7 +12,7 @@ pub mod state;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use components::SingletonSite;
+use components::SingletonConfig;
 use failover::singleton::Records;
 use host_etcd::{Client, EndpointPreference, EtcdError, Range};
 use host_system::Error;
@@ -25,7 +25,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 /// The etcd connection of a daemon that outlives changes of members and certificates.
 struct EtcdConnection {
     path: PathBuf,
-    site: SingletonSite,
+    site: SingletonConfig,
     client: Option<Client>,
     preference: EndpointPreference,
 }
@@ -37,7 +37,7 @@ impl EtcdConnection {
 
     /// Reloads the configuration. A missing file is ignored, because removing a service deletes it before the unit.
     fn refresh(&mut self) {
-        if let Some(site) = read::<SingletonSite>(&self.path) {
+        if let Some(site) = read::<SingletonConfig>(&self.path) {
             if site.etcd != self.site.etcd {
                 self.client = None;
             }
@@ -55,7 +55,7 @@ impl EtcdConnection {
     }
 
     fn range(&mut self) -> Result<Range, EtcdError> {
-        self.request(|etcd, deadline| etcd.range(wire::singleton::PREFIX, deadline))
+        self.request(|etcd, deadline| etcd.range(wire::singleton::ETCD_KEY_PREFIX, deadline))
     }
 }
 

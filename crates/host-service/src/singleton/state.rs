@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use failover::singleton::{Activity, ControllerStop, Term};
+use failover::singleton::{AcquiredLease, Activity, ControllerStop};
 use host_system::probes::unit;
 use host_system::resources::file::write_flag;
 use host_system::{Error, clock, json_file, shared_mount, systemd};
@@ -30,7 +30,7 @@ pub(super) struct State {
     pub process: u32,
     /// When the state was saved, as time since boot.
     pub at: Duration,
-    pub term: Option<Term>,
+    pub term: Option<AcquiredLease>,
     #[serde(rename = "standing")]
     pub activity: Activity,
     /// The error of the last etcd request, or empty.

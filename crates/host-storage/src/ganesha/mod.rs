@@ -12,24 +12,23 @@ use std::{fs, thread};
 use host_system::{Error, command};
 use wire::Note;
 use wire::singleton::export::{FILES, PID, STATE, VOLFILE_PORT};
-use wire::storage::{CLIENT, MOUNT_DIR};
+use wire::storage::{CLIENT_VOLFILE, MOUNT_DIR};
 
 const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
 /// After this log message the server would keep running, and show clients an empty directory.
-const NO_EXPORT: &str = "No export entries found";
-const READY: &str = "NFS SERVER INITIALIZED";
+const NO_EXPORT_MESSAGE: &str = "No export entries found";
+const READY_MESSAGE: &str = "NFS SERVER INITIALIZED";
 
 /// Runs nfs-ganesha, and serves its volume file. systemd stops it together with this process.
 pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     for directory in [FILES, STATE].map(|name| mount.join(name)) {
         fs::create_dir_all(&directory).map_err(Error::file("cannot create", &directory))?;
     }
-    let path = Path::new(MOUNT_DIR).join(CLIENT);
+    let path = Path::new(MOUNT_DIR).join(CLIENT_VOLFILE);
     let text = without_strict_locks(&fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?);
     // Bind first, or the server would load a volume file from any other process on this port.
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, VOLFILE_PORT));
-    let listener =
-        listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
+    let listener = listener.map_err(|error| Error::Other(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
     thread::spawn(move || volfile::serve(&listener, text.as_bytes()));
     supervise(configuration, PID, || {})
 }
@@ -51,15 +50,15 @@ fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Er
             // Strip the time, host and thread.
             tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, message)| message));
         }
-        if line.contains(NO_EXPORT) {
+        if line.contains(NO_EXPORT_MESSAGE) {
             return Err(Error::Noted(Note::new("export-not-served")));
         }
-        if line.contains(READY) {
+        if line.contains(READY_MESSAGE) {
             ready();
         }
     }
     let status = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
-    Err(Error::Damaged(format!("{PROGRAM} exited: {status}")))
+    Err(Error::Other(format!("{PROGRAM} exited: {status}")))
 }
 
 /// nfs-ganesha is the only server and tracks its clients' locks itself, so they stay valid when bricks restart. With

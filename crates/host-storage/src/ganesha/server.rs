@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use host_system::{Error, json_file};
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATION, PID, Server};
+use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATION, PID_FILE, Server};
 
 /// The main process of the server's unit.
 pub fn serve() -> Result<(), Error> {
@@ -17,17 +17,17 @@ pub fn serve() -> Result<(), Error> {
     if let Err(error) = rustix::process::configure_io_flusher_behavior(true) {
         tracing::warn!(%error, "cannot set PR_SET_IO_FLUSHER (Linux 5.6): a local mount can hang under memory pressure");
     }
-    super::supervise(Path::new(GANESHA_CONFIGURATION), PID, || drop(sd_notify::notify(&[NotifyState::Ready])))
+    super::supervise(Path::new(GANESHA_CONFIGURATION), PID_FILE, || drop(sd_notify::notify(&[NotifyState::Ready])))
 }
 
 pub fn exported_directory() -> Option<PathBuf> {
-    json_file::read::<Server>(CONFIGURATION).map(|server| server.files()).filter(|files| files.is_dir())
+    json_file::read::<Server>(CONFIGURATION).map(|server| server.export_dir()).filter(|files| files.is_dir())
 }
 
 /// Creates a missing directory only if `flag` exists. Otherwise an empty export could replace an unmounted disk, and
 /// accept writes that the disk hides when it is mounted again.
 fn prepare(server: &Server, flag: &Path) -> Result<(), Error> {
-    let (files, recovery) = (server.files(), server.recovery());
+    let (files, recovery) = (server.export_dir(), server.recovery_dir());
     if !files.is_dir() && !flag.exists() {
         return Err(Error::Noted(Note::new("nfs-data-missing").with("path", files.display())));
     }
@@ -54,7 +54,7 @@ mod tests {
 
         fs::write(&flag, "").unwrap();
         assert_eq!([start(), start()], [Ok(()), Ok(())]);
-        assert!(server.files().is_dir() && server.recovery().is_dir());
+        assert!(server.export_dir().is_dir() && server.recovery_dir().is_dir());
 
         fs::remove_dir_all(&server.directory).unwrap();
         assert_eq!(start(), Err("nfs-data-missing".to_owned()));

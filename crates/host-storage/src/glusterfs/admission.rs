@@ -14,7 +14,7 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, WatcherConfig};
 
 pub use super::local_state::is_start_pending;
-use super::local_state::{PENDING, has_process, load};
+use super::local_state::{START_PENDING_FILE, has_process, load};
 use super::peers::{self, Report};
 use super::{brick, changelog, isolation, refill, withdrawal};
 use crate::read_config;
@@ -42,11 +42,11 @@ fn start_blocker(watch: &WatcherConfig, view: &SetView) -> Option<Note> {
 
 /// Runs before each start of the brick.
 pub fn check_start(directory: &Path) -> Result<(), Error> {
-    let clear = || drop(fs::remove_file(PENDING));
+    let clear = || drop(fs::remove_file(START_PENDING_FILE));
     let watch = brick::require_startable(directory).and_then(|()| read_config(BRICK_DIR)).inspect_err(|_| clear())?;
-    let _ = Path::new(PENDING).parent().map(fs::create_dir_all);
-    let mut grace_since = read::<Duration>(Path::new(PENDING));
-    publish(PENDING, &grace_since)?;
+    let _ = Path::new(START_PENDING_FILE).parent().map(fs::create_dir_all);
+    let mut grace_since = read::<Duration>(Path::new(START_PENDING_FILE));
+    publish(START_PENDING_FILE, &grace_since)?;
     let (deadline, mut admitted_at) = (clock::now() + ATTEMPT_TIMEOUT, None);
     loop {
         let (file, mut view) = load(&watch, peers::query_all(&watch)).inspect_err(|_| clear())?;
@@ -73,10 +73,10 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
         match refusal {
             None => {
                 isolation::rejoin(&watch, &view).unwrap_or_else(|error| tracing::warn!(%error, "the blame remains"));
-                return fs::remove_file(PENDING).map_err(Error::file("cannot remove", PENDING));
+                return fs::remove_file(START_PENDING_FILE).map_err(Error::file("cannot remove", START_PENDING_FILE));
             }
             Some(note) if clock::now() >= deadline => {
-                return publish(PENDING, &grace_since).and(Err(Error::Noted(note)));
+                return publish(START_PENDING_FILE, &grace_since).and(Err(Error::Noted(note)));
             }
             Some(_) => thread::sleep(INTERVAL),
         }

@@ -9,7 +9,7 @@ use failover::bricks::Ledger;
 use host_system::{Error, disk, mounts, store};
 use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, WatcherConfig};
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE_FILE, VOLUME_ID, WatcherConfig};
 
 use super::INTERNAL_PREFIX;
 use super::ledger::{self, LedgerFile};
@@ -19,10 +19,10 @@ const VOLUME_ID_ATTRIBUTE: &str = "trusted.glusterfs.volume-id";
 /// With a subvolume appended, the xattr on the volume's root that has the generation of that subvolume's latest brick.
 const GENERATION_ATTRIBUTE_PREFIX: &str = "trusted.quorate.";
 /// The file next to the brick with its generation.
-const GENERATION: &str = "generation";
+const GENERATION_FILE: &str = "generation";
 /// The file with the generation of the last brick created on this host.
-const LAST_CREATED: &str = "/var/lib/quorate/brick-generation";
-const JOIN_POINT: &str = "/run/quorate/brick-join";
+const LATEST_GENERATION_FILE: &str = "/var/lib/quorate/brick-generation";
+const JOIN_MOUNT_POINT: &str = "/run/quorate/brick-join";
 
 fn volume_id() -> [u8; 16] {
     u128::from_str_radix(&VOLUME_ID.replace('-', ""), 16).unwrap_or_default().to_be_bytes()
@@ -49,7 +49,7 @@ fn read_number(path: &Path) -> u64 {
 }
 
 pub(super) fn generation(directory: &Path) -> u64 {
-    read_number(&directory.join(GENERATION))
+    read_number(&directory.join(GENERATION_FILE))
 }
 
 pub(super) fn configuration() -> Result<WatcherConfig, Error> {
@@ -69,7 +69,7 @@ pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
 pub fn facts(directory: &Path) -> BrickFacts {
     let data = directory.join(DATA);
     BrickFacts {
-        place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::sanitize_line(&place)),
+        place: fs::read_to_string(directory.join(PLACE_FILE)).ok().map(|place| net::sanitize_line(&place)),
         prepared: is_prepared(&data),
         filled: has_files(&data),
         generation: generation(directory),
@@ -90,7 +90,7 @@ pub(crate) fn require_startable(directory: &Path) -> Result<(), Error> {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
     // A disk that had been replaced was reinstalled.
-    if generation(directory) < read_number(Path::new(LAST_CREATED)) {
+    if generation(directory) < read_number(Path::new(LATEST_GENERATION_FILE)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
     Ok(())
@@ -105,15 +105,15 @@ pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
     }
     if !brick.sources.is_empty() {
         let counter = (brick.subvolume.clone(), brick.generation);
-        mark_empty(Path::new(JOIN_POINT), &brick.subvolume, &brick.sources, counter)
+        mark_empty(Path::new(JOIN_MOUNT_POINT), &brick.subvolume, &brick.sources, counter)
             .map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
     }
     create_directory(&data, 0o755)?;
-    store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
+    store::replace(&brick.directory.join(PLACE_FILE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
     let generation = format!("{}\n", brick.generation);
-    store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
-    if brick.generation != read_number(Path::new(LAST_CREATED)) {
-        store::replace(Path::new(LAST_CREATED), generation.as_bytes(), 0o644)?;
+    store::replace(&brick.directory.join(GENERATION_FILE), generation.as_bytes(), 0o644)?;
+    if brick.generation != read_number(Path::new(LATEST_GENERATION_FILE)) {
+        store::replace(Path::new(LATEST_GENERATION_FILE), generation.as_bytes(), 0o644)?;
     }
     initialize(&data, &ledger::initial(brick.generation))
 }

@@ -11,7 +11,7 @@ pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
 const ENTRY_INDEX: &str = ".glusterfs/indices/entry-changes";
 const MAX_DIRECTORIES: usize = 200;
 /// The xattr that counts the operations on a file that began and have an unknown result.
-pub(super) const DIRTY: &str = "trusted.afr.dirty";
+pub(super) const DIRTY_XATTR: &str = "trusted.afr.dirty";
 
 /// Three big-endian counters: changes of data, of metadata and of directory entries.
 type Counters = [u8; 12];

@@ -8,7 +8,7 @@ use host_system::{Error, shared_mount};
 use nix::mount::{MntFlags, umount2};
 use wire::storage::subvolume;
 
-use super::{client_state, connected, names};
+use super::{client_state, connected, hosts_file};
 use crate::mount_point::{self, POLL_INTERVAL};
 
 /// Runs before each start of the client.
@@ -20,7 +20,7 @@ pub fn prepare_mount(path: &Path) -> Result<(), Error> {
         return Err(Error::Noted(note));
     }
     // If this fails, the mount watcher reports it and retries.
-    let _ = names::restore_entries();
+    let _ = hosts_file::restore_entries();
     Ok(())
 }
 

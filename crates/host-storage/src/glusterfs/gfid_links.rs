@@ -11,7 +11,7 @@ use rustix::fs::lgetxattr;
 use wire::storage::BRICK_UNIT;
 
 /// Exists if the brick's disk was full since the last repair. It is on another disk, and survives a reboot.
-const WAS_FULL: &str = "/var/lib/quorate/brick-was-full";
+const DISK_FULL_MARKER: &str = "/var/lib/quorate/brick-was-full";
 /// GlusterFS may still be creating younger files.
 const MIN_FILE_AGE_S: i64 = 5;
 
@@ -21,8 +21,8 @@ fn is_full(data: &Path) -> bool {
 }
 
 pub(super) fn record_if_full(data: &Path) {
-    if is_full(data) && !Path::new(WAS_FULL).exists() {
-        let _ = store::replace(Path::new(WAS_FULL), b"", 0o644);
+    if is_full(data) && !Path::new(DISK_FULL_MARKER).exists() {
+        let _ = store::replace(Path::new(DISK_FULL_MARKER), b"", 0o644);
     }
 }
 
@@ -31,11 +31,11 @@ pub(super) fn record_if_full(data: &Path) {
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     let invocation = host_system::systemd::invocation(BRICK_UNIT);
     let started = invocation.is_some() && invocation != *repaired;
-    if (started || Path::new(WAS_FULL).exists()) && !is_full(data) {
+    if (started || Path::new(DISK_FULL_MARKER).exists()) && !is_full(data) {
         match repair(data, host_system::clock::now_ms() / 1000 - MIN_FILE_AGE_S) {
             Ok(true) => {
                 *repaired = invocation;
-                let _ = fs::remove_file(WAS_FULL);
+                let _ = fs::remove_file(DISK_FULL_MARKER);
             }
             Ok(false) => {}
             Err(error) => tracing::warn!(%error, "cannot create the brick's missing GFID links"),

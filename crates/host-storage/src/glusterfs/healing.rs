@@ -14,13 +14,14 @@ use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, clock, command};
 use net::probes::ProbeResult;
 use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT_VOLFILE, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED,
+    VOLUME,
 };
-use wire::{BEHIND, COPY, Note, reading};
+use wire::{BEHIND, HOLDS_COPY, Note, reading};
 
 use super::pending_heals::{FACTS_FILE, HealingFacts, observe, recent_facts};
 use super::scrub::summary::Summary;
-use super::{admission, binaries, brick, gfid_links, isolation, peers, refill, removals, scrub, withdrawal};
+use super::{admission, binaries, brick, gfid_links, isolation, partial_rmdir, peers, refill, scrub, withdrawal};
 use crate::read_config;
 
 /// The note code for a brick that serves, but whose process is repeatedly suspended.
@@ -37,7 +38,7 @@ const GLFSHEAL_PATHS: [&str; 3] = [
     "/usr/lib/aarch64-linux-gnu/glusterfs/glfsheal",
 ];
 const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
-const MAX_NAMED: usize = 5;
+const MAX_REPORTED_NAMES: usize = 5;
 
 /// Parses the file list in the output of `glfsheal … split-brain-info`.
 fn split_brain_files(output: &str) -> BTreeSet<String> {
@@ -57,12 +58,12 @@ fn watch_split_brain(facts: &Mutex<HealingFacts>) {
         let unhealed = lock().unhealed;
         if (1..=unhealed).contains(&std::mem::replace(&mut before, unhealed)) {
             let started = clock::now();
-            let volfile = format!("{BRICK_DIR}/{CLIENT}");
+            let volfile = format!("{BRICK_DIR}/{CLIENT_VOLFILE}");
             let args = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
             let argv = [&binaries::command_line(&GLFSHEAL_PATHS)[..], &args].concat();
             let Ok(output) = command::run(argv[0], &argv[1..], SPLIT_CHECK_TIMEOUT) else { continue };
             let files = split_brain_files(&output.stdout);
-            let names = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
+            let names = files.iter().take(MAX_REPORTED_NAMES).cloned().collect::<Vec<_>>().join(", ");
             let _ = host_system::store::replace(&split_brain_list_path(), names.as_bytes(), 0o600);
             lock().split = files.len();
             // Use at most a tenth of the time: healing stalls for as long as a host is offline.
@@ -93,7 +94,7 @@ pub fn watch() -> Result<(), Error> {
     std::thread::spawn(isolation::watch);
     scrub::start();
     let (repair_dir, compare_dir) = (data.clone(), data.clone());
-    std::thread::spawn(move || removals::watch(&compare_dir));
+    std::thread::spawn(move || partial_rmdir::watch(&compare_dir));
     std::thread::spawn(move || {
         let mut invocation = None;
         loop {
@@ -156,7 +157,7 @@ pub fn probe() -> ProbeResult {
     } else if split > 0 && facts.unhealed > 0 {
         let glfsheal = binaries::command_line(&GLFSHEAL_PATHS).join(" ");
         let resolve_command =
-            format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
+            format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT_VOLFILE}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
         warning(
             note.with("files", fs::read_to_string(split_brain_list_path()).unwrap_or_default())
@@ -175,7 +176,7 @@ pub fn probe() -> ProbeResult {
     let saved: Vec<_> =
         refill::list_set_aside(directory, refill::PRESERVED_PREFIX).iter().map(|it| it.display().to_string()).collect();
     result
-        .with_reading(COPY, "yes")
+        .with_reading(HOLDS_COPY, "yes")
         .with_reading(BEHIND, behind)
         .with_reading(reading::UNHEALED, facts.unhealed)
         .with_reading("splitBrain", split)

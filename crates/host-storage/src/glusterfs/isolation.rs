@@ -30,7 +30,7 @@ const INTERVAL: Duration = Duration::from_millis(200);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Isolation is tested when the counter shared with the other data brick has not advanced for this long: longer than
 /// its normal pauses, and shorter than the clients' ping timeout.
-const SUSPICIOUS_SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
+const COUNTER_STALL_RANGE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
 /// An isolated write blames only the files in flight, so more pending heals than this have another cause.
 const MAX_FILES: usize = 200;
 
@@ -77,7 +77,7 @@ impl IsolationDetector {
             self.advanced_at = None;
             return std::mem::take(&mut self.is_armed) && is_isolated();
         }
-        let is_recent = || self.advanced_at.is_some_and(|at| SUSPICIOUS_SILENCE.contains(&now().saturating_sub(at)));
+        let is_recent = || self.advanced_at.is_some_and(|at| COUNTER_STALL_RANGE.contains(&now().saturating_sub(at)));
         self.is_armed = self.is_armed || (is_recent() && is_isolated() && is_recent());
         false
     }
@@ -139,13 +139,14 @@ pub(super) fn rejoin(watch: &WatcherConfig, view: &SetView) -> Result<(), Error>
 /// if the majority has changed the directory. Otherwise the blame is harmless.
 fn clear_blame(file: &Path, position: usize, clears_entries: bool) -> rustix::io::Result<()> {
     let attribute = changelog::blame_attribute(position);
-    let (mut dirty, mut blame) = (changelog::counters(file, changelog::DIRTY), changelog::counters(file, &attribute));
+    let (mut dirty, mut blame) =
+        (changelog::counters(file, changelog::DIRTY_XATTR), changelog::counters(file, &attribute));
     let (content, entries) = blame.split_at_mut(changelog::ENTRIES_OFFSET);
     dirty.iter_mut().zip(content).for_each(|(dirty, blame)| *dirty |= std::mem::take(blame));
     if clears_entries {
         entries.fill(0);
     }
-    lsetxattr(file, changelog::DIRTY, &dirty, XattrFlags::empty())?;
+    lsetxattr(file, changelog::DIRTY_XATTR, &dirty, XattrFlags::empty())?;
     lsetxattr(file, attribute, &blame, XattrFlags::empty())
 }
 

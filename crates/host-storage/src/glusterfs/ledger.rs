@@ -40,7 +40,7 @@ impl LedgerFile {
     }
 
     pub fn store(&self, ledger: &Ledger) -> Result<(), Error> {
-        let text = serde_json::to_string(ledger).map_err(|error| Error::Damaged(error.to_string()))?;
+        let text = serde_json::to_string(ledger).map_err(|error| Error::Other(error.to_string()))?;
         let written = self.file.write_all_at(format!("{text:SIZE$}").as_bytes(), 0);
         written.and_then(|()| self.file.sync_data()).map_err(Error::file("cannot write", &self.path))
     }

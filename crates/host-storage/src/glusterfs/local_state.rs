@@ -13,10 +13,10 @@ use super::ledger::LedgerFile;
 use super::{brick, pending_heals};
 
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
-pub(super) const PENDING: &str = "/run/quorate-brick/start-pending";
+pub(super) const START_PENDING_FILE: &str = "/run/quorate-brick/start-pending";
 
 pub fn is_start_pending() -> bool {
-    Path::new(PENDING).exists()
+    Path::new(START_PENDING_FILE).exists()
 }
 
 pub(super) fn has_process() -> bool {

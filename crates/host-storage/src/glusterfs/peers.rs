@@ -12,7 +12,7 @@ use host_system::signed::{self, Challenge, SignedReport};
 use host_system::{Error, clock, mounts, store};
 use net::probes::http;
 use serde::{Deserialize, Serialize};
-use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE, WatcherConfig, subvolume};
+use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE_FILE, WatcherConfig, subvolume};
 use wire::{AGENT_PORT, Note};
 
 use super::connected;
@@ -20,10 +20,10 @@ use super::scrub::summary::Summary;
 use crate::read_config;
 
 pub const ROUTE: &str = "/brick";
-const PUBLISHED: &str = "/run/quorate-brick/report.json";
+const REPORT_FILE: &str = "/run/quorate-brick/report.json";
 /// With a brick position appended, the file that exists once that peer has signed a report. Its unsigned reports are
 /// then rejected.
-const HAS_SIGNED: &str = "/var/lib/quorate/brick-signed-";
+const SIGNED_MARKER_PREFIX: &str = "/var/lib/quorate/brick-signed-";
 const MAX_AGE: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -46,17 +46,17 @@ pub struct Report {
 
 impl Report {
     pub(super) fn publish(self) -> Result<(), Error> {
-        publish(PUBLISHED, &Self { at: clock::now(), ..self })
+        publish(REPORT_FILE, &Self { at: clock::now(), ..self })
     }
 }
 
 /// This host's report, or `None` if its state is unknown. Needs no privileges.
 pub fn local() -> Option<Report> {
-    let published = read::<Report>(Path::new(PUBLISHED)).filter(|it| clock::now().saturating_sub(it.at) < MAX_AGE);
+    let published = read::<Report>(Path::new(REPORT_FILE)).filter(|it| clock::now().saturating_sub(it.at) < MAX_AGE);
     published.map(|report| Report { scrub: Summary::load(), ..report }).or_else(|| {
         // A new brick's watcher starts after the other bricks, which must not wait for it.
         let has_ledger = |watch: WatcherConfig| {
-            let exists = watch.directory.join(PLACE).try_exists().unwrap_or(true);
+            let exists = watch.directory.join(PLACE_FILE).try_exists().unwrap_or(true);
             !watch.addresses.is_empty() && (exists || mounts::find_unmounted(&watch.directory.join(DATA)).is_some())
         };
         (!read_config(BRICK_DIR).is_ok_and(has_ledger)).then(Report::default)
@@ -73,7 +73,7 @@ fn request(watch: &WatcherConfig, position: usize) -> Result<Report, Rejection> 
     let challenge = Challenge::random(ROUTE);
     let (status, body) =
         http::get(&format!("http://{address}{}", challenge.path())).map_err(|_| Rejection::Unusable)?;
-    let marker = format!("{HAS_SIGNED}{position}");
+    let marker = format!("{SIGNED_MARKER_PREFIX}{position}");
     accept(status, &body, Path::new(&marker), |report| challenge.verify(&signed::credentials(), address.ip(), report))
 }
 
@@ -146,7 +146,7 @@ fn possibly_stale(report: Report) -> Vec<usize> {
 
 #[cfg(test)]
 mod tests {
-    use failover::bricks::Link;
+    use failover::bricks::PeerRecord;
 
     use super::*;
 
@@ -180,7 +180,7 @@ mod tests {
             (Contact::Confirmed, vec![1], vec![1]),
         ] {
             let mut brick = Brick::default();
-            brick.ledger.links.insert(1, Link { contact, ..Link::default() });
+            brick.ledger.links.insert(1, PeerRecord { contact, ..PeerRecord::default() });
             assert_eq!(possibly_stale(Report { brick: Some(brick), rolled_back, ..Report::default() }), expected);
         }
     }

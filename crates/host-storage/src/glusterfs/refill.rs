@@ -94,7 +94,7 @@ fn recover(watch: &WatcherConfig, decided: &mut Option<(Recovery, Duration)>) ->
             drop(file);
             let (own, sources) = (subvolume(view.own.place), sources.into_iter().map(subvolume).collect::<Vec<_>>());
             let counter = (format!("refills-{own}"), ledger.incarnation.refills);
-            brick::mark_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Damaged)?;
+            brick::mark_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Other)?;
             // Recheck: the operator may have accepted this brick, or replaced its disk, meanwhile.
             let (_lock, current) = local_state::load(watch, view.peers)?;
             if current.own.ledger == view.own.ledger { replace(&watch.directory, &ledger, redundant) } else { Ok(()) }
@@ -107,7 +107,7 @@ fn recover(watch: &WatcherConfig, decided: &mut Option<(Recovery, Duration)>) ->
 fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Error> {
     let data = directory.join(DATA);
     if data.is_symlink() {
-        return Err(Error::Damaged(format!("{} is a symbolic link", data.display())));
+        return Err(Error::Other(format!("{} is a symbolic link", data.display())));
     }
     let prefix = if redundant || !brick::has_files(&data) { REDUNDANT_PREFIX } else { PRESERVED_PREFIX };
     let aside = directory.join(format!("{prefix}{}", now_ms()));

@@ -11,7 +11,7 @@ use host_system::command::ChildProcess;
 use nix::mount::{MntFlags, umount2};
 use retry::Retry;
 use rustix::fs::{XattrFlags, lsetxattr};
-use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, single_brick_volfile};
+use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN_VOLFILE, single_brick_volfile};
 
 use super::{binaries, connected};
 
@@ -31,7 +31,7 @@ pub(super) struct TemporaryMount {
 impl TemporaryMount {
     /// Mounts this host's replica set, without a quorum.
     pub fn of_set(point: &Path) -> Result<Self, String> {
-        Self::mount(JOIN, &[REPLACE_BRICK_PID], point)
+        Self::mount(JOIN_VOLFILE, &[REPLACE_BRICK_PID], point)
     }
 
     /// Mounts a single brick of the set, read-only.

@@ -13,7 +13,9 @@ use host_system::{Error, command, disk, json_file, systemd};
 use net::sanitize_line;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
-use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, ExportCheckResult, ExportFacts, LockTestResult, STATD};
+use wire::storage::nfs::{
+    CONFIGURATION, Export, ExportCheck, ExportCheckResult, ExportFacts, LockTestResult, STATD_UNIT,
+};
 use wire::{Note, code};
 
 use super::{locks, mount_export};
@@ -50,8 +52,8 @@ pub fn check_unless_mounted(check: &ExportCheck) -> Option<ExportCheckResult> {
 }
 
 /// The entry point of the check's process. Takes an [`ExportCheck`] and returns an [`ExportCheckResult`], both as JSON.
-pub fn answer(request: &str) -> Result<String, Error> {
-    let check = serde_json::from_str(request).map_err(|error| Error::Damaged(error.to_string()))?;
+pub fn handle_request(request: &str) -> Result<String, Error> {
+    let check = serde_json::from_str(request).map_err(|error| Error::Other(error.to_string()))?;
     Ok(serde_json::to_string(&run_checks(&check)).unwrap_or_default())
 }
 
@@ -61,7 +63,7 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
         .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
     let mount_point = Path::new(MOUNT_POINT);
-    let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
+    let locking = !export.needs_statd() || systemd::unit(STATD_UNIT).active == "active";
     let options = [&CHECK_OPTIONS[..], if locking { &[] } else { &["nolock"] }].concat();
     let version = mount_export(export, mount_point, &options).map_err(|refusal| with_other_version(export, refusal))?;
 

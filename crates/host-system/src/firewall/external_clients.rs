@@ -32,7 +32,7 @@ pub(super) fn cluster_only_ports(
             }
         }
         let refused = vec![FirewallRule::required(Traffic::Tcp([port].into()), BTreeSet::new())];
-        Some((port, Blocked { frontend: frontend?, refused, place }))
+        Some((port, Blocked { frontend: frontend?, refused, location: place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
         Traffic::Tcp(ports) => Some(ports),

@@ -59,8 +59,8 @@ pub(super) fn evaluate_per_interface(
             if more.frontend == all.frontend {
                 let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
                 all.refused.extend(new);
-                all.place.chains.extend(more.place.chains);
-                all.place.forward_chains.extend(more.place.forward_chains);
+                all.location.chains.extend(more.location.chains);
+                all.location.forward_chains.extend(more.location.forward_chains);
             }
             all
         },

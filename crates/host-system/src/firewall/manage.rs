@@ -14,7 +14,7 @@ use super::frontends::{self, Frontend, RULE_COMMENT, RuleLocation};
 use super::{Blocked, docker, find_blocked, nftables_file, policies};
 use crate::Error;
 use crate::command::{self, DEFAULT_TIMEOUT};
-use crate::resources::{holds_block, put_block, remove_block, with_block};
+use crate::resources::{has_block, put_block, remove_block, with_block};
 use crate::store::{OriginalState, Store};
 
 const BLOCK_MARKER: &str = "openings";
@@ -64,7 +64,7 @@ pub fn observe(store: &Store, openings: &[FirewallRule]) -> Result<Difference, E
     let opened: Option<AddedRules> = store.read(RECORD_FILE)?;
     let blocked = find_actionable_blocked(openings);
     let is_persisted = |o: &AddedRules| {
-        o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), BLOCK_MARKER, &nftables_block(o))
+        o.frontend != Frontend::Nftables || has_block(&o.rules_file(), BLOCK_MARKER, &nftables_block(o))
     };
     Ok(match (opened, blocked) {
         (None, None) => Difference::None,
@@ -98,7 +98,7 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
     }
     let before: Option<AddedRules> = store.read(RECORD_FILE)?;
     let (frontend, mut place) = match (&blocked, &before) {
-        (Some(blocked), _) => (blocked.frontend, blocked.place.clone()),
+        (Some(blocked), _) => (blocked.frontend, blocked.location.clone()),
         (None, Some(before)) => (before.frontend, before.place.clone()),
         (None, None) => return Ok(()),
     };
@@ -147,7 +147,7 @@ pub fn revert(store: &Store) -> Result<bool, Error> {
 }
 
 fn blocked_error(code: &str, blocked: &Blocked) -> Error {
-    let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.place).join("\n");
+    let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.location).join("\n");
     let note = Note::new(code).with("by", blocked.frontend.name()).with("what", super::describe_blocked(blocked));
     Error::Noted(note.with("lines", lines))
 }

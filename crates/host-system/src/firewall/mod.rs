@@ -25,7 +25,7 @@ use std::net::IpAddr;
 
 use net::probes::ProbeResult;
 use wire::facts::Interface;
-use wire::{BlockedTraffic, FirewallRule, HOSTS_ONLY, Note, Traffic};
+use wire::{BlockedTraffic, FirewallRule, HOSTS_ONLY_PREFIX, Note, Traffic};
 
 pub use manage::{apply, ensure_manageable, observe, revert};
 
@@ -39,7 +39,7 @@ use rules::Table;
 struct Blocked {
     frontend: Frontend,
     refused: Vec<FirewallRule>,
-    place: RuleLocation,
+    location: RuleLocation,
 }
 
 /// Evaluates the kernel's active rules; `None` if they block none of the openings.
@@ -50,7 +50,7 @@ pub fn blocked_traffic(openings: &[FirewallRule]) -> Option<BlockedTraffic> {
 fn to_blocked_traffic(blocked: Blocked) -> BlockedTraffic {
     BlockedTraffic {
         by: blocked.frontend.name().to_owned(),
-        lines: blocked.frontend.allow_commands(&blocked.refused, &blocked.place),
+        lines: blocked.frontend.allow_commands(&blocked.refused, &blocked.location),
         manageable: manage::is_manageable(&blocked),
         refused: blocked.refused,
     }
@@ -71,8 +71,8 @@ pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult 
     let cluster_addresses = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
     for (port, blocked) in external_clients::cluster_only_ports(&tables, &cluster_addresses, openings) {
         let blocked = in_zone(blocked);
-        let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.place);
-        seen = seen.with_reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
+        let lines = blocked.frontend.allow_commands(&blocked.refused, &blocked.location);
+        seen = seen.with_reading(&format!("{HOSTS_ONLY_PREFIX}{port}"), lines.join("\n"));
     }
     seen
 }
@@ -102,10 +102,10 @@ fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Firewal
             (output.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
         let mut zones = ingress::ingress_interfaces(interfaces, openings).into_iter().map(zone);
-        blocked.place.zone = zones.next().and_then(|(zone, _)| zone);
-        blocked.place.service_zones = zones.collect();
-        blocked.place.lacks_policies = policies::are_unsupported(openings);
-        blocked.place.loaded_policies = policies::loaded(openings, &blocked.place);
+        blocked.location.zone = zones.next().and_then(|(zone, _)| zone);
+        blocked.location.service_zones = zones.collect();
+        blocked.location.lacks_policies = policies::are_unsupported(openings);
+        blocked.location.loaded_policies = policies::loaded(openings, &blocked.location);
     }
     blocked
 }
@@ -207,7 +207,7 @@ fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Firewal
         };
         refused.extend(what.map(|what| FirewallRule { what, from, optional: opening.optional }));
     }
-    Some(Blocked { frontend: frontend?, refused, place })
+    Some(Blocked { frontend: frontend?, refused, location: place })
 }
 
 #[cfg(test)]

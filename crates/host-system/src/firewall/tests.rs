@@ -184,7 +184,7 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
         );
         blocked
             .iter()
-            .flat_map(|(_, blocked)| blocked.frontend.allow_commands(&blocked.refused, &blocked.place))
+            .flat_map(|(_, blocked)| blocked.frontend.allow_commands(&blocked.refused, &blocked.location))
             .collect::<Vec<_>>()
             .join("; ")
     };
@@ -209,7 +209,7 @@ fn a_tcp_rule_does_not_open_a_udp_port() {
     let ntp = [FirewallRule::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
     let lines = |tables: &[Table]| {
         evaluate_tables(tables, &BTreeSet::new(), &ntp)
-            .map(|blocked| blocked.frontend.allow_commands(&blocked.refused, &blocked.place))
+            .map(|blocked| blocked.frontend.allow_commands(&blocked.refused, &blocked.location))
     };
     let by_nft = |protocol: &str| {
         let port = format!(

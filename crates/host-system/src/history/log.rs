@@ -10,7 +10,7 @@ use std::time::SystemTime;
 use nix::fcntl::OFlag;
 use time::macros::format_description;
 use time::{Date, OffsetDateTime};
-use wire::history::{Line, MAX_LINE};
+use wire::history::{Line, MAX_LINE_BYTES};
 
 /// Appending fails once a day's file has reached this size.
 pub const MAX_DAY_BYTES: u64 = 8 << 20;
@@ -57,11 +57,11 @@ impl Log {
     /// Visits the intact lines of a day with constant memory, and returns the number of damaged ones.
     pub fn scan(&self, day: i64, mut visit: impl FnMut(Line<'_>)) -> u64 {
         let Ok(file) = open_regular_file(&self.path(day), OpenOptions::new().read(true)) else { return 0 };
-        let mut reader = BufReader::with_capacity(MAX_LINE, file.take(2 * MAX_DAY_BYTES));
+        let mut reader = BufReader::with_capacity(MAX_LINE_BYTES, file.take(2 * MAX_DAY_BYTES));
         let (mut bytes, mut damaged) = (Vec::new(), 0);
         loop {
             bytes.clear();
-            match reader.by_ref().take(MAX_LINE as u64).read_until(b'\n', &mut bytes) {
+            match reader.by_ref().take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut bytes) {
                 Ok(0) => return damaged,
                 Ok(_) => {}
                 Err(_) => return damaged + 1,
@@ -153,7 +153,7 @@ mod tests {
         let log = Log::new(directory.path());
         let truncated = &line(3)[..30];
         let content =
-            [line(1).as_bytes(), &[0xff; MAX_LINE + 9], b"\n", line(2).as_bytes(), truncated.as_bytes()].concat();
+            [line(1).as_bytes(), &[0xff; MAX_LINE_BYTES + 9], b"\n", line(2).as_bytes(), truncated.as_bytes()].concat();
         fs::write(directory.path().join("1970-01-01.jsonl"), content).unwrap();
         log.append(0, &line(4)).unwrap();
         assert_eq!(times(&log, 0), (vec![1, 2, 4], 3));

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 
-use wire::engines::{BIND_MOUNTS, ENGINES, HostLinks, SERVICES_ROOT};
+use wire::engines::{BIND_MOUNTS, HostLinks, IMAGES_DIR, SERVICES_ROOT};
 
 use super::{USR_SYMLINKS, image_roots, verity};
 use crate::mounts;
@@ -35,7 +35,7 @@ const MAX_DEPTH: usize = 8;
 
 pub fn gather() -> HostLinks {
     let targets = hidden_targets();
-    let verity_images = image_roots(Path::new(ENGINES))
+    let verity_images = image_roots(Path::new(IMAGES_DIR))
         .into_iter()
         .filter(|root| root.with_extension(verity::VERITY_EXTENSION).exists());
     let points = verity_images.flat_map(|root| mount_points(&root, &targets));
@@ -140,7 +140,7 @@ impl Search<'_> {
         let is_bindable = |path: &&Path| {
             let plain = |text: &str| text.chars().all(|c| c.is_alphanumeric() || "/._-+@".contains(c));
             let mut reserved =
-                [ENGINES, "/run/systemd"].map(Path::new).into_iter().chain(self.remote.iter().map(|p| &**p));
+                [IMAGES_DIR, "/run/systemd"].map(Path::new).into_iter().chain(self.remote.iter().map(|p| &**p));
             path.to_str().is_some_and(plain) && !reserved.any(|other| other.starts_with(path))
         };
         let choices = if target.starts_with("/usr") {

@@ -25,8 +25,8 @@ use std::time::Duration;
 
 use md5::{Digest, Md5};
 use wire::engines::{
-    BIN_DIR, CURRENT, Condition, DESCRIPTION, DROP_IN_NAME, ENGINES, Image, ImagePackage, Setup, TMPFILES_PREFIX,
-    directory, settings,
+    BIN_DIR, CURRENT_LINK, Condition, DESCRIPTION_FILE, DROP_IN_NAME, IMAGES_DIR, Image, ImagePackage, Setup,
+    TMPFILES_PREFIX, directory, settings,
 };
 use wire::{Architecture, Difference, Note};
 
@@ -65,12 +65,12 @@ fn create_public_dir(path: &Path) -> Result<(), Error> {
 }
 
 fn condition(root: &Path) -> Condition {
-    if root.join(DESCRIPTION).exists() { verity::condition(root) } else { Condition::Unusable }
+    if root.join(DESCRIPTION_FILE).exists() { verity::condition(root) } else { Condition::Unusable }
 }
 
 /// The condition of the current image, if this host uses one.
 pub fn current_condition() -> Option<Condition> {
-    fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
+    fs::read_link(CURRENT_LINK).ok().map(|root| match condition(&root) {
         Condition::Unpacked | Condition::Verified if verity::is_removed_copy_open(&root) => Condition::Replaced,
         other => other,
     })
@@ -88,7 +88,7 @@ pub fn versions(names: &[String]) -> BTreeMap<String, String> {
 
 /// Forgets a package that is no longer needed, so that it does not keep its image from being pruned.
 pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
-    store.disown(&format!("package:{package}"))?;
+    store.remove_from_manifest(&format!("package:{package}"))?;
     let _guard = store.lock();
     let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     digests.remove(package).map_or(Ok(()), |_| store.write(PACKAGE_IMAGES_FILE, &digests))
@@ -116,7 +116,7 @@ pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference,
 
 /// The image's description of a package; empty if the image is not on this host.
 fn package_description(package: &str, digest: &str) -> ImagePackage {
-    let description = fs::read(directory(digest).join(DESCRIPTION)).unwrap_or_default();
+    let description = fs::read(directory(digest).join(DESCRIPTION_FILE)).unwrap_or_default();
     let image: Option<Image> = serde_json::from_slice(&description).ok();
     image.and_then(|mut image| image.packages.remove(package)).unwrap_or_default()
 }
@@ -134,10 +134,10 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     static APPLY_LOCK: Mutex<()> = Mutex::new(());
     let lock = || APPLY_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let root = directory(digest);
-    let path = root.join(DESCRIPTION);
+    let path = root.join(DESCRIPTION_FILE);
     let Ok(text) = fs::read(&path) else { return Err(Error::Noted(Note::new("engines-not-here"))) };
     let image: Image =
-        serde_json::from_slice(&text).map_err(|e| Error::Damaged(format!("{} is damaged: {e}", path.display())))?;
+        serde_json::from_slice(&text).map_err(|e| Error::Other(format!("{} is damaged: {e}", path.display())))?;
     let Some(packaged) = image.packages.get(package) else {
         return Err(Error::Noted(Note::new("engines-lack").with("package", package)));
     };
@@ -150,11 +150,11 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     drop(guard);
     initialize_data(&packaged.setup, digest)?;
     let _guard = lock();
-    let new_link = Path::new(ENGINES).join(".current");
+    let new_link = Path::new(IMAGES_DIR).join(".current");
     let _ = fs::remove_file(&new_link);
     symlink(&root, &new_link)
-        .and_then(|()| fs::rename(&new_link, CURRENT))
-        .map_err(Error::file("cannot link", CURRENT))?;
+        .and_then(|()| fs::rename(&new_link, CURRENT_LINK))
+        .map_err(Error::file("cannot link", CURRENT_LINK))?;
     install_wrappers()?;
     let _guard = store.lock();
     let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
@@ -203,15 +203,15 @@ pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<
         let settings = format!("{}/{name}.d/{DROP_IN_NAME}", unit::DIRECTORY);
         for path in unit_file.into_iter().chain([settings]) {
             let _ = fs::remove_file(&path);
-            store.disown(&format!("file:{path}"))?;
+            store.remove_from_manifest(&format!("file:{path}"))?;
         }
     }
     let tmpfiles_conf = format!("{TMPFILES_PREFIX}{package}.conf");
     let _ = fs::remove_file(&tmpfiles_conf);
-    store.disown(&format!("file:{tmpfiles_conf}"))?;
+    store.remove_from_manifest(&format!("file:{tmpfiles_conf}"))?;
     if digests.is_empty() {
         remove_wrappers(Path::new(BIN_DIR));
-        let _ = fs::remove_file(CURRENT);
+        let _ = fs::remove_file(CURRENT_LINK);
     }
     let _guard = store.lock();
     store.write(PACKAGE_IMAGES_FILE, &digests)
@@ -303,8 +303,8 @@ fn is_unmodified(path: &Path) -> bool {
 /// Removes all images. No process may be running in them.
 pub fn remove() -> Result<(), Error> {
     remove_wrappers(Path::new(BIN_DIR));
-    clear(Path::new(ENGINES))?;
-    let _ = Path::new(ENGINES).parent().map(fs::remove_dir);
+    clear(Path::new(IMAGES_DIR))?;
+    let _ = Path::new(IMAGES_DIR).parent().map(fs::remove_dir);
     Ok(())
 }
 
@@ -313,14 +313,14 @@ fn image_roots(engines: &Path) -> Vec<PathBuf> {
     let is_image = |path: &PathBuf| {
         let is_auxiliary =
             path.extension().is_some_and(|end| ["part", "new", verity::VERITY_EXTENSION].iter().any(|own| end == *own));
-        !path.is_symlink() && (is_auxiliary || path.join(DESCRIPTION).exists())
+        !path.is_symlink() && (is_auxiliary || path.join(DESCRIPTION_FILE).exists())
     };
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
     paths.filter(is_image).map(|path| path.with_extension("")).collect()
 }
 
 /// Removes an image, including its partial files.
-fn discard(root: &Path) -> Result<(), Error> {
+fn remove_image(root: &Path) -> Result<(), Error> {
     verity::remove(root)?;
     let _ = fs::remove_file(root.with_extension("part"));
     let trees = [root.with_extension("new"), root.to_owned()];
@@ -331,7 +331,7 @@ fn discard(root: &Path) -> Result<(), Error> {
 }
 
 fn clear(engines: &Path) -> Result<(), Error> {
-    image_roots(engines).iter().try_for_each(|root| discard(root))?;
+    image_roots(engines).iter().try_for_each(|root| remove_image(root))?;
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
     for link in paths.filter(|path| path.is_symlink()) {
         fs::remove_file(&link).map_err(Error::file("cannot remove", link))?;
@@ -342,7 +342,7 @@ fn clear(engines: &Path) -> Result<(), Error> {
 
 /// The properties that a transient unit needs to run an engine's program; empty on a host with packages.
 pub fn unit_properties() -> Vec<String> {
-    let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
+    let digest = fs::read_link(CURRENT_LINK).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
     digest.as_deref().map(unit_properties_of).unwrap_or_default()
 }
 
@@ -359,7 +359,7 @@ mod tests {
     fn removing_images_keeps_unrelated_binaries() {
         let directory = std::env::temp_dir().join(format!("quorate-image-{}", std::process::id()));
         let (programs, engines) = (directory.join("bin"), directory.join("engines"));
-        fs::create_dir_all(engines.join("0123").join(DESCRIPTION)).unwrap();
+        fs::create_dir_all(engines.join("0123").join(DESCRIPTION_FILE)).unwrap();
         fs::create_dir_all(&programs).unwrap();
         for path in [programs.join("mariadb"), programs.join("quorate"), engines.join("4567.part")] {
             fs::write(path, "").unwrap();

@@ -4,7 +4,7 @@ use std::env::consts::ARCH;
 use std::fs;
 use std::path::Path;
 
-use wire::engines::{BIN_DIR, CURRENT};
+use wire::engines::{BIN_DIR, CURRENT_LINK};
 
 use super::create_public_dir;
 use crate::command::TOOLS;
@@ -32,9 +32,9 @@ pub(super) fn install_wrappers() -> Result<(), Error> {
     create_public_dir(Path::new(BIN_DIR))?;
     for &name in TOOLS.iter() {
         let wrapper = Path::new(BIN_DIR).join(name);
-        let Some(argv) = loader_command(Path::new(CURRENT), name) else {
+        let Some(argv) = loader_command(Path::new(CURRENT_LINK), name) else {
             // A wrapper left from the previous image would shadow the host's own program.
-            if fs::read_to_string(&wrapper).is_ok_and(|text| text.contains(CURRENT)) {
+            if fs::read_to_string(&wrapper).is_ok_and(|text| text.contains(CURRENT_LINK)) {
                 fs::remove_file(&wrapper).map_err(Error::file("cannot remove", &wrapper))?;
             }
             continue;
@@ -61,8 +61,8 @@ fn options_in_image(name: &str) -> String {
     // The server finds its messages and plugins by itself only at the prefix that it was built for.
     match name {
         "mariadbd" => format!(
-            " --lc-messages-dir={CURRENT}/usr/share/mysql --character-sets-dir={CURRENT}/usr/share/mysql/charsets \
-             --plugin-dir={CURRENT}/usr/lib/mysql/plugin"
+            " --lc-messages-dir={CURRENT_LINK}/usr/share/mysql --character-sets-dir={CURRENT_LINK}/usr/share/mysql/charsets \
+             --plugin-dir={CURRENT_LINK}/usr/lib/mysql/plugin"
         ),
         _ => String::new(),
     }

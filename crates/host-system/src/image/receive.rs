@@ -9,10 +9,10 @@ use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 
 use net::hash;
 use wire::Note;
-use wire::engines::{BIND_MOUNTS, Condition, ENGINES, directory, space_error};
+use wire::engines::{BIND_MOUNTS, Condition, IMAGES_DIR, directory, space_error};
 
 use super::{
-    PACKAGE_IMAGES_FILE, USR_SYMLINKS, condition, create_public_dir, discard, image_roots, run_in_image,
+    PACKAGE_IMAGES_FILE, USR_SYMLINKS, condition, create_public_dir, image_roots, remove_image, run_in_image,
     sync_filesystem, verity,
 };
 use crate::store::Store;
@@ -53,13 +53,13 @@ pub fn receive(
     data: &[u8],
 ) -> Result<(u64, bool), Error> {
     if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
-        return Err(Error::Damaged("the image has no digest".to_owned()));
+        return Err(Error::Other("the image has no digest".to_owned()));
     }
     let (path, bytes) = (partial_file(digest), offset + data.len() as u64);
-    create_public_dir(Path::new(ENGINES))?;
+    create_public_dir(Path::new(IMAGES_DIR))?;
     // The helper of an interrupted run may still be unpacking.
-    let locked = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
-    let _guard = locked.map_err(Error::file("cannot lock", ENGINES))?;
+    let locked = File::open(IMAGES_DIR).and_then(|directory| directory.lock().map(|()| directory));
+    let _guard = locked.map_err(Error::file("cannot lock", IMAGES_DIR))?;
     let (received, is_ready) = upload_progress(digest)?;
     if is_ready || received < offset {
         return Ok((received, is_ready));
@@ -98,7 +98,7 @@ fn partial_file(digest: &str) -> PathBuf {
 }
 
 fn free_bytes() -> Result<u64, Error> {
-    let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot inspect", ENGINES)(e.into()))?;
+    let space = rustix::fs::statvfs(IMAGES_DIR).map_err(|e| Error::file("cannot inspect", IMAGES_DIR)(e.into()))?;
     Ok(space.f_bavail.saturating_mul(space.f_frsize))
 }
 
@@ -124,7 +124,7 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
     let installed = install();
     let _ = fs::remove_dir_all(&staging);
     if installed.is_err() && !is_repair {
-        let _ = discard(&root);
+        let _ = remove_image(&root);
     }
     // After a repair, the previous image is still the rollback target.
     installed.and_then(|()| if is_repair { Ok(()) } else { prune(store, digest) })
@@ -156,7 +156,7 @@ fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(),
         } else {
             error.to_string()
         };
-        Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", reason))
+        Error::Noted(Note::new("engines-do-not-run").with("directory", IMAGES_DIR).with("error", reason))
     })
 }
 
@@ -225,7 +225,10 @@ fn roots_in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
 /// Removes all images except the new one and those that the host's engines use, which are the rollback target.
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
     let kept = [roots_in_use(store)?, vec![directory(new)]].concat();
-    image_roots(Path::new(ENGINES)).iter().filter(|root| !kept.contains(root)).try_for_each(|root| discard(root))
+    image_roots(Path::new(IMAGES_DIR))
+        .iter()
+        .filter(|root| !kept.contains(root))
+        .try_for_each(|root| remove_image(root))
 }
 
 /// Creates the mount points for the host's directories, and the symlinks into `/usr`.

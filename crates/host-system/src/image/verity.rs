@@ -11,7 +11,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use wire::engines::{Condition, ENGINES};
+use wire::engines::{Condition, IMAGES_DIR};
 
 use super::programs::loader_command;
 use super::{ENV_PROGRAM, SETUP_TIMEOUT, create_public_dir, image_roots, sync_filesystem};
@@ -69,14 +69,14 @@ fn usable_veritysetup() -> Option<&'static str> {
         return None;
     }
     let filesystem =
-        succeeds("findmnt", &["--mtab", "--noheadings", "--output=FSTYPE,OPTIONS", "--target", ENGINES])?.stdout;
+        succeeds("findmnt", &["--mtab", "--noheadings", "--output=FSTYPE,OPTIONS", "--target", IMAGES_DIR])?.stdout;
     let local =
         ["ext", "xfs", "btrfs"].iter().any(|kind| filesystem.starts_with(kind)) && !filesystem.contains("_netdev");
     (local && succeeds("modprobe", &["--all", "loop", "dm-verity", "ext4"]).is_some()).then_some(opener)
 }
 
 fn run(root: &Path, program: &str, arguments: &[&str]) -> Result<String, Error> {
-    let argv = loader_command(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
+    let argv = loader_command(root, program).ok_or_else(|| Error::Other(format!("the image has no {program}")))?;
     // The host's settings may name features that this mke2fs does not know.
     let argv = std::iter::once("MKE2FS_CONFIG=/dev/null").chain(argv.iter().map(String::as_str));
     command::run_checked("env", &argv.chain(arguments.iter().copied()).collect::<Vec<_>>(), SETUP_TIMEOUT)
@@ -174,7 +174,7 @@ fn for_selinux(unit: &str) -> String {
 
 /// The units that were written before the host had an SELinux policy, each with its adapted text.
 pub(crate) fn unadapted_units() -> Vec<(PathBuf, String)> {
-    let files: BTreeSet<_> = image_roots(Path::new(ENGINES)).iter().map(|root| unit_file(&unit_of(root))).collect();
+    let files: BTreeSet<_> = image_roots(Path::new(IMAGES_DIR)).iter().map(|root| unit_file(&unit_of(root))).collect();
     let adapted = |file: PathBuf| {
         let text = fs::read_to_string(&file).ok()?;
         Some((file, for_selinux(&text))).filter(|(_, adapted)| *adapted != text)

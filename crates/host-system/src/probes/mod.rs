@@ -4,7 +4,7 @@ pub mod address;
 pub mod clock;
 pub mod command_output;
 pub mod expiry;
-pub mod names;
+pub mod hosts_file;
 pub mod unit;
 
 pub use address::has_address;

@@ -97,7 +97,7 @@ mod tests {
 
     #[test]
     fn running_processes_pass_the_probe_only_if_systemctl_fails() {
-        let unanswered = || Err(crate::Error::Damaged("timed out".to_owned()));
+        let unanswered = || Err(crate::Error::Other("timed out".to_owned()));
         assert!(assess_state("a.service", unanswered(), || true).ok);
         assert_eq!(assess_state("a.service", unanswered(), || false).note.unwrap().code, "unit-unknown");
         assert!(!assess_state("a.service", Ok("deactivating".to_owned()), || true).ok);

@@ -15,8 +15,8 @@ const MODE: u32 = 0o600;
 
 fn to_json(credentials: Option<&Credentials>) -> Result<String, Error> {
     let credentials =
-        credentials.ok_or_else(|| Error::Damaged("the step is missing the secrets to install".to_owned()))?;
-    serde_json::to_string(credentials).map_err(|e| Error::Damaged(e.to_string()))
+        credentials.ok_or_else(|| Error::Other("the step is missing the secrets to install".to_owned()))?;
+    serde_json::to_string(credentials).map_err(|e| Error::Other(e.to_string()))
 }
 
 pub fn observe(path: &Path, credentials: Option<&Credentials>) -> Result<Difference, Error> {

@@ -69,7 +69,7 @@ fn is_pem(text: &str, blocks: usize) -> bool {
 
 pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), Error> {
     let Some(issued) = &wanted.issued else {
-        return Err(Error::Damaged("the step is missing the certificate to install".to_owned()));
+        return Err(Error::Other("the step is missing the certificate to install".to_owned()));
     };
     let [chain, key, root] = wanted.paths();
     let group = "root";

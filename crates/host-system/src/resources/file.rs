@@ -28,15 +28,15 @@ pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
 pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error> {
     let (uid, gid) = ids(owner, group)?;
     nix::unistd::fchown(file, Some(uid), Some(gid))
-        .map_err(|e| Error::Damaged(format!("cannot change a file's owner to {owner}:{group}: {e}")))
+        .map_err(|e| Error::Other(format!("cannot change a file's owner to {owner}:{group}: {e}")))
 }
 
 fn ids(owner: &str, group: &str) -> Result<(Uid, Gid), Error> {
     let id = |file: &str, name: &str| name.parse().ok().or_else(|| accounts::id_of(file, name));
     let uid = id(accounts::PASSWD_FILE, owner)
-        .ok_or_else(|| Error::Damaged(format!("the account {owner} does not exist on this host")))?;
+        .ok_or_else(|| Error::Other(format!("the account {owner} does not exist on this host")))?;
     let gid = id(accounts::GROUP_FILE, group)
-        .ok_or_else(|| Error::Damaged(format!("the group {group} does not exist on this host")))?;
+        .ok_or_else(|| Error::Other(format!("the group {group} does not exist on this host")))?;
     Ok((Uid::from_raw(uid), Gid::from_raw(gid)))
 }
 
@@ -94,7 +94,7 @@ fn mask_for_diff(present: &Secret, wanted: &Secret, pieces: &[SecretPiece]) -> O
 pub fn observe_directory(path: &Path, owner: &str, group: &str, mode: u32) -> Result<Difference, Error> {
     let Some(metadata) = metadata(path)? else { return Ok(Difference::Missing) };
     if !metadata.is_dir() {
-        return Err(Error::Damaged(format!("{} exists but is not a directory", path.display())));
+        return Err(Error::Other(format!("{} exists but is not a directory", path.display())));
     }
     Ok(from_changes(attribute_changes(&metadata, owner, group, mode)))
 }

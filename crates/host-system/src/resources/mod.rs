@@ -15,7 +15,7 @@ pub mod unit;
 pub mod upload;
 
 pub(crate) use block::rendered as with_block;
-pub use block::{has_block as holds_block, put as put_block, remove as remove_block};
+pub use block::{has_block, put as put_block, remove as remove_block};
 pub use file::{owner_of, set_attributes, set_owner};
 pub use kernel::set as set_kernel;
 

@@ -22,14 +22,15 @@ struct Equivalence {
     path: &'static str,
     original: &'static str,
     /// The type that the policies of Red Hat and Debian give to `original`.
-    expected: &'static str,
+    expected_type: &'static str,
 }
 
-const fn binaries(path: &'static str) -> Equivalence {
-    Equivalence { path, original: "/usr/libexec/quorate", expected: "bin_t" }
+const fn bin_t_equivalence(path: &'static str) -> Equivalence {
+    Equivalence { path, original: "/usr/libexec/quorate", expected_type: "bin_t" }
 }
 
-const EQUIVALENCES: [Equivalence; 2] = [binaries(wire::HELPER_DIR), binaries(wire::kubernetes::RELEASES)];
+const EQUIVALENCES: [Equivalence; 2] =
+    [bin_t_equivalence(wire::HELPER_DIR), bin_t_equivalence(wire::kubernetes::RELEASES)];
 
 impl Equivalence {
     fn line(&self) -> String {
@@ -41,7 +42,7 @@ impl Equivalence {
         let mut pending = vec![PathBuf::from(self.path)];
         while let Some(path) = pending.pop() {
             let Some(label) = label(&path) else { continue };
-            if label.split(':').nth(2) != Some(self.expected) {
+            if label.split(':').nth(2) != Some(self.expected_type) {
                 return Some((path, label));
             }
             if !path.is_symlink() {

@@ -101,7 +101,7 @@ pub fn reload_for_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(
 }
 
 /// Disables a unit at boot, so that only Quorate starts it.
-pub fn take_over(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
+pub fn disable_at_boot(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     let (_, unit) = prepare(store, cluster, name, None)?;
     if unit.enabled && unit.exists { enable(name, false) } else { Ok(()) }
 }
@@ -109,13 +109,13 @@ pub fn take_over(store: &Store, cluster: &str, name: &str) -> Result<(), Error> 
 /// Where unit files and drop-ins are written.
 pub const DIRECTORY: &str = "/etc/systemd/system";
 /// Marks a pending systemd reload. A reboot clears it, and systemd then reads all units anyway.
-const RELOAD_PENDING: &str = "/run/quorate/units-changed";
-const RELOAD_IN_PROGRESS: &str = "/run/quorate/units-being-read";
+const RELOAD_PENDING_FILE: &str = "/run/quorate/units-changed";
+const RELOAD_IN_PROGRESS_FILE: &str = "/run/quorate/units-being-read";
 
 /// Records a pending systemd reload before a unit file is written. `NeedDaemonReload` misses the first drop-in
 /// directory of a unit that is already loaded.
 pub fn mark_reload_pending() -> Result<(), Error> {
-    super::file::write_flag(Path::new(RELOAD_PENDING), "")
+    super::file::write_flag(Path::new(RELOAD_PENDING_FILE), "")
 }
 
 /// Reloads systemd if unit files were written, or if it does not know this unit.
@@ -129,12 +129,13 @@ fn reload_if_needed(name: &str, properties: Option<UnitProperties>) -> Result<Un
     let has_own_files = directory.join(name).exists() || directory.join(format!("{name}.d")).exists();
     // A write during the reload creates a new marker. If the helper dies, `RELOAD_IN_PROGRESS_FILE` remains.
     let is_marked = has_own_files
-        && (fs::rename(RELOAD_PENDING, RELOAD_IN_PROGRESS).is_ok() || fs::exists(RELOAD_IN_PROGRESS).unwrap_or(false));
+        && (fs::rename(RELOAD_PENDING_FILE, RELOAD_IN_PROGRESS_FILE).is_ok()
+            || fs::exists(RELOAD_IN_PROGRESS_FILE).unwrap_or(false));
     // Another caller may have reloaded systemd since `properties` was read.
     let properties = properties.filter(|properties| !outdated(properties)).unwrap_or_else(|| systemd::show(name));
     if is_marked || outdated(&properties) {
         systemd::reload()?;
-        let _ = fs::remove_file(RELOAD_IN_PROGRESS);
+        let _ = fs::remove_file(RELOAD_IN_PROGRESS_FILE);
         return Ok(systemd::show(name));
     }
     Ok(properties)

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use wire::registry::Digest;
-use wire::upload::{CHUNK, Entry, Upload, UploadReply, UploadRequest};
+use wire::upload::{CHUNK_BYTES, Entry, Upload, UploadReply, UploadRequest};
 use wire::{Difference, Note};
 
 use super::{change, file, from_changes};
@@ -47,14 +47,14 @@ pub fn handle_request(store: &Store, request: UploadRequest) -> Result<UploadRep
         }
         UploadRequest::Put { token, digest, size, at, data } => {
             lock::check_fencing_token(store, token)?;
-            let data = STANDARD.decode(data).map_err(|error| Error::Damaged(error.to_string()))?;
+            let data = STANDARD.decode(data).map_err(|error| Error::Other(error.to_string()))?;
             put(store, &digest, size, at, &data).map(|()| UploadReply::Staged)
         }
         UploadRequest::Read { path, at } => {
             let mut data = Vec::new();
             let read = open(&path).and_then(|mut file| {
                 file.seek(SeekFrom::Start(at))?;
-                file.take(CHUNK).read_to_end(&mut data)
+                file.take(CHUNK_BYTES).read_to_end(&mut data)
             });
             read.map_err(Error::file("cannot read", &path))?;
             Ok(UploadReply::Chunk(STANDARD.encode(data)))
@@ -77,7 +77,7 @@ fn put(store: &Store, digest: &Digest, size: u64, offset: u64, data: &[u8]) -> R
     let file = OpenOptions::new().write(true).create(true).truncate(offset == 0).mode(0o600).open(&partial);
     file.and_then(|file| file.write_all_at(data, offset)).map_err(Error::file("cannot write", &partial))?;
     // The last chunk is detected by its offset, because the sender's file may have changed size since it was listed.
-    if offset + CHUNK < size {
+    if offset + CHUNK_BYTES < size {
         return Ok(());
     }
     if !has_digest(&partial, digest) {
@@ -99,7 +99,7 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
     };
     match entry {
         Entry::Directory if metadata.is_dir() => Ok(Difference::None),
-        Entry::Directory => Err(Error::Damaged(format!("{} exists but is not a directory", path.display()))),
+        Entry::Directory => Err(Error::Other(format!("{} exists but is not a directory", path.display()))),
         Entry::File { digest, size, owner, group, mode } => compare((digest.clone(), *size), owner, group, *mode),
         Entry::Index(text) => {
             compare((net::hash::digest_bytes(text.as_bytes()), text.len() as u64), "root", "root", INDEX_MODE)
@@ -155,7 +155,7 @@ mod tests {
         let (store, path) = (Store::new(directory.path()), directory.path().join("server"));
         fs::write(&path, b"\0old").unwrap();
         let (owner, group) = file::owner_of(&fs::metadata(&path).unwrap());
-        let content = vec![0xff; CHUNK as usize + 1];
+        let content = vec![0xff; CHUNK_BYTES as usize + 1];
         let (digest, size) = (net::hash::digest_bytes(&content), content.len() as u64);
         let upload = |mode| {
             let entry = Entry::File { digest: digest.clone(), size, owner: owner.clone(), group: group.clone(), mode };
@@ -163,8 +163,8 @@ mod tests {
         };
         let missing = || begin(&store, vec![(path.clone(), digest.clone()); 2]).unwrap();
         let send = |content: &[u8]| {
-            let mut chunks = content.chunks(CHUNK as usize).zip(0..);
-            chunks.try_for_each(|(chunk, number)| put(&store, &digest, size, number * CHUNK, chunk))
+            let mut chunks = content.chunks(CHUNK_BYTES as usize).zip(0..);
+            chunks.try_for_each(|(chunk, number)| put(&store, &digest, size, number * CHUNK_BYTES, chunk))
         };
 
         assert_eq!(missing(), std::slice::from_ref(&digest));

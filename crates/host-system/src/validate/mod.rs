@@ -46,7 +46,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
             .with_note("why", &why)
     };
     let missing = |name: &str| Note::new("validator-missing").with("name", name);
-    if let Some(path) = validator.requires.filter(|path| !Path::new(path).exists()) {
+    if let Some(path) = validator.required_file.filter(|path| !Path::new(path).exists()) {
         return Ok(Some(skipped(missing(path))));
     }
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();

@@ -14,7 +14,7 @@ use nix::sched::{CloneFlags, unshare};
 use super::Candidate;
 use crate::chroot::{self, HostMount};
 
-const SCRATCH: &str = "/tmp";
+const SCRATCH_DIR: &str = "/tmp";
 const NONE: Option<&str> = None;
 
 /// Calls `work` on a thread with its own mount namespace, in the root of an engine image if one is given.
@@ -39,9 +39,9 @@ pub(super) fn with_files<T: Send>(
 fn stage(files: &[Candidate]) -> io::Result<()> {
     unshare(CloneFlags::CLONE_FS | CloneFlags::CLONE_NEWNS)?;
     mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_SLAVE, NONE)?;
-    mount(Some("tmpfs"), SCRATCH, Some("tmpfs"), MsFlags::MS_NOSUID, NONE)?;
+    mount(Some("tmpfs"), SCRATCH_DIR, Some("tmpfs"), MsFlags::MS_NOSUID, NONE)?;
     for (number, file) in files.iter().enumerate() {
-        let scratch = Path::new(SCRATCH).join(number.to_string());
+        let scratch = Path::new(SCRATCH_DIR).join(number.to_string());
         let existing = file.path.ancestors().find(|path| path.exists()).ok_or(io::ErrorKind::NotFound)?;
         // All writes go to the scratch mount, never through the final path.
         let copy = match file.path.strip_prefix(existing) {

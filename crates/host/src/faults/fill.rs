@@ -67,7 +67,7 @@ pub fn exhaust_inodes(path: &Path) -> Result<(), Error> {
     match (0..=MAX_INODES).try_for_each(|number| File::create_new(path.join(number.to_string())).map(drop)) {
         Err(e) if e.kind() == ErrorKind::StorageFull || e.kind() == ErrorKind::QuotaExceeded => Ok(()),
         Err(error) => Err(Error::file("cannot fill", path)(error)),
-        Ok(()) => Err(Error::Damaged(format!("the filesystem of {} did not run out of inodes", path.display()))),
+        Ok(()) => Err(Error::Other(format!("the filesystem of {} did not run out of inodes", path.display()))),
     }
 }
 

@@ -35,7 +35,7 @@ use std::time::Duration;
 use host_system::Error;
 use host_system::lock::BootTime;
 use host_system::store::Store;
-use wire::fault::{FLAP, STALL};
+use wire::fault::{FLAP_CYCLE, STALL_CYCLE};
 use wire::{Fault, Injection, Note, STATE_DIR};
 
 use self::record::{LockedRecord, Record};
@@ -174,10 +174,10 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
         Fault::Stall { unit } => {
             units::freeze(unit)?;
             let unit = unit.clone();
-            repeat_until_undone(store, id, STALL.0, move || {
+            repeat_until_undone(store, id, STALL_CYCLE.0, move || {
                 // The unit may be restarting.
                 let _ = units::thaw(&unit);
-                thread::sleep(STALL.1);
+                thread::sleep(STALL_CYCLE.1);
                 let _ = units::signal_stop(&unit);
             });
             Ok(())
@@ -194,7 +194,7 @@ fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
             None => {
                 let (fault, operator) = (id.clone(), *except_ssh_of);
                 network::flap(id, operator)?;
-                repeat_until_undone(store, id, FLAP.1, move || drop(network::flap(&fault, operator)));
+                repeat_until_undone(store, id, FLAP_CYCLE.1, move || drop(network::flap(&fault, operator)));
                 Ok(())
             }
         },

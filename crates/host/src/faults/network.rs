@@ -17,7 +17,7 @@ use host_system::network::{self, ArpEntry};
 use host_system::{Error, procfs};
 use retry::Retry;
 use wire::Note;
-use wire::fault::{Cut, Direction, FLAP};
+use wire::fault::{Cut, Direction, FLAP_CYCLE};
 
 use super::{PREFIX, not_undone_error, object_name};
 
@@ -64,7 +64,7 @@ pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
 /// Isolates the host once, briefly.
 pub fn flap(id: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
     drop_packets(id, &Cut { from: vec![], direction: Direction::Both, except_ssh_of })?;
-    thread::sleep(FLAP.0);
+    thread::sleep(FLAP_CYCLE.0);
     remove_tables(id)
 }
 
@@ -98,7 +98,7 @@ fn load(id: &str, rules: &str) -> Result<(), Error> {
     if tables()?.iter().filter(|t| t.ends_with(&format!(" {}", object_name(id)))).count() >= 2 {
         return Ok(());
     }
-    Err(Error::Damaged(format!("nftables accepted the tables {} but does not list them", object_name(id))))
+    Err(Error::Other(format!("nftables accepted the tables {} but does not list them", object_name(id))))
 }
 
 /// Drops the outgoing ARP packets of a fully isolated host at egress. An older kernel has no such hook; the cut then

@@ -68,7 +68,7 @@ pub fn create(store: &Store, record: &Record) -> Result<LockedRecord, Error> {
     }
     store.write(&file_name(id), record)?;
     lock_record(store, id)?
-        .ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
+        .ok_or_else(|| Error::Other(format!("the record of fault {id} was removed during injection")))
 }
 
 /// Waits for the record's lock. `None` if the record no longer exists.

@@ -13,7 +13,7 @@ use super::network;
 const REPLY_DELAY: Duration = Duration::from_millis(200);
 /// Exists if systemd runs in a container.
 const CONTAINER_MARKER: &str = "/run/systemd/container";
-const SYSRQ: &str = "/proc/sysrq-trigger";
+const SYSRQ_TRIGGER_FILE: &str = "/proc/sysrq-trigger";
 
 /// Resets the host after a short delay, without syncing disks or stopping services.
 pub fn reset_soon(id: &str) {
@@ -21,7 +21,7 @@ pub fn reset_soon(id: &str) {
     thread::spawn(move || {
         thread::sleep(REPLY_DELAY);
         // In a container, writing this file would reset the machine that runs the container.
-        if !Path::new(CONTAINER_MARKER).exists() && fs::write(SYSRQ, "b").is_ok() {
+        if !Path::new(CONTAINER_MARKER).exists() && fs::write(SYSRQ_TRIGGER_FILE, "b").is_ok() {
             return;
         }
         // In a container or without sysrq, the kernel ends all processes and closes their connections gracefully. Peers

@@ -22,7 +22,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// After this long, a process that has not stopped is assumed to be waiting for a stopped process.
 const DEADLOCK_TIMEOUT: Duration = Duration::from_millis(250);
 /// Prefixes of the units that are needed to reach the host and to undo faults.
-const PROTECTED: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"];
+const PROTECTED_PREFIXES: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"];
 
 /// Refuses a unit that is protected or not running. Returns the units to start again after the fault: this unit, and
 /// the units that systemd stops along with it.
@@ -45,7 +45,7 @@ pub fn check(unit: &str) -> Result<Vec<String>, Error> {
 }
 
 fn is_protected(unit: &str) -> bool {
-    PROTECTED.iter().any(|p| unit.starts_with(p))
+    PROTECTED_PREFIXES.iter().any(|p| unit.starts_with(p))
 }
 
 /// The services with open files on this device, which may exit when its filesystem is full.

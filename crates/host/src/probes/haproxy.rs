@@ -12,7 +12,7 @@ use wire::Note;
 /// HAProxy's replies are a few kilobytes long.
 const MAX_REPLY_BYTES: usize = 4 << 20;
 /// The state of a server that takes connections while its health check is disabled.
-pub(crate) const UNCHECKED: &str = "no check";
+pub(crate) const STATE_NO_CHECK: &str = "no check";
 
 pub(super) fn probe_alive(socket: &Path) -> ProbeResult {
     match send_command(socket, "show info") {
@@ -50,7 +50,7 @@ pub(super) fn probe_empty_backends(socket: &Path) -> ProbeResult {
     let table = send_command(socket, "show stat").unwrap_or_default();
     let backends = table.lines().filter_map(|line| Some(line.split_once(",BACKEND,")?.0));
     let empty: Vec<_> = backends.filter(|backend| !has_server(&servers(backend, &table))).collect();
-    ProbeResult::passed().with_reading(wire::EMPTY, empty.join(" "))
+    ProbeResult::passed().with_reading(wire::EMPTY_BACKENDS, empty.join(" "))
 }
 
 /// Whether a backend has a usable server. A drained server still serves through its backup entry, but that entry has no
@@ -105,7 +105,7 @@ pub(crate) struct Server<'t> {
 
 impl Server<'_> {
     fn is_up(&self) -> bool {
-        self.state.starts_with("UP") || self.state == UNCHECKED
+        self.state.starts_with("UP") || self.state == STATE_NO_CHECK
     }
 }
 

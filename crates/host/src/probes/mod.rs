@@ -3,10 +3,10 @@
 //! Each probe is a function in a `host-*` crate that returns a [`ProbeResult`]. [`ProbeScheduler`] runs and times them
 //! and enforces their deadline, so no probe can delay a report.
 
-mod director;
 mod external_port;
 pub(crate) mod haproxy;
 mod import;
+mod ipvs;
 mod pause;
 mod reachability;
 
@@ -14,8 +14,8 @@ use host_backup::probe;
 use host_database::mariadb::{connections, external_probe, schemas};
 use host_database::{galera, mariadb, maxscale, replication};
 use host_storage::glusterfs;
-use host_system::probes::{address, clock, command_output, expiry, names, unit};
-use net::probes::{NETWORK, ProbeResult, ProbeScheduler, Prober};
+use host_system::probes::{address, clock, command_output, expiry, hosts_file, unit};
+use net::probes::{NETWORK_PROBER, ProbeResult, ProbeScheduler, Prober};
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
 /// Runs every kind of probe on this host.
@@ -41,14 +41,14 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Arbitrator { unit, agents } => galera::probe_arbitrator(unit, agents),
         ProbeKind::Replication => replication::probe_member(),
         ProbeKind::FailoverPause => pause::probe(),
-        ProbeKind::Mariadb => mariadb::writable(),
+        ProbeKind::Mariadb => mariadb::probe_writable(),
         ProbeKind::Http { .. }
         | ProbeKind::Listens { .. }
         | ProbeKind::Nfs { .. }
         | ProbeKind::Balancer { .. }
         | ProbeKind::Doors { .. }
         | ProbeKind::Agent { .. }
-        | ProbeKind::SqlGreeting { .. } => (NETWORK.perform)(kind),
+        | ProbeKind::SqlGreeting { .. } => (NETWORK_PROBER.perform)(kind),
         ProbeKind::Expected { address, seen, notes, ours } => {
             external_port::probe_port(*address, seen, *notes, || perform(ours).ok || external_port::is_gateway(ours))
         }
@@ -74,15 +74,15 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Connections => connections::probe_usage(),
         ProbeKind::Schemas { names } => schemas::probe_existence(names),
         ProbeKind::TimeZone => mariadb::time_zone::probe(),
-        ProbeKind::CutOffLoads => host_backup::loads_cut_off(),
+        ProbeKind::CutOffLoads => host_backup::probe_interrupted_loads(),
         ProbeKind::Import => import::unfinished(),
-        ProbeKind::Names { addresses } => names::probe_hosts_file(addresses),
-        ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::passed(),
+        ProbeKind::Names { addresses } => hosts_file::probe_hosts_file(addresses),
+        ProbeKind::NameListed { name } if hosts_file::is_listed(&name.to_ascii_lowercase()) => ProbeResult::passed(),
         ProbeKind::NameListed { name } => ProbeResult::failed(Note::new("names-missing").with("names", name)),
         ProbeKind::Holds { address } => address::probe_address(*address),
         ProbeKind::Has { address } if address::has_address(*address) => ProbeResult::passed(),
         ProbeKind::Has { address } => ProbeResult::failed(Note::new("address-missing").with("address", address)),
-        ProbeKind::Director { services } => director::probe_real_servers(services),
+        ProbeKind::Director { services } => ipvs::probe_real_servers(services),
         ProbeKind::Expiry { certificate } => expiry::probe_certificate(certificate),
         ProbeKind::Certificates { directories } => expiry::probe_earliest(directories),
         ProbeKind::Service { name, notes } => host_service::probe(name, *notes),
@@ -109,7 +109,7 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::FailoverPause => pause::timed_out(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         ProbeKind::Service { name, .. } => host_service::timed_out(name),
-        _ => (NETWORK.timed_out)(kind),
+        _ => (NETWORK_PROBER.timed_out)(kind),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
-use wire::reach::{Degradation, ReachReport};
+use wire::reachability::{Degradation, ReachReport};
 use wire::{Note, reading};
 
 /// Passes unless the agent reports that this host leaves one of these virtual IP elections to another host. Missing
@@ -20,14 +20,14 @@ pub(super) fn probe(
     let leads: Vec<_> = report.leads.iter().cloned().collect();
     let failure = |election: &String| {
         let outdated =
-            report.outdated.get(election).map(|generation| wire::reach::outdated_note(election, *generation));
+            report.outdated.get(election).map(|generation| wire::reachability::outdated_note(election, *generation));
         outdated.or_else(|| {
             let (other, maintenance) = (report.yields.get(election)?, report.maintenance.has(&report.host));
             let has_closed_port = |ports: &Vec<_>| {
                 net::probe_ports(&ports.iter().copied().collect(), PROBE_TIMEOUT).values().any(|open| !open)
             };
             (maintenance || !peer_addresses.get(election).is_some_and(has_closed_port))
-                .then(|| wire::reach::yield_note(election, other, maintenance, report.handicaps.get(election)))
+                .then(|| wire::reachability::yield_note(election, other, maintenance, report.handicaps.get(election)))
         })
     };
     // A stalling unit is only a warning here: no other candidate is eligible, so the host keeps serving.

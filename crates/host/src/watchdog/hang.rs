@@ -14,7 +14,7 @@ const IDLE_ROUNDS: u32 = 4;
 /// Rounds without progress after which workers count as hung.
 const BLOCKED_ROUNDS: u32 = 12;
 /// Replaces `BLOCKED_ROUNDS` in uninterruptible sleep, which a slow disk can cause.
-const DISK_ROUNDS: u32 = 60;
+const DISK_SLEEP_ROUNDS: u32 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Thread {
@@ -61,7 +61,7 @@ impl HangDetector {
         let blocked = !workers.is_empty()
             && workers.iter().all(|thread| stalled(thread))
             && (self.stalled_rounds != IDLE_ROUNDS || wake());
-        let limit = if workers.iter().any(|thread| thread.state == 'D') { DISK_ROUNDS } else { BLOCKED_ROUNDS };
+        let limit = if workers.iter().any(|thread| thread.state == 'D') { DISK_SLEEP_ROUNDS } else { BLOCKED_ROUNDS };
         self.stopped_rounds = if stopped { self.stopped_rounds.saturating_add(1) } else { 0 };
         self.stalled_rounds = if blocked { self.stalled_rounds.saturating_add(1) } else { 0 };
         self.previous = threads;
@@ -90,7 +90,7 @@ mod tests {
         assert_eq!(detection_round('T', 'S', 1, true), Some(STOPPED_ROUNDS));
         assert_eq!(detection_round('S', 'T', u32::MAX, false), Some(STOPPED_ROUNDS));
         assert_eq!(detection_round('S', 'S', u32::MAX, true), Some(BLOCKED_ROUNDS));
-        assert_eq!(detection_round('S', 'D', u32::MAX, true), Some(DISK_ROUNDS));
+        assert_eq!(detection_round('S', 'D', u32::MAX, true), Some(DISK_SLEEP_ROUNDS));
     }
 
     #[test]

@@ -110,7 +110,7 @@ impl Watchdog {
         if config.virtual_ips.is_empty() {
             return Ok(());
         }
-        let all = addresses::list().map_err(|error| Error::Damaged(format!("cannot list IP addresses: {error}")))?;
+        let all = addresses::list().map_err(|error| Error::Other(format!("cannot list IP addresses: {error}")))?;
         let locate = |own: &IpAddr| Some((*own, all.iter().find(|it| it.address == *own)?.interface.clone()));
         let interfaces = config.service_addresses.values().chain([&config.address]).filter_map(locate).collect();
         let settled = std::mem::replace(&mut self.interfaces, interfaces) == self.interfaces;
@@ -153,7 +153,7 @@ impl Watchdog {
                 self.copies.insert(copy, rounds);
             } else {
                 tracing::warn!(address = %copy.address, interface = %copy.interface, "removing a stray virtual IP");
-                copy.remove().map_err(|error| Error::Damaged(format!("cannot remove {}: {error}", copy.address)))?;
+                copy.remove().map_err(|error| Error::Other(format!("cannot remove {}: {error}", copy.address)))?;
             }
         }
         Ok(())

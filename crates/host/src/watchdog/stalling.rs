@@ -6,7 +6,7 @@ use std::time::Duration;
 use host_system::stalls::{self, StallDetector};
 use host_system::{Error, clock, history, json_file};
 use wire::Note;
-use wire::watchdog::{STALLING, Stalling};
+use wire::watchdog::{STALLING_FILE, Stalling};
 
 /// Longer than a watchdog round that waits for an unresponsive keepalived.
 const REPORT_LIFETIME: Duration = Duration::from_secs(10);
@@ -30,6 +30,6 @@ impl StallingUnits {
         if std::mem::replace(&mut self.reported, units.clone()).is_empty() && units.is_empty() {
             return Ok(());
         }
-        json_file::publish(STALLING, &Stalling { units, until: now + REPORT_LIFETIME })
+        json_file::publish(STALLING_FILE, &Stalling { units, until: now + REPORT_LIFETIME })
     }
 }

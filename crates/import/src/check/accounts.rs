@@ -10,7 +10,7 @@ use wire::database::import::{Account, Catalog, Options, Schema};
 use super::context::{Context, abbreviate};
 use super::grants::{ALL, AccountId, Grants, account_sql, schema_pattern};
 use super::logins::{self, LOCAL_HOSTS};
-use super::privileges::{GLOBAL, Privileges};
+use super::privileges::{GLOBAL_SCOPE, Privileges};
 use crate::PlannedAccount;
 use crate::lexer::quote;
 
@@ -68,7 +68,7 @@ pub(super) fn convert(
         } else if exists {
             context.warn(Note::new("import-check-account-exists"), &subject);
             let mut privileges = source.privileges(id, &account.default_roles);
-            privileges.kept.remove(GLOBAL);
+            privileges.kept.remove(GLOBAL_SCOPE);
             privileges.statements(&account_sql(&name.0, &name.1))
         } else {
             let grantee = account_sql(&name.0, &name.1);

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use wire::Note;
 
+use super::column_behaviour;
 use super::context::Context;
-use super::differences;
 use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
@@ -48,7 +48,7 @@ pub(super) fn convert(
         is_binary_json: statement.is(kind, "json") && context.is_from_mysql(),
     };
 
-    differences::check_column(context, statement, definition.clone(), &subject);
+    column_behaviour::check_column(context, statement, definition.clone(), &subject);
     if statement.is(kind, "vector") && context.is_from_mysql() {
         context.refuse(Note::new("import-check-vector"), &subject);
     }

@@ -17,26 +17,26 @@ const EQUIVALENTS: [(&str, &[&str]); 3] = [
 ];
 const NEW_IN_MYSQL_8: [&str; 7] =
     ["bin_to_uuid", "is_uuid", "regexp_instr", "regexp_like", "regexp_replace", "regexp_substr", "uuid_to_bin"];
-const NEVER: (u32, u32) = (u32::MAX, 0);
+const NO_RELEASE: (u32, u32) = (u32::MAX, 0);
 /// Functions and operators, with the first release of MariaDB that has them.
 const MISSING_FUNCTIONS: [(&str, (u32, u32)); 17] = [
-    ("any_value (", NEVER),
-    ("bin_to_uuid (", NEVER),
-    ("grouping (", NEVER),
-    ("is_uuid (", NEVER),
+    ("any_value (", NO_RELEASE),
+    ("bin_to_uuid (", NO_RELEASE),
+    ("grouping (", NO_RELEASE),
+    ("is_uuid (", NO_RELEASE),
     ("json_overlaps (", (10, 9)),
     ("json_pretty (", (10, 11)),
     ("json_schema_valid (", (11, 1)),
-    ("json_storage_size (", NEVER),
-    ("lateral (", NEVER),
-    ("member of (", NEVER),
-    ("regexp_like (", NEVER),
-    ("st_latitude (", NEVER),
-    ("st_longitude (", NEVER),
-    ("string_to_vector (", NEVER),
-    ("uuid_to_bin (", NEVER),
-    ("vector_dim (", NEVER),
-    ("vector_to_string (", NEVER),
+    ("json_storage_size (", NO_RELEASE),
+    ("lateral (", NO_RELEASE),
+    ("member of (", NO_RELEASE),
+    ("regexp_like (", NO_RELEASE),
+    ("st_latitude (", NO_RELEASE),
+    ("st_longitude (", NO_RELEASE),
+    ("string_to_vector (", NO_RELEASE),
+    ("uuid_to_bin (", NO_RELEASE),
+    ("vector_dim (", NO_RELEASE),
+    ("vector_to_string (", NO_RELEASE),
 ];
 
 /// Rewrites or reports each MySQL-only expression. In a stored program (`is_program`), a missing function causes only a

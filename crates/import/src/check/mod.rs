@@ -2,13 +2,13 @@
 
 mod access;
 mod accounts;
+mod binlog_replication;
 mod collations;
+mod column_behaviour;
 mod columns;
-mod computed_text;
 mod context;
-mod differences;
+mod expression_collations;
 mod expressions;
-mod following;
 mod grants;
 mod introducers;
 mod literals;
@@ -25,9 +25,9 @@ mod tests;
 use std::collections::BTreeSet;
 
 pub use access::missing_privileges;
+pub use binlog_replication::{connected_tables, downtime_seconds};
 use context::Context;
 pub use context::{NAMED_TIME_ZONES, TargetFacts, UTC_OFFSETS};
-pub use following::{connected_tables, downtime_seconds};
 pub use grants::without_credentials;
 pub use literals::restore_literals;
 pub use logins::login_warnings;
@@ -68,7 +68,7 @@ pub fn plan(catalog: &Catalog, target: &TargetFacts, options: &Options) -> Plan 
     plan.check.bytes = plan.tables().map(|(_, table)| table.data_bytes).sum();
     schemas::check_parents(&mut context, &plan);
     if catalog.server.is_live {
-        following::decide(&mut context, &mut plan, options, unfollowable);
+        binlog_replication::decide(&mut context, &mut plan, options, unfollowable);
     }
     plan.refused = context.refused_names();
     plan.check.findings = context.into_findings();

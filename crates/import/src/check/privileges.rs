@@ -8,12 +8,13 @@ use wire::database::import::{Catalog, ObjectKind, Schema};
 use super::grants::{ALL, Grants, ObjectGrant, schema_pattern};
 use crate::lexer::quote;
 
-pub(super) const GLOBAL: &str = "*.*";
+pub(super) const GLOBAL_SCOPE: &str = "*.*";
 /// `ALL PRIVILEGES` on a schema, in every supported server.
 const SCHEMA_PRIVILEGES: &str = "SELECT,INSERT,UPDATE,DELETE,CREATE,DROP,REFERENCES,INDEX,ALTER,CREATE VIEW,SHOW VIEW,\
     TRIGGER,CREATE TEMPORARY TABLES,LOCK TABLES,EXECUTE,CREATE ROUTINE,ALTER ROUTINE,EVENT";
 /// Global privileges that neither change anything nor read rows.
-const MONITORING: [&str; 5] = ["PROCESS", "SHOW DATABASES", "REPLICATION CLIENT", "BINLOG MONITOR", "SLAVE MONITOR"];
+const MONITORING_PRIVILEGES: [&str; 5] =
+    ["PROCESS", "SHOW DATABASES", "REPLICATION CLIENT", "BINLOG MONITOR", "SLAVE MONITOR"];
 
 #[derive(Debug, Default)]
 pub(super) struct Privileges {
@@ -36,11 +37,14 @@ impl Privileges {
     pub fn add(&mut self, catalog: &Catalog, grants: &Grants) {
         for privilege in &grants.global {
             if privilege == ALL {
-                self.kept.entry(GLOBAL.to_owned()).or_default().extend(MONITORING[..3].iter().map(|&it| it.to_owned()));
+                self.kept
+                    .entry(GLOBAL_SCOPE.to_owned())
+                    .or_default()
+                    .extend(MONITORING_PRIVILEGES[..3].iter().map(|&it| it.to_owned()));
                 self.dropped.insert("SUPER".to_owned());
             }
-            if MONITORING.contains(&privilege.as_str()) {
-                self.keep(GLOBAL, privilege);
+            if MONITORING_PRIVILEGES.contains(&privilege.as_str()) {
+                self.keep(GLOBAL_SCOPE, privilege);
             } else if is_schema_privilege(privilege) {
                 self.is_narrowed = true;
             } else {

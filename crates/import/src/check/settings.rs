@@ -20,7 +20,7 @@ const OTHER_VARIABLES: &str = "activate_all_roles_on_login binlog_expire_logs_se
     max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation wsrep_cluster_address wsrep_on";
 /// The MySQL modes that are dropped. MariaDB lacks `TIME_TRUNCATE_FRACTIONAL`, rejects more queries than MySQL under
 /// `ONLY_FULL_GROUP_BY`, and changes its parser under `ORACLE`.
-const MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
+const DROPPED_MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
 const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
 
 /// The global variables that the check reads from both servers.
@@ -68,7 +68,7 @@ pub(super) fn check_server(context: &mut Context<'_>) -> bool {
 /// Splits `sql_mode` into the modes that are kept and those that are dropped.
 pub(super) fn split_sql_mode<'m>(context: &Context<'_>, modes: &'m str) -> (Vec<&'m str>, Vec<&'m str>) {
     let modes = modes.split(',').filter(|mode| !mode.is_empty() && !mode.starts_with("NOT_USED"));
-    modes.partition(|mode| !(context.is_from_mysql() && MYSQL_MODES.contains(mode)))
+    modes.partition(|mode| !(context.is_from_mysql() && DROPPED_MYSQL_MODES.contains(mode)))
 }
 
 pub(super) fn compare(context: &mut Context<'_>) {

@@ -10,9 +10,10 @@ use super::accounts::SUBSTITUTE_DEFINER;
 use super::context::{Context, NAMED_TIME_ZONES};
 use super::grants::{AccountId, account_sql};
 use super::statement::Statement;
-use super::{collations, computed_text, expressions, settings};
+use super::{collations, expression_collations, expressions, settings};
 
-const KINDS: [&str; 7] = ["SQL SECURITY", "VIEW", "AGGREGATE", "FUNCTION", "PROCEDURE", "TRIGGER", "EVENT"];
+const KEYWORDS_AFTER_DEFINER: [&str; 7] =
+    ["SQL SECURITY", "VIEW", "AGGREGATE", "FUNCTION", "PROCEDURE", "TRIGGER", "EVENT"];
 
 fn parse(object: &Object) -> Statement<'_> {
     Statement::new(&object.create, object.sql_mode.as_deref().unwrap_or_default())
@@ -20,7 +21,8 @@ fn parse(object: &Object) -> Statement<'_> {
 
 /// The tokens of the `DEFINER` clause, or the empty range where it belongs.
 fn definer_clause(statement: &Statement<'_>) -> Range<usize> {
-    let is_kind = |index: usize| statement.is_any(index, &KINDS) && !statement.is_any(index - 1, &["=", "@"]);
+    let is_kind =
+        |index: usize| statement.is_any(index, &KEYWORDS_AFTER_DEFINER) && !statement.is_any(index - 1, &["=", "@"]);
     let end = statement.all().skip(1).find(|&index| is_kind(index)).unwrap_or(1);
     statement.find(0..end, "DEFINER =").unwrap_or(end)..end
 }
@@ -58,7 +60,7 @@ pub(super) fn convert(
     }
     collations::rewrite(context, &mut statement, &subject, false);
     expressions::rewrite(context, &mut statement, &subject, object.kind != ObjectKind::View);
-    let collation_connection = computed_text::rewrite(context, &mut statement, object, &subject);
+    let collation_connection = expression_collations::rewrite(context, &mut statement, object, &subject);
     if object.kind == ObjectKind::Event {
         convert_event(context, &mut statement, object, &subject);
     }

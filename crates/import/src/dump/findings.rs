@@ -32,7 +32,7 @@ impl SuspectTables {
         }
         if let Some((name, wider)) = settings.lossy_charset()
             && !self.converted.contains(id)
-            && definition.columns().any(|column| column.content == ValueKind::Text)
+            && definition.columns().any(|column| column.value_kind == ValueKind::Text)
             && definition.mentions_charset(wider)
         {
             self.converted.insert(id.clone());

@@ -8,7 +8,7 @@ use wire::database::import::{Batch, Catalog, Finding, InsertHead, OnDuplicate, S
 use super::contents::{Contents, DumpedSchema, Structure};
 use super::cursor::{Cursor, Name};
 use super::findings::{self, SuspectTables};
-use super::framing::Framing;
+use super::header_trailer::Framing;
 use super::input::{Input, too_large};
 use super::lookalikes::Lookalikes;
 use super::settings::Settings;
@@ -21,7 +21,7 @@ use super::values::{self, Layout};
 use super::{DumpError, Selection, Summary, compression, sequence, unsupported};
 use crate::lexer;
 
-const WINDOW: usize = 1 << 20;
+const INITIAL_BUFFER_BYTES: usize = 1 << 20;
 /// The size limit of a batch, which is one transaction. The server needs far more memory than this to parse it.
 const BATCH_BYTES: usize = 2 << 20;
 const BATCH_ROWS: u64 = 20_000;
@@ -36,7 +36,7 @@ const SYMPTOM_CODES: [&str; 3] = ["import-dump-unsupported", "import-dump-not-li
 /// Reads the uncompressed text to its end, and passes all rows to `sink`. Memory use depends only on the definitions
 /// and on the largest row.
 pub fn read(text: &mut dyn Read, selection: &Selection, sink: &mut dyn FnMut(Batch)) -> Result<Summary, DumpError> {
-    read_with_window(text, selection, sink, WINDOW)
+    read_with_window(text, selection, sink, INITIAL_BUFFER_BYTES)
 }
 
 /// [`read`] with another initial buffer size, which must not affect the result.

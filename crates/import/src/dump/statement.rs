@@ -6,7 +6,7 @@ use wire::Note;
 
 use super::contents::{Contents, DumpedSchema, DumpedTable, Structure};
 use super::cursor::{Cursor, Name};
-use super::framing::Framing;
+use super::header_trailer::Framing;
 use super::sequence::Sequence;
 use super::settings::Settings;
 use super::table::{self, Definition};
@@ -49,7 +49,7 @@ const INDEX_STATEMENTS: [&str; 4] =
     ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLTEXT INDEX", "CREATE SPATIAL INDEX"];
 /// User variables whose statements are ignored. Percona's mysqldump tests for MyRocks, and `mariadb-dump --system`
 /// saves the current role.
-const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
+const DUMP_TOOL_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
 
 /// The state built from the statements read so far.
 pub(super) struct State<'s> {
@@ -72,7 +72,7 @@ impl State<'_> {
         if !rest.is_at("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
             return Err(refusal());
         }
-        if code.is_empty() || rest.is_at_any(&IGNORED_STATEMENTS) || is_probe(rest) {
+        if code.is_empty() || rest.is_at_any(&IGNORED_STATEMENTS) || is_dump_tool_query(rest) {
             return Ok(());
         }
         if rest.is_at_any(&ACCOUNT_STATEMENTS) {
@@ -247,9 +247,9 @@ fn redefinition_error(name: impl ToString) -> Note {
     Note::new("import-dump-redefined").with("name", name)
 }
 
-fn is_probe(statement: Cursor<'_, '_>) -> bool {
+fn is_dump_tool_query(statement: Cursor<'_, '_>) -> bool {
     let is_probed = |pair: &[Token<'_>]| {
-        pair[0].is("@") && PROBED_VARIABLES.iter().any(|variable| pair[1].text.starts_with(variable))
+        pair[0].is("@") && DUMP_TOOL_VARIABLES.iter().any(|variable| pair[1].text.starts_with(variable))
     };
     statement.is_at_any(&["SELECT", "PREPARE", "EXECUTE"]) && statement.0.windows(2).any(is_probed)
 }

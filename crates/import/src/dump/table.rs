@@ -48,7 +48,7 @@ pub(super) struct Column {
     /// In lower case, without arguments.
     pub data_type: String,
     pub role: Role,
-    pub content: ValueKind,
+    pub value_kind: ValueKind,
     pub is_auto_increment: bool,
     pub is_invisible: bool,
 }
@@ -95,8 +95,8 @@ impl Definition {
         if has_binary_charset(rest) {
             let columns = definition.items.iter_mut().filter_map(|(_, column)| column.as_mut());
             columns
-                .filter(|column| column.content == ValueKind::Text)
-                .for_each(|column| column.content = ValueKind::Bytes);
+                .filter(|column| column.value_kind == ValueKind::Text)
+                .for_each(|column| column.value_kind = ValueKind::Bytes);
         }
         (!definition.items.is_empty()).then_some(definition)
     }
@@ -220,8 +220,14 @@ fn parse_item(text: &str) -> Option<(String, Option<Column>)> {
         ValueKind::Other
     };
     let is_auto_increment = rest.has_top_level("AUTO_INCREMENT") || data_type == "serial";
-    let column =
-        Column { name, data_type, role, content, is_auto_increment, is_invisible: rest.has_top_level("INVISIBLE") };
+    let column = Column {
+        name,
+        data_type,
+        role,
+        value_kind: content,
+        is_auto_increment,
+        is_invisible: rest.has_top_level("INVISIBLE"),
+    };
     Some((text.to_owned(), Some(column)))
 }
 

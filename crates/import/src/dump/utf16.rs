@@ -5,7 +5,7 @@ use std::{error, fmt};
 
 use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_16BE, UTF_16LE};
 
-const BUFFER: usize = 64 << 10;
+const BUFFER_BYTES: usize = 64 << 10;
 const SAMPLE_CHARACTERS: usize = 12;
 
 /// Recognizes UTF-16 by its byte order mark, or by the zero bytes of its first characters.
@@ -47,9 +47,9 @@ pub(super) struct Utf16Reader<R> {
 impl<R: Read> Utf16Reader<R> {
     pub fn new(source: R, encoding: &'static Encoding) -> Self {
         Self {
-            source: BufReader::with_capacity(BUFFER, source),
+            source: BufReader::with_capacity(BUFFER_BYTES, source),
             decoder: encoding.new_decoder_with_bom_removal(),
-            text: String::with_capacity(BUFFER),
+            text: String::with_capacity(BUFFER_BYTES),
             consumed: 0,
             has_ended: false,
             is_malformed: false,

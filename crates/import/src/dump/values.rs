@@ -57,7 +57,7 @@ pub(super) fn parse_row(
             index = skip_gap(bytes, index + 1, syntax)?;
         }
         let (start, rest, column) = (out.len(), &bytes[index..], layout.columns.get(row.value_count));
-        let content = column.map_or(ValueKind::Other, |column| column.content);
+        let content = column.map_or(ValueKind::Other, |column| column.value_kind);
         index += if functions::is_call(rest)? {
             functions::parse_call(rest, syntax, content, out)?
         } else {

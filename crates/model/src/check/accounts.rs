@@ -44,7 +44,7 @@ const SERVER_PRIVILEGES: [&str; 7] = [
 /// The schema privileges that may also be granted globally.
 const GLOBAL_READ_PRIVILEGES: [&str; 5] = ["SELECT", "SHOW VIEW", "LOCK TABLES", "EVENT", "TRIGGER"];
 /// The spellings of the `ALL` privilege.
-const ALL: [&str; 2] = ["ALL", "ALL PRIVILEGES"];
+const ALL_PRIVILEGES: [&str; 2] = ["ALL", "ALL PRIVILEGES"];
 /// Administrative privileges, which are reserved for Quorate.
 ///
 /// Source: MariaDB's and MySQL's lists of privileges. SUPER and READ ONLY ADMIN write to a server in spite of
@@ -73,7 +73,7 @@ const MAX_HOST_LEN: usize = 255;
 
 /// The scope of a grant.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Level {
+enum GrantLevel {
     Server,
     Schema,
     Table,
@@ -152,13 +152,13 @@ fn schema_of(on: &str) -> Option<&str> {
 }
 
 /// The scope of a grant; `None` if it is malformed, which is reported.
-fn grant_level(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
+fn grant_level(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<GrantLevel> {
     let is_name = |text: &str| text != "*" && names::is_database_name(text, MAX_SCHEMA_CHARS);
     // A schema name may contain dots, so the last dot separates the table.
     let level = match on.value.rsplit_once('.') {
-        Some(("*", "*")) => return Some(Level::Server),
-        Some((schema, "*")) if is_name(schema) => Level::Schema,
-        Some((schema, table)) if is_name(schema) && is_name(table) => Level::Table,
+        Some(("*", "*")) => return Some(GrantLevel::Server),
+        Some((schema, "*")) if is_name(schema) => GrantLevel::Schema,
+        Some((schema, table)) if is_name(schema) && is_name(table) => GrantLevel::Table,
         _ => {
             found.add(codes::BAD_GRANT_OBJECT.at(on.span).arg("on", &on.value));
             return None;
@@ -176,28 +176,28 @@ fn grant_level(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Opt
 /// Validates a privilege, and returns it in upper case.
 fn check_privilege(
     at: &At<String>,
-    level: Option<Level>,
+    level: Option<GrantLevel>,
     is_system_schema: bool,
     on: &str,
     found: &mut Findings,
 ) -> String {
     let name = at.value.trim().to_ascii_uppercase();
-    let is_all = ALL.contains(&name.as_str());
-    let is_global = level == Some(Level::Server);
+    let is_all = ALL_PRIVILEGES.contains(&name.as_str());
+    let is_global = level == Some(GrantLevel::Server);
     let is_in = |list: &[&str]| list.contains(&name.as_str());
     if is_in(&ADMIN_PRIVILEGES) || (is_all && is_global) {
         found.add(codes::PRIVILEGE_ADMINISTERS.at(at.span).arg("privilege", &name));
     } else if !is_all && !is_in(&TABLE_PRIVILEGES) && !is_in(&SCHEMA_PRIVILEGES) && !is_in(&SERVER_PRIVILEGES) {
-        let all = [&ALL[..1], &TABLE_PRIVILEGES, &SCHEMA_PRIVILEGES, &SERVER_PRIVILEGES].concat();
+        let all = [&ALL_PRIVILEGES[..1], &TABLE_PRIVILEGES, &SCHEMA_PRIVILEGES, &SERVER_PRIVILEGES].concat();
         report_unknown(codes::UNKNOWN_PRIVILEGE, "privilege", at, &all, found);
     } else if is_system_schema && name != "SELECT" {
         let finding = codes::PRIVILEGE_ON_SYSTEM.at(at.span).arg("privilege", &name);
         found.add(finding.arg("on", on));
     } else {
         let is_allowed = match level {
-            Some(Level::Server) => is_in(&SERVER_PRIVILEGES) || is_in(&GLOBAL_READ_PRIVILEGES),
-            Some(Level::Schema) => !is_in(&SERVER_PRIVILEGES),
-            Some(Level::Table) => is_all || is_in(&TABLE_PRIVILEGES),
+            Some(GrantLevel::Server) => is_in(&SERVER_PRIVILEGES) || is_in(&GLOBAL_READ_PRIVILEGES),
+            Some(GrantLevel::Schema) => !is_in(&SERVER_PRIVILEGES),
+            Some(GrantLevel::Table) => is_all || is_in(&TABLE_PRIVILEGES),
             None => true,
         };
         if !is_allowed {

@@ -1,6 +1,6 @@
 //! TLS from the gateways to a service: the name and the CAs by which its certificate is verified.
 
-use super::fields::{is_alphanumeric_or, refuse_keys_without};
+use super::fields::{is_alphanumeric_or, refuse_keys_requiring};
 use super::{Findings, names};
 use crate::service::{BackendTls, BackendTrust};
 use crate::yaml::At;
@@ -8,8 +8,8 @@ use crate::{codes, raw};
 
 /// Limited because the CAs are part of the health check's settings, which the agent reads twice a second.
 const MAX_CA_BYTES: usize = 64 << 10;
-const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
-const END: &str = "-----END CERTIFICATE-----";
+const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
+const PEM_END: &str = "-----END CERTIFICATE-----";
 
 /// Validates `backendTls`. The server name defaults to the first plain DNS name in the route's `hosts`.
 pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Findings) -> BackendTls {
@@ -28,7 +28,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
     }
     let trust = match &raw.ca {
         _ if !verify => {
-            refuse_keys_without("verify: true", [("ca", raw.ca.as_ref().map(|at| at.span))], found);
+            refuse_keys_requiring("verify: true", [("ca", raw.ca.as_ref().map(|at| at.span))], found);
             BackendTrust::Any
         }
         Some(ca) => BackendTrust::Ca(certificates(&ca.value).unwrap_or_else(|| {
@@ -46,7 +46,7 @@ pub(super) fn certificates(text: &str) -> Option<String> {
     let (mut pem, mut inside) = (String::new(), false);
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         match (line, inside) {
-            (BEGIN, false) | (END, true) => inside = !inside,
+            (PEM_BEGIN, false) | (PEM_END, true) => inside = !inside,
             (_, true) if is_alphanumeric_or(line, "+/=") => {}
             (_, false) if !line.contains("-----") => continue,
             _ => return None,

@@ -17,11 +17,11 @@ const DEFAULT_BINLOG_MINUTES: u32 = 5;
 const DEFAULT_REGION: &str = "us-east-1";
 /// Directories that would be lost with the data, that Quorate deletes, or that belong to the system.
 const FORBIDDEN_DIRECTORIES: [&str; 10] =
-    [reserved::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
+    [reserved::DATABASE_DATA_DIR, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
 
 /// Additional forbidden directories on a control plane node.
 fn kubernetes_directories() -> impl Iterator<Item = &'static str> {
-    reserved::etcd_directories().chain([reserved::KUBELET_DATA, reserved::CONTAINERD_DATA])
+    reserved::etcd_directories().chain([reserved::KUBELET_DATA_DIR, reserved::CONTAINERD_DATA_DIR])
 }
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Backup> {
@@ -132,7 +132,7 @@ fn directory(
 fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
     let endpoint = raw.endpoint.value.trim_end_matches('/');
     let server = endpoint.strip_prefix("https://").or_else(|| endpoint.strip_prefix("http://"));
-    if !server.is_some_and(is_server) {
+    if !server.is_some_and(is_host_with_optional_port) {
         found.add(codes::BACKUP_ENDPOINT.at(raw.endpoint.span).arg("endpoint", &raw.endpoint.value));
     }
     // The S3 bucket naming rules, without the exceptions for legacy buckets.
@@ -157,7 +157,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
 }
 
 /// Whether the text is a DNS name or an address, with an optional port.
-fn is_server(text: &str) -> bool {
+fn is_host_with_optional_port(text: &str) -> bool {
     let (name, port) = match text.rsplit_once(':') {
         Some((name, port)) if !port.contains(']') => (name, Some(port)),
         _ => (text, None),

@@ -44,7 +44,7 @@ fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {
 }
 
 /// The candidate hosts that could hold the virtual IP but do not serve the console.
-fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
+fn hosts_without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
     let lacks_console = |name: &&str| {
         hosts.iter().any(|host| host.name() == *name && !host.has_any_role(&[Role::Control]) && !host.has_invalid_roles)
     };
@@ -58,7 +58,7 @@ fn default_endpoint<'e>(
     endpoints: &'e [Endpoint],
 ) -> Option<&'e Endpoint> {
     let suitable = endpoints.iter().filter_map(|endpoint| Some((endpoint, candidates(endpoint)?)));
-    let suitable = suitable.filter(|(_, candidates)| without_console(candidates, hosts).is_empty());
+    let suitable = suitable.filter(|(_, candidates)| hosts_without_console(candidates, hosts).is_empty());
     let best = suitable.min_by_key(|(endpoint, candidates)| {
         let name = endpoint.name.as_str();
         (
@@ -86,7 +86,7 @@ fn find_endpoint<'e>(
     }
     // A declared endpoint that is missing here is invalid, which is reported separately.
     let endpoint = endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
-    let finding = match candidates(endpoint).map(|candidates| without_console(candidates, hosts)) {
+    let finding = match candidates(endpoint).map(|candidates| hosts_without_console(candidates, hosts)) {
         Some(others) if others.is_empty() => return Some(endpoint),
         Some(others) => codes::CONSOLE_CANDIDATES.at(name.span).arg("hosts", others.join(", ")),
         None => codes::CONSOLE_NEEDS_VIP.at(name.span),

@@ -97,7 +97,7 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
         "bind-address" if !["0.0.0.0", "::"].contains(&value) && (key == API_SERVER || value != "127.0.0.1") => {
             Some("bind")
         }
-        "service-node-port-range" if covers_host_ports(value) => Some("ports"),
+        "service-node-port-range" if covers_ssh_or_api_port(value) => Some("ports"),
         "node-eviction-rate" | "secondary-node-eviction-rate" if !is_safe_eviction_rate(value) => Some("eviction"),
         "tls-cert-file" | "tls-private-key-file" if key == API_SERVER => Some("certificates"),
         _ => RESERVED_FLAGS.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
@@ -110,7 +110,7 @@ fn is_safe_eviction_rate(value: &str) -> bool {
     value.parse::<f32>().is_ok_and(|rate| rate.to_bits() != 1.0_f32.to_bits())
 }
 
-fn covers_host_ports(range: &str) -> bool {
+fn covers_ssh_or_api_port(range: &str) -> bool {
     let bounds = range.split_once('-').and_then(|(low, high)| low.parse::<u16>().ok().zip(high.parse::<u16>().ok()));
     bounds.is_some_and(|(low, high)| [SSH_PORT, Kubernetes::PORT].iter().any(|port| (low..=high).contains(port)))
 }

@@ -39,7 +39,7 @@ pub(super) fn check(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &m
         backup::check(&b.value, hosts, found)
     });
     let settings = settings::check(raw, found);
-    let time_zone = raw.time_zone.as_ref().map(|at| super::zones::database_zone(at, found));
+    let time_zone = raw.time_zone.as_ref().map(|at| super::time_zones::database_zone(at, found));
     if let Some(at) = raw.time_zone.as_ref().filter(|_| raw.external.is_some()) {
         found.add(codes::SETTINGS_EXTERNAL.at(at.span));
     }

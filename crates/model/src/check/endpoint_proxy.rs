@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use super::fields::{len_i64, refuse_keys_without, report_unknown};
+use super::fields::{len_i64, refuse_keys_requiring, report_unknown};
 use super::hosts::CheckedHost;
 use super::{Findings, fields, paths};
 use crate::load_balancing::{Lvs, Scheduler, Tls};
@@ -57,8 +57,8 @@ pub(super) fn tls_files(
     if let (Some(certificate), Some(key)) = (certificate, key) {
         return Some((paths::local_path(certificate, found), paths::local_path(key, found)));
     }
-    refuse_keys_without("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
-    refuse_keys_without("certificateFile", [("keyFile", key.map(|at| at.span))], found);
+    refuse_keys_requiring("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
+    refuse_keys_requiring("certificateFile", [("keyFile", key.map(|at| at.span))], found);
     None
 }
 
@@ -69,7 +69,7 @@ pub(super) fn lvs(
     found: &mut Findings,
 ) -> Option<Lvs> {
     if through != Some(BalancerKind::Lvs) {
-        refuse_keys_without("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
+        refuse_keys_requiring("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
         return None;
     }
     let Some(raw) = raw.lvs.as_ref().map(|at| &at.value) else { return Some(Lvs::default()) };
@@ -84,7 +84,7 @@ pub(super) fn lvs(
     let weights = raw.weights.iter().filter_map(weight).collect();
     let quorum = [("quorum", raw.quorum.as_ref().map(|at| at.span))];
     if raw.sorry_server.is_none() {
-        refuse_keys_without("sorryServer", quorum, found);
+        refuse_keys_requiring("sorryServer", quorum, found);
     } else if let Some(at) = raw.quorum.as_ref().filter(|_| !raw.weights.is_empty()) {
         // keepalived would count weights, not gateways.
         found.add(codes::ONE_OF.at(at.span).arg("key", "lvs").arg("keys", "quorum, weights"));

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::Findings;
-use super::fields::refuse_keys_without;
+use super::fields::refuse_keys_requiring;
 use super::hosts::CheckedHost;
 use super::services::check_host_list;
 use super::singleton::SingletonChecker;
@@ -33,7 +33,7 @@ pub(super) fn check(
 ) -> Option<Service> {
     let (raw, span, hosts) = (&at.value, Span { len: 0, ..at.span }, singletons.context.hosts);
     let Some(storage @ Storage::Glusterfs(_)) = singletons.storage else {
-        refuse_keys_without("glusterfs", [("export", Some(span))], found);
+        refuse_keys_requiring("glusterfs", [("export", Some(span))], found);
         return None;
     };
     if let Some(other) = singletons.context.spec.services.iter().find(|service| service.name.value == SERVICE_NAME) {

@@ -6,7 +6,7 @@ use crate::yaml::At;
 use crate::{codes, suggest};
 
 /// Refuses each of these keys that is present, because it requires the key `needed`.
-pub(super) fn refuse_keys_without(
+pub(super) fn refuse_keys_requiring(
     needed: &str,
     keys: impl IntoIterator<Item = (&'static str, Option<Span>)>,
     found: &mut Findings,

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use super::fields::report_unknown;
 use super::networks::{self, CheckedNetwork};
-use super::{Findings, availability, domains, names, node_labels, ssh};
+use super::{Findings, availability, failure_domains, names, node_labels, ssh};
 use crate::availability::Availability;
 use crate::problem::Span;
 use crate::types::{Host, HostName, LookalikeDomain, Role, Ssh};
@@ -69,7 +69,7 @@ impl CheckedHost<'_> {
 /// The hosts, and the failure domains whose spelling was normalised.
 pub(super) fn finish(hosts: Vec<CheckedHost<'_>>) -> (Vec<Host>, Vec<LookalikeDomain>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
-    let (domains, respelled) = domains::normalize(&raw);
+    let (domains, respelled) = failure_domains::normalize(&raw);
     let names = raw.iter().map(|host| host.name.value.as_str()).collect();
     (hosts.into_iter().zip(domains).filter_map(|(host, domains)| host.finish(domains, &names)).collect(), respelled)
 }
@@ -122,7 +122,7 @@ fn host<'a>(
         networks::require_in_network(raw, (address, raw.address.span), networks, found);
     }
     let (roles, roles_unclear) = roles(raw, found);
-    domains::check(raw, found);
+    failure_domains::check(raw, found);
     if let Some(former) = &raw.replaces {
         names::check_label("host", former, found);
     }

@@ -52,7 +52,7 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         values: raw.values.as_ref().map(|written| yaml_1_1_map("values", written)).unwrap_or_default(),
         values_files: raw.values_files.iter().flatten().filter_map(|at| local_path("valuesFiles", at, found)).collect(),
         patches: patches.collect(),
-        timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
+        timeout_s: timeout_s.unwrap_or(Install::DEFAULT_TIMEOUT_S),
         inputs: None,
     }
 }

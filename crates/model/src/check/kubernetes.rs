@@ -144,7 +144,7 @@ fn parse_settings(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut F
     let range = |sizes: std::ops::RangeInclusive<u8>| {
         move |text: &str| {
             text.parse::<Ipv4Net>()
-                .is_ok_and(|net| net == net.trunc() && is_usable(net) && sizes.contains(&net.prefix_len()))
+                .is_ok_and(|net| net == net.trunc() && is_usable_network(net) && sizes.contains(&net.prefix_len()))
         }
     };
     let plugin = read("networkPlugin", raw.network_plugin.as_ref(), &|text| {
@@ -189,7 +189,7 @@ fn parse_settings(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut F
         programs,
         upstream: super::node_sources::upstream(raw.upstream.as_ref(), etcd.as_deref() == Some("shared"), found),
         registries: super::node_sources::registries(raw.registries.as_ref().map_or(&[], |at| &at.value), found),
-        image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
+        image_repository: image_repository.unwrap_or_else(|| Kubernetes::DEFAULT_IMAGE_REPOSITORY.to_owned()),
         plugin: match plugin.as_deref() {
             None | Some("bridge") => NetworkPlugin::Bridge,
             Some("none") => NetworkPlugin::None,
@@ -209,7 +209,7 @@ fn manifest(at: &At<String>, found: &mut Findings) -> Manifest {
     Manifest { path: paths::local_path(at, found), contents: None }
 }
 
-fn is_usable(net: Ipv4Net) -> bool {
+fn is_usable_network(net: Ipv4Net) -> bool {
     !matches!(net.network().octets(), [0 | 127 | 224.., ..] | [169, 254, ..])
 }
 

@@ -7,14 +7,15 @@ mod accounts;
 mod availability;
 mod backend_tls;
 mod backup;
+mod bootstrap;
 mod compose;
 mod console;
 mod control_plane;
 mod database;
-mod domains;
 mod endpoint_proxy;
 mod endpoints;
 mod export;
+mod failure_domains;
 mod fields;
 mod files;
 mod files_backup;
@@ -33,7 +34,6 @@ mod owners;
 mod paths;
 mod platform;
 mod quorum;
-mod registry;
 mod routes;
 mod run;
 mod service_addresses;
@@ -45,9 +45,9 @@ mod ssh;
 mod storage;
 mod suspicious;
 mod time;
+mod time_zones;
 mod urls;
 mod vips;
-mod zones;
 
 pub use names::is_database_name;
 
@@ -175,7 +175,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
     let console = spec.console.as_ref().map(|raw| console::check(raw, spec, &hosts, &endpoints, &mut found));
-    let mut bootstrap = spec.bootstrap.as_ref().map(|at| registry::check(at, spec, (&hosts, &endpoints), &mut found));
+    let mut bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
     let written = spec.database.as_ref().map(|at| &at.value);
     let context = kubernetes::Context {
         networks: &networks,

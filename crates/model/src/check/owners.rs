@@ -84,7 +84,7 @@ pub(super) fn has_kubernetes(spec: &raw::Spec) -> bool {
 }
 
 /// The VRID that Cloudpods' installer gives its own keepalived: the digits of the address as one number, modulo 255.
-pub(super) fn installers_vrid(raw: &raw::Endpoint, spec: &raw::Spec) -> Option<u8> {
+pub(super) fn cloudpods_vrid(raw: &raw::Endpoint, spec: &raw::Spec) -> Option<u8> {
     raw.by
         .as_ref()
         .filter(|by| by.value == Owner::Platform.as_str() && platform_kind(spec) == Some(PlatformKind::Cloudpods))?;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fields::{check_format, is_alphanumeric_or, refuse_keys_without, report_unknown};
+use super::fields::{check_format, is_alphanumeric_or, refuse_keys_requiring, report_unknown};
 use super::service_context::ServiceContext;
 use super::{Findings, backend_tls, endpoint_proxy, fields, names};
 use crate::problem::Span;
@@ -47,12 +47,16 @@ impl<'a> RouteTable<'a> {
                 ("path", raw.path.as_ref().map(|at| at.span)),
                 ("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span)),
             ];
-            refuse_keys_without("protocol: http", keys, found);
+            refuse_keys_requiring("protocol: http", keys, found);
         }
         let grpc = protocol == Protocol::Grpc;
         if grpc {
             // A stream declares no length.
-            refuse_keys_without("protocol: http", [("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span))], found);
+            refuse_keys_requiring(
+                "protocol: http",
+                [("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span))],
+                found,
+            );
         }
         let name = |at: &At<String>| {
             let name = at.value.to_ascii_lowercase();

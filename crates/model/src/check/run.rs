@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::fields::{check_format, is_alphanumeric_or, refuse_keys_without};
+use super::fields::{check_format, is_alphanumeric_or, refuse_keys_requiring};
 use super::paths::is_safe_path;
 use super::service_context::ServiceContext;
 use super::{Findings, fields, files, names, ssh};
@@ -50,7 +50,7 @@ pub(super) fn check(
     if let Some(at) = raw.uid.as_ref().filter(|_| raw.user.is_some()) {
         found.add(codes::ONE_OF.at(at.span).arg("key", "run").arg("keys", "user, uid"));
     } else if raw.command.is_none() {
-        refuse_keys_without("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
+        refuse_keys_requiring("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
     }
     let entrypoint = raw.entrypoint.as_ref().map(|at| {
         let program = at.value.list().first().map_or("", |arg| arg.value.as_str());
@@ -134,7 +134,7 @@ fn program(at: &At<raw::Run>, scope: &TemplateScope, found: &mut Findings) -> Op
         let scalars = [("archive", &raw.archive), ("runtime", &raw.runtime)]
             .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
         let volumes = [("volumes", raw.volumes.as_ref().map(|at| at.span))];
-        refuse_keys_without("image", lists.into_iter().chain(scalars).chain(volumes), found);
+        refuse_keys_requiring("image", lists.into_iter().chain(scalars).chain(volumes), found);
     }
     match (&raw.image, &raw.unit, &raw.command) {
         (Some(image), None, None) => Some(container(image, raw, scope, found)),

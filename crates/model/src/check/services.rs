@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::fields::{check_format, is_alphanumeric_or, len_i64, refuse_keys_without, report_unknown};
+use super::fields::{check_format, is_alphanumeric_or, len_i64, refuse_keys_requiring, report_unknown};
 use super::hosts::{self, CheckedHost};
 use super::service_context::ServiceContext;
 use super::{Findings, compose, names, routes, run, ssh};
@@ -36,9 +36,9 @@ fn service(
         ("publish", raw.publish.first().map(|at| at.span)),
     ];
     if raw.external.is_some() {
-        refuse_keys_without("hosts", keys, found);
+        refuse_keys_requiring("hosts", keys, found);
     } else {
-        refuse_keys_without("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
+        refuse_keys_requiring("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
     }
     let account = raw.account.as_ref().and_then(|At { value: account, .. }| {
         Some(ServiceAccount {
@@ -138,7 +138,7 @@ fn placement(
 ) -> Option<ServicePlacement> {
     let problem = |code: Code, span| code.at(span).arg("service", &raw.name.value);
     if raw.role.is_none() {
-        refuse_keys_without("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
+        refuse_keys_requiring("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
     }
     let (chosen, span) = match (&raw.hosts, &raw.role, &raw.external) {
         (Some(list), None, None) => (check_host_list(&raw.name.value, &list.value, hosts, known, found), list.span),

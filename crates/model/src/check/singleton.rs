@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-use super::fields::refuse_keys_without;
+use super::fields::refuse_keys_requiring;
 use super::networks::{self, CheckedNetwork};
 use super::service_context::ServiceContext;
 use super::{Findings, service_addresses, vips};
@@ -42,7 +42,7 @@ impl<'a> SingletonChecker<'a> {
             let Some(raw) = declared.get(&service.name) else { continue };
             match raw.run.as_ref().and_then(|run| run.value.once.as_ref()).filter(|at| at.value) {
                 Some(once) => self.check(service, once.span, raw.vip.as_ref(), found),
-                None => refuse_keys_without("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
+                None => refuse_keys_requiring("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
             }
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::fields::{check_format, len_i64, refuse_keys_without};
+use super::fields::{check_format, len_i64, refuse_keys_requiring};
 use super::hosts::{self, CheckedHost};
 use super::paths::is_safe_path;
 use super::{Findings, fields, names};
@@ -33,7 +33,7 @@ const RESERVED_DIRS: [&str; 14] = [
     "/sys",
     "/tmp",
     "/usr",
-    reserved::DATABASE_DATA,
+    reserved::DATABASE_DATA_DIR,
     "/var/lib/quorate",
     "/var/tmp",
 ];
@@ -59,7 +59,7 @@ pub(super) fn check(
     if raw.glusterfs.is_none() && raw.nfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none())
     {
         let needed = if raw.external.is_some() { "export" } else { "glusterfs" };
-        refuse_keys_without(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
+        refuse_keys_requiring(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
     }
     let nfs_mounts = |found: &mut Findings| match &raw.mounts {
         Some(at) => mounts(at, None, hosts, found),
@@ -83,9 +83,9 @@ pub(super) fn check(
         found.add(codes::STORAGE_KIND_NONE.at(at.span).arg("empty", empty));
         return None;
     };
-    let members = members(hosts)?;
+    let members = storage_hosts(hosts)?;
     if members.len() != 1 {
-        found.add(relate_members(codes::NFS_COUNT.at(nfs.span), &members));
+        found.add(with_member_spans(codes::NFS_COUNT.at(nfs.span), &members));
     }
     let server = NfsServer {
         host: members.first().map_or("", |host| host.name()).into(),
@@ -119,7 +119,7 @@ fn is_safe_nfs_option(option: &str) -> bool {
 fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let Some(at) = &raw.export else {
         let spans = [raw.version.as_ref().map(|at| at.span), raw.options.as_ref().map(|at| at.span)];
-        refuse_keys_without("export", ["version", "options"].into_iter().zip(spans), found);
+        refuse_keys_requiring("export", ["version", "options"].into_iter().zip(spans), found);
         return None;
     };
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
@@ -144,17 +144,17 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[CheckedHost<'_>], found: &mut Fin
         Some(replicas) => Some(found.number::<usize>("replicas", replicas, 2, MAX_REPLICAS)?),
         None => None,
     };
-    let members = members(hosts)?;
+    let members = storage_hosts(hosts)?;
     let count = members.len();
     if count < 2 {
-        found.add(relate_members(codes::GLUSTERFS_FEW.at(at.span), &members));
+        found.add(with_member_spans(codes::GLUSTERFS_FEW.at(at.span), &members));
         return None;
     }
     // With three replicas, two keep quorum if the third is partitioned. Two replicas have no such majority.
     let replicas = requested.unwrap_or(if count.is_multiple_of(3) { 3 } else { 2 });
     if !count.is_multiple_of(replicas) {
         let span = at.value.replicas.as_ref().map_or(at.span, |r| r.span);
-        found.add(relate_members(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
+        found.add(with_member_spans(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
         return None;
     }
     let raw = &at.value;
@@ -205,7 +205,7 @@ fn check_arbiters(
     found: &mut Findings,
 ) -> Vec<HostName> {
     if replicas != 2 {
-        refuse_keys_without("replicas: 2", [("arbiters", Some(at.span))], found);
+        refuse_keys_requiring("replicas: 2", [("arbiters", Some(at.span))], found);
     } else if !at.value.is_empty() && at.value.len() != pairs {
         found.add(codes::ARBITERS_COUNT.at(at.span).arg("count", len_i64(&at.value)).arg("pairs", pairs));
     }
@@ -307,12 +307,12 @@ pub(super) fn check_dependent_services(
 }
 
 /// The hosts with the role `storage`. `None` if any host has invalid roles.
-fn members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Option<Vec<&'h CheckedHost<'a>>> {
+fn storage_hosts<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Option<Vec<&'h CheckedHost<'a>>> {
     let roles_are_valid = !hosts.iter().any(|h| h.has_invalid_roles);
     roles_are_valid.then(|| hosts.iter().filter(|h| h.roles.contains(&Role::Storage)).collect())
 }
 
-fn relate_members(mut finding: Problem, members: &[&CheckedHost<'_>]) -> Problem {
+fn with_member_spans(mut finding: Problem, members: &[&CheckedHost<'_>]) -> Problem {
     for member in members {
         finding = finding.related(member.raw.roles.span, member.name());
     }

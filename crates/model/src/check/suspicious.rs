@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::fields::is_alphanumeric_or;
 use super::urls::warn_if_loopback;
-use super::{Findings, zones};
+use super::{Findings, time_zones};
 use crate::raw;
 use crate::types::Role;
 use crate::yaml::At;
@@ -102,7 +102,7 @@ fn check_run(service: &str, run: &raw::Run, found: &mut Findings) {
     if run.image.is_some() && texts.windows(2).any(is_runtime_option) {
         found.warn("runtime-option", &[("key", &key("args"))]);
     }
-    if run.command.is_some() && detaches(&texts) {
+    if run.command.is_some() && runs_in_background(&texts) {
         found.warn("background", &[("key", &key("command"))]);
     }
     for (name, at) in &run.variables {
@@ -118,7 +118,7 @@ fn check_run(service: &str, run: &raw::Run, found: &mut Findings) {
     }
     let (zone, variable) = (run.time_zone.as_ref(), run.variables.get("TZ"));
     for (name, at) in [("timeZone", zone), ("env.TZ", variable)] {
-        at.into_iter().for_each(|at| zones::check_service_zone(&at.value, &key(name), found));
+        at.into_iter().for_each(|at| time_zones::check_service_zone(&at.value, &key(name), found));
     }
     if zone.zip(variable).is_some_and(|(zone, variable)| zone.value != variable.value) {
         found.warn("zone-twice", &[("key", &key("timeZone")), ("other", "env.TZ")]);
@@ -203,7 +203,7 @@ fn is_runtime_option(pair: &[&str]) -> bool {
     }
 }
 
-fn detaches(args: &[&str]) -> bool {
+fn runs_in_background(args: &[&str]) -> bool {
     let program = args.first().map_or("", |path| base_name(path));
     let has = |options: &[&str]| args.iter().any(|arg| options.contains(arg));
     match program {

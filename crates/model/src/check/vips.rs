@@ -59,7 +59,7 @@ pub(super) fn check(
         };
         let vrid = match raw.vrid.as_ref() {
             Some(v) => u8::try_from(v.value).ok(),
-            None => owners::installers_vrid(raw, spec).or_else(|| derived_vrid(raw, address, &mut vrids, found)),
+            None => owners::cloudpods_vrid(raw, spec).or_else(|| derived_vrid(raw, address, &mut vrids, found)),
         };
         if let (Some((network, cidr)), Some(vrid)) = (network, vrid) {
             let network = network.raw.name.value.clone();
@@ -266,7 +266,7 @@ fn default_candidates<'h, 'a>(
 fn explicit_vrids(spec: &raw::Spec, found: &mut Findings) -> BTreeSet<u8> {
     let mut first: BTreeMap<u8, (&raw::Endpoint, Span)> = BTreeMap::new();
     for raw in spec.endpoints.iter().filter(|raw| raw.vrid.is_none()) {
-        if let Some((vrid, at)) = owners::installers_vrid(raw, spec).zip(raw.vip.as_ref()) {
+        if let Some((vrid, at)) = owners::cloudpods_vrid(raw, spec).zip(raw.vip.as_ref()) {
             first.insert(vrid, (raw, at.span));
         }
     }

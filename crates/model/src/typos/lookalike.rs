@@ -45,7 +45,7 @@ impl<'a> Groups<'a> {
             let name_skeletons = skeletons(&folded);
             let lookalike = name_skeletons.iter().filter_map(|skeleton| self.by_skeleton.get(skeleton)).flatten();
             let lookalike =
-                lookalike.filter(|(other, _)| differ_by_alphabet(other, &folded)).map(|(_, group)| *group).next();
+                lookalike.filter(|(other, _)| differ_in_non_ascii(other, &folded)).map(|(_, group)| *group).next();
             let group = lookalike.unwrap_or(self.groups.len());
             for skeleton in name_skeletons {
                 self.by_skeleton.entry(skeleton).or_default().push((folded.clone(), group));
@@ -134,7 +134,7 @@ fn skeletons(folded: &str) -> [String; 2] {
 
 /// Whether names with the same skeleton differ in non-ASCII characters. `l` and `1` also share a skeleton, but in rack
 /// names that difference is intended.
-fn differ_by_alphabet(a: &str, b: &str) -> bool {
+fn differ_in_non_ascii(a: &str, b: &str) -> bool {
     let common_len = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum::<usize>();
     let (a, b) = (&a[common_len..], &b[common_len..]);
     let common_len =

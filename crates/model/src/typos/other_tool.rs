@@ -19,7 +19,7 @@ const API_VERSIONS: [(&str, &str); 8] = [
 const KUBERNETES_API_PREFIXES: [&str; 5] = ["apps/", "batch/", "autoscaling/", "policy/", "extensions/"];
 
 /// Top-level keys that identify a tool if all of them are present.
-const KEYS: [(&[&str], &str); 7] = [
+const IDENTIFYING_KEYS: [(&[&str], &str); 7] = [
     (&["clusters", "contexts"], "kubectl"),
     (&["primary_master_node"], "Cloudpods"),
     (&["mariadb_node"], "Cloudpods"),
@@ -69,7 +69,8 @@ pub(crate) fn detect(text: &str) -> Option<Problem> {
     let is_quorate =
         find_key("spec").is_some() || value_contains("apiVersion", "quorate") || value_contains("kind", "cluster");
     let by_keys = || {
-        let (wanted, tool) = KEYS.iter().find(|(wanted, _)| wanted.iter().all(|key| find_key(key).is_some()))?;
+        let (wanted, tool) =
+            IDENTIFYING_KEYS.iter().find(|(wanted, _)| wanted.iter().all(|key| find_key(key).is_some()))?;
         find_key(wanted[0]).map(|(.., span)| report(tool, *span))
     };
     let by_kind = || {

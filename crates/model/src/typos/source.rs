@@ -18,7 +18,7 @@ pub(crate) struct Source<'a> {
 
 impl<'a> Source<'a> {
     pub(crate) fn new(original: &'a str) -> Self {
-        let text = without_fences(original);
+        let text = without_code_fences(original);
         if text.is_ascii() && !text.contains('\u{1a}') {
             return Self { text, original, offset_pairs: Vec::new() };
         }
@@ -36,7 +36,7 @@ impl<'a> Source<'a> {
             }
             let line_start = normalizer.text.len();
             normalizer.line(line);
-            block = opens_block(&normalizer.text[line_start..]);
+            block = block_scalar_key_indent(&normalizer.text[line_start..]);
         }
         for c in text[end..].chars() {
             normalizer.put(c, (c != '\u{1a}').then_some(c));
@@ -67,7 +67,7 @@ impl<'a> Source<'a> {
 }
 
 /// The indentation of the key, if the line opens a block scalar such as `: |`.
-fn opens_block(line: &str) -> Option<usize> {
+fn block_scalar_key_indent(line: &str) -> Option<usize> {
     let (key, style) = line.split(" #").next()?.trim_end().rsplit_once(": ")?;
     let style = style.trim_start().strip_prefix(['|', '>'])?;
     let opens = !key.trim_start().starts_with('#') && style.chars().all(|c| c.is_ascii_digit() || "+-".contains(c));
@@ -75,7 +75,7 @@ fn opens_block(line: &str) -> Option<usize> {
 }
 
 /// Turns pasted Markdown code fences into comments of the same length.
-fn without_fences(text: &str) -> Cow<'_, str> {
+fn without_code_fences(text: &str) -> Cow<'_, str> {
     let is_fence = |line: &str| line.starts_with("```");
     if !text.lines().any(is_fence) {
         return without_empty_documents(text);

@@ -21,7 +21,7 @@ const SHORT_TIMEOUT: Duration = Duration::from_millis(400);
 const REQUESTS_PER_GATEWAY: usize = 6;
 
 pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResult {
-    let found = address.literal().map_or_else(|| resolve_cached(&address.host), |at| vec![at.ip()]);
+    let found = address.socket_addr().map_or_else(|| resolve_cached(&address.host), |at| vec![at.ip()]);
     let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
     let Some(first) = found.first().copied() else {
         return ProbeResult::failed(Note::new(UNRESOLVED).with("name", &address.host));
@@ -143,8 +143,8 @@ impl PageProbe<'_> {
         let response = http::get_with(&client, &url);
         // The balancer may require a client certificate, or a server name that the cluster file does not have.
         let is_tolerated =
-            |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
-        if response.as_ref().err().and_then(alert).is_some_and(is_tolerated) {
+            |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.socket_addr().is_some();
+        if response.as_ref().err().and_then(received_tls_alert).is_some_and(is_tolerated) {
             return Ok(None);
         }
         match response.map_err(|error| note("http-silent").with("error", error))? {
@@ -159,7 +159,7 @@ impl PageProbe<'_> {
 }
 
 /// The TLS alert that the server sent, if any.
-fn alert(error: &ureq::Error) -> Option<rustls::AlertDescription> {
+fn received_tls_alert(error: &ureq::Error) -> Option<rustls::AlertDescription> {
     let ureq::Error::Io(error) = error else { return None };
     let rustls::Error::AlertReceived(alert) = error.get_ref()?.downcast_ref()? else { return None };
     Some(*alert)

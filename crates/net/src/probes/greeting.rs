@@ -19,7 +19,7 @@ pub fn probe_greeting(address: SocketAddr) -> ProbeResult {
     let stream = TcpStream::connect_timeout(&address, PROBE_TIMEOUT);
     let connected = stream.is_ok();
     let result = parse_greeting(address, stream.and_then(|stream| first_packet(stream, deadline)));
-    if connected && !result.ok { result.with_reading(wire::reach::CONNECTED, "yes") } else { result }
+    if connected && !result.ok { result.with_reading(wire::reachability::CONNECTED, "yes") } else { result }
 }
 
 fn parse_greeting(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
@@ -77,7 +77,7 @@ mod tests {
         assert!(greeting(b"\x06\0\0\0\xff\x6a\x04bye").ok);
         assert_eq!(greeting(b"SSH-2.0-whoever_it_is").note.unwrap().code, "sql-silent");
         assert_eq!(greeting(b"\x02\0\0\0hi").note.unwrap().code, "sql-stranger");
-        assert!(greeting(b"").readings.contains_key(wire::reach::CONNECTED));
+        assert!(greeting(b"").readings.contains_key(wire::reachability::CONNECTED));
         assert_eq!(greeting(b"").note.unwrap().code, "sql-silent");
     }
 }

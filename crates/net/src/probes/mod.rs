@@ -2,11 +2,11 @@
 
 mod balancer;
 pub mod greeting;
+pub mod health_check;
 pub mod http;
 mod http2;
 pub mod nfs;
 mod scheduler;
-pub mod session;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -54,7 +54,7 @@ impl ProbeResult {
 }
 
 /// Runs the probes that need only the network, on any machine. Other kinds fail.
-pub const NETWORK: Prober =
+pub const NETWORK_PROBER: Prober =
     Prober { perform: perform_over_network, timed_out: |_| ProbeResult::failed(Note::new(code::PROBE_HANGS)) };
 
 fn perform_over_network(kind: &ProbeKind) -> ProbeResult {

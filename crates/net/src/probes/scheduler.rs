@@ -113,7 +113,7 @@ mod tests {
         let (requests, request_queue) = channel();
         let (result_sender, results) = channel();
         let prober =
-            Prober { perform: |_| ProbeResult::passed().with_reading("thread", "new"), ..super::super::NETWORK };
+            Prober { perform: |_| ProbeResult::passed().with_reading("thread", "new"), ..super::super::NETWORK_PROBER };
         let probe = Probe { component: "vip".into(), name: "a".into(), kind: ProbeKind::Fence };
         let lane = ProbeSlot {
             prober,

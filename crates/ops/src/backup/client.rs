@@ -47,7 +47,7 @@ impl<'a> BackupClient<'a> {
 
     /// Fails before connecting unless the file configures any backups, even only etcd snapshots.
     pub async fn for_snapshots(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::actions::backup::target_readers(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::hosts_with_backup_access(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 

@@ -32,7 +32,7 @@ pub(super) async fn restore_on_member(
     };
     let members = client.file.cluster.database_members();
     let links = members.iter().filter_map(|member| client.fleet.links.get(&member.name));
-    let publish = join_all(links.map(|link| keep_publishing(link, awaits_writer.clone())));
+    let publish = join_all(links.map(|link| keep_requesting_swap(link, awaits_writer.clone())));
     let restore_and_publish = async {
         tokio::select! {
             reply = restore => reply,
@@ -44,7 +44,7 @@ pub(super) async fn restore_on_member(
 
 /// Requests the table swap repeatedly, because only the writer performs it and that role can move. The restoring member
 /// reports the result, or that no writer has acted.
-async fn keep_publishing(link: &Link, mut awaits_writer: watch::Receiver<bool>) {
+async fn keep_requesting_swap(link: &Link, mut awaits_writer: watch::Receiver<bool>) {
     while awaits_writer.wait_for(|awaits_writer| *awaits_writer).await.is_ok() {
         drop(runner::actions::backup::request_with_progress(link, BackupRequest::Publish, |_, _, _| ()).await);
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -16,7 +16,7 @@ use wire::backup::{BackupReply, BackupRequest, ListedBackup};
 pub use self::client::Listing;
 pub(crate) use self::client::{BackupClient, unexpected_reply};
 pub(crate) use self::restore::RestoreSource;
-pub use self::restore::{RestoreOptions, parse_recovery_target, recovery_target, restore};
+pub use self::restore::{RestoreOptions, describe_recovery_target, parse_recovery_target, restore};
 pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;
 use crate::cluster_file::ClusterFile;
@@ -43,7 +43,7 @@ pub struct BackupResult {
 pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<BackupResult, Failure> {
     let mut client = BackupClient::for_database(session, file).await?;
     let identity = if options.no_verify { None } else { Some(client.key().await?) };
-    session.checkpoint()?;
+    session.check_cancelled()?;
     let taken = client.request(HostPurpose::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
     let (host, reply) = taken.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Taken { backup, removed, own_disk } = reply else { return Err(unexpected_reply(&host)) };
@@ -84,7 +84,7 @@ pub(crate) async fn back_up_database_and_etcd(session: &Session, file: &ClusterF
         take_snapshots(session, file).await?;
     }
     if file.cluster.database.as_ref().is_some_and(|database| database.backup.is_some()) {
-        session.checkpoint()?;
+        session.check_cancelled()?;
         take(session, file, BackupOptions { no_verify: false, etcd: !by_control_plane }).await?;
     }
     Ok(())

@@ -27,7 +27,8 @@ pub(super) async fn candidate(client: &mut BackupClient<'_>) -> Result<Option<Ho
         Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
         Err(error) => return Err(error.into()),
     };
-    let successor = runner::actions::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
+    let successor =
+        runner::actions::database::plan_switchover(&client.file.cluster, &client.fleet, host.as_deref()).await;
     successor.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(client, why))
 }
 

@@ -7,7 +7,9 @@ use runner::actions::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, RecoveryTarget, Restored};
+use wire::backup::{
+    BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, RecoveryTarget, RestoreResult,
+};
 
 use super::client::{BackupClient, not_configured, unexpected_reply};
 use super::selection::{self, LoadSelection};
@@ -28,7 +30,11 @@ pub struct RestoreOptions {
     pub key_file: Option<PathBuf>,
 }
 
-pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
+pub async fn restore(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RestoreOptions,
+) -> Result<RestoreResult, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
     // A promotion sends a host name to the agents, which know only the names in the applied file.
@@ -73,8 +79,8 @@ impl RestoreSource {
     }
 
     /// Restores into a scratch instance only, which puts no load on the writer.
-    pub async fn test_restore(&self, client: &mut BackupClient<'_>) -> Result<Restored, Failure> {
-        client.session.checkpoint()?;
+    pub async fn test_restore(&self, client: &mut BackupClient<'_>) -> Result<RestoreResult, Failure> {
+        client.session.check_cancelled()?;
         parse_restore_reply(
             client.request(HostPurpose::Copying, self.request(None, false)).await,
             Note::new("restore-trial-cut-off"),
@@ -103,8 +109,8 @@ impl RestoreSource {
         client: &mut BackupClient<'_>,
         load: Load,
         promoted: Option<HostName>,
-    ) -> Result<Restored, Failure> {
-        client.session.checkpoint()?;
+    ) -> Result<RestoreResult, Failure> {
+        client.session.check_cancelled()?;
         let if_disconnected = Note::new("restore-cut-off").with("what", source_and_target_names(&load).1);
         let request = self.request(Some(load), promoted.is_some());
         let result = match promoted {
@@ -124,7 +130,7 @@ impl RestoreSource {
 fn parse_restore_reply(
     reply: Result<(HostName, BackupReply), Failure>,
     if_disconnected: Note,
-) -> Result<Restored, Failure> {
+) -> Result<RestoreResult, Failure> {
     match reply.map_err(|failure| failure.on_disconnect(if_disconnected))? {
         (_, BackupReply::Restored(restored)) => Ok(restored),
         (host, _) => Err(unexpected_reply(&host)),
@@ -159,7 +165,7 @@ fn preview(backup: &str, until: &RecoveryTarget, load: &Load, promoted: Option<&
     };
     let (from, to) = source_and_target_names(load);
     let note = note.with("schema", from).with("under", to).with("backup", backup);
-    let mut preview = Preview::of(Level::Info, note.with_note("until", &recovery_target(until)));
+    let mut preview = Preview::of(Level::Info, note.with_note("until", &describe_recovery_target(until)));
     if let Some(host) = promoted {
         preview.add(Level::Info, Note::new("restore-lead-warning").with("host", host));
     }
@@ -173,7 +179,7 @@ pub fn parse_recovery_target(text: Option<&str>) -> Result<RecoveryTarget, Failu
 }
 
 /// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
-pub fn recovery_target(until: &RecoveryTarget) -> Note {
+pub fn describe_recovery_target(until: &RecoveryTarget) -> Note {
     match until {
         RecoveryTarget::Backup => Note::new("restore-as-backed-up"),
         RecoveryTarget::Latest => Note::new("restore-target-latest"),

@@ -17,7 +17,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 /// MariaDB's limit for the name of a schema or a table.
-const MAX_NAME: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
 #[derive(Clone, Debug)]
 pub struct SearchOptions {
@@ -71,8 +71,8 @@ fn filter(options: &SearchOptions) -> Result<SearchFilter, Note> {
     };
     // The command prints names in backticks, and operators copy them.
     let [schema, table] = [schema, table].map(|name| name.map(|name| name.trim_matches('`').to_owned()));
-    if let Some(name) = schema.iter().chain(&table).find(|name| !(1..=MAX_NAME).contains(&name.chars().count())) {
-        return Err(Note::new("search-bad-name").with("value", printable(name)).with("max", MAX_NAME));
+    if let Some(name) = schema.iter().chain(&table).find(|name| !(1..=MAX_NAME_CHARS).contains(&name.chars().count())) {
+        return Err(Note::new("search-bad-name").with("value", printable(name)).with("max", MAX_NAME_CHARS));
     }
     // Binary log timestamps have a resolution of one second.
     let (since_s, before_s) = (options.since_ms.map(|ms| ms / 1000), options.until_ms.map(|ms| ms / 1000 + 1));

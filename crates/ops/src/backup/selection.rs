@@ -6,7 +6,7 @@ use wire::backup::{Load, LoadScope, LoadTable};
 /// The suffix of a table that is loaded alongside the live one.
 const RESTORED_SUFFIX: &str = "_restored";
 /// MariaDB's limit for names, in characters.
-const MAX_NAME: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
 /// The schemas or tables to load into the live database. The default is none.
 #[derive(Clone, Debug, Default)]
@@ -31,7 +31,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
     let invalid = |code: &str, value: &str| Note::new(code).with("value", value);
     let schema = |name: &str| {
         let system = model::SYSTEM_SCHEMAS.iter().chain([&model::OWN_SCHEMA]).any(|s| s.eq_ignore_ascii_case(name));
-        let is_valid = model::is_database_name(name, MAX_NAME) && !system;
+        let is_valid = model::is_database_name(name, MAX_NAME_CHARS) && !system;
         if is_valid { Ok(name.to_owned()) } else { Err(invalid("backup-bad-schema", name)) }
     };
     if selection.tables.len().max(selection.schemas.len()) > 1 && selection.new_name.is_some() {
@@ -62,7 +62,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
             None if selection.replace => table.clone(),
             None => format!("{table}{RESTORED_SUFFIX}"),
         };
-        if let Some(name) = [&table, &under].into_iter().find(|n| !model::is_database_name(n, MAX_NAME)) {
+        if let Some(name) = [&table, &under].into_iter().find(|n| !model::is_database_name(n, MAX_NAME_CHARS)) {
             return Err(invalid("backup-bad-table", name));
         }
         let entry = LoadTable { schema: schema(&schema_name)?, table, under };

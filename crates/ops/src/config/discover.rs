@@ -45,7 +45,7 @@ pub async fn read_via_host(session: &Session, login: &Login) -> Result<Revisions
 async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
     let staging = StagingDirectory(session.settings.state_directory.join(runner::unique::name(".first-contact")));
-    let (trust_directory, mut fleet) = first_contact(session, &entry, &staging).await?;
+    let (trust_directory, mut fleet) = connect_first_host(session, &entry, &staging).await?;
     let (name, peers) = membership(&fleet, &entry).await?;
     let directory = session.settings.state_directory.join(&name);
     if trust_directory == staging.0 {
@@ -106,7 +106,7 @@ impl Drop for StagingDirectory {
 /// Connects to the first host, and returns the directory whose pinned keys it was checked against. If any cluster has a
 /// key for the address, the host must present one of those: the missing cluster file is no reason to accept a changed
 /// key.
-async fn first_contact(
+async fn connect_first_host(
     session: &Session,
     entry: &Target,
     staging: &StagingDirectory,
@@ -144,7 +144,11 @@ fn directories_with_pinned_key(state_directory: &Path, entry: &Target) -> Result
 async fn connect_entry(session: &Session, entry: &Target, directory: &Path) -> Result<Fleet, Failure> {
     let (targets, limits) = (std::slice::from_ref(entry), ssh::Limits::default());
     let fleet = session.connect_targets(targets, directory, &entry.host, RequiredHosts::AllHosts, limits).await?;
-    if fleet.links.is_empty() { Err(fleet.explain(Note::new("config-entry-unreachable")).into()) } else { Ok(fleet) }
+    if fleet.links.is_empty() {
+        Err(fleet.add_connection_errors(Note::new("config-entry-unreachable")).into())
+    } else {
+        Ok(fleet)
+    }
 }
 
 /// The name of the cluster to which the first host belongs, and its other hosts.
@@ -195,7 +199,7 @@ impl Search<'_> {
             }
             failed.absent.extend(fleet.absent);
         }
-        Err(failed.explain(Note::new("config-no-control-host").with("host", &self.entry.host)).into())
+        Err(failed.add_connection_errors(Note::new("config-no-control-host").with("host", &self.entry.host)).into())
     }
 
     /// Connects to `targets`, and records failures as absent hosts. If no target is directly reachable, the first host

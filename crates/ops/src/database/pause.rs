@@ -23,7 +23,7 @@ use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
 
-const METRICS_TIMEOUT: Duration = Duration::from_secs(20);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// The time that a newly started agent may need to respond.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -42,9 +42,10 @@ async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<Ho
     if !was_paused {
         require_participants(cluster, &fleet.absent)?;
     }
-    let agents =
-        Agents::poll_until(cluster, fleet, |it| it.without_pause_support(cluster).is_empty() && it.writer().is_some())
-            .await;
+    let agents = AgentMetrics::poll_until(cluster, fleet, |it| {
+        it.without_pause_support(cluster).is_empty() && it.writer().is_some()
+    })
+    .await;
     let unsupported = agents.without_pause_support(cluster);
     if !unsupported.is_empty() {
         let note = if was_paused { Note::new("pause-unconfirmed") } else { Note::new("pause-needs-agents") };
@@ -74,12 +75,12 @@ async fn pin_writer(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Resu
             return Err(Note::new("pause-needs-agents").with("hosts", host));
         }
         send_command(fleet, writer, AgentRequest::Pause {}).await?;
-        poll_until(cluster, fleet, METRICS_TIMEOUT, |all| all.get(writer).is_some_and(|it| it.pinned))
+        poll_until(cluster, fleet, REQUEST_TIMEOUT, |all| all.get(writer).is_some_and(|it| it.pinned))
             .await
             .ok_or_else(unconfirmed)?;
     }
     // The writer may have changed before all hosts had the marker.
-    let agents = Agents::poll_until(cluster, fleet, |it| it.writer().is_some()).await;
+    let agents = AgentMetrics::poll_until(cluster, fleet, |it| it.writer().is_some()).await;
     if agents.writer() == Some(writer) { Ok(()) } else { Err(unconfirmed()) }
 }
 
@@ -93,13 +94,13 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
     if !force && runner::actions::pause::is_paused(&cluster, &fleet).await {
         // A restarted agent needs time to confirm its writer, but a lost writer must not delay the failover.
         let lacks_member = cluster.database_members().iter().any(|host| fleet.absent.contains_key(&host.name));
-        let ready = |it: &Agents| it.stopped().is_empty() && (lacks_member || it.writer().is_some());
-        let agents = Agents::poll_until(&cluster, &fleet, ready).await;
+        let ready = |it: &AgentMetrics| it.stopped().is_empty() && (lacks_member || it.writer().is_some());
+        let agents = AgentMetrics::poll_until(&cluster, &fleet, ready).await;
         if !agents.stopped().is_empty() {
             return Err(Note::new("resume-needs-agents").with("hosts", comma_separated(agents.stopped())).into());
         }
     }
-    session.checkpoint()?;
+    session.check_cancelled()?;
     resume_agents(session, &cluster, &fleet).await?;
     Ok(finish_resume(session, &cluster, &fleet).await)
 }
@@ -144,7 +145,7 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
 /// Sets or clears the markers, and returns the failures.
 async fn set_markers(cluster: &Cluster, fleet: &Fleet, pause: Option<Pause>) -> BTreeMap<HostName, Note> {
     let hosts = participants(cluster);
-    let replies = fleet::call_each(&fleet.links, METRICS_TIMEOUT, |host| {
+    let replies = fleet::call_each(&fleet.links, REQUEST_TIMEOUT, |host| {
         hosts.contains(host).then(|| call::pause(pause.clone()))
     })
     .await;
@@ -175,9 +176,9 @@ async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Flee
 }
 
 /// The agent metrics of each reachable database host, for Galera or replication. `None` if the agent does not answer.
-struct Agents(BTreeMap<HostName, Option<String>>);
+struct AgentMetrics(BTreeMap<HostName, Option<String>>);
 
-impl Agents {
+impl AgentMetrics {
     /// Polls until the agents are `ready`, or have had time to start.
     async fn poll_until(cluster: &Cluster, fleet: &Fleet, ready: impl Fn(&Self) -> bool) -> Self {
         let (members, retry) = (cluster.database_members(), Retry::new(STARTUP_TIMEOUT, Duration::from_millis(250)));
@@ -186,7 +187,7 @@ impl Agents {
             Some(call::agent_metrics(SocketAddr::new(host.address, AGENT_PORT)))
         };
         loop {
-            let replies = fleet::call_each(&fleet.links, METRICS_TIMEOUT, request).await;
+            let replies = fleet::call_each(&fleet.links, REQUEST_TIMEOUT, request).await;
             let agents = Self(replies.into_iter().map(|(host, reply)| (host, reply.ok().flatten())).collect());
             if ready(&agents) || !retry.pause_async().await {
                 return agents;

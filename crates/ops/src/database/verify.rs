@@ -10,7 +10,9 @@ use runner::Fleet;
 use runner::actions::database::{send_command, statuses, verify_members};
 use serde::Serialize;
 use wire::Note;
-use wire::database::replication::{AgentRequest, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
+use wire::database::replication::{
+    AgentRequest, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, TableComparison,
+};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -26,13 +28,13 @@ pub enum Comparison {
     /// A replica that was not compared has no result.
     Replication {
         primary: HostName,
-        replicas: BTreeMap<HostName, Option<Verification>>,
+        replicas: BTreeMap<HostName, Option<TableComparison>>,
     },
     Galera {
-        members: BTreeMap<HostName, Verification>,
+        members: BTreeMap<HostName, TableComparison>,
     },
     Single {
-        members: BTreeMap<HostName, Verification>,
+        members: BTreeMap<HostName, TableComparison>,
     },
 }
 
@@ -47,10 +49,10 @@ pub enum Verdict {
 impl Comparison {
     pub fn verdict(&self) -> Verdict {
         let results = self.results();
-        let differs = |result: &Verification| {
+        let differs = |result: &TableComparison| {
             !result.different.is_empty() || !result.disputed.is_empty() || !result.damaged.is_empty()
         };
-        let is_complete = |result: &Verification| result.error.is_none() && result.skipped.is_empty();
+        let is_complete = |result: &TableComparison| result.error.is_none() && result.skipped.is_empty();
         if results.iter().any(|(_, result)| result.is_some_and(differs)) {
             Verdict::Different
         } else if results.iter().all(|(_, result)| result.is_some_and(is_complete)) {
@@ -62,7 +64,7 @@ impl Comparison {
 
     /// The findings for each host, with the repair for each difference.
     pub fn notes(&self) -> Vec<(&HostName, Note)> {
-        let describe = |host: &HostName, result: Option<&Verification>| match (self, result) {
+        let describe = |host: &HostName, result: Option<&TableComparison>| match (self, result) {
             (_, None) => vec![Note::new("db-verify-unavailable")],
             (Self::Replication { .. }, Some(result)) => {
                 describe(result, Note::new("db-verify-identical"), Note::new(ROWS_DIFFER).with("host", host))
@@ -84,7 +86,7 @@ impl Comparison {
         notes
     }
 
-    fn results(&self) -> Vec<(&HostName, Option<&Verification>)> {
+    fn results(&self) -> Vec<(&HostName, Option<&TableComparison>)> {
         match self {
             Self::Replication { replicas, .. } => replicas.iter().map(|(host, it)| (host, it.as_ref())).collect(),
             Self::Galera { members } | Self::Single { members } => {
@@ -123,7 +125,7 @@ async fn verify_replicas(cluster: &Cluster, fleet: &Fleet) -> Result<Comparison,
     Ok(Comparison::Replication { primary: primary.clone(), replicas })
 }
 
-async fn wait_for_result(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Option<Verification> {
+async fn wait_for_result(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Option<TableComparison> {
     let mut missed = 0;
     while missed < MAX_MISSED_POLLS {
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -136,7 +138,7 @@ async fn wait_for_result(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> O
     None
 }
 
-fn describe(result: &Verification, identical: Note, different: Note) -> Vec<Note> {
+fn describe(result: &TableComparison, identical: Note, different: Note) -> Vec<Note> {
     let listing = |note: Note, tables: &[String]| (!tables.is_empty()).then(|| note.with("tables", tables.join(", ")));
     let has_started = result.identical > 0 || result.error.is_none();
     let mut notes = Vec::from_iter(has_started.then(|| identical.with("count", result.identical)));
@@ -157,19 +159,19 @@ mod tests {
 
     use super::*;
 
-    fn with_difference() -> Verification {
-        Verification { different: vec!["shop.orders".to_owned()], ..Verification::default() }
+    fn with_difference() -> TableComparison {
+        TableComparison { different: vec!["shop.orders".to_owned()], ..TableComparison::default() }
     }
 
-    fn replicas(results: [Option<Verification>; 2]) -> Comparison {
+    fn replicas(results: [Option<TableComparison>; 2]) -> Comparison {
         let replicas = ["node2", "node3"].map(HostName::from).into_iter().zip(results).collect();
         Comparison::Replication { primary: "node1".into(), replicas }
     }
 
     #[test]
     fn a_difference_takes_precedence_over_a_missing_result() {
-        let identical = || Some(Verification::default());
-        let skipped = Verification { skipped: vec!["shop.log".to_owned()], ..Verification::default() };
+        let identical = || Some(TableComparison::default());
+        let skipped = TableComparison { skipped: vec!["shop.log".to_owned()], ..TableComparison::default() };
         for (results, expected) in [
             ([identical(), identical()], Verdict::Identical),
             ([identical(), None], Verdict::Incomplete),
@@ -182,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_diverged_galera_member_gets_its_repair_commands() {
-        let members = [("node1".into(), Verification::default()), ("node2".into(), with_difference())].into();
+        let members = [("node1".into(), TableComparison::default()), ("node2".into(), with_difference())].into();
         let comparison = Comparison::Galera { members };
         let notes = comparison.notes();
         let codes: Vec<_> = notes.iter().map(|(host, note)| (host.as_str(), note.code.as_str())).collect();

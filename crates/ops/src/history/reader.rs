@@ -82,7 +82,8 @@ impl Reader {
         }
         let mut times: Vec<i64> = self.indexes.values().map(|index| index.now_ms).collect();
         times.sort_unstable();
-        let now_ms = times.get(times.len() / 2).ok_or_else(|| self.fleet.explain(Note::new("history-no-host")))?;
+        let now_ms =
+            times.get(times.len() / 2).ok_or_else(|| self.fleet.add_connection_errors(Note::new("history-no-host")))?;
         if std::mem::replace(&mut self.now_ms, *now_ms) == 0
             && now_ms.abs_diff(runner::observe::facts::now_ms()) > NOTABLE_SKEW_MS
         {

@@ -41,7 +41,7 @@ pub async fn cutover(session: &Session, file: &ClusterFile, options: CutoverOpti
     let status = client.find_writer().await?.1.ok_or_else(nothing_to_cut_over)?;
     let status = match next_step(&status, options) {
         Step::Nothing => return Err(nothing_to_cut_over()),
-        Step::Report => {
+        Step::ReportAlreadyDone => {
             session.report(Level::Notice, Note::new("import-cutover-done-before"));
             status
         }
@@ -63,7 +63,7 @@ fn nothing_to_cut_over() -> Failure {
 #[derive(Debug, PartialEq, Eq)]
 enum Step {
     Nothing,
-    Report,
+    ReportAlreadyDone,
     Attach,
     AwaitCopy,
     Begin,
@@ -74,7 +74,7 @@ fn next_step(status: &Status, options: CutoverOptions) -> Step {
         Phase::Publishing => Step::Attach,
         Phase::Aborting | Phase::Aborted => Step::Nothing,
         _ if status.is_dump => Step::Nothing,
-        Phase::Done => Step::Report,
+        Phase::Done => Step::ReportAlreadyDone,
         // The writer decides whether the staged data is complete enough.
         _ if options.source_lost => Step::Begin,
         // An interrupted run may have started only the comparison, which ends without a cutover.
@@ -222,7 +222,7 @@ mod tests {
             (server(Phase::Verifying), CutoverOptions { manual_stop: true, ..defaults }, Step::AwaitCopy),
             (server(Phase::CuttingOver), defaults, Step::Attach),
             (server(Phase::Publishing), SOURCE_LOST, Step::Attach),
-            (server(Phase::Done), SOURCE_LOST, Step::Report),
+            (server(Phase::Done), SOURCE_LOST, Step::ReportAlreadyDone),
             (server(Phase::Aborting), defaults, Step::Nothing),
             (dump(Phase::Copying), SOURCE_LOST, Step::Nothing),
             (dump(Phase::Publishing), defaults, Step::Attach),

@@ -174,7 +174,7 @@ impl DumpFile {
             let amount = bytes_note(position.load(Ordering::Relaxed), Some(self.stamp.bytes));
             progress.update(vec![activity.clone().with_note("amount", &amount)]);
         };
-        session.checkpoint()?;
+        session.check_cancelled()?;
         self.require_unchanged()?;
         outcome.map_err(|error| invalid(&self.path, &error))
     }

@@ -11,7 +11,7 @@ use super::describe::is_worker_alive;
 /// An error that lasts this long without any progress needs the operator.
 const ERROR_TIMEOUT: Duration = Duration::from_secs(300);
 /// An error that recurs within this time counts as the same error.
-const ERROR_GAP: Duration = Duration::from_secs(60);
+const ERROR_RECURRENCE_WINDOW: Duration = Duration::from_secs(60);
 /// The longest wait without a writer, or without a worker's heartbeat.
 pub(super) const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(90);
 const RATE_WINDOW: Duration = Duration::from_secs(10);
@@ -126,8 +126,9 @@ impl Monitor {
             (self.last_progress, self.error) = (progress, None);
         }
         let Some(Note { code, .. }) = &status.error else { return Duration::ZERO };
-        let continues =
-            |ongoing: &OngoingError| ongoing.code == *code && now.saturating_sub(ongoing.last_seen) < ERROR_GAP;
+        let continues = |ongoing: &OngoingError| {
+            ongoing.code == *code && now.saturating_sub(ongoing.last_seen) < ERROR_RECURRENCE_WINDOW
+        };
         let since = self.error.take().filter(continues).map_or(now, |ongoing| ongoing.since);
         self.error = Some(OngoingError { code: code.clone(), since, last_seen: now });
         now.saturating_sub(since)

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::path::PathBuf;
 
 use model::{DatabaseTls, SecretSource};
-use wire::{ExternalServer, Note, Verification};
+use wire::{ExternalServer, Note, TlsVerification};
 
 use crate::failure::Failure;
 use crate::frontend::SecretOrigin;
@@ -60,7 +60,7 @@ impl ServerAddress {
         tls: &DatabaseTls,
     ) -> Result<ExternalServer, Failure> {
         let ca = tls.ca_file().map(|path| read_database_ca(session, path)).transpose()?;
-        let verify = ca.map(|ca| Verification { ca, checks_name: tls.verifies_name() });
+        let verify = ca.map(|ca| TlsVerification { ca, checks_name: tls.verifies_name() });
         let origin = SecretOrigin { cluster, key: "import", repetition: 0 };
         let password = read_secret(session, password, origin).map_err(|error| match password {
             SecretSource::Prompt(_) => Failure::input(Note::new("import-needs-password")),

@@ -49,7 +49,7 @@ pub async fn import(session: &Session, file: &ClusterFile, options: &ImportOptio
     let (mut client, job) = boxed(|| prepare(session, file, options)).await?;
     let (mut writer, mut last) = client.find_writer().await?;
     // An interrupted dump is rolled back, and then loaded again.
-    if let Some(earlier) = last.take_if(|last| last.phase == Phase::Aborting || job.is_loaded_by(last)) {
+    if let Some(earlier) = last.take_if(|last| last.phase == Phase::Aborting || job.is_same_unfinished_dump(last)) {
         session.report(Level::Progress, Note::new("import-awaits-earlier").with("source", &earlier.source));
         boxed(|| watch(&mut client, earlier, Goal::Finished)).await?;
         (writer, last) = client.find_writer().await?;
@@ -123,7 +123,7 @@ impl Job {
         is_same_import(&self.name, self.dump.is_some(), &self.options, status)
     }
 
-    fn is_loaded_by(&self, status: &Status) -> bool {
+    fn is_same_unfinished_dump(&self, status: &Status) -> bool {
         status.is_dump && status.phase == Phase::Copying && self.is_same_as(status)
     }
 

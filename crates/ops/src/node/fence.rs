@@ -30,7 +30,7 @@ pub async fn fence(session: &Session, file: &ClusterFile, host: &HostName) -> Re
     }
     let preview = Preview::of(Level::Caution, Note::new("kubernetes-fence-caution").with("node", host));
     session.confirm(&preview, Question::Proceed, Note::new("kubernetes-fence-declined")).await?;
-    session.checkpoint()?;
+    session.check_cancelled()?;
     release(&applied.cluster, &fleet, host, false).await.map_err(Failure::failed)?;
     session.report(Level::Info, Note::new("kubernetes-fenced").with("node", host));
     Ok(())

@@ -5,21 +5,21 @@ mod fence;
 mod forecast;
 mod new_host;
 mod preview;
-mod relocation;
+mod readdress_rename;
 mod removal;
 mod request;
 
 use model::{DatabaseMode, HostName, Role};
-use planner::leave::{NOT_IN_FILE, REPLACEMENT_UNFINISHED, added, dropped};
+use planner::host_removal::{NOT_IN_FILE, REPLACEMENT_UNFINISHED, added_hosts, dropped_hosts};
 use runner::Fleet;
 use wire::Note;
 
 pub use self::fence::fence;
 pub use self::new_host::NewHost;
-pub use self::relocation::{RelocateOptions, readdress, rename};
+pub use self::readdress_rename::{ReaddressOptions, readdress, rename};
 pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
-use self::request::{Removal, RemovalRequest};
+use self::request::{CheckedRemoval, RemovalRequest};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Reason};
@@ -64,7 +64,7 @@ pub async fn add(
     let planned = plan(session, &next, &RunOptions::default()).await.inspect_err(|_| {
         session.report(Level::Progress, Note::new("node-not-added").with("path", file.path.display()));
     })?;
-    session.checkpoint()?;
+    session.check_cancelled()?;
     file.replace_with(session, &next, "nothing")?;
     Ok((next, planned))
 }
@@ -141,7 +141,7 @@ async fn remove_named(
         return Ok(Removed { hosts: hosts.to_vec(), report: None, ca_rotated: false });
     }
     applied.require_hosts(hosts)?;
-    let mut others = dropped(&applied.cluster, &request.next.cluster);
+    let mut others = dropped_hosts(&applied.cluster, &request.next.cluster);
     others.retain(|host| !hosts.contains(&host.name));
     if let Some(refusal) = others.iter().copied().find_map(unfinished_replacement) {
         return Err(refusal);
@@ -151,8 +151,8 @@ async fn remove_named(
         let note = Note::new("node-also-left").with("hosts", comma_separated(&others));
         return Err(Failure::input(note.with("all", as_argument(hosts.iter().chain(&others)))));
     }
-    check_new_hosts(&request, &names_of(added(&applied.cluster, &saved.cluster)), &fleet).await?;
-    let removal = boxed(|| Removal::check(request, applied, fleet, hosts.to_vec())).await?;
+    check_new_hosts(&request, &names_of(added_hosts(&applied.cluster, &saved.cluster)), &fleet).await?;
+    let removal = boxed(|| CheckedRemoval::check(request, applied, fleet, hosts.to_vec())).await?;
     boxed(|| removal::run(removal)).await
 }
 
@@ -189,15 +189,15 @@ async fn check_dropped<'a>(
     session: &'a Session,
     file: &'a ClusterFile,
     options: RemoveOptions,
-) -> Result<Option<Removal<'a>>, Failure> {
+) -> Result<Option<CheckedRemoval<'a>>, Failure> {
     let request = RemovalRequest { session, original: file, next: file.clone(), options };
     let (applied, fleet) = request.connect(file).await?;
-    let hosts = names_of(dropped(&applied.cluster, &file.cluster));
+    let hosts = names_of(dropped_hosts(&applied.cluster, &file.cluster));
     if hosts.is_empty() {
         return Ok(None);
     }
-    check_new_hosts(&request, &names_of(added(&applied.cluster, &file.cluster)), &fleet).await?;
-    Removal::check(request, applied, fleet, hosts).await.map(Some)
+    check_new_hosts(&request, &names_of(added_hosts(&applied.cluster, &file.cluster)), &fleet).await?;
+    CheckedRemoval::check(request, applied, fleet, hosts).await.map(Some)
 }
 
 /// Fails unless these hosts of the edited cluster file are reachable and pass preflight.
@@ -217,7 +217,7 @@ async fn check_new_hosts(
     if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))
     {
         let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
-        return Err(Failure::failed(fleet.explain(note)));
+        return Err(Failure::failed(fleet.add_connection_errors(note)));
     }
     match runner::new_host_errors(&inputs, &mut fleet, hosts).await {
         errors if errors.is_empty() => Ok(()),

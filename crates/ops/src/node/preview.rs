@@ -1,19 +1,19 @@
 //! The preview that the operator confirms before hosts are removed.
 
-use planner::leave::{joining, missing_groups, stateful_components};
+use planner::host_removal::{joining_hosts, missing_groups, stateful_components};
 use runner::credentials::external_ca;
 use wire::Note;
 
 use super::forecast;
-use super::request::{Removal, RemovalRequest};
+use super::request::{CheckedRemoval, RemovalRequest};
 use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Section, Tolerance};
 use crate::{rotation, run};
 
 /// Checks every phase, and describes them in their order.
-pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
-    let Removal { request: RemovalRequest { session, original: saved, next, options }, hosts, .. } = removal;
+pub(super) async fn build(removal: &CheckedRemoval<'_>) -> Result<Preview, Failure> {
+    let CheckedRemoval { request: RemovalRequest { session, original: saved, next, options }, hosts, .. } = removal;
     let (before, after) = (&removal.applied.cluster, &next.cluster);
     let last_run = forecast::check(removal).await?;
     let (mut preview, mut warnings) = (Preview::default(), Vec::new());
@@ -43,15 +43,15 @@ pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
             preview.sections.push(Section::Separator);
         }
     }
-    if !options.keep_authorities {
+    if !options.skip_ca_rotation {
         describe_rotation(removal, &mut preview);
     }
     preview.sections.push(Section::Tolerance(Box::new(Tolerance::calculate(Some(before), after)?)));
     Ok(preview)
 }
 
-fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
-    let Removal { request, hosts, fleet, .. } = removal;
+fn describe_membership(removal: &CheckedRemoval<'_>, preview: &mut Preview) {
+    let CheckedRemoval { request, hosts, fleet, .. } = removal;
     let (before, after) = (&removal.applied.cluster, &request.next.cluster);
     let transition = removal.transition.as_ref().map(|file| &file.cluster);
     let note = if request.options.lost { Note::new("node-remove-lost") } else { Note::new("node-remove") };
@@ -69,7 +69,7 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
             );
         }
     }
-    for host in joining(removal.cluster_before_removal(), after) {
+    for host in joining_hosts(removal.cluster_before_removal(), after) {
         preview.add(Level::Info, Note::new("node-successor").with("host", &host.name).with("address", host.address));
     }
     if let Some(combined) = transition {
@@ -81,14 +81,14 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
             preview.add(Level::Info, Note::new("node-successor-copies").with("host", &new.name));
         }
     }
-    if !joining(before, after).is_empty() {
+    if !joining_hosts(before, after).is_empty() {
         let absent: Vec<_> = fleet.absent.keys().collect();
         preview.add_cautions(planner::tolerance::losses_during_replacement(before, transition, after, hosts, &absent));
     }
 }
 
-fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
-    let Removal { request, applied, hosts, facts, fleet, .. } = removal;
+fn describe_rotation(removal: &CheckedRemoval<'_>, preview: &mut Preview) {
+    let CheckedRemoval { request, applied, hosts, facts, fleet, .. } = removal;
     let (before, lost) = (&applied.cluster, request.options.lost);
     let state = runner::state::revision::newest(facts);
     preview.add(Level::Info, Note::new("node-then-authorities"));
@@ -99,7 +99,7 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     let (mut missing_key, mut keeps_external_root) = (None, false);
     if let Some(mut state) = state.cloned() {
         external_ca::distrust_hosts(&mut state, before, hosts, lost);
-        missing_key = external_ca::required_missing_key(&state.secrets, &applied.directory);
+        missing_key = external_ca::required_missing_key_path(&state.secrets, &applied.directory);
         keeps_external_root = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
     rotation::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), keeps_external_root);
@@ -111,6 +111,6 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
         preview.add(Level::Caution, Note::new("node-had-passwords").with("hosts", &key_holders));
     }
     let exposed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
-    let known = components::kubernetes::authorities::replace::known_to(before, hosts);
+    let known = components::kubernetes::authorities::rotation::known_to(before, hosts);
     rotation::describe_kubernetes_impact(preview, before, &exposed.chain(known.iter().copied()).collect::<Vec<_>>());
 }

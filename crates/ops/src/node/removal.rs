@@ -2,18 +2,18 @@
 //! the CAs are rotated.
 
 use model::HostName;
-use planner::leave::{NOT_JOINED, joining};
+use planner::host_removal::{NOT_JOINED, joining_hosts};
 use runner::Report;
 use serde::Serialize;
 use wire::{Note, code};
 
-use super::request::{Removal, RemovalRequest};
+use super::request::{CheckedRemoval, RemovalRequest};
 use super::{fence, forecast, preview};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::failure::{Failure, Kind};
 use crate::frontend::{Event, Phase};
 use crate::preview::Level;
-use crate::rotation::{CaRotation, Cause};
+use crate::rotation::{CaRotation, RotationCause};
 use crate::run::{self, Approval, Mode, RunOptions};
 use crate::{backup, engines, files, status};
 
@@ -26,7 +26,7 @@ pub struct Removed {
     pub ca_rotated: bool,
 }
 
-pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
+pub(super) async fn run(mut removal: CheckedRemoval<'_>) -> Result<Removed, Failure> {
     let (session, saved) = (removal.request.session, removal.request.original);
     session.confirm_workflow(&preview::build(&removal).await?).await?;
     if saved.path.is_file() && files::read_cluster_file(&saved.path)? != saved.text {
@@ -42,9 +42,9 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
     if let Some(transition) = removal.transition.take() {
         session.phase(Phase::JoinSuccessors, join(&mut removal, &transition, checked_ahead)).await?;
     }
-    session.checkpoint()?;
+    session.check_cancelled()?;
     session.phase(Phase::RemoveHosts, remove_hosts(&mut removal)).await?;
-    let Removal { request, hosts, fleet, .. } = removal;
+    let CheckedRemoval { request, hosts, fleet, .. } = removal;
     drop(fleet);
     if request.next.text != saved.text {
         saved.replace_with(session, &request.next, "left")?;
@@ -68,9 +68,9 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
 }
 
 /// Hosts that join only after the removal get the engine image before it. Successors get it when they join.
-async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
+async fn copy_image(removal: &CheckedRemoval<'_>) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
-    let new = joining(removal.cluster_before_removal(), &next.cluster);
+    let new = joining_hosts(removal.cluster_before_removal(), &next.cluster);
     let new: Vec<_> = new.into_iter().map(|host| host.name.clone()).collect();
     if new.is_empty() {
         return Ok(());
@@ -88,7 +88,7 @@ async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
 }
 
 /// Deploys the successors, then repeats the checks of the removal.
-async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead: bool) -> Result<(), Failure> {
+async fn join(removal: &mut CheckedRemoval<'_>, transition: &ClusterFile, checked_ahead: bool) -> Result<(), Failure> {
     let options = &mut removal.request.options.run;
     let options = RunOptions { from_generation: options.from_generation.take(), ..options.clone() };
     let mode = Mode { approval: Approval::Given, explains_resumption: true, ..Mode::default() };
@@ -110,8 +110,8 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
     if checked_ahead { Ok(()) } else { forecast::check_after_join(removal).await }
 }
 
-async fn remove_hosts(removal: &mut Removal<'_>) -> Result<(), Failure> {
-    let Removal { request, applied, fleet, hosts, facts, .. } = removal;
+async fn remove_hosts(removal: &mut CheckedRemoval<'_>) -> Result<(), Failure> {
+    let CheckedRemoval { request, applied, fleet, hosts, facts, .. } = removal;
     let session = request.session;
     let (holder, report) = (session.settings.lock_holder(), |note| session.report(Level::Info, note));
     let removal = request.for_runner(applied, hosts);
@@ -127,7 +127,7 @@ async fn reconfigure(request: &RemovalRequest<'_>, hosts: &[HostName], approval:
         return Err(pending(Kind::Cancelled));
     }
     session.report(Level::Info, Note::new("node-removed"));
-    let mode = Mode { approval, rotation_follows: !options.keep_authorities, ..Mode::default() };
+    let mode = Mode { approval, rotation_follows: !options.skip_ca_rotation, ..Mode::default() };
     match run::run(session, next, &options.run, mode).await {
         Ok(report) => report.ok_or_else(|| pending(Kind::Cancelled)),
         Err(why) if why.note().is_some_and(|note| note.code == code::APPLY_DECLINED) => Err(pending(why.kind)),
@@ -140,7 +140,7 @@ async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> R
     session.report(Level::Paragraph, Note::new("node-backup"));
     backup::back_up_database_and_etcd(session, next).await?;
     if !next.cluster.files_backup_hosts().is_empty() {
-        session.checkpoint()?;
+        session.check_cancelled()?;
         backup::files::take(session, next).await?;
     }
     Ok(())
@@ -150,7 +150,7 @@ async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> R
 async fn rotate_ca(request: &RemovalRequest<'_>, hosts: &[HostName], report: &Report) -> Result<bool, Failure> {
     let RemovalRequest { session, next, options, .. } = request;
     let with_hosts = |note: Note| note.with("hosts", comma_separated(hosts));
-    if options.keep_authorities {
+    if options.skip_ca_rotation {
         let note = if options.lost { Note::new("node-keys-kept") } else { Note::new("node-keys-deleted") };
         session.report(Level::Info, with_hosts(note));
         return Ok(false);
@@ -163,7 +163,7 @@ async fn rotate_ca(request: &RemovalRequest<'_>, hosts: &[HostName], report: &Re
         session.report(Level::Caution, with_hosts(Note::new(code::CA_ROTATION_PENDING)).with("outside", "other"));
         return Ok(false);
     }
-    let rotation = CaRotation::inspect(session, next, Cause::Removal).await?;
+    let rotation = CaRotation::inspect(session, next, RotationCause::Removal).await?;
     // An unattended rotation is also postponed if it would break external clients.
     if let Some(path) = rotation.missing_key.as_ref().filter(|_| options.unattended && !options.lost) {
         session.report(Level::Caution, with_hosts(Note::new("authority-waits-for-key")).with("path", path.display()));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, HostName};
-use planner::leave::{covers_capabilities, missing_groups, with_successors};
+use planner::host_removal::{covers_capabilities, missing_groups, with_successors};
 use runner::Fleet;
 use wire::{Facts, Note, code};
 
@@ -20,7 +20,7 @@ pub struct RemoveOptions {
     /// Delete etcd's data on the removed hosts.
     pub delete_data: bool,
     /// Skip the CA rotation.
-    pub keep_authorities: bool,
+    pub skip_ca_rotation: bool,
     /// No operator is present to distribute a new root certificate to external clients.
     pub unattended: bool,
     /// Options for the runs that add the successors and reconfigure the remaining hosts.
@@ -47,9 +47,16 @@ impl RemovalRequest<'_> {
         applied: &'a ClusterFile,
         hosts: &'a [HostName],
     ) -> runner::actions::removal::Removal<'a> {
-        let RemoveOptions { lost, delete_data, keep_authorities, .. } = self.options;
+        let RemoveOptions { lost, delete_data, skip_ca_rotation: keep_authorities, .. } = self.options;
         let (before, after) = (&applied.cluster, &self.next.cluster);
-        runner::actions::removal::Removal { before, after, hosts, lost, distrusted: !keep_authorities, delete_data }
+        runner::actions::removal::Removal {
+            before,
+            after,
+            hosts,
+            lost,
+            needs_ca_rotation: !keep_authorities,
+            delete_data,
+        }
     }
 
     /// The file with both the hosts and their successors. An interrupted replacement reuses its applied file.
@@ -66,7 +73,7 @@ impl RemovalRequest<'_> {
 }
 
 /// A removal that the running cluster allows.
-pub(super) struct Removal<'a> {
+pub(super) struct CheckedRemoval<'a> {
     pub request: RemovalRequest<'a>,
     pub applied: ClusterFile,
     pub fleet: Fleet,
@@ -76,7 +83,7 @@ pub(super) struct Removal<'a> {
     pub transition: Option<ClusterFile>,
 }
 
-impl<'a> Removal<'a> {
+impl<'a> CheckedRemoval<'a> {
     pub async fn check(
         mut request: RemovalRequest<'a>,
         applied: ClusterFile,

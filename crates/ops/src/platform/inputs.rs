@@ -111,7 +111,7 @@ pub fn inspect(
 
 /// Refuses an unsupported version change, and records a supported one. If Kubernetes cannot report the installed
 /// version, the run continues, because it may repair Kubernetes; the release job then refuses an upgrade itself.
-pub(crate) async fn complete(
+pub(crate) async fn check_installed_version(
     session: &Session,
     missing: Option<MissingFiles>,
     cluster: &mut Cluster,

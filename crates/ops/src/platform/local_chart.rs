@@ -102,7 +102,7 @@ fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
 /// Follows symbolic links. The same files always yield the same archive.
 fn pack(root: &Path) -> Result<Vec<u8>, Note> {
     if !root.join(archive::METADATA_FILE).is_file() {
-        return Err(invalid(root, archive::no_chart()));
+        return Err(invalid(root, archive::no_chart_error()));
     }
     let rules = ignore_rules(root)?;
     let is_ignored = |path: &Path| {

@@ -29,7 +29,7 @@ pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Admi
     let (profile, url) = (definition.profile(), definition.url(&file.cluster).map_err(Failure::input)?);
     let mut fleet = session.connect_with(file, RequiredHosts::AnyHost, ssh::Limits::default()).await?;
     let password =
-        runner::observe::health::stored_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
+        runner::observe::health::stored_secrets(&mut fleet).await?.passwords.remove(profile.admin_secret_name);
     let password = password.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
     Ok(Administrator { user: profile.administrator, url, password })
 }
@@ -44,7 +44,7 @@ fn login_probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
 
 /// Polls the login probe until it passes or the install timeout expires.
 pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
-    let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
+    let timeout_s = file.cluster.install().map_or(Install::DEFAULT_TIMEOUT_S, |install| install.timeout_s);
     let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), POLL_INTERVAL));
     loop {
         let request = |host: &HostName| login_probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));

@@ -1,12 +1,12 @@
 //! Workflows for the platform that `apply` installs as a Helm release, such as Rancher or Rainbond.
 
 mod backup_scope;
+pub mod backup_sets;
 pub mod inputs;
 mod local_chart;
 pub mod login;
 mod preview;
 pub mod restore;
-pub mod sets;
 mod suspension;
 mod upgrade;
 

@@ -17,7 +17,7 @@ use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, LoadScope, Recov
 use wire::kubernetes::Suspension;
 
 use super::backup_scope::{self, UntouchedSchemas};
-use super::{login, preview, sets, suspension};
+use super::{backup_sets, login, preview, suspension};
 use crate::backup::{BackupClient, RestoreSource, unexpected_reply};
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
@@ -48,7 +48,7 @@ pub struct Restored {
     /// The platform's version in the cluster file.
     pub file_version: String,
     /// The report of the database's restore.
-    pub database: Option<wire::backup::Restored>,
+    pub database: Option<wire::backup::RestoreResult>,
 }
 
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
@@ -62,7 +62,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     suspension::require_all_nodes(cluster, &client.fleet)?;
     let unfinished = suspension::read(cluster, &client.fleet).await.into_iter().flatten().next();
     let name = options.set.clone().or(unfinished.map(|it| it.set));
-    let set = select_set(&sets::list_sets(&mut client).await?, name.as_deref(), definition.profile().id)
+    let set = select_set(&backup_sets::list_sets(&mut client).await?, name.as_deref(), definition.profile().id)
         .map_err(Failure::input)?;
 
     // The snapshot contains the passwords from the time of the backup. Only a Helm release of the set's platform
@@ -233,16 +233,16 @@ impl DataRestore<'_> {
         // If all nodes are suspended, an interrupted restore has already taken the safety backup, and the data may be
         // half restored.
         if nodes.iter().any(Option::is_none) {
-            match session.phase(Phase::SafetyBackup, sets::take_for(session, file, SetReason::Restore)).await {
+            match session.phase(Phase::SafetyBackup, backup_sets::take_for(session, file, SetReason::Restore)).await {
                 Ok(safety) => self.restored.safety_set = Some(safety.name),
                 Err(why) => {
-                    session.checkpoint()?;
+                    session.check_cancelled()?;
                     session.emit(Event::Failed(&why));
                     session.report(Level::Warning, Note::new("platform-restore-no-safety-set"));
                 }
             }
         }
-        session.checkpoint()?;
+        session.check_cancelled()?;
         let replaced = boxed(|| self.replace(lock)).await;
         replaced.map_err(|why| interrupted(&self.restored.set, why))
     }
@@ -261,7 +261,7 @@ impl DataRestore<'_> {
         }
         if let Some(saved) = &self.database {
             self.untouched =
-                backup_scope::untouched_schemas(cluster, saved, sets::live_schemas(&mut self.client).await?);
+                backup_scope::untouched_schemas(cluster, saved, backup_sets::live_schemas(&mut self.client).await?);
         }
         let mut preview =
             preview::restore_preview(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);
@@ -284,11 +284,11 @@ impl DataRestore<'_> {
             }
         }
         let Some(backup) = &self.restored.set.files else { return Ok(()) };
-        session.checkpoint()?;
+        session.check_cancelled()?;
         let request = BackupRequest::StageVolumes { backup: backup.clone(), identity: self.keys.clone() };
         let (host, reply) = self.client.request(HostPurpose::Files, request).await?;
         let BackupReply::FilesRestored { missed, .. } = reply else { return Err(unexpected_reply(&host)) };
-        sets::warn_of_missed_files(session, backup, missed);
+        backup_sets::warn_of_missed_files(session, backup, missed);
         Ok(())
     }
 
@@ -305,7 +305,7 @@ impl DataRestore<'_> {
             }
         }
         if self.restored.set.files.is_some() {
-            session.checkpoint()?;
+            session.check_cancelled()?;
             let (host, reply) = self.client.request(HostPurpose::Files, BackupRequest::ReplaceVolumes).await?;
             let BackupReply::VolumesReplaced { previous } = reply else { return Err(unexpected_reply(&host)) };
             if let Some(path) = &previous {
@@ -315,7 +315,7 @@ impl DataRestore<'_> {
         }
         progress.data_restored = true;
         suspension::suspend(cluster, &self.client.fleet, lock, &progress).await?;
-        session.checkpoint()
+        session.check_cancelled()
     }
 }
 

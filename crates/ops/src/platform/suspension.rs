@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use runner::actions::snapshot::Steps;
 use runner::connection::call;
 use runner::{FACTS_TIMEOUT, Fleet};
-use wire::kubernetes::{NodeOperation, SUSPENSION, Suspension};
+use wire::kubernetes::{NodeOperation, SUSPENSION_DROP_IN, Suspension};
 use wire::{Note, Resource, query};
 
 use crate::cluster_file::comma_separated;
@@ -26,17 +26,18 @@ pub(super) fn require_all_nodes(cluster: &Cluster, fleet: &Fleet) -> Result<(), 
     if absent.is_empty() {
         Ok(())
     } else {
-        Err(fleet.explain(Note::new("platform-restore-unreachable").with("hosts", absent)))
+        Err(fleet.add_connection_errors(Note::new("platform-restore-unreachable").with("hosts", absent)))
     }
 }
 
 /// One entry for each node, which is `None` unless the node reports that it is suspended.
 pub(super) async fn read(cluster: &Cluster, fleet: &Fleet) -> Vec<Option<Suspension>> {
     let nodes = nodes(cluster);
-    let request = |host: &HostName| nodes.contains(&host).then(|| call::facts(vec![query::file(SUSPENSION).into()]));
+    let request =
+        |host: &HostName| nodes.contains(&host).then(|| call::facts(vec![query::file(SUSPENSION_DROP_IN).into()]));
     let answers = runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request).await;
     let suspension_of = |node: &&HostName| {
-        Suspension::parse(answers.get(*node)?.as_ref().ok()?.get(&query::file(SUSPENSION))?.as_ref()?)
+        Suspension::parse(answers.get(*node)?.as_ref().ok()?.get(&query::file(SUSPENSION_DROP_IN))?.as_ref()?)
     };
     nodes.iter().map(suspension_of).collect()
 }

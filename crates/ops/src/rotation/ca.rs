@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use components::kubernetes::authorities::replace;
+use components::kubernetes::authorities::rotation;
 use model::Cluster;
 use runner::credentials::external_ca;
-use runner::credentials::keyring::{self, ROOT_CERTIFICATE};
+use runner::credentials::keyring::{self, ROOT_CERTIFICATE_FILE};
 use runner::credentials::rotation::{Rotation, RotationPhase};
 use wire::Note;
 use wire::kubernetes::{CA, ETCD_CA};
@@ -20,7 +20,7 @@ use crate::session::Session;
 use crate::status;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Cause {
+pub(crate) enum RotationCause {
     /// Hosts were removed. CAs whose keys they never had are not rotated.
     Removal,
     Request {
@@ -32,7 +32,7 @@ pub(crate) enum Cause {
 pub(crate) struct CaRotation<'a> {
     session: &'a Session,
     file: &'a ClusterFile,
-    cause: Cause,
+    cause: RotationCause,
     /// `None` if the last run has started.
     phase: Option<RotationPhase>,
     /// Whether the servers for external clients keep their root.
@@ -50,8 +50,8 @@ pub(crate) struct CaRotation<'a> {
 
 impl<'a> CaRotation<'a> {
     /// Determines the phase and scope from the cluster state. A pending rotation keeps its original scope.
-    pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
-        let keep_outside = cause == Cause::Request { keep_outside: true };
+    pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: RotationCause) -> Result<Self, Failure> {
+        let keep_outside = cause == RotationCause::Request { keep_outside: true };
         let state = runner::observe::health::stored_state(&mut session.connect(file).await?).await?;
         let phase =
             (!(state.secrets.forgetting && state.lost.is_empty())).then(|| RotationPhase::from_secrets(&state.secrets));
@@ -61,12 +61,13 @@ impl<'a> CaRotation<'a> {
             return Err(Failure::input(Note::new("authority-outside-due")));
         }
         let is_starting = phase == Some(RotationPhase::Idle);
-        if let Some(path) = external_ca::missing_key(&state.secrets, &file.directory)
+        if let Some(path) = external_ca::missing_key_path(&state.secrets, &file.directory)
             .filter(|_| keep_outside && has_external_clients && is_starting)
         {
             return Err(Failure::input(Note::new("authority-outside-needs-key").with("path", path.display())));
         }
-        let missing_key = external_ca::required_missing_key(&state.secrets, &file.directory).filter(|_| is_starting);
+        let missing_key =
+            external_ca::required_missing_key_path(&state.secrets, &file.directory).filter(|_| is_starting);
         let keeps_root = match is_starting {
             true => pending_keeps_root.unwrap_or(keep_outside) && missing_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| outside.retirement != Retirement::Due),
@@ -79,8 +80,9 @@ impl<'a> CaRotation<'a> {
             keeps_external_root: has_external_clients && keeps_root,
             external_root: external_ca::root(&state.secrets).to_owned(),
             missing_key,
-            root_to_distribute: (has_external_clients && !keeps_root).then(|| file.directory.join(ROOT_CERTIFICATE)),
-            kubernetes_cas: replace::due_for_rotation(&state.secrets, is_starting && cause != Cause::Removal),
+            root_to_distribute: (has_external_clients && !keeps_root)
+                .then(|| file.directory.join(ROOT_CERTIFICATE_FILE)),
+            kubernetes_cas: rotation::due_for_rotation(&state.secrets, is_starting && cause != RotationCause::Removal),
             exposed_to: if is_starting { vec![] } else { state.lost },
         })
     }
@@ -91,7 +93,7 @@ impl<'a> CaRotation<'a> {
     }
 
     fn next_phase(&self) -> Rotation {
-        Rotation::Authorities { outside: !self.keeps_external_root, of_engines: self.cause != Cause::Removal }
+        Rotation::Authorities { outside: !self.keeps_external_root, of_engines: self.cause != RotationCause::Removal }
     }
 
     /// The first remaining run. The later ones restart the same servers.
@@ -106,7 +108,7 @@ impl<'a> CaRotation<'a> {
         while !self.exposed_to.is_empty() {
             session
                 .report(Level::Paragraph, Note::new("authority-once-more").with("hosts", self.exposed_to.join(", ")));
-            self = Self::inspect(session, file, Cause::Removal).await?;
+            self = Self::inspect(session, file, RotationCause::Removal).await?;
             let mut preview = Preview::default();
             self.describe(&mut preview);
             session.emit(Event::Preview(&preview));
@@ -142,8 +144,8 @@ impl<'a> CaRotation<'a> {
                 refuse_foreign_members(session, file).await?;
             }
             // Nothing is pending yet, unless a removal has made the rotation necessary.
-            if number == 0 && self.phase == Some(RotationPhase::Idle) && self.cause != Cause::Removal {
-                session.checkpoint()?;
+            if number == 0 && self.phase == Some(RotationPhase::Idle) && self.cause != RotationCause::Removal {
+                session.check_cancelled()?;
             }
             if session.is_cancelled() {
                 return Err(unfinished(true));

@@ -21,7 +21,7 @@ async fn observe_all(session: &Session, file: &ClusterFile) -> Result<(Fleet, BT
     let mut fleet = session.connect(file).await?;
     let facts = facts::collect(&file.cluster, &mut fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     if !fleet.absent.is_empty() {
-        return Err(fleet.explain(Note::new("kubernetes-key-needs-all")).into());
+        return Err(fleet.add_connection_errors(Note::new("kubernetes-key-needs-all")).into());
     }
     Ok((fleet, facts))
 }

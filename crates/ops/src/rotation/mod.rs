@@ -11,7 +11,7 @@ use runner::credentials::rotation::Rotation;
 use serde::Serialize;
 use wire::Note;
 
-pub(crate) use self::ca::{CaRotation, Cause, describe_impact, describe_kubernetes_impact};
+pub(crate) use self::ca::{CaRotation, RotationCause, describe_impact, describe_kubernetes_impact};
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
@@ -28,9 +28,9 @@ pub struct RotateOptions {
     pub backup_key: bool,
     /// The key of Kubernetes Secrets.
     pub encryption_key: bool,
-    pub authorities: bool,
+    pub cas: bool,
     /// Keep the root CA that external clients trust.
-    pub keep_outside: bool,
+    pub keep_external_root: bool,
     /// No operator is present to distribute a new root certificate to external clients.
     pub unattended: bool,
 }
@@ -62,13 +62,13 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
         },
         backup_key: options.backup_key || (all && file.cluster.backup_destination().is_some()),
         encryption_key: options.encryption_key || (all && file.cluster.kubernetes.is_some()),
-        authorities: all || options.authorities,
+        authorities: all || options.cas,
     };
     // `--all` follows a compromise, which may have exposed the key of an interrupted rotation too.
     let resumes = scope.encryption_key && encryption_key::check(session, file).await? && !all;
     let mut rotation = None;
     if scope.authorities {
-        let cause = Cause::Request { keep_outside: options.keep_outside && !all };
+        let cause = RotationCause::Request { keep_outside: options.keep_external_root && !all };
         rotation = Some(CaRotation::inspect(session, file, cause).await?);
         ca::refuse_foreign_members(session, file).await?;
     }
@@ -123,7 +123,7 @@ async fn confirm(
         let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), &mode).await?;
         // Each run must reach every host before the next one starts.
         if has_several_runs && !fleet.absent.is_empty() {
-            return Err(fleet.explain(Note::new("rotate-needs-all")).into());
+            return Err(fleet.add_connection_errors(Note::new("rotate-needs-all")).into());
         }
         let plan = runner::execution::forecast::plan_complete_run(&inputs, &mut fleet)
             .await
@@ -171,7 +171,7 @@ async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, rotation: Ro
 /// Warns that consoles on unreachable hosts still accept the old password, because each checks its own copy.
 fn stale_console_warning(cluster: &Cluster, rotation: &Rotation, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
     let is_rotated =
-        matches!(rotation, Rotation::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
+        matches!(rotation, Rotation::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD_SECRET));
     let control = cluster.with_role(Role::Control).into_iter().map(|host| &host.name);
     let hosts = comma_separated(control.filter(|host| absent.contains_key(*host)));
     (is_rotated && !hosts.is_empty()).then(|| Note::new("console-password-stale").with("hosts", hosts))

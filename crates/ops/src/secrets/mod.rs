@@ -14,7 +14,7 @@ use base64::engine::general_purpose::STANDARD;
 use model::{BackupDestination, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
 use runner::Fleet;
 pub use runner::credentials::secrets::certificate_warnings;
-use runner::credentials::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
+use runner::credentials::secrets::{S3_ACCESS_KEY_NAME, S3_SECRET_KEY_NAME, deployed_secret};
 use secret::Secret;
 use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
@@ -74,8 +74,8 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
         }
     }
     if let Some(BackupDestination::S3 { access_key_from, secret_key_from, .. }) = cluster.backup_destination() {
-        add("backup.to.s3.accessKeyFrom".to_owned(), S3_ACCESS_KEY, access_key_from);
-        add("backup.to.s3.secretKeyFrom".to_owned(), S3_SECRET_KEY, secret_key_from);
+        add("backup.to.s3.accessKeyFrom".to_owned(), S3_ACCESS_KEY_NAME, access_key_from);
+        add("backup.to.s3.secretKeyFrom".to_owned(), S3_SECRET_KEY_NAME, secret_key_from);
     }
     for channel in cluster.notify.iter().flat_map(|notify| &notify.channels) {
         for (name, source) in channel.secrets() {
@@ -164,7 +164,7 @@ impl Reference<'_> {
     fn deployed_values(&self, state: &ClusterState) -> Option<SecretValues> {
         let applied = model::parse(&state.file).ok()?;
         references(&applied).iter().find(|other| other.names == self.names && other.source == self.source)?;
-        self.names.iter().map(|name| Some((name.clone(), deployed(&state.secrets, name)?.clone()))).collect()
+        self.names.iter().map(|name| Some((name.clone(), deployed_secret(&state.secrets, name)?.clone()))).collect()
     }
 
     /// The warning that the deployed values replace `local`. `None` if `local` is invalid rather than unavailable.

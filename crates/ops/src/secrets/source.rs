@@ -14,7 +14,7 @@ use crate::frontend::{SecretOrigin, SecretPrompt};
 use crate::session::{Session, boxed};
 
 /// The number of passphrase attempts, as in `ssh`.
-const ATTEMPTS: usize = 3;
+const PASSPHRASE_ATTEMPTS: usize = 3;
 
 /// Resolves the SSH targets and credentials of all hosts.
 pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
@@ -71,7 +71,7 @@ impl Operator for SshCredentials {
     }
 
     fn passphrase(&mut self, key: &Path, failed_attempts: usize) -> Result<Option<Secret>, Note> {
-        if failed_attempts == ATTEMPTS {
+        if failed_attempts == PASSPHRASE_ATTEMPTS {
             return Ok(None);
         }
         // If the prompt fails, the error about the encrypted key explains the fix.

@@ -24,7 +24,7 @@ pub(super) fn is_intact(path: &Path) -> Result<bool, Failure> {
     Ok(verifier.is_intact())
 }
 
-pub(super) fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
+pub(super) fn write_failure(path: &Path, error: &std::io::Error) -> Failure {
     let note = Note::new("snapshot-unwritable").with("path", path.display()).with("error", error);
     Failure::failed(note)
 }

@@ -5,13 +5,13 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use components::kubernetes::authorities::{Authorities, former_fingerprints};
+use components::kubernetes::authorities::{SnapshotPki, former_fingerprints};
 use runner::Fleet;
 use secret::Secret;
 use wire::Note;
 use wire::encryption::Keyring;
 
-use super::checksum::unwritable;
+use super::checksum::write_failure;
 use crate::failure::Failure;
 
 /// Whether any run of `length` consecutive bytes in the file satisfies `predicate`.
@@ -58,27 +58,27 @@ pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
 }
 
 /// The cluster's CAs, the fingerprints of its former CAs, and its encryption keys.
-pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
+pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((SnapshotPki, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::observe::health::stored_secrets(fleet).await?;
-    let authorities = Authorities::from_secrets(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
+    let authorities = SnapshotPki::from_secrets(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
     Ok(((authorities, former_fingerprints(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }
 
 pub(super) fn write_pki(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
     let path = pki_path(snapshot);
-    let written = atomic_file::create_new(&path, text.expose().as_bytes(), atomic_file::PRIVATE);
-    written.map_err(|error| unwritable(&path, &error))?;
+    let written = atomic_file::create_new(&path, text.expose().as_bytes(), atomic_file::PRIVATE_MODE);
+    written.map_err(|error| write_failure(&path, &error))?;
     Ok(path)
 }
 
 /// The snapshot's CAs if they must replace the cluster's `current`, and a warning for the operator.
-pub(super) fn authorities_to_restore(
+pub(super) fn cas_to_restore(
     snapshot: &Path,
-    (current, former): &(Authorities, Vec<String>),
-) -> Result<(Option<Authorities>, Option<Note>), Failure> {
+    (current, former): &(SnapshotPki, Vec<String>),
+) -> Result<(Option<SnapshotPki>, Option<Note>), Failure> {
     let path = pki_path(snapshot);
     let note = |code: &str| Note::new(code).with("path", path.display());
-    let is_in_snapshot = |authorities: &Authorities| contains(snapshot, authorities.fingerprint()).unwrap_or(false);
+    let is_in_snapshot = |authorities: &SnapshotPki| contains(snapshot, authorities.fingerprint()).unwrap_or(false);
     let rotated_warning = || Note::new("kubernetes-authorities-replaced");
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
@@ -91,7 +91,7 @@ pub(super) fn authorities_to_restore(
     };
     match textfile::decode(&bytes)
         .ok()
-        .and_then(|text| Authorities::from_json(&Secret::new(text)))
+        .and_then(|text| SnapshotPki::from_json(&Secret::new(text)))
         .filter(is_in_snapshot)
     {
         None => Err(Failure::input(note("kubernetes-authorities-unfit"))),

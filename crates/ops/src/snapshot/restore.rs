@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use components::kubernetes::authorities::unenrol;
-use runner::actions::snapshot::{self, Members, Steps};
+use runner::actions::snapshot::{self, GroupStatus, Steps};
 use runner::{Fleet, Report};
 use wire::Note;
 use wire::etcd::snapshot::EtcdInstance;
@@ -41,7 +41,7 @@ pub(crate) struct PreparedRestore {
     options: RestoreOptions,
     etcd: EtcdTarget,
     pub fleet: Fleet,
-    members: Members,
+    members: GroupStatus,
     /// The mode of the run in which the other members join.
     mode: Mode,
     ca_warning: Option<Note>,
@@ -70,7 +70,7 @@ impl PreparedRestore {
     ) -> Result<Self, Failure> {
         let (cluster, from) = (&file.cluster, options.snapshot.as_path());
         let mut fleet = session.connect(file).await?;
-        let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
+        let members = snapshot::group_status(etcd.component(), cluster, &mut fleet).await?;
         runner::state::lock::require_reachable_majority(cluster, &fleet)?;
         if members.facts.values().all(|facts| facts.state.is_none()) {
             return Err(Failure::input(Note::new("snapshot-nothing-there")));
@@ -78,17 +78,17 @@ impl PreparedRestore {
         let ((authorities, ca_warning), encryption_keys) = match etcd.has_kubernetes {
             true => {
                 let (authorities, keys) = kubernetes::current_pki(&mut fleet).await?;
-                (kubernetes::authorities_to_restore(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
+                (kubernetes::cas_to_restore(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
             }
             false => ((None, None), None),
         };
         let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
         if !with_data.is_empty() && !options.replace {
             let note =
-                if members.works { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
-            return Err(Failure::input(fleet.explain(note.with("hosts", with_data))));
+                if members.is_serving { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
+            return Err(Failure::input(fleet.add_connection_errors(note.with("hosts", with_data))));
         }
-        let mode = Mode { authorities, encryption_keys, ..mode };
+        let mode = Mode { restored_cas: authorities, encryption_keys, ..mode };
         check_rejoin(session, file, &mode).await?;
         Ok(Self { options, etcd, fleet, members, mode, ca_warning })
     }
@@ -107,7 +107,7 @@ impl PreparedRestore {
     /// Performs the restore. `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
     pub async fn execute(self, session: &Session, file: &ClusterFile, extra_steps: Steps) -> Result<Report, Failure> {
         let (cluster, Self { options, etcd, mut fleet, members, mode, .. }) = (&file.cluster, self);
-        let replaces_cas = mode.authorities.is_some();
+        let replaces_cas = mode.restored_cas.is_some();
         // A plain `apply` cannot continue until the `.pki` file has been imported.
         let needs_pki = replaces_cas || mode.encryption_keys.is_some();
         let extra_steps = [if replaces_cas { unenrol(cluster) } else { vec![] }, extra_steps].concat();
@@ -185,7 +185,7 @@ fn preview(file: &ClusterFile, prepared: &PreparedRestore) -> Preview {
     preview
 }
 
-fn database_warning(members: &Members) -> Option<Note> {
+fn database_warning(members: &GroupStatus) -> Option<Note> {
     let hosts = comma_separated(&members.required_but_unreachable);
     (!hosts.is_empty()).then(|| Note::new("snapshot-database-waits").with("hosts", hosts))
 }

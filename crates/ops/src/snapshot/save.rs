@@ -14,7 +14,7 @@ use wire::Note;
 use wire::backup::ListedSnapshot;
 use wire::etcd::snapshot::{EtcdInstance, SnapshotRequest};
 
-use super::checksum::{is_intact, unwritable};
+use super::checksum::{is_intact, write_failure};
 use super::etcd::EtcdTarget;
 use super::{encryption, kubernetes};
 use crate::backup::BackupClient;
@@ -55,7 +55,7 @@ pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &
     let (applied, mut fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Limits::default()).await?;
     let current = if etcd.has_kubernetes { Some(kubernetes::current_pki(&mut fleet).await?) } else { None };
     let authorities = current.map(|((authorities, _), keys)| encryption::with_keys(&authorities.to_json(), &keys));
-    let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
+    let link = snapshot::first_member_link(etcd.component(), &applied.cluster, &fleet)?;
     partial.download(&link, SnapshotRequest::Take(etcd.instance), authorities).await
 }
 
@@ -133,7 +133,7 @@ impl<'p> PartialFile<'p> {
         // A leftover file may be readable by others, and a snapshot may contain all secrets of a platform.
         let _ = std::fs::remove_file(&part);
         let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&part);
-        let file = file.map_err(|error| unwritable(&part, &error))?;
+        let file = file.map_err(|error| write_failure(&part, &error))?;
         Ok(Self { destination: to, part, file })
     }
 
@@ -144,13 +144,13 @@ impl<'p> PartialFile<'p> {
         authorities: Option<Secret>,
     ) -> Result<Saved, Failure> {
         let Download { bytes, warning } = snapshot::save(link, request, &mut self.file, self.destination).await?;
-        self.file.sync_all().map_err(|error| unwritable(self.destination, &error))?;
+        self.file.sync_all().map_err(|error| write_failure(self.destination, &error))?;
         if !is_intact(&self.part)? {
             return Err(Failure::failed(Note::new("snapshot-not-whole")));
         }
         let authorities = authorities.map(|text| kubernetes::write_pki(self.destination, &text)).transpose()?;
         atomic_file::commit(&self.file, &self.part, self.destination)
-            .map_err(|error| unwritable(self.destination, &error))?;
+            .map_err(|error| write_failure(self.destination, &error))?;
         Ok(Saved { bytes, authorities, warning })
     }
 }

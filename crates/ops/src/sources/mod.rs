@@ -85,7 +85,12 @@ impl LocalSources {
     }
 
     /// Replaces the missing sources with their deployed versions, and refuses changes that could not be rolled back.
-    pub async fn complete(self, session: &Session, cluster: &mut Cluster, fleet: &mut Fleet) -> Result<(), Failure> {
+    pub async fn resolve_missing(
+        self,
+        session: &Session,
+        cluster: &mut Cluster,
+        fleet: &mut Fleet,
+    ) -> Result<(), Failure> {
         if cluster.file_sources().next().is_none() && self.missing_manifests.is_empty() {
             return Ok(());
         }
@@ -115,7 +120,7 @@ impl LocalSources {
             session.warn_once(missing.note(Note::new("source-kept")));
         }
         for service in &mut cluster.services {
-            if let Some(path) = facts.values().find_map(|facts| uploads::changed_kind(facts, service)) {
+            if let Some(path) = facts.values().find_map(|facts| uploads::path_with_changed_type(facts, service)) {
                 let note = Note::new("source-changes-kind").with("service", &service.name);
                 return Err(Failure::input(note.with("path", path.display())));
             }

@@ -47,7 +47,7 @@ pub(super) struct Archive<'a> {
     manifest: Manifest,
     /// In the order of [`Manifest::files`].
     contents: Vec<String>,
-    capacity: usize,
+    remaining_bytes: usize,
     redactor: Redactor,
     describe: &'a (dyn Fn(&Note) -> String + Sync),
 }
@@ -63,7 +63,7 @@ impl<'a> Archive<'a> {
         let cluster = cluster.name.clone();
         let manifest =
             Manifest { cluster, created_at_ms, files: vec![], missing: vec![], truncated: vec![], warnings: vec![] };
-        Self { name, manifest, contents: vec![], capacity: MAX_BYTES, redactor, describe }
+        Self { name, manifest, contents: vec![], remaining_bytes: MAX_BYTES, redactor, describe }
     }
 
     /// Adds a text file. Control characters are escaped, so that it is safe to print in a terminal.
@@ -102,10 +102,10 @@ impl<'a> Archive<'a> {
     }
 
     fn store(&mut self, path: &str, text: String) {
-        let Some(capacity) = self.capacity.checked_sub(text.len()) else {
+        let Some(capacity) = self.remaining_bytes.checked_sub(text.len()) else {
             return self.omit(path, None, Note::new("support-too-large").with("mib", MAX_BYTES >> 20));
         };
-        self.capacity = capacity;
+        self.remaining_bytes = capacity;
         self.manifest.files.push(path.to_owned());
         self.contents.push(text);
     }
@@ -202,7 +202,7 @@ mod tests {
         archive.add_json("b.json", &[&note]);
         archive.add_records("c.jsonl", Ok(vec![&note]));
         archive.add_records::<()>("d.jsonl", Err(note.clone().into()));
-        archive.capacity = 3;
+        archive.remaining_bytes = 3;
         archive.add_text("e.log", "too long");
         let (manifest, _) = archive.write(&path).unwrap();
         let missing: Vec<_> = manifest.missing.iter().map(|omission| omission.item.as_str()).collect();

@@ -199,7 +199,7 @@ async fn read_logs<'a>(link: &'a Link, sources: &'a [LogSource], window: Window)
             None => tail::read(link, units.iter().cloned().collect(), Window { bytes, ..window }).await,
             Some(_) => Tail { error: disconnect_error.clone(), ..Tail::default() },
         };
-        let surplus = surplus(&tail.entries, bytes);
+        let surplus = excess_entry_count(&tail.entries, bytes);
         tail.entries.drain(..surplus);
         tail.has_older |= surplus > 0;
         remaining -= tail.entries.iter().map(LogEntry::size).sum::<usize>();
@@ -210,7 +210,7 @@ async fn read_logs<'a>(link: &'a Link, sources: &'a [LogSource], window: Window)
 }
 
 /// How many of the oldest entries must be dropped for the rest to fit.
-fn surplus(entries: &[LogEntry], bytes: usize) -> usize {
+fn excess_entry_count(entries: &[LogEntry], bytes: usize) -> usize {
     let fitting = entries.iter().rev().scan(bytes, |left, entry| left.checked_sub(entry.size()).map(|it| *left = it));
     entries.len() - fitting.count()
 }
@@ -236,7 +236,7 @@ mod tests {
         let entry =
             LogEntry { at_ms: 1007, unit: "a.service".into(), pid: Some(7), priority: None, message: "x\ny".into() };
         let (size, entries) = (entry.size(), vec![entry; 3]);
-        assert_eq!([0, size, 3 * size - 1, 3 * size].map(|bytes| surplus(&entries, bytes)), [3, 2, 1, 0]);
+        assert_eq!([0, size, 3 * size - 1, 3 * size].map(|bytes| excess_entry_count(&entries, bytes)), [3, 2, 1, 0]);
         let prefix = "1970-01-01T00:00:01.007Z a.service[7]:";
         assert_eq!(format_entries(&entries[..1]), format!("{prefix} x\n{prefix} y\n"));
     }

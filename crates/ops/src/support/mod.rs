@@ -106,7 +106,7 @@ pub async fn create(
     }
     let described = |event: history::Entry| DescribedEvent { message: describe(&event.note), event };
     archive.add_records("history.jsonl", events.map(|events| events.into_iter().map(described).collect()));
-    session.checkpoint()?;
+    session.check_cancelled()?;
 
     let window = Window {
         since_ms: Some(options.since_ms),
@@ -115,7 +115,7 @@ pub async fn create(
         bytes: LOG_BYTES / fleet.links.len().max(1),
     };
     hosts::add_logs(&mut archive, cluster, &fleet, &inspections, !states.is_empty(), window).await;
-    session.checkpoint()?;
+    session.check_cancelled()?;
     let (manifest, bytes) = archive.write(&path)?;
     Ok(Bundle { path, bytes, manifest })
 }

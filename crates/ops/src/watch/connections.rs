@@ -21,7 +21,7 @@ use crate::settings::QUICK_LIMITS;
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// The retry delays after consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten
 /// minutes.
-const REFUSED_RETRY_S: [u64; 3] = [10, 60, 300];
+const REFUSAL_BACKOFF_S: [u64; 3] = [10, 60, 300];
 
 #[derive(Default)]
 pub(super) struct Connections {
@@ -189,7 +189,7 @@ impl Connections {
 }
 
 fn retry_delay(refusals: usize) -> Duration {
-    REFUSED_RETRY_S.iter().take(refusals).next_back().map_or(RETRY_INTERVAL, |seconds| Duration::from_secs(*seconds))
+    REFUSAL_BACKOFF_S.iter().take(refusals).next_back().map_or(RETRY_INTERVAL, |seconds| Duration::from_secs(*seconds))
 }
 
 /// A watcher never prompts, so the advice to run in a terminal does not apply.

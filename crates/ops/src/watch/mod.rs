@@ -21,7 +21,7 @@ use wire::{ClusterState, Note, ProbeReport};
 use self::connections::Connections;
 pub use self::hosts::Hosts;
 use crate::cluster_file::ClusterFile;
-use crate::connect::{difference_note, with_logins_of};
+use crate::connect::{file_mismatch_notice, with_logins_of};
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::status::PROBE_TIMEOUT;
@@ -63,14 +63,14 @@ pub struct Watcher {
     applied: Option<AppliedRevision>,
     connections: Connections,
     platform: PlatformChecks,
-    round: Option<runner::observe::health::Round>,
+    round: Option<runner::observe::health::CachedRound>,
     clock_offset_ms: i64,
 }
 
 struct AppliedRevision {
     text: String,
     file: ClusterFile,
-    difference: Option<Note>,
+    mismatch_note: Option<Note>,
 }
 
 #[derive(Default)]
@@ -129,7 +129,7 @@ impl Watcher {
         if let Some(offset_ms) = offset_ms.filter(|ms| ms.abs_diff(self.clock_offset_ms) > CLOCK_PRECISION_MS) {
             self.clock_offset_ms = offset_ms;
         }
-        health.remarks.extend(self.applied.as_ref().and_then(|applied| applied.difference.clone()));
+        health.remarks.extend(self.applied.as_ref().and_then(|applied| applied.mismatch_note.clone()));
         let hosts = self.current_hosts();
         let health = with_checks(health, self.platform.checks(&hosts).await);
         let health = health.with_placement(self.platform.placement.clone());
@@ -182,7 +182,7 @@ impl Watcher {
         AppliedRevision {
             text: state.file.clone(),
             file,
-            difference: difference_note(&self.file.text, base, &state.file, state.generation),
+            mismatch_note: file_mismatch_notice(&self.file.text, base, &state.file, state.generation),
         }
     }
 }

@@ -16,7 +16,7 @@ fn renamed<'a>(cluster: &'a Cluster, leaving: &'a [Host]) -> impl Iterator<Item 
 }
 
 /// Updates the facts to the hosts' expected state after `leaving` have been removed. Data directories are kept.
-pub fn project_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>, leaving: &[Host]) {
+pub fn simulate_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>, leaving: &[Host]) {
     for (name, facts) in facts {
         facts.maintenance.hosts.retain(|entry| leaving.iter().all(|host| host.name.as_str() != entry.host));
         if let Some(state) = &mut facts.state {
@@ -42,7 +42,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
         // The removal frees the host's processes, ports and mounts. Only its data can conflict.
         check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
         for component in
-            crate::leave::stateful_components(cluster, host).filter(|c| c.descriptor().refusals_are_per_host)
+            crate::host_removal::stateful_components(cluster, host).filter(|c| c.descriptor().refusals_are_per_host)
         {
             // The component's own advice is for stale data, but this data is still in use.
             if matches!(component.membership().plan(view).starts.get(&host.name), Some(Start::Refused(_))) {
@@ -57,19 +57,20 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
 /// Predicts the preflight errors after a snapshot restore. Skips components that depend on a restorable one, because
 /// their checks may depend on the replaced data.
 pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-    let except = components::all().iter().map(|component| component.id()).filter(|id| builds_on_snapshot(id));
+    let except =
+        components::all().iter().map(|component| component.id()).filter(|id| depends_on_restorable_component(id));
     let selection = Selection { except: except.map(str::to_owned).collect(), ..Selection::default() };
     let mut check = Check { cluster, facts, findings: Vec::new() };
     refusals::check_without_groups(&mut check, &selection);
     check.findings
 }
 
-fn builds_on_snapshot(id: &str) -> bool {
+fn depends_on_restorable_component(id: &str) -> bool {
     let mut earlier = components::predecessors(id).into_iter().chain(components::global_predecessors(id));
     earlier.any(|other| {
         other != id
             && (components::by_id(other).is_some_and(|c| c.membership().snapshots().is_some())
-                || builds_on_snapshot(other))
+                || depends_on_restorable_component(other))
     })
 }
 

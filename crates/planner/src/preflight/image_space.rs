@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use model::HostName;
-use wire::engines::{DESCRIPTION, ENGINES, directory, space_error};
+use wire::engines::{DESCRIPTION_FILE, IMAGES_DIR, directory, space_error};
 use wire::query::{self, Query};
 use wire::{Architecture, Disk, FactQuery, Facts};
 
@@ -36,13 +36,13 @@ impl ImageSpace<'_> {
     }
 
     fn image_exists(self) -> Query<bool> {
-        query::exists(directory(self.digest).join(DESCRIPTION))
+        query::exists(directory(self.digest).join(DESCRIPTION_FILE))
     }
 }
 
 /// If the directory does not exist yet, its nearest existing ancestor determines the disk.
 fn disks() -> impl Iterator<Item = Query<Option<Disk>>> {
-    Path::new(ENGINES).ancestors().map(query::disk)
+    Path::new(IMAGES_DIR).ancestors().map(query::disk)
 }
 
 #[cfg(test)]

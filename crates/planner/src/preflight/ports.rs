@@ -67,7 +67,7 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
         let process = listening.process.as_str();
         // The process names of a service are unknown, so match its unit.
         let is_own_service = || {
-            components::service_runs(check.cluster, host, &listening.unit)
+            components::is_health_checked_unit(check.cluster, host, &listening.unit)
                 || wire::service::name_from_unit(&listening.unit).is_some_and(|name| {
                     facts.owned.contains(&format!("unit:{}", wire::singleton::lease_controller_unit(name)))
                 })

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use wire::{Fact, Facts, Note, code};
 
 use super::{Check, Finding, Severity};
-use crate::{desired, leave, leftovers, select::Selection};
+use crate::{desired, host_removal, leftovers, select::Selection};
 
 /// The last applied cluster: the newest file that any host stores.
 pub fn applied<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
@@ -28,7 +28,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     let applied = applied(check.facts.values());
     // A recovery may give the names of lost hosts to other machines.
     let state = newest_state(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
-    if let Some(note) = state.and_then(|state| super::moved::needs_relocation(check, state, applied.as_ref())) {
+    if let Some(note) = state.and_then(|state| super::readdress::needs_relocation(check, state, applied.as_ref())) {
         return check.add_for_cluster(Severity::Error, note);
     }
     if let Some(note) = refused_change(check, applied.as_ref()) {
@@ -51,9 +51,9 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
             let Start::Refused(note) = start else { continue };
             // The finding about the engine switch already explains the conflicting data.
             let explained = switched.contains(component.id())
-                || (is_foreign(&note) && !switched.is_empty())
+                || (is_foreign_data_error(&note) && !switched.is_empty())
                 || (component.data_unit().is_some()
-                    && !is_foreign(&note)
+                    && !is_foreign_data_error(&note)
                     && partly_queried.is_some_and(|applied| is_new(applied, &host)));
             if selection.covers(component.id(), &host) && !explained {
                 refuse_member(check, &host, note);
@@ -62,11 +62,11 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     }
     // Recovering from one host declares the others permanently lost, so new machines may have any names.
     if !omitted_hosts.is_empty() && recover_with.is_none() {
-        let successors = applied.iter().flat_map(leave::unfinished_replacements);
+        let successors = applied.iter().flat_map(host_removal::unfinished_replacements);
         let unfinished: Vec<_> =
             successors.filter(|note| note.args.get("successor").is_some_and(|new| omitted_hosts.remove(new))).collect();
         let hosts: Vec<_> = omitted_hosts.into_iter().collect();
-        let others = (!hosts.is_empty()).then(|| Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
+        let others = (!hosts.is_empty()).then(|| Note::new(host_removal::NOT_IN_FILE).with("hosts", hosts.join(", ")));
         unfinished.into_iter().chain(others).for_each(|note| check.add_for_cluster(Severity::Error, note));
     }
     check_new_hosts(check, applied.as_ref());
@@ -133,7 +133,7 @@ fn check_settings(check: &mut Check<'_>, selection: &Selection) {
     }
 }
 
-fn is_foreign(note: &Note) -> bool {
+fn is_foreign_data_error(note: &Note) -> bool {
     note.code.ends_with(code::FOREIGN_DATA_SUFFIX)
 }
 
@@ -164,7 +164,7 @@ fn refused_change(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> 
 
 /// Reports a member that cannot start. Identical refusals are reported once, on the host that they concern.
 fn refuse_member(check: &mut Check<'_>, host: &HostName, note: Note) {
-    let data_host = note.args.get("hosts").filter(|_| is_foreign(&note));
+    let data_host = note.args.get("hosts").filter(|_| is_foreign_data_error(&note));
     let (host, note) = match data_host {
         Some(other) => {
             let schemas = note.args.get("schemas").cloned().unwrap_or_default();
@@ -185,7 +185,7 @@ fn hosts_missing_from_file(check: &Check<'_>, applied: Option<&Cluster>) -> BTre
         return BTreeSet::new();
     }
     let removed = newest_state(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
-    let dropped = applied.into_iter().flat_map(|applied| leave::dropped(applied, check.cluster));
+    let dropped = applied.into_iter().flat_map(|applied| host_removal::dropped_hosts(applied, check.cluster));
     dropped.map(|host| host.name.to_string()).filter(|name| !removed.contains(name)).collect()
 }
 
@@ -194,7 +194,7 @@ fn hosts_missing_from_file(check: &Check<'_>, applied: Option<&Cluster>) -> BTre
 fn check_new_hosts(check: &mut Check<'_>, applied: Option<&Cluster>) {
     let Some(applied) = applied else { return };
     let (cluster, facts) = (check.cluster, check.facts);
-    for host in leave::added(applied, cluster).into_iter().filter(|host| !facts.contains_key(&host.name)) {
+    for host in host_removal::added_hosts(applied, cluster).into_iter().filter(|host| !facts.contains_key(&host.name)) {
         let note = Note::new("preflight-newcomer-silent").with("address", host.address);
         check.add_for_host(Severity::Error, host, note);
     }

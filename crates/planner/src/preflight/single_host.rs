@@ -7,8 +7,8 @@ use super::{Check, Severity};
 
 /// Free disk space and memory of hosts that store data, in MiB: an error below the first value, a warning below the
 /// second. etcd's store alone may grow to 4 GiB, and a joining Galera member temporarily holds its data twice.
-const DISK_MIB: (u64, u64) = (2 * 1024, 10 * 1024);
-const MEMORY_MIB: (u64, u64) = (512, 2 * 1024);
+const DISK_THRESHOLDS_MIB: (u64, u64) = (2 * 1024, 10 * 1024);
+const MEMORY_THRESHOLDS_MIB: (u64, u64) = (512, 2 * 1024);
 
 /// The operating systems that Quorate is tested on. On others, the package versions decide.
 const TESTED_SYSTEMS: [(&str, &str); 2] = [("debian", "12"), ("debian", "13")];
@@ -21,28 +21,32 @@ pub(super) fn check(check: &mut Check<'_>) {
         if stores_data(check.cluster, host) {
             let note = |code: &str| Note::new(code).with("free", facts.disk_free_mib);
             match facts.disk_free_mib {
-                free if free < DISK_MIB.0 => {
-                    check.add_for_host(Severity::Error, host, note("preflight-disk-full").with("need", DISK_MIB.0))
-                }
-                free if free < DISK_MIB.1 => {
-                    check.add_for_host(Severity::Warning, host, note("preflight-disk-tight").with("want", DISK_MIB.1))
-                }
+                free if free < DISK_THRESHOLDS_MIB.0 => check.add_for_host(
+                    Severity::Error,
+                    host,
+                    note("preflight-disk-full").with("need", DISK_THRESHOLDS_MIB.0),
+                ),
+                free if free < DISK_THRESHOLDS_MIB.1 => check.add_for_host(
+                    Severity::Warning,
+                    host,
+                    note("preflight-disk-tight").with("want", DISK_THRESHOLDS_MIB.1),
+                ),
                 _ => {}
             }
             let note = |code: &str| Note::new(code).with("memory", facts.memory_mib);
             match facts.memory_mib {
-                memory if memory < MEMORY_MIB.0 => {
+                memory if memory < MEMORY_THRESHOLDS_MIB.0 => {
                     check.add_for_host(
                         Severity::Error,
                         host,
-                        note("preflight-memory-short").with("need", MEMORY_MIB.0),
+                        note("preflight-memory-short").with("need", MEMORY_THRESHOLDS_MIB.0),
                     );
                 }
-                memory if memory < MEMORY_MIB.1 => {
+                memory if memory < MEMORY_THRESHOLDS_MIB.1 => {
                     check.add_for_host(
                         Severity::Warning,
                         host,
-                        note("preflight-memory-tight").with("want", MEMORY_MIB.1),
+                        note("preflight-memory-tight").with("want", MEMORY_THRESHOLDS_MIB.1),
                     );
                 }
                 _ => {}
@@ -59,7 +63,7 @@ fn check_buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let Some(pool) = pool else { return };
     let severity = match u64::from(pool) {
         // The host is too small for any pool, which is already reported.
-        _ if facts.memory_mib < MEMORY_MIB.0 => return,
+        _ if facts.memory_mib < MEMORY_THRESHOLDS_MIB.0 => return,
         pool if pool >= facts.memory_mib => Severity::Error,
         // Connections, the rest of the server and the host itself need the remaining fifth.
         pool if pool > facts.memory_mib / 5 * 4 => Severity::Warning,

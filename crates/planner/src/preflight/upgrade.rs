@@ -10,10 +10,10 @@ use wire::{Facts, Note, query};
 use crate::plan::Plan;
 
 /// Looks up a package's version by its name.
-pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
+pub type VersionLookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Checks an upgrade from the `old` to the `new` versions. Returns warnings for the operator, or the refusal.
-pub fn check_upgrade(cluster: &Cluster, old: Versions<'_>, new: Versions<'_>) -> Result<Vec<Note>, Note> {
+pub fn check_upgrade(cluster: &Cluster, old: VersionLookup<'_>, new: VersionLookup<'_>) -> Result<Vec<Note>, Note> {
     let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
     let (mut upgrades, mut notes) = (BTreeSet::new(), Vec::new());
     for engine in with_data.filter_map(|c| c.descriptor().engine) {
@@ -26,7 +26,7 @@ pub fn check_upgrade(cluster: &Cluster, old: Versions<'_>, new: Versions<'_>) ->
             _ if to < from => return Err(note("engines-older")),
             UpgradePath::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
             UpgradePath::NoStateTransfer => notes.push(note("engines-no-copies")),
-            UpgradePath::OneMinor { as_of } => {
+            UpgradePath::OneMinor { min_patch_versions: as_of } => {
                 let is_too_old =
                     |(major, minor, min_patch): &&(u32, u32, u32)| (*major, *minor) == from && patch(&old) < *min_patch;
                 if let Some((major, minor, min_patch)) = as_of.iter().find(is_too_old) {

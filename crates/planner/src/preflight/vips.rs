@@ -28,7 +28,7 @@ fn vrids_query(cluster: &Cluster, host: &Host, vip: &Vip) -> Query<Vec<u8>> {
 }
 
 /// Whether a candidate already belongs to this cluster, so that a reply may come from the cluster itself.
-fn may_be_ours(check: &Check<'_>, candidates: &[HostName]) -> bool {
+fn has_deployed_candidate(check: &Check<'_>, candidates: &[HostName]) -> bool {
     candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_cluster_member(f))
 }
 
@@ -71,7 +71,7 @@ pub(super) fn new_addresses<'c>(cluster: &'c Cluster, recent_clusters: &[Cluster
 pub(super) fn check_addresses(check: &mut Check<'_>) {
     let recent_clusters = super::recent_clusters(check.facts);
     for vip in new_addresses(check.cluster, &recent_clusters) {
-        if recent_clusters.is_empty() && may_be_ours(check, vip.candidates) {
+        if recent_clusters.is_empty() && has_deployed_candidate(check, vip.candidates) {
             continue;
         }
         let query = query::answers(vip.address);
@@ -105,7 +105,7 @@ pub(super) fn check_vrids(check: &mut Check<'_>) {
     for (endpoint, vip) in check
         .cluster
         .vips()
-        .filter(|(e, v)| e.address_by == Owner::Quorate && !may_be_ours(check, &v.candidates))
+        .filter(|(e, v)| e.address_by == Owner::Quorate && !has_deployed_candidate(check, &v.candidates))
         .collect::<Vec<_>>()
     {
         let network = check.cluster.networks.iter().find(|n| n.name == vip.network);

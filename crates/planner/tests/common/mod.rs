@@ -101,7 +101,7 @@ impl World {
             observed: &self.observed,
             absent: &self.absent,
             recover_with: self.recover_with.as_ref(),
-            supply: desired::EngineSource::Packages,
+            engine_source: desired::EngineSource::Packages,
         };
         let plan = plan(&self.cluster, seen);
         assert_eq!(check::check(&plan), []);

@@ -41,7 +41,9 @@ fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
         let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
         let firewall =
             probed.reports.get_mut(&filtering.into()).unwrap().iter_mut().find(|r| r.name == "lets-in").unwrap();
-        firewall.readings.extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY), "nft …".to_owned())));
+        firewall
+            .readings
+            .extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY_PREFIX), "nft …".to_owned())));
         let refused =
             |p: components::PublishedPort<'_>| ProbeReport { name: p.probe.name, ok: false, ..firewall.clone() };
         let from_operator: Vec<_> = components::published(&probed.cluster).into_iter().map(refused).collect();
@@ -70,7 +72,7 @@ fn a_service_is_lost_if_the_active_gateway_reaches_no_backend() {
         let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
         for host in gateways {
             let backends = probed.reports.get_mut(&(*host).into()).unwrap().iter_mut().find(|r| r.name == "backends");
-            backends.unwrap().readings.insert(wire::EMPTY.to_owned(), "other.1 shop.1".to_owned());
+            backends.unwrap().readings.insert(wire::EMPTY_BACKENDS.to_owned(), "other.1 shop.1".to_owned());
         }
         let health = probed.health();
         (health.state, state_of(&health, "control"), state_of(&health, "ingress").0)
@@ -148,7 +150,7 @@ fn a_firewall_is_reported_only_if_no_other_cause_is_known() {
         for (host, reports) in &mut probed.reports {
             for report in reports {
                 if connected && !report.ok {
-                    report.readings.insert(wire::reach::CONNECTED.to_owned(), "yes".to_owned());
+                    report.readings.insert(wire::reachability::CONNECTED.to_owned(), "yes".to_owned());
                 }
                 if host.as_str() == impaired && report.name == wire::network::PROBE {
                     report.note = Some(Note::new("network-impaired"));

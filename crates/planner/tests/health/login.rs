@@ -1,7 +1,7 @@
 //! The capability of a platform that `apply` installs: its rule, its alerts, the guard, and the end of a run.
 
 use components::{Capability, RELEASE};
-use planner::login::PlatformWait;
+use planner::platform_wait::PlatformWait;
 use wire::platform::login;
 
 use super::*;

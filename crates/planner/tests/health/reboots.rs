@@ -24,7 +24,7 @@ fn health_with(faults: &str) -> Health {
                 probed
             }
             (_, ["behind", host]) => {
-                let readings = [(wire::COPY, "yes"), (wire::BEHIND, *host), ("unhealed", "3")];
+                let readings = [(wire::HOLDS_COPY, "yes"), (wire::BEHIND, *host), ("unhealed", "3")];
                 for report in probed.reports.values_mut().flatten().filter(|report| report.name == "brick") {
                     report.readings.extend(readings.map(|(name, value)| (name.to_owned(), value.to_owned())));
                 }

@@ -25,7 +25,7 @@ fn a_stale_brick_cannot_substitute_for_another() {
         for (host, reports) in &mut reports {
             let behind =
                 claims.iter().find(|(reporter, _)| *reporter == host.as_str()).map_or("", |(_, behind)| behind);
-            let readings = [(wire::COPY, "yes"), (wire::BEHIND, behind), ("unhealed", "3")]
+            let readings = [(wire::HOLDS_COPY, "yes"), (wire::BEHIND, behind), ("unhealed", "3")]
                 .map(|(k, v)| (k.to_owned(), v.to_owned()));
             reports.iter_mut().filter(|r| r.name == "brick").for_each(|r| r.readings.extend(readings.clone()));
         }

@@ -181,7 +181,7 @@ fn removal_faults(hosts: usize) -> impl Iterator<Item = Fault> {
 fn a_replacement_joins_before_the_old_host_leaves_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, after) = (three_node_site(kind, STATEFUL_COMPONENTS), file(kind, AFTER_REPLACEMENT));
-        let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();
+        let (both, _) = planner::host_removal::with_successors(&file(kind, STAGES[1]), &after).unwrap();
         let join = |faults: &[Fault]| converge_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), faults);
         let joined = join(&[]);
         for fault in faults(joined.max_moment, 4, 5) {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
-use planner::leave::{RemovalAction, removal_actions};
+use planner::host_removal::{RemovalAction, removal_actions};
 use planner::preflight::refusals;
 use planner::select::{Selection, select};
 use planner::steps::{Comparisons, plan};
@@ -109,7 +109,13 @@ impl Site {
         let observed =
             wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
         let observed = observed.collect();
-        let seen = Comparisons { facts: &facts, observed: &observed, absent: &absent, recover_with: None, supply };
+        let seen = Comparisons {
+            facts: &facts,
+            observed: &observed,
+            absent: &absent,
+            recover_with: None,
+            engine_source: supply,
+        };
         let plan = plan(target, seen);
         assert_eq!(check::check(&plan), []);
         (plan, refused.iter().map(|f| f.note.to_string()).collect())

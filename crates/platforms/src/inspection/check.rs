@@ -44,7 +44,7 @@ impl Impairment {
     }
 
     /// The most host failures that the capability still tolerates, and why.
-    pub fn limit(&self) -> Option<(usize, Note)> {
+    pub fn max_tolerance(&self) -> Option<(usize, Note)> {
         Some((self.passed.len().saturating_sub(1), Note::new("hosts-impaired").with("hosts", self.failed_hosts()?)))
     }
 
@@ -158,7 +158,7 @@ pub(super) fn with_host(url: &str, host: &str) -> String {
 }
 
 /// The addresses at which clients reach the control hosts and the gateways.
-pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
+pub(super) fn endpoint_addresses(cluster: &Cluster) -> (Option<String>, Option<String>) {
     let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
     (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))
 }
@@ -179,7 +179,7 @@ mod impairment_tests {
             ("a b", "", "a", "", Some(0), false),
         ] {
             let it = Impairment { capability: Capability::Workloads, failed: hosts(failed), passed: hosts(passed) };
-            assert_eq!(it.limit().map(|(limit, _)| limit), margin, "{it:?}");
+            assert_eq!(it.max_tolerance().map(|(limit, _)| limit), margin, "{it:?}");
             assert_eq!(it.refusal(&hosts(stopped), &hosts(in_maintenance)).is_some(), refused, "{it:?} {stopped}");
         }
     }

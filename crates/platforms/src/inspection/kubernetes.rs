@@ -18,9 +18,9 @@ pub(crate) const KUBECONFIGS: [&str; 4] = [
     "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
     "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",
 ];
-pub(crate) const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
+pub(crate) const KUBECTL_PATHS: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
 /// With a raw API path, kubectl writes no cache on the host.
-const NODES: &str = "/api/v1/nodes?limit=500";
+const NODES_PATH: &str = "/api/v1/nodes?limit=500";
 const API_UNRESPONSIVE: &str = "platform-api-silent";
 
 #[derive(Deserialize)]
@@ -93,7 +93,7 @@ fn web_service_query(cluster: &Cluster) -> Option<Query<Output>> {
         PlatformKind::Rainbond | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
     };
     let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
-    Some(command_query(&[KUBECTL[0], "--kubeconfig", KUBECONFIGS[0], "get", "--raw", &path]))
+    Some(command_query(&[KUBECTL_PATHS[0], "--kubeconfig", KUBECONFIGS[0], "get", "--raw", &path]))
 }
 
 pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -105,7 +105,7 @@ pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery
     let has_own_kubernetes = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
     KUBECONFIGS
         .iter()
-        .chain(&KUBECTL)
+        .chain(&KUBECTL_PATHS)
         .filter(|_| has_own_kubernetes && is_control_host(host))
         .map(|path| exists(path))
         .collect()
@@ -124,11 +124,11 @@ pub(super) fn get(view: ClusterFacts<'_>, host: &Host, api_path: &str) -> Option
         Some(_) => is_control_host(host).then_some(paths[0]),
         None => paths.iter().copied().find(|path| has_path(view, host, path)),
     };
-    Some(command_query(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", api_path]))
+    Some(command_query(&[first(&KUBECTL_PATHS)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", api_path]))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
-    get(view, host, NODES).filter(|_| view.cluster.kubernetes.is_none())
+    get(view, host, NODES_PATH).filter(|_| view.cluster.kubernetes.is_none())
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {

@@ -7,8 +7,8 @@ mod bootstrap;
 mod check;
 mod coredns;
 mod grctl;
+mod health_pages;
 mod kubernetes;
-mod pages;
 pub mod region;
 mod single_host;
 
@@ -19,7 +19,7 @@ use crate::component::ClusterFacts;
 
 pub use super::installer::platform;
 pub use check::{Check, Impairment};
-pub(super) use kubernetes::{KUBECONFIGS, KUBECTL};
+pub(super) use kubernetes::{KUBECONFIGS, KUBECTL_PATHS};
 
 /// Whether the cluster may have anything to inspect.
 pub fn applies_to(cluster: &Cluster) -> bool {
@@ -42,7 +42,7 @@ pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
         kubernetes::queries,
         grctl::queries,
         single_host::queries,
-        pages::queries,
+        health_pages::queries,
         bootstrap::queries,
         coredns::queries,
     ];
@@ -52,13 +52,13 @@ pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 /// Evaluates the answers to both rounds.
 pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
     let installed = is_installed(view);
-    let sources = pages::check_bootstrap(view);
+    let sources = health_pages::check_bootstrap(view);
     let name = sources.as_ref().and_then(|_| bootstrap::check(view));
     let checks = [
         kubernetes::check_api(view),
         kubernetes::check_nodes(view),
         grctl::check(view),
-        pages::check(view, installed),
+        health_pages::check(view, installed),
         sources,
         name,
         coredns::check(view),

@@ -8,7 +8,7 @@ use secret::Secret;
 use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
-use super::check::{Check, cluster_host, endpoints, is_platform, sanitize, with_host};
+use super::check::{Check, cluster_host, endpoint_addresses, is_platform, sanitize, with_host};
 use crate::shared::database::mode;
 use crate::site::Site;
 
@@ -41,7 +41,7 @@ pub fn list_statement(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -
 
 /// The records that point to a single host. Regions of other clusters point to other hosts, and are skipped.
 pub fn single_host_regions(cluster: &Cluster, listed: &Rows) -> Vec<SingleHostRegion> {
-    let (managers, gateways) = endpoints(cluster);
+    let (managers, gateways) = endpoint_addresses(cluster);
     let parse_row = |row: &Vec<String>| {
         let (region, values) = row.split_first()?;
         let (mut host, mut changes) = (None, Vec::new());

@@ -8,7 +8,7 @@ use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
 use super::check::{
-    Check, cluster_host, command_query, endpoints, exists, has_path, host_of, is_control_host, is_platform,
+    Check, cluster_host, command_query, endpoint_addresses, exists, has_path, host_of, is_control_host, is_platform,
     reachable_hosts, sanitize, with_host,
 };
 use super::grctl;
@@ -17,7 +17,7 @@ use crate::shared::addresses::HOSTS_FILE;
 
 const KUBELET_CONFIG: &str = wire::kubernetes::KUBELET_CONFIG;
 /// The host names of Rainbond's API, image registry and build sources.
-const NAMES: [&str; 6] = [
+const RAINBOND_HOST_NAMES: [&str; 6] = [
     "goodrain.me",
     "kubeapi.goodrain.me",
     "region.goodrain.me",
@@ -25,12 +25,12 @@ const NAMES: [&str; 6] = [
     "lang.goodrain.me",
     "maven.goodrain.me",
 ];
-const CALICO: &str = "/opt/rainbond/etc/cni/10-calico.conf";
+const CALICO_CONFIG: &str = "/opt/rainbond/etc/cni/10-calico.conf";
 /// The files of Rainbond 5.1 that list etcd's members, each with the key that precedes the list.
 const ETCD_LISTS: [(&str, &str); 3] = [
     ("/opt/rainbond/scripts/start-etcd-proxy.sh", "--endpoints"),
     ("/opt/rainbond/scripts/start-node.sh", "--etcd"),
-    (CALICO, "etcd_endpoints"),
+    (CALICO_CONFIG, "etcd_endpoints"),
 ];
 
 pub(super) fn discovery_queries(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -39,12 +39,12 @@ pub(super) fn discovery_queries(cluster: &Cluster, _host: &Host) -> Vec<FactQuer
 }
 
 /// Reads only the server URL, because the file may contain a private key.
-fn api_server() -> Query<Output> {
+fn api_server_query() -> Query<Output> {
     command_query(&["sed", "-n", "s/^ *server: *//p", KUBELET_CONFIG])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    has_path(view, host, KUBELET_CONFIG).then(|| api_server().into()).into_iter().collect()
+    has_path(view, host, KUBELET_CONFIG).then(|| api_server_query().into()).into_iter().collect()
 }
 
 fn file_text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> {
@@ -86,7 +86,7 @@ fn check_etcd_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str
     let local = entries.iter().all(|url| ["127.0.0.1", "localhost"].contains(&host_of(url)));
     let note = if !missing.is_empty() && !local {
         Note::new("platform-list-short").with("missing", missing.join(", "))
-    } else if path == CALICO && entries.iter().any(|url| !url.contains("://")) {
+    } else if path == CALICO_CONFIG && entries.iter().any(|url| !url.contains("://")) {
         Note::new("platform-list-scheme")
     } else {
         return None;
@@ -98,12 +98,12 @@ fn check_etcd_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str
 
 /// The problem, if any, with each checked address of a host.
 fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
-    let (cluster, (managers, gateways)) = (view.cluster, endpoints(view.cluster));
+    let (cluster, (managers, gateways)) = (view.cluster, endpoint_addresses(view.cluster));
     let single_host_note = |code: &str, target: &Host, replacement: &Option<String>| {
         Note::new(code).with("to", &target.name).with("instead", replacement.as_deref().unwrap_or("-"))
     };
     let mut found = Vec::new();
-    if let Some(Ok(url)) = view.fact(&host.name, &api_server()) {
+    if let Some(Ok(url)) = view.fact(&host.name, &api_server_query()) {
         let url = sanitize(url).replace('"', "");
         let replacement = managers.as_ref().map(|managers| with_host(&url, managers));
         found.push(other_host(view, host, &url).map(|target| {
@@ -112,7 +112,8 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
     }
     if is_platform(cluster, PlatformKind::Rainbond) {
         let replacement = if grctl::is_used(cluster) { &managers } else { &gateways };
-        let listed: Vec<_> = NAMES.into_iter().filter(|name| in_hosts_file(view, host, name).is_some()).collect();
+        let listed: Vec<_> =
+            RAINBOND_HOST_NAMES.into_iter().filter(|name| in_hosts_file(view, host, name).is_some()).collect();
         let single_host_names: Vec<_> =
             listed.iter().filter_map(|name| Some((*name, other_host(view, host, name)?))).collect();
         let names = single_host_names.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" ");

@@ -7,7 +7,7 @@ use wire::Note;
 use wire::placement::{self, Constraint, Inventory, Pod, Quorum, QuorumBasis, Source, Workload};
 
 use super::minio;
-use super::object::{count, has_labels, items, meets, text};
+use super::object::{count, has_labels, items, meets_requirements, text};
 use super::scheduling::{Node, is_pinned};
 use super::volumes::Volumes;
 
@@ -106,7 +106,7 @@ impl Collector {
     }
 
     /// Records that some kind of object could not be listed.
-    pub fn add_gap(&mut self, gap: Note) {
+    pub fn add_list_error(&mut self, gap: Note) {
         self.inventory.gaps.push(gap);
     }
 
@@ -151,7 +151,7 @@ impl Collector {
         }
         let selects = |budget: &&Budget| {
             has_labels(&metadata["labels"], &budget.selector["matchLabels"])
-                && meets(&metadata["labels"], &budget.selector["matchExpressions"])
+                && meets_requirements(&metadata["labels"], &budget.selector["matchExpressions"])
         };
         let budgets = self.budgets.get(text(&metadata["namespace"]))?;
         budgets.iter().filter(selects).map(|budget| budget.max_unavailable).min().map(QuorumRule::AllBut)

@@ -67,18 +67,19 @@ impl Placement {
     }
 
     /// The workloads of a capability that do not recover by themselves from the loss of hosts.
-    fn limiting(&self, capability: Capability) -> impl Iterator<Item = &Workload> {
+    fn limiting_workloads(&self, capability: Capability) -> impl Iterator<Item = &Workload> {
         let is_permanent = |it: &&Workload| it.effect.map_or(it.is_protected(), |effect| effect > Effect::Interrupted);
         self.workloads.iter().filter(move |it| it.capability == Some(capability)).filter(is_permanent)
     }
 
     /// Lowers the current and the full margin of a capability to those of its pods, and returns the explanation.
     /// Rescheduling is a failover, so it lowers neither; but it is slow enough to be mentioned.
-    pub fn limit(&self, capability: Capability, margin: &mut usize, full_margin: &mut usize) -> Option<Note> {
+    pub fn limit_margins(&self, capability: Capability, margin: &mut usize, full_margin: &mut usize) -> Option<Note> {
         let or_zero = |margin: Option<usize>| margin.unwrap_or(0);
-        let lower: Vec<_> = self.limiting(capability).filter(|it| or_zero(it.margin) < *margin).collect();
+        let lower: Vec<_> = self.limiting_workloads(capability).filter(|it| or_zero(it.margin) < *margin).collect();
         *margin = lower.iter().map(|it| or_zero(it.margin)).fold(*margin, usize::min);
-        *full_margin = self.limiting(capability).map(|it| or_zero(it.full_margin)).fold(*full_margin, usize::min);
+        *full_margin =
+            self.limiting_workloads(capability).map(|it| or_zero(it.full_margin)).fold(*full_margin, usize::min);
         let is_interrupted = |it: &&Workload| {
             it.capability == Some(capability) && it.is_at_risk() && it.effect == Some(Effect::Interrupted)
         };

@@ -20,7 +20,7 @@ impl Pool {
     /// From an argument such as `http://minio-{0...3}.minio-svc/export-{0...1}`.
     fn parse(url: &str) -> Option<Self> {
         let (host, path) = url.split_once("://")?.1.split_once('/')?;
-        Some(Self { servers: expansions(host)?, drives_per_server: expansions(path)? })
+        Some(Self { servers: expansion_count(host)?, drives_per_server: expansion_count(path)? })
     }
 
     /// How many servers can fail while writes succeed, and while reads do.
@@ -38,7 +38,7 @@ impl Pool {
 }
 
 /// The number of names that the ranges in a pattern expand to.
-fn expansions(pattern: &str) -> Option<usize> {
+fn expansion_count(pattern: &str) -> Option<usize> {
     pattern.split('{').skip(1).try_fold(1_usize, |product, rest| {
         let Some((first, last)) = rest.split_once('}')?.0.split_once("...") else { return Some(product) };
         product.checked_mul(last.parse::<usize>().ok()?.checked_sub(first.parse().ok()?)?.checked_add(1)?)

@@ -15,7 +15,7 @@ mod volumes;
 use model::{Cluster, Host, Role};
 use wire::placement::{Access, Source};
 
-use super::inspection::{KUBECONFIGS, KUBECTL};
+use super::inspection::{KUBECONFIGS, KUBECTL_PATHS};
 use super::installer::platform;
 
 pub use assessment::{Effect, Placement, Workload};
@@ -30,7 +30,7 @@ pub fn source(cluster: &Cluster) -> Option<Source> {
     } else {
         platform(cluster).filter(|platform| platform.kind.uses_etcd())?;
         Access::Kubectl {
-            programs: KUBECTL.map(str::to_owned).into(),
+            programs: KUBECTL_PATHS.map(str::to_owned).into(),
             kubeconfigs: KUBECONFIGS.map(str::to_owned).into(),
         }
     };

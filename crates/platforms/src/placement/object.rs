@@ -20,7 +20,7 @@ pub(super) fn has_labels(labels: &Value, wanted: &Value) -> bool {
 }
 
 /// Whether `labels` meets every requirement of a list such as `matchExpressions`.
-pub(super) fn meets(labels: &Value, requirements: &Value) -> bool {
+pub(super) fn meets_requirements(labels: &Value, requirements: &Value) -> bool {
     items(requirements).all(|requirement| {
         let value = &labels[text(&requirement["key"])];
         let is_listed = items(&requirement["values"]).any(|listed| listed == value);

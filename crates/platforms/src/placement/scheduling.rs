@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::object::{has_labels, items, meets, text};
+use super::object::{has_labels, items, meets_requirements, text};
 
 pub(super) struct Node {
     pub name: String,
@@ -29,8 +29,10 @@ impl Node {
 
     /// Whether it meets a required node affinity, which may be missing.
     pub fn matches(&self, affinity: &Value) -> bool {
-        let matches =
-            |term: &Value| meets(&self.labels, &term["matchExpressions"]) && meets(&self.fields, &term["matchFields"]);
+        let matches = |term: &Value| {
+            meets_requirements(&self.labels, &term["matchExpressions"])
+                && meets_requirements(&self.fields, &term["matchFields"])
+        };
         affinity.is_null() || items(&affinity["nodeSelectorTerms"]).any(matches)
     }
 

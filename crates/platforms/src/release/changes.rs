@@ -5,19 +5,19 @@ use secret::Secret;
 use serde_json::json;
 use wire::Note;
 
-use super::job::{MONITOR_SECRET, confirmed_data_values, placeholders, release};
+use super::job::{MONITOR_SECRET, confirmed_data_values, placeholder_secrets, release};
 
 /// Whether the platform's Helm release must be updated after this secret has changed.
 pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
-    let mut changed = placeholders(cluster);
+    let mut changed = placeholder_secrets(cluster);
     changed.insert(name.to_owned(), Secret::new("changed".to_owned()));
-    let differs = || release(cluster, &changed, &[]) != release(cluster, &placeholders(cluster), &[]);
+    let differs = || release(cluster, &changed, &[]) != release(cluster, &placeholder_secrets(cluster), &[]);
     super::definition_of(cluster).is_some() && (name == MONITOR_SECRET || differs())
 }
 
 /// Whether this is the administrator's initial password. The platform would ignore a change to it.
 pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
-    super::definition_of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
+    super::definition_of(cluster).is_some_and(|(definition, _)| definition.profile().admin_secret_name == name)
 }
 
 /// Refuses to point the platform to another database or storage class as a side effect of another setting.
@@ -29,16 +29,16 @@ pub(super) fn data_move_refusal(before: &Cluster, after: &Cluster) -> Option<Not
     let mut before = before.clone();
     let install = before.kubernetes.as_mut()?.install.as_mut()?;
     let mut values = json!(install.values);
-    for (parent, key) in profile.data_values.iter().filter_map(|pointer| pointer.rsplit_once('/')) {
+    for (parent, key) in profile.data_value_pointers.iter().filter_map(|pointer| pointer.rsplit_once('/')) {
         values.pointer_mut(parent).and_then(|it| it.as_object_mut()).and_then(|map| map.remove(key));
     }
     install.values = serde_json::from_value(values).ok()?;
-    let [old, new] = [&before, after].map(|cluster| release(cluster, &placeholders(cluster), &[]).ok());
+    let [old, new] = [&before, after].map(|cluster| release(cluster, &placeholder_secrets(cluster), &[]).ok());
     let (old, new) = old.zip(new).filter(|(old, new)| old.platform == new.platform)?;
     let moves = |pointer: &&&str| {
         old.values.pointer(pointer) != new.values.pointer(pointer) && !confirmed.iter().any(|it| it == **pointer)
     };
-    let pointer = profile.data_values.iter().find(moves)?;
+    let pointer = profile.data_value_pointers.iter().find(moves)?;
     let [from, to] = [old, new].map(|release| json!(release.values.pointer(pointer)));
     Some(Note::new("platform-data-moves").with("key", pointer[1..].replace('/', ".")).with("from", from).with("to", to))
 }

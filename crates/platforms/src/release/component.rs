@@ -8,7 +8,7 @@ use wire::platform::Update;
 use wire::upstream::{HELM_ORIGIN, Install, Project};
 use wire::{Note, Resource};
 
-use super::job::{MONITOR_SECRET, bundle_url, job, preview, secrets};
+use super::job::{MONITOR_SECRET, bundle_url, job, preview, secret_names};
 use crate::component::*;
 use crate::shared::ids::{self, RELEASE as ID};
 use crate::shared::{addresses, secret_resource};
@@ -64,7 +64,7 @@ impl Component for Release {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        secrets(cluster)
+        secret_names(cluster)
     }
 }
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::{Account, Chart, HttpRequest, HttpResponse, Job, Patch, Release};
 
-use super::Replicas;
+use super::SpreadDeployment;
 use crate::site::Site;
 
 /// The constant properties of a platform.
@@ -27,10 +27,10 @@ pub struct Profile {
     pub stateful_hooks: &'static [&'static str],
     /// JSON pointers to the values that select where data is stored. An existing release is adopted only if they stay
     /// the same.
-    pub data_values: &'static [&'static str],
+    pub data_value_pointers: &'static [&'static str],
     /// The first administrator's user name, and the name of its password among the cluster's secrets.
     pub administrator: &'static str,
-    pub administrator_secret: &'static str,
+    pub admin_secret_name: &'static str,
 }
 
 /// Quorate's settings for a chart. The cluster file's values and patches are applied on top. See [`Release`] for the
@@ -116,7 +116,7 @@ pub trait Definition: Sync {
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
 
     /// The Deployments that the node daemons rebalance to one pod per node, in this order.
-    fn replicas(&self) -> Vec<Replicas> {
+    fn replicas(&self) -> Vec<SpreadDeployment> {
         Vec::new()
     }
 

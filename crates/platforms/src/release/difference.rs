@@ -6,7 +6,7 @@ use helm::values::flatten;
 use secret::REDACTED;
 use serde_json::Value;
 use wire::Change;
-use wire::platform::{Release, Source, VERSION};
+use wire::platform::{Release, Source, VERSION_ASPECT};
 
 /// A release, and its [copy without secrets](wire::platform::Job::public).
 #[derive(Clone, Copy)]
@@ -77,7 +77,7 @@ pub fn changes(before: ReleaseView<'_>, after: ReleaseView<'_>) -> Vec<Change> {
         added.extend(new.map(|setting| line(setting, " (new)")));
     }
     let aspects = [
-        (VERSION, before.release.version.clone(), after.release.version.clone()),
+        (VERSION_ASPECT, before.release.version.clone(), after.release.version.clone()),
         ("chart", chart(before.release), chart(after.release)),
         ("content", removed.concat(), added.concat()),
     ];

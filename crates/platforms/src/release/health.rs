@@ -13,7 +13,7 @@ use crate::shared::ids::RELEASE as ID;
 use crate::shared::{addresses, probe};
 
 /// The file in which the node daemon publishes the result of its logins.
-pub const LOGIN_RESULT: &str = "/run/quorate-platform-login.json";
+pub const LOGIN_RESULT_FILE: &str = "/run/quorate-platform-login.json";
 
 /// The host name or address in a URL.
 pub fn url_host(url: &str) -> &str {
@@ -50,7 +50,7 @@ impl Monitoring for Release {
     }
 
     fn agent_probes(&self, cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        let delegated = |kind| ProbeKind::Delegated { path: LOGIN_RESULT.into(), kind: Box::new(kind) };
+        let delegated = |kind| ProbeKind::Delegated { path: LOGIN_RESULT_FILE.into(), kind: Box::new(kind) };
         login_probe_kind(cluster).map(|kind| (None, probe(ID, "login", delegated(kind)))).into_iter().collect()
     }
 }

@@ -16,7 +16,7 @@ use crate::shared::addresses;
 use crate::site::Site;
 
 /// The account with which probes and drills log in, and the name of its password among the cluster's secrets.
-pub const MONITOR: &str = "quorate-monitor";
+pub const MONITOR_USER: &str = "quorate-monitor";
 pub const MONITOR_SECRET: &str = "platform/monitor-password";
 /// Replaces passwords in a release that may be shown.
 const PLACEHOLDER: &str = "hidden";
@@ -89,14 +89,15 @@ fn not_installed() -> Note {
     Note::new("platform-not-installed-by-apply")
 }
 
-pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
-    let names = |(definition, _): (&dyn Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
+pub(super) fn secret_names(cluster: &Cluster) -> Vec<&'static str> {
+    let names = |(definition, _): (&dyn Definition, _)| vec![definition.profile().admin_secret_name, MONITOR_SECRET];
     super::definition_of(cluster).map(names).unwrap_or_default()
 }
 
-pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
+pub(super) fn placeholder_secrets(cluster: &Cluster) -> BTreeMap<String, Secret> {
     let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
-    let platform_secrets = secrets(cluster).into_iter().chain(crate::installer_account(cluster)).map(str::to_owned);
+    let platform_secrets =
+        secret_names(cluster).into_iter().chain(crate::installer_account(cluster)).map(str::to_owned);
     let service_secrets = cluster.service_secrets().map(|(name, _)| name);
     let registry_secrets = cluster.image_registries().iter().flat_map(model::ImageRegistry::secret_names);
     let names = users.chain(platform_secrets).chain(service_secrets).chain(registry_secrets);
@@ -106,14 +107,14 @@ pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
 /// The release without the cluster's secrets, for checks and bundles. It includes the values files that were read.
 pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
     let inputs = cluster.install().and_then(|install| install.inputs.as_ref());
-    release(cluster, &placeholders(cluster), inputs.map_or(&[], |inputs| &inputs.values))
+    release(cluster, &placeholder_secrets(cluster), inputs.map_or(&[], |inputs| &inputs.values))
 }
 
 /// The [`super::Profile::data_value_pointers`] whose values the cluster file sets explicitly.
 pub(super) fn confirmed_data_values(cluster: &Cluster) -> Vec<String> {
     let explicit = json!(cluster.install().map(|install| &install.values));
     let pointers =
-        super::definition_of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
+        super::definition_of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_value_pointers);
     pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
 }
 
@@ -127,13 +128,13 @@ pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Jo
     let profile = definition.profile();
     Ok(Job {
         release: release(cluster, passwords, values)?,
-        public: release(cluster, &placeholders(cluster), &[])?,
+        public: release(cluster, &placeholder_secrets(cluster), &[])?,
         chart: chart.as_ref().map(|archive| STANDARD.encode(archive)),
         helm: install.helm.to_string(),
         upgrade_from: upgrade_from.clone(),
         confirmed: confirmed_data_values(cluster),
         timeout_s: install.timeout_s,
-        administrator: account(profile.administrator, profile.administrator_secret)?,
-        monitor: account(MONITOR, MONITOR_SECRET)?,
+        administrator: account(profile.administrator, profile.admin_secret_name)?,
+        monitor: account(MONITOR_USER, MONITOR_SECRET)?,
     })
 }

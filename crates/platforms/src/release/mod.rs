@@ -21,9 +21,9 @@ use serde_json::Value;
 pub use self::changes::{is_administrator_secret, uses_secret};
 pub use self::component::{Release, attach_job, helm_install};
 pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile, Session};
-pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
-pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
-pub use self::spread::{Replicas, spread};
+pub use self::health::{LOGIN_RESULT_FILE, login_endpoint, url_host};
+pub use self::job::{MONITOR_SECRET, MONITOR_USER, bundled_chart, job, preview};
+pub use self::spread::{SpreadDeployment, spread};
 pub use self::workload::WorkloadKind;
 
 const ALL: &[&dyn Definition] =

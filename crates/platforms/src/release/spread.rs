@@ -16,7 +16,7 @@ const ANNOTATION: &str = "quorate.dev/spread";
 
 /// A stateless Deployment with pod anti-affinity.
 #[derive(Clone, Copy)]
-pub struct Replicas {
+pub struct SpreadDeployment {
     pub namespace: &'static str,
     pub deployment: &'static str,
     /// The key and the value of a label that only its pods have.
@@ -31,7 +31,7 @@ fn node(pod: &Value) -> &str {
     pod["spec"]["nodeName"].as_str().unwrap_or_default()
 }
 
-impl Replicas {
+impl SpreadDeployment {
     pub const DNS: Self = Self { namespace: "kube-system", deployment: "coredns", label: ("k8s-app", "kube-dns") };
 
     fn pods_path(self) -> String {
@@ -87,7 +87,7 @@ impl Replicas {
 }
 
 /// Spreads the Deployments in order. Returns the name of the first that has not settled.
-pub fn spread(all: &[Replicas], kubernetes: &dyn Kubernetes) -> Result<Option<&'static str>, Note> {
+pub fn spread(all: &[SpreadDeployment], kubernetes: &dyn Kubernetes) -> Result<Option<&'static str>, Note> {
     for replicas in all {
         if !replicas.spread(kubernetes)? {
             return Ok(Some(replicas.deployment));
@@ -169,7 +169,7 @@ mod tests {
 
         /// Whether the caller must wait, and the pods whose eviction was requested.
         fn attempt(&self) -> (bool, String) {
-            (spread(&[Replicas::DNS], self) != Ok(None), self.evicted.take())
+            (spread(&[SpreadDeployment::DNS], self) != Ok(None), self.evicted.take())
         }
     }
 

@@ -5,7 +5,7 @@ mod deploy;
 mod diagnostics;
 mod monitor;
 mod operate;
-mod relocate;
+mod readdress_rename;
 pub mod time;
 
 use std::ffi::OsString;
@@ -16,7 +16,7 @@ pub use deploy::*;
 pub use diagnostics::*;
 pub use monitor::*;
 pub use operate::*;
-pub use relocate::*;
+pub use readdress_rename::*;
 
 /// Shells that can complete.
 #[derive(Clone, Copy, Debug, ValueEnum)]

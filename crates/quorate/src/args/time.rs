@@ -40,7 +40,7 @@ fn parse_at(text: &str, now_ms: i64) -> Option<i64> {
         "yesterday" => midnight - DAY,
         "tomorrow" => midnight + DAY,
         _ => match text.strip_prefix('@') {
-            Some(seconds) => scaled(seconds, SECOND)?,
+            Some(seconds) => decimal_to_ms(seconds, SECOND)?,
             None => relative(text, now_ms).or_else(|| timestamp(text, midnight))?,
         },
     };
@@ -61,7 +61,7 @@ fn duration(text: &str) -> Option<i64> {
         let (number, after) = split_while(rest, |c| c.is_ascii_digit() || c == '.');
         let (unit, after) = split_while(after.trim_start(), |c| c.is_ascii_alphabetic());
         let (_, unit_ms) = UNITS.iter().find(|(names, _)| names.contains(&unit))?;
-        total = total.checked_add(scaled(number, *unit_ms)?)?;
+        total = total.checked_add(decimal_to_ms(number, *unit_ms)?)?;
         rest = after.trim_start();
         if rest.is_empty() {
             return Some(total);
@@ -70,7 +70,7 @@ fn duration(text: &str) -> Option<i64> {
 }
 
 /// Multiplies a decimal number by `unit_ms`.
-fn scaled(number: &str, unit_ms: i64) -> Option<i64> {
+fn decimal_to_ms(number: &str, unit_ms: i64) -> Option<i64> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
     if ![whole, fraction].iter().all(|part| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit())) {
         return None;
@@ -103,7 +103,7 @@ fn timestamp(text: &str, midnight: i64) -> Option<i64> {
         zone => zone.to_owned(),
     };
     let RecoveryTarget::Time(seconds) = backup::parse_until(&format!("{date}T{clock}{zone}"))? else { return None };
-    Some(seconds * SECOND + scaled(&format!("0.{fraction}"), SECOND)?)
+    Some(seconds * SECOND + decimal_to_ms(&format!("0.{fraction}"), SECOND)?)
 }
 
 fn split_while(text: &str, belongs: impl Fn(char) -> bool) -> (&str, &str) {

@@ -20,7 +20,7 @@ pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 /// JSON is valid YAML, so Prometheus and its linters read it unchanged.
 fn rules_file(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
     let mut rules: Vec<_> = alerts(cluster).iter().map(|a| capability_rule(a, &cluster.name, texts)).collect();
-    rules.extend(reading_alerts(cluster).iter().map(|alert| reading_rule(alert, &cluster.name, texts)));
+    rules.extend(reading_alerts(cluster).iter().map(|alert| metric_rule(alert, &cluster.name, texts)));
     json!({ "groups": [{ "name": format!("quorate-{}", cluster.name), "rules": rules }] })
 }
 
@@ -37,7 +37,7 @@ fn capability_rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::V
     })
 }
 
-fn reading_rule(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
+fn metric_rule(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
     let watch = &alert.rule;
     json!({
         "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
@@ -61,7 +61,7 @@ mod tests {
         for language in ["en", "zh-CN"] {
             let texts = Texts::choose(Some(language));
             for reading in reading_alerts(&cluster) {
-                let rule = reading_rule(&reading, "demo", &texts);
+                let rule = metric_rule(&reading, "demo", &texts);
                 assert!(!rule["annotations"]["summary"].as_str().unwrap().starts_with("watch-"), "{rule}");
                 names.push(format!("{language} {}", rule["alert"]));
             }

@@ -28,13 +28,13 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         recover_with: args.recover_with.map(HostName),
         engines: args.engines,
         no_backup: args.no_backup,
-        hold: args.hold_at.as_deref().map(parse_hold_at).transpose()?,
+        pause_point: args.hold_at.as_deref().map(parse_hold_at).transpose()?,
     };
     let outcome = if let Some(bundle) = &args.from {
         ops::apply::apply_from_bundle(&session, &file, bundle, &run).await?
     } else if args.remove_hosts {
         let (keep_authorities, unattended) = (args.keep_authorities, args.yes);
-        let options = RemoveOptions { keep_authorities, unattended, run, ..RemoveOptions::default() };
+        let options = RemoveOptions { skip_ca_rotation: keep_authorities, unattended, run, ..RemoveOptions::default() };
         ops::apply::apply_removing_hosts(&session, &file, options).await?
     } else {
         ops::apply::apply(&session, &file, &run).await?
@@ -60,17 +60,17 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 fn suggest_next(report: &Report, file: &Path, texts: &Texts) {
-    render::next::step("next-apply", file, texts);
+    render::next_step::step("next-apply", file, texts);
     let manages_kubernetes = report.health.components.iter().any(|c| c.component == components::kubernetes::ID);
     let is_first_deploy =
         report.generation == 1 && report.health.capabilities.iter().any(|c| c.capability == model::Capability::Control);
     if is_first_deploy && manages_kubernetes {
-        render::next::step("next-kubeconfig", file, texts);
+        render::next_step::step("next-kubeconfig", file, texts);
     }
     if (is_first_deploy && !manages_kubernetes)
         || report.health.remarks.iter().any(|note| note.code == code::PLATFORM_AWAITED)
     {
-        render::next::step("next-handover", file, texts);
+        render::next_step::step("next-handover", file, texts);
     }
 }
 

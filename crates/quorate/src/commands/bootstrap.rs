@@ -82,7 +82,7 @@ pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
         Action::Switch(file) | Action::Failback(file) => {
             let (session, file) = terminal::open(file, View::default(), texts)?;
             let survey = block_on(registry::switch(&session, &file, matches!(action, Action::Switch(_))))?;
-            render::registry::survey(&survey, texts);
+            render::registry::show_status(&survey, texts);
             survey
         }
         Action::Hook(hook) => return crate::linux::run_bootstrap_hook(hook),
@@ -94,7 +94,7 @@ async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Res
     let (session, file) = terminal::open(args, View::json(json), texts)?;
     let survey = registry::status(&session, &file, verify).await?;
     if !json {
-        render::registry::survey(&survey, texts);
+        render::registry::show_status(&survey, texts);
         return Ok(exit::of_registry(&survey));
     }
     let note_json =

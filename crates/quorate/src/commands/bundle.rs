@@ -9,7 +9,7 @@ use clap::Subcommand;
 use engine_image::Key;
 use messages::{Texts, format_utc};
 use ops::Failure;
-use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
+use wire::registry::{CHARTS_PREFIX, Catalogue, FILES_PREFIX, PACKAGES_PREFIX};
 use wire::{Architecture, Note, code};
 
 use super::bundle_input;
@@ -165,7 +165,7 @@ fn create(
         cluster: file.as_ref().map(|file| &file.cluster),
         directory: path.parent().unwrap_or(Path::new("")),
         home: &home,
-        logins: &auth_files.into_iter().flatten().collect::<Vec<_>>(),
+        credential_files: &auth_files.into_iter().flatten().collect::<Vec<_>>(),
         helm_repositories: &env_path("HELM_REPOSITORY_CONFIG").unwrap_or_else(|| helm.join("repositories.yaml")),
         output,
         part_size,
@@ -193,11 +193,11 @@ fn print_summary(bundle: &Bundle, texts: &Texts) {
     let arguments = [
         ("name", bundle.name.clone()),
         ("made", format_utc(bundle.created_s.saturating_mul(1000))),
-        ("images", images.keys().filter(|name| !name.starts_with(CHARTS)).count().to_string()),
-        ("charts", count(CHARTS, ".tgz").to_string()),
-        ("files", count(FILES, "").to_string()),
-        ("packages", count(PACKAGES, ".deb").to_string()),
-        ("size", format_size(bundle.bytes())),
+        ("images", images.keys().filter(|name| !name.starts_with(CHARTS_PREFIX)).count().to_string()),
+        ("charts", count(CHARTS_PREFIX, ".tgz").to_string()),
+        ("files", count(FILES_PREFIX, "").to_string()),
+        ("packages", count(PACKAGES_PREFIX, ".deb").to_string()),
+        ("size", format_size(bundle.total_blob_size())),
     ];
     println!("{}", texts.get("bundle-summary", &arguments));
     if !bundle.omitted.is_empty() {

@@ -33,7 +33,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     let (missing_values, release_notes) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
-    for note in engines::missing_files(source.as_ref()) {
+    for note in engines::missing_file_errors(source.as_ref()) {
         render::warning(note, texts);
     }
     let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
@@ -60,7 +60,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     } else {
         render::file::show_warnings(&local_warnings, texts);
         render::valid_file(&file.cluster, texts);
-        render::next::step("next-check", &args.file.file, texts);
+        render::next_step::step("next-check", &args.file.file, texts);
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -78,7 +78,7 @@ async fn check_hosts(
     } else {
         render::findings(&file.cluster, &findings, texts);
         if worst != Some(Severity::Error) {
-            render::next::step("next-check-hosts", &args.file.file, texts);
+            render::next_step::step("next-check-hosts", &args.file.file, texts);
         }
     }
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))

@@ -43,7 +43,7 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
     // A SIGHUP handler would defeat `nohup`.
     let mut hangup = (!ignores_hangup()).then(|| listen(SignalKind::hangup())).transpose()?;
-    let (settings, port) = (crate::release::settings(), args.port.unwrap_or(0));
+    let (settings, port) = (crate::build_id::settings(), args.port.unwrap_or(0));
     let console = Console::start(args.file.clone(), settings, port, texts.clone()).await?;
     eprintln!("{}", texts.get("console-started", &[("path", args.file.display().to_string())]));
     let mut lines = entered_lines();

@@ -18,8 +18,8 @@ pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         lab: args.lab.as_deref().map(linux::open_lab).transpose()?,
         trials: trials(args)?,
         rounds: usize::from(args.rounds),
-        expect_loss: args.expect_loss,
-        allow_power: args.allow_power,
+        allow_outage: args.expect_loss,
+        allow_host_reset: args.allow_power,
         hold_s: args.hold,
         interval: Duration::from_millis(args.interval),
     };

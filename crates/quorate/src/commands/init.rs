@@ -27,13 +27,13 @@ pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let Some(path) = &args.output else {
         print!("{text}");
         if std::io::stdout().is_terminal() {
-            render::next::step("next-init-printed", Path::new("cluster.yaml"), texts);
+            render::next_step::step("next-init-printed", Path::new("cluster.yaml"), texts);
         }
         return Ok(ExitCode::SUCCESS);
     };
     let mut file = std::fs::File::create_new(path)
         .map_err(|e| Failure::input(Note::new("file-not-written").with("path", path.display()).with("error", e)))?;
     file.write_all(text.as_bytes()).map_err(|e| Failure::failed(e.to_string()))?;
-    render::next::step("next-init", path, texts);
+    render::next_step::step("next-init", path, texts);
     Ok(ExitCode::SUCCESS)
 }

@@ -27,7 +27,7 @@ pub async fn enter(
     purpose: Purpose,
     texts: &Texts,
 ) -> Result<(), Failure> {
-    let names = super::hosts::parse_names(hosts, &args.file)?;
+    let names = super::host_args::parse_names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::default(), texts)?;
     ops::maintenance::enter(&session.if_locked(lock.if_locked()), &file, &names, purpose).await?;
     let text = if purpose == Purpose::Stop { "maintenance-entered" } else { "node-drained" };
@@ -42,7 +42,7 @@ async fn force_enter(
     yes: bool,
     texts: &Texts,
 ) -> Result<(), Failure> {
-    let names = super::hosts::parse_names(hosts, &args.file)?;
+    let names = super::host_args::parse_names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::yes(yes), texts)?;
     let forced = ops::maintenance::force_enter(&session.if_locked(lock.if_locked()), &file, &names).await?;
     let text = if forced.outage.is_empty() { "maintenance-entered" } else { "maintenance-forced" };
@@ -53,7 +53,7 @@ async fn force_enter(
 
 /// Ends both maintenance and drain. `purpose` only selects the messages.
 pub async fn exit(hosts: &[String], args: &FileArgs, purpose: Purpose, texts: &Texts) -> Result<(), Failure> {
-    let names = super::hosts::parse_names(hosts, &args.file)?;
+    let names = super::host_args::parse_names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::default(), texts)?;
     let exited = ops::maintenance::exit(&session, &file, &names).await?;
     for (id, hosts) in exited.messages(&names, purpose) {

@@ -10,7 +10,7 @@ use ops::run::RunOptions;
 use ops::{Failure, comma_separated};
 use wire::Note;
 
-use super::{destroy, hosts, maintenance, plan};
+use super::{destroy, host_args, maintenance, plan};
 use crate::args::{FileArgs, NodeAction, NodeArgs, RemovalArgs};
 use crate::terminal::{self, View};
 use crate::{exit, render};
@@ -18,11 +18,11 @@ use crate::{exit, render};
 pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
         NodeAction::Add { hosts, roles, file } => return add(&hosts.0, &roles.0, &file, texts).await,
-        NodeAction::Readdress(args) => return super::relocate::readdress(args, texts).await,
-        NodeAction::Rename(args) => return super::relocate::rename(args, texts).await,
+        NodeAction::Readdress(args) => return super::readdress_rename::readdress(args, texts).await,
+        NodeAction::Rename(args) => return super::readdress_rename::rename(args, texts).await,
         NodeAction::Clean(args) => return destroy::clean(&args, texts).await,
         NodeAction::Remove(args) => {
-            let hosts = hosts::parse_names(&args.hosts.0, &args.removal.file.file)?;
+            let hosts = host_args::parse_names(&args.hosts.0, &args.removal.file.file)?;
             let (session, file) = terminal::open(&args.removal.file, View::yes(args.removal.yes), texts)?;
             return Ok(exit::of_removal(
                 &ops::node::remove(&session, &file, &hosts, options(&args.removal, vec![])).await?,
@@ -52,12 +52,12 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             ops::node::fence(&session, &file, &model::HostName(host)).await?;
         }
         NodeAction::Reboot { hosts, yes, file } => {
-            let hosts = hosts::parse_names(&hosts.0, &file.file)?;
+            let hosts = host_args::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
             ops::reboot::reboot(&session, &file, &hosts).await?;
         }
         NodeAction::OkToStop { hosts, file } => {
-            let hosts = hosts::parse_names(&hosts.0, &file.file)?;
+            let hosts = host_args::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::default(), texts)?;
             let impact = ops::maintenance::ok_to_stop(&session, &file, &hosts).await?;
             let verdict = if impact.notes.is_empty() { "node-ok-to-stop" } else { "node-ok-to-stop-with-impact" };
@@ -70,7 +70,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 fn options(args: &RemovalArgs, engines: Vec<PathBuf>) -> RemoveOptions {
     let RemovalArgs { lost, delete_data, keep_authorities, from_generation, yes, .. } = *args;
     let run = RunOptions { from_generation, engines, ..RunOptions::default() };
-    RemoveOptions { lost, delete_data, keep_authorities, unattended: yes, run }
+    RemoveOptions { lost, delete_data, skip_ca_rotation: keep_authorities, unattended: yes, run }
 }
 
 async fn add(specs: &[String], roles: &[String], args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {

@@ -49,10 +49,10 @@ pub fn show(file: &ClusterFile, planned: &Planned, details: bool, suggest: bool,
     let complete = render::plan::show(file.cluster.hosts.len(), &planned.plan, details, texts);
     render::preview::tolerance(&Tolerance::calculate(planned.applied.as_ref(), &file.cluster)?, texts);
     if !complete {
-        println!("\n{}", texts.get("plan-details", &[("file", render::next::argument(&file.path))]));
+        println!("\n{}", texts.get("plan-details", &[("file", render::next_step::argument(&file.path))]));
     }
     if suggest && !planned.plan.is_empty() {
-        render::next::step("next-plan", &file.path, texts);
+        render::next_step::step("next-plan", &file.path, texts);
     }
     Ok(())
 }

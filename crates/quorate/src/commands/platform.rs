@@ -6,9 +6,9 @@ use std::process::ExitCode;
 use clap::{Args, Subcommand};
 use messages::Texts;
 use ops::Failure;
+use ops::platform::backup_sets;
 use ops::platform::login::{self, Administrator};
 use ops::platform::restore::{self, RestoreOptions};
-use ops::platform::sets;
 use serde_json::json;
 
 use crate::args::FileArgs;
@@ -64,14 +64,14 @@ pub async fn run(action: Action, texts: &Texts) -> Result<ExitCode, Failure> {
         Action::Backup { file, list, json } => {
             let (session, file) = terminal::open(&file, View::json(json), texts)?;
             if !list {
-                let set = sets::take(&session, &file).await?;
+                let set = backup_sets::take(&session, &file).await?;
                 if json {
                     render::json(&set);
                 }
             } else if json {
-                render::json(&json!({ "sets": sets::list(&session, &file).await? }));
+                render::json(&json!({ "sets": backup_sets::list(&session, &file).await? }));
             } else {
-                render::backup::platform_sets(&sets::list(&session, &file).await?, render::now_s(), texts);
+                render::backup::platform_sets(&backup_sets::list(&session, &file).await?, render::now_s(), texts);
             }
         }
         Action::Restore(mut args) => {

@@ -26,8 +26,8 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 accounts: account,
                 backup_key,
                 encryption_key,
-                authorities,
-                keep_outside,
+                cas: authorities,
+                keep_external_root: keep_outside,
                 unattended: yes,
             };
             ops::rotation::rotate(&session, &file, &options).await?;

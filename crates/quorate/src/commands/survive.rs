@@ -35,8 +35,11 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);
-    let options =
-        SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), max_cut_sets: MAX_CUT_SETS, without: without.clone() };
+    let options = SurveyOptions {
+        order: order.unwrap_or(DEFAULT_ORDER),
+        max_cut_sets: MAX_CUT_SETS,
+        failed_hosts: without.clone(),
+    };
     let survey = survey(&cluster, &options).map_err(failed)?;
     if let Some(path) = &args.html {
         let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);

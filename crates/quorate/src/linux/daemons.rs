@@ -7,7 +7,7 @@ use clap::{Subcommand, ValueEnum};
 use ops::Failure;
 use wire::history::{Action, Event};
 
-use crate::commands::notify::notification_texts;
+use crate::commands::watch::notification_texts;
 use crate::output::init_logging;
 
 #[derive(Debug, Subcommand)]

@@ -31,6 +31,6 @@ pub fn build_engines(args: &EnginesBuildArgs, texts: &Texts) -> Result<(), Failu
         Recipe { release: *release, architecture, sources: sources.as_deref(), key: &key, clusters: &clusters };
     let image = builder::engines::build(output, &recipe).map_err(failed)?;
     show(&image, texts);
-    render::next::step("next-engines", output, texts);
+    render::next_step::step("next-engines", output, texts);
     Ok(())
 }

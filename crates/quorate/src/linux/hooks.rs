@@ -8,7 +8,7 @@ use clap::Subcommand;
 use host_etcd::integrity;
 use host_service::hooks;
 use host_service::singleton::{controller, fence, state};
-use host_storage::glusterfs::{admission, binaries, client, healing, names, refill, scrub};
+use host_storage::glusterfs::{admission, binaries, client, healing, hosts_file, refill, scrub};
 use host_storage::{mount_point, mount_watcher, nfs};
 use ipnet::IpNet;
 use ops::Failure;
@@ -126,9 +126,11 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::KeepCopy { path } => scrub::keep_copy(path).map_err(failed)?,
         StorageHook::MountStarting { path } => client::prepare_mount(path).map_err(failed)?,
         StorageHook::MountStarted => client::await_mount(),
-        StorageHook::MountReloading { client } => names::disconnect_replaced_bricks(*client).map_err(failed)?,
+        StorageHook::MountReloading { client } => hosts_file::disconnect_replaced_bricks(*client).map_err(failed)?,
         StorageHook::MountStopped => mount_point::unmount(),
-        StorageHook::Examine { examination } => println!("{}", nfs::export_check::answer(examination).map_err(failed)?),
+        StorageHook::Examine { examination } => {
+            println!("{}", nfs::export_check::handle_request(examination).map_err(failed)?)
+        }
         StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,
         StorageHook::ExportTried => nfs::mount::await_first_attempt(),
         StorageHook::WatchMount => {

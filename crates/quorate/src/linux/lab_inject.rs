@@ -52,7 +52,7 @@ pub fn inject(lab: &mut Lab, InjectArgs { host, seconds, fault }: &InjectArgs) -
 /// Clears all network faults, and the faults inside running hosts.
 pub fn heal(lab: &mut Lab) -> lab::Result<()> {
     lab.heal()?;
-    lab.cancel_heals()?;
+    lab.cancel_impairment_undo_jobs()?;
     for host in lab.status()?.iter().filter(|host| host.health == Health::Running) {
         // A host that is still booting has no such faults.
         if let Err(error) = lab.clear_faults(&host.name) {

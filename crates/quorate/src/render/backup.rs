@@ -6,7 +6,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
 use report::Tone;
-use wire::backup::{BackupSet, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored, SetReason};
+use wire::backup::{BackupSet, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, RestoreResult, SetReason};
 use wire::transfer::bytes_note;
 pub use wire::transfer::format_size;
 
@@ -163,14 +163,14 @@ pub fn snapshot_table(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     }
 }
 
-pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) {
-    for line in report::backup::taken(backup, removed, texts) {
+pub fn show_backup_result(backup: &ListedBackup, removed: &[String], texts: &Texts) {
+    for line in report::backup::backup_result(backup, removed, texts) {
         if line.tone == Tone::Plain { println!("{DIM}{line}{DIM:#}") } else { println!("{}", with_symbol(&line)) }
     }
 }
 
 /// Prints the schemas of a restored instance, and the result of the restore.
-pub fn restored(restored: &Restored, texts: &Texts) {
+pub fn restored(restored: &RestoreResult, texts: &Texts) {
     let mut rows = vec![
         ["restore-column-schema", "restore-column-tables", "restore-column-rows"].map(|c| texts.plain(c)).to_vec(),
     ];
@@ -181,8 +181,8 @@ pub fn restored(restored: &Restored, texts: &Texts) {
     restored_remarks(restored, texts);
 }
 
-pub fn restored_remarks(restored: &Restored, texts: &Texts) {
-    for line in report::backup::restored(restored, texts) {
+pub fn restored_remarks(restored: &RestoreResult, texts: &Texts) {
+    for line in report::backup::restore_result(restored, texts) {
         if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", with_symbol(&line)) }
     }
 }

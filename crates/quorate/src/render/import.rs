@@ -29,7 +29,7 @@ fn schemas(names: &[String]) -> Note {
     Note::new("import-schemas").with("names", if names.is_empty() { "-".to_owned() } else { names.join(", ") })
 }
 
-fn pause(seconds: Option<u64>) -> Option<Note> {
+fn downtime_note(seconds: Option<u64>) -> Option<Note> {
     seconds.map(|seconds| Note::new("import-pause").with("seconds", seconds))
 }
 
@@ -45,7 +45,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
     if check.downtime_seconds.is_some() {
         facts.push(if check.follows { Note::new("import-follows") } else { Note::new("import-cannot-follow") });
         facts.extend(deferred_tables(&check.deferred).filter(|_| check.follows));
-        facts.extend(pause(check.downtime_seconds));
+        facts.extend(downtime_note(check.downtime_seconds));
     }
     lines.extend(facts.iter().flat_map(|note| sanitize(note, texts)));
     for (severity, heading, style, mark) in [
@@ -80,7 +80,7 @@ pub fn status(status: Option<&Status>, texts: &Texts) {
     let Some(status) = status else { return println!("{}", texts.plain("import-none")) };
     let mut notes = vec![summary(status), schemas(&status.schemas)];
     if !status.phase.is_finished() {
-        notes.extend(deferred_tables(&status.deferred).into_iter().chain(pause(status.downtime_seconds)));
+        notes.extend(deferred_tables(&status.deferred).into_iter().chain(downtime_note(status.downtime_seconds)));
         notes.extend(status.position.iter().map(|at| Note::new("import-position").with("position", at)));
         let worker = status.worker.iter();
         notes.extend(worker.map(|(host, age)| Note::new("import-worker").with("host", host).with("seconds", age)));
@@ -115,7 +115,7 @@ pub fn imported(Imported { status, endpoint, has_backups }: &Imported, texts: &T
             (None, Some(_)) => success(Note::new("import-following")),
             (None, None) => success(Note::new("import-staged")),
         }
-        pause(status.downtime_seconds).iter().for_each(|note| print(note, texts));
+        downtime_note(status.downtime_seconds).iter().for_each(|note| print(note, texts));
         return println!("{}", texts.plain("import-next-cutover"));
     }
     success(Note::new("import-published").with("names", status.schemas.join(", ")));

@@ -10,7 +10,7 @@ pub mod history;
 mod host_groups;
 pub mod import;
 pub mod instances;
-pub mod next;
+pub mod next_step;
 pub mod pager;
 pub mod placement;
 pub mod plan;

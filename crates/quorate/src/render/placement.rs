@@ -2,7 +2,7 @@
 
 use components::placement::{Placement, Workload};
 use messages::Texts;
-use report::placement::{consequence, reasons, summary, summary_of_list};
+use report::placement::{consequence, reasons, summary, summary_without_hint};
 
 use super::{BOLD, WARN, table};
 
@@ -26,7 +26,7 @@ pub fn show(placement: &Placement, all: bool, texts: &Texts) {
             Some(_) => println!("{line}"),
         }
     }
-    let notes = if all { summary_of_list(placement) } else { summary(placement) };
+    let notes = if all { summary_without_hint(placement) } else { summary(placement) };
     for note in &notes {
         match placement.notes.contains(note) {
             true => println!("{WARN}!{WARN:#} {}", texts.note(note)),

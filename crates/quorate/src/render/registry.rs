@@ -2,13 +2,13 @@
 
 use bundle::Difference;
 use messages::{Texts, format_utc};
-use ops::registry::{Member, Survey};
+use ops::registry::{Member, PairStatus};
 use wire::registry::abbreviated_list;
 
 use super::backup::format_size;
 use super::{BAD, GOOD, WARN, table};
 
-pub fn survey(survey: &Survey, texts: &Texts) {
+pub fn show_status(survey: &PairStatus, texts: &Texts) {
     let row = |host: &Member| {
         let state = match host {
             Member { reached: false, .. } => "bootstrap-is-away",
@@ -33,7 +33,8 @@ pub fn survey(survey: &Survey, texts: &Texts) {
             .collect()
     };
     table(&survey.hosts.iter().map(row).collect::<Vec<_>>()).iter().for_each(|line| println!("{line}"));
-    let (style, symbol) = if survey.served == survey.tried && !survey.is_lost() { (GOOD, '✔') } else { (BAD, '✘') };
+    let (style, symbol) =
+        if survey.served == survey.tried && !survey.is_unavailable() { (GOOD, '✔') } else { (BAD, '✘') };
     let counts =
         [("name", survey.name.clone()), ("served", survey.served.to_string()), ("tried", survey.tried.to_string())];
     println!("{style}{symbol}{style:#} {}", texts.get("bootstrap-served", &counts));

@@ -12,7 +12,7 @@ use super::{BAD, DIM, GOOD, WARN, status, with_symbol};
 /// Output that the operator has already seen, and that the report omits.
 pub struct AlreadyShown {
     /// Hosts that the plan reported as unreachable.
-    pub absent: BTreeSet<HostName>,
+    pub unreachable: BTreeSet<HostName>,
     /// Components that are deferred to a later plan.
     pub deferred: Vec<&'static str>,
     /// Whether failures were shown as they happened, which is the case if stdout and stderr have the same destination.
@@ -46,7 +46,7 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, failures_shown
 }
 
 pub fn show(report: &Report, already_shown: &AlreadyShown, texts: &Texts) {
-    for (host, note) in report.absent.iter().filter(|(host, _)| !already_shown.absent.contains(host)) {
+    for (host, note) in report.absent.iter().filter(|(host, _)| !already_shown.unreachable.contains(host)) {
         println!("{}", with_symbol(&run::skipped_host(host, note, texts)));
     }
     for line in incomplete_steps(&report.outcomes, already_shown.failures, texts) {

@@ -8,7 +8,7 @@ use model::Cluster;
 use report::tolerance::{self, margin};
 use report::{numbers, phrases};
 use survival::Loss;
-use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
+use survival::survey::{CapabilitySurvey, SinglePointOfFailure, Survey};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 
@@ -115,7 +115,7 @@ fn single_points(survey: &Survey, texts: &Texts) {
     if !survey.without.is_empty() {
         println!("    {DIM}→ {}{DIM:#}", texts.plain("page-remedy-without"));
     }
-    let mut by_loss: BTreeMap<&Loss, Vec<&SinglePoint>> = BTreeMap::new();
+    let mut by_loss: BTreeMap<&Loss, Vec<&SinglePointOfFailure>> = BTreeMap::new();
     for point in &survey.single_points {
         by_loss.entry(&point.loss).or_default().push(point);
     }
@@ -140,7 +140,7 @@ fn partitions(survey: &Survey, texts: &Texts) {
     }
     println!("\n{BOLD}{}{BOLD:#}", texts.plain("page-heading-cuts"));
     for cut in &survey.cuts {
-        let pick = |wanted: fn(&survival::CapabilitySides) -> bool| {
+        let pick = |wanted: fn(&survival::CapabilityBySide) -> bool| {
             let names: Vec<String> = cut
                 .capabilities
                 .iter()

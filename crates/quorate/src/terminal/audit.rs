@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::sync::{LazyLock, OnceLock};
 
 use ops::Action;
-use ops::Changes;
+use ops::ChangeTracker;
 use ops::Session;
 use wire::history::Outcome;
 
@@ -16,7 +16,7 @@ static COMMAND: OnceLock<String> = OnceLock::new();
 /// Created with the first session, which the daemons and the helper never open.
 static ACTION: OnceLock<Action> = OnceLock::new();
 /// Tracks whether a change was attempted. It is global, because a command may open several sessions.
-static CHANGES: LazyLock<Changes> = LazyLock::new(Changes::default);
+static CHANGES: LazyLock<ChangeTracker> = LazyLock::new(ChangeTracker::default);
 
 /// Stores the command line. No option takes a secret as its value, so the arguments need no redaction.
 pub fn begin(args: &[OsString]) {

@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use messages::Texts;
-use ops::registry::Step;
+use ops::registry::PushEvent;
 use ops::{Event, Phase};
 
 use crate::render::progress::{LineTimer, Progress};
@@ -88,8 +88,12 @@ impl Display {
             Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
-                let already_shown =
-                    AlreadyShown { absent, deferred: follow, failures: outputs_are_merged(), explains_resumption };
+                let already_shown = AlreadyShown {
+                    unreachable: absent,
+                    deferred: follow,
+                    failures: outputs_are_merged(),
+                    explains_resumption,
+                };
                 render::report::show(report, &already_shown, texts);
             }
             Event::BackupProgress { host, stage, bytes, total } => {
@@ -98,7 +102,7 @@ impl Display {
             Event::DatabaseBackedUp { backup, removed } if self.json => {
                 render::json(&serde_json::json!({ "backup": backup, "removed": removed }));
             }
-            Event::DatabaseBackedUp { backup, removed } => render::backup::taken(backup, removed, texts),
+            Event::DatabaseBackedUp { backup, removed } => render::backup::show_backup_result(backup, removed, texts),
             Event::FilesBackedUp(backups) if self.json => render::json(&serde_json::json!({ "backups": backups })),
             Event::FilesBackedUp(backups) => render::backup::files(backups, render::now_s(), texts),
             Event::SnapshotSelected(snapshot) => {
@@ -107,7 +111,7 @@ impl Display {
             Event::PushProgress(step) => {
                 state.push.iter_mut().for_each(|(bar, timer)| show_push(bar, timer, step, texts))
             }
-            Event::Pushed(survey) => render::registry::survey(survey, texts),
+            Event::Pushed(survey) => render::registry::show_status(survey, texts),
             Event::Drill(_) if self.json => {}
             Event::Drill(progress) => render::drill::trial_progress(progress, texts),
         }
@@ -185,20 +189,20 @@ impl State {
     }
 }
 
-fn show_push(bar: &ProgressBar, timer: &mut LineTimer, step: Step<'_>, texts: &Texts) {
+fn show_push(bar: &ProgressBar, timer: &mut LineTimer, step: PushEvent<'_>, texts: &Texts) {
     match step {
-        Step::Lacks { host, bytes } => {
+        PushEvent::Lacks { host, bytes } => {
             let arguments = [("host", host.to_owned()), ("size", render::backup::format_size(bytes))];
             bar.suspend(|| println!("{}", texts.get("bootstrap-lacks", &arguments)));
             bar.inc_length(bytes);
         }
-        Step::Sent(bytes) => {
+        PushEvent::Sent(bytes) => {
             bar.inc(bytes);
             if timer.is_due() {
                 let amount = wire::transfer::bytes_note(bar.position(), bar.length());
                 eprintln!("… {}", texts.get("push-progress", &[("amount", texts.note(&amount))]));
             }
         }
-        Step::Activated => {}
+        PushEvent::Activated => {}
     }
 }

@@ -72,7 +72,7 @@ pub fn session(accept_new_host_keys: bool, view: View, texts: &Texts) -> Session
     let cancellation = interrupt.cancellation.clone();
     let terminal =
         Terminal { display: Arc::new(Display::new(texts.clone(), view.json, view.details)), interrupt, yes: view.yes };
-    let settings = Settings { unknown_host_keys, ..crate::release::settings() };
+    let settings = Settings { unknown_host_keys, ..crate::build_id::settings() };
     audit::attach(Session::new(settings, Arc::new(terminal), cancellation))
 }
 

@@ -7,7 +7,7 @@ use clap::{ArgMatches, CommandFactory};
 use messages::Texts;
 
 use crate::cli::Cli;
-use crate::render::next::argument;
+use crate::render::next_step::argument;
 
 const COMMAND_PREFIX: &str = "`quorate ";
 /// A placeholder for the file, which matches no real argument.

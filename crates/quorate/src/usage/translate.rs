@@ -72,7 +72,7 @@ mod tests {
     use crate::cli::Cli;
 
     /// Collects the IDs of help texts that have no Chinese translation.
-    fn missing(command: &Command, path: &str, texts: &Texts, found: &mut Vec<String>) {
+    fn collect_untranslated(command: &Command, path: &str, texts: &Texts, found: &mut Vec<String>) {
         if texts.find(path, &[]).is_none() {
             found.push(path.to_owned());
         }
@@ -82,14 +82,14 @@ mod tests {
             }
         }
         for command in command.get_subcommands().filter(|c| !c.is_hide_set()) {
-            missing(command, &format!("{path}-{}", command.get_name()), texts, found);
+            collect_untranslated(command, &format!("{path}-{}", command.get_name()), texts, found);
         }
     }
 
     #[test]
     fn all_help_is_translated() {
         let mut found = Vec::new();
-        missing(&Cli::command(), "help", &Texts::choose(Some("zh-CN")), &mut found);
+        collect_untranslated(&Cli::command(), "help", &Texts::choose(Some("zh-CN")), &mut found);
         assert!(found.is_empty(), "no Chinese help in locales/zh-CN/help.ftl for:\n{}", found.join("\n"));
     }
 }

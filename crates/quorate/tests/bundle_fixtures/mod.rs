@@ -37,7 +37,7 @@ pub fn image(directory: &Path, content: &[u8]) {
     let text = |kind, value: Value| blob(kind, value.to_string().as_bytes());
     fs::write(directory.join("content"), content).unwrap();
     let (diff_id, architecture) =
-        (hash::digest_bytes(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian());
+        (hash::digest_bytes(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian_name());
     let layer = blob("layer.v1.tar+gzip", &packed(directory, "content", "-cz"));
     fs::remove_file(directory.join("content")).unwrap();
     let config =

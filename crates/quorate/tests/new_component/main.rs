@@ -44,7 +44,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
             observed: &observed,
             absent: &absent,
             recover_with: None,
-            supply: desired::EngineSource::Packages,
+            engine_source: desired::EngineSource::Packages,
         },
     );
     assert_eq!(check::check(&plan), []);
@@ -60,7 +60,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
 
     // Services wait for it, and its package is on lab hosts and in images.
     assert!(components::global_predecessors(components::SERVICE).contains(&"cache"));
-    assert!(lab::root::packages().contains(&"redis-server") && components::installed::in_every_image("redis-server"));
+    assert!(lab::rootfs::packages().contains(&"redis-server") && components::installed::in_every_image("redis-server"));
 
     // No service may use its unit.
     let service = "  services: [{ name: own, role: gateway, run: { unit: redis-server }, publish: [{ port: 7000, hosts: [a.example.com] }] }]\n";

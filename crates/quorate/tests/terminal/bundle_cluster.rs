@@ -55,7 +55,7 @@ struct Site(TestDir);
 impl Site {
     fn new() -> Self {
         let site = Self(TestDir::new());
-        let arch = wire::Architecture::NATIVE.debian();
+        let arch = wire::Architecture::NATIVE.debian_name();
         assert_eq!(site.0.shell(&format!("arch={arch}; system=linux-{arch}; {SOURCES}")).code, 0);
         fs::write(site.0.path().join("cluster.yaml"), CLUSTER).unwrap();
         site.recipe("2.14.4", 1);
@@ -105,7 +105,7 @@ fn a_bundle_has_helm_the_chart_and_the_platforms_images() {
     site.assert_output(0, "bundle create", &[msg!("note-bundle-without-engines")]);
     let images = ["docker.io/team/hidden:1", "docker.io/team/web:2.14.4", "registry.k8s.io/pause:3.9"];
     assert_eq!(site.listed("bundle.tar", "images"), images);
-    let helm = format!("helm-v4.2.0-linux-{}.tar.gz", wire::Architecture::NATIVE.debian());
+    let helm = format!("helm-v4.2.0-linux-{}.tar.gz", wire::Architecture::NATIVE.debian_name());
     let files = site.listed("bundle.tar", "files");
     let platform_files: Vec<_> = files.iter().filter_map(|path| path.strip_prefix("files/platform/")).collect();
     let chart = ["rancher-2-2.14.4.images", "rancher-2-2.14.4.tgz", "rancher-2-2.14.4.tgz.sha256"];

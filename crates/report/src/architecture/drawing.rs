@@ -10,13 +10,13 @@ use super::candidates;
 use crate::svg::{coord, ellipsize, path, text, wrap};
 
 /// The number of colours and patterns for connectors.
-const WIRE_STYLES: usize = 4;
+const CONNECTOR_STYLES: usize = 4;
 
 // Dimensions in pixels.
 const CARD_WIDTH: f64 = 180.0;
 const PAD: f64 = 10.0;
 const LINE_HEIGHT: f64 = 15.0;
-const WIRE_SPACING: f64 = 9.0;
+const CONNECTOR_SPACING: f64 = 9.0;
 /// The vertical distance between connectors where they enter a card.
 const STUB_SPACING: f64 = 15.0;
 const MAX_WIDTH: f64 = 1200.0;
@@ -79,7 +79,7 @@ impl<'a> Layout<'a> {
 
     /// The width of the space for connectors to the left of a column.
     fn gutter(&self) -> f64 {
-        self.cluster.endpoints.len() as f64 * WIRE_SPACING + 14.0
+        self.cluster.endpoints.len() as f64 * CONNECTOR_SPACING + 14.0
     }
 
     /// Returns the size of the drawing and its SVG content.
@@ -93,7 +93,7 @@ impl<'a> Layout<'a> {
             top = size.1 + 16.0;
             right = right.max(size.0);
         }
-        let ends = self.wires(&rows, gutter);
+        let ends = self.draw_connectors(&rows, gutter);
         let bottom = self.external_dependencies(gutter, top);
         let out = self.out + &self.boxes;
         let endpoints = self.cluster.endpoints.len().min(5) as f64 * (CARD_WIDTH + 12.0) + gutter;
@@ -178,7 +178,7 @@ impl<'a> Layout<'a> {
                     title { (endpoint.name) ": " (endpoint.names.join(", ")) }
                     rect x=(coord(x)) y=(coord(y)) width=(coord(CARD_WIDTH)) height="56" rx="8" class=(class) {}
                     (text(x + PAD, y + 21.0, "title", &name))
-                    @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % WIRE_STYLES))) }
+                    @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % CONNECTOR_STYLES))) }
                     (text(x + PAD, y + 37.0, "small", &ellipsize(&format!("{address_label}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                     (text(x + PAD, y + 50.0, "dim", &ellipsize(&format!(":{ports}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                 } }
@@ -211,10 +211,10 @@ impl<'a> Layout<'a> {
 
     /// Draws the connectors from each endpoint along the top of each row and down to the cards. Returns their right
     /// edge.
-    fn wires(&mut self, rows: &[(f64, Vec<Placed<'_>>)], gutter: f64) -> f64 {
+    fn draw_connectors(&mut self, rows: &[(f64, Vec<Placed<'_>>)], gutter: f64) -> f64 {
         let mut right = 0.0_f64;
         for (e, _) in self.cluster.endpoints.iter().enumerate() {
-            let (offset, class) = (e as f64 * WIRE_SPACING, format!("wire wire{}", e % WIRE_STYLES));
+            let (offset, class) = (e as f64 * CONNECTOR_SPACING, format!("wire wire{}", e % CONNECTOR_STYLES));
             let trunk = 6.0 + offset;
             let mut last_row = None;
             for (index, (top, cards)) in rows.iter().enumerate() {
@@ -263,7 +263,7 @@ impl<'a> Layout<'a> {
             &html! { g {
                 title { (self.cluster.endpoints[e].name) " " (label) }
                 rect x=(coord(placed.x - badge_width / 2.0)) y=(coord(y - 6.5)) width=(coord(badge_width)) height="13" rx="6.5"
-                    class=(format!("dot{}", e % WIRE_STYLES)) {}
+                    class=(format!("dot{}", e % CONNECTOR_STYLES)) {}
                 (text(placed.x, y + 3.2, "count middle", &label))
             } }
             .into_string(),

@@ -22,7 +22,7 @@ const MAX_GROUPS: usize = 40;
 
 /// The diagram, followed by a table of the hosts for screen readers. The `lost` hosts are marked.
 pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Markup {
-    let running = components_on(cluster, texts);
+    let running = components_by_host(cluster, texts);
     let kind = domain_kind(cluster);
     let small = cluster.hosts.len() <= MAX_HOSTS;
     let groups = if small { groups(cluster, kind, &running, texts) } else { summaries(cluster, kind, &running, texts) };
@@ -41,7 +41,7 @@ pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Mark
 }
 
 /// The components that any capability depends on, by host.
-fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<String>> {
+fn components_by_host(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<String>> {
     let rules = components::capabilities(cluster);
     let leaves: BTreeSet<(&str, &HostName)> = rules.iter().flat_map(|(_, rule)| rule.leaves()).collect();
     let mut found: BTreeMap<HostName, Vec<String>> = BTreeMap::new();

@@ -19,7 +19,7 @@ pub fn page(report: &Report, texts: &Texts) -> String {
     };
     let sections: [(&str, &str, Markup); 5] = [
         ("results", "page-heading-results", trial::results(report, texts)),
-        ("gaps", "page-heading-gaps", gaps(report, texts)),
+        ("gaps", "page-heading-gaps", downtime_table(report, texts)),
         ("not-tested", "page-heading-not-tested", not_tested(report, texts)),
         ("trials", "page-heading-trials", trials),
         ("settings", "page-heading-settings", settings(report, texts)),
@@ -99,12 +99,14 @@ fn lost_writes(report: &Report) -> Option<(u64, u64)> {
 }
 
 fn describe_lost_writes((lost, acknowledged): (u64, u64), texts: &Texts) -> String {
-    let numbers =
-        [("lost", numbers::grouped(&lost.to_string())), ("acknowledged", numbers::grouped(&acknowledged.to_string()))];
+    let numbers = [
+        ("lost", numbers::group_digits(&lost.to_string())),
+        ("acknowledged", numbers::group_digits(&acknowledged.to_string())),
+    ];
     texts.get("page-drill-writes", &numbers)
 }
 
-fn gaps(report: &Report, texts: &Texts) -> Markup {
+fn downtime_table(report: &Report, texts: &Texts) -> Markup {
     let gaps = report.downtimes();
     if gaps.is_empty() {
         return html! { p { (texts.plain("page-gaps-none")) } };

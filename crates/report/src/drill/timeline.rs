@@ -86,7 +86,7 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
             // Draw the available spans first, so that they do not cover a short outage.
             @for span in visible_spans(spans, true) { (bar(timeline, &span, middle, 10.0)) }
             @for span in visible_spans(spans, false) { (bar(timeline, &span, middle, 24.0)) }
-            @if let Some(gap) = longest_gap(spans) {
+            @if let Some(gap) = longest_outage(spans) {
                 @let label = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
                 @let (from, to) = (x_position(timeline, gap.from_ms), x_position(timeline, gap.to_ms));
                 @let inside = to - from > width(&label, 12.0) + 12.0;
@@ -120,7 +120,7 @@ fn visible_spans(spans: &[Span], good: bool) -> Vec<Span> {
     matching
 }
 
-fn longest_gap(spans: &[Span]) -> Option<&Span> {
+fn longest_outage(spans: &[Span]) -> Option<&Span> {
     spans.iter().filter(|s| !s.good).max_by(|a, b| (a.to_ms - a.from_ms).total_cmp(&(b.to_ms - b.from_ms)))
 }
 
@@ -161,7 +161,7 @@ fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], te
         ("capability", phrases::capability(texts, capability)),
         ("predicted", describe_prediction(predicted, texts)),
         ("observed", seen.map_or("–".to_owned(), |s| describe_observation(s.observed, texts))),
-        ("gap", longest_gap(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
+        ("gap", longest_outage(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
     ];
     texts.get("page-timeline-words", &arguments)
 }

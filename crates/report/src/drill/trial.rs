@@ -45,7 +45,7 @@ fn row(index: usize, trial: &TrialReport, capabilities: &[Capability], texts: &T
         @for capability in capabilities { td class="short" { (capability_cell(trial, *capability, texts)) } }
         @if let Some(seen) = &trial.observation {
             td class="short" { (data_cell(trial, seen, texts)) }
-            td { (holders_cell(trial, seen, texts)) }
+            td { (vip_holders_cell(trial, seen, texts)) }
             td class="number" { (recovery_time(seen, texts)) }
         } @else {
             td { "–" } td { "–" } td class="number" { "–" }
@@ -106,7 +106,7 @@ fn data_anomalies(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
 }
 
 fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
-    let acknowledged = numbers::grouped(&seen.data.acknowledged.to_string());
+    let acknowledged = numbers::group_digits(&seen.data.acknowledged.to_string());
     let anomalies: Vec<_> = data_anomalies(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
     html! {
         @for (text, values) in &anomalies {
@@ -122,7 +122,7 @@ fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     }
 }
 
-fn holders_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
+fn vip_holders_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     let holders = &seen.holders;
     let is_unexpected = trial.differences.iter().any(|d| matches!(d, Difference::TwoHolders { .. }));
     let ms = |ms: u64| numbers::milliseconds(ms as f64);
@@ -184,8 +184,8 @@ pub fn trial(index: usize, trial: &TrialReport, texts: &Texts) -> Markup {
 /// The offending values, and the numbers of writes with an unknown outcome.
 fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     let unknown = [
-        ("written", numbers::grouped(&seen.data.unknown_written.to_string())),
-        ("missing", numbers::grouped(&seen.data.unknown_not_written.to_string())),
+        ("written", numbers::group_digits(&seen.data.unknown_written.to_string())),
+        ("missing", numbers::group_digits(&seen.data.unknown_not_written.to_string())),
     ];
     html! {
         @for (text, values) in data_anomalies(seen).into_iter().filter(|(_, values)| !values.is_empty()) {

@@ -9,8 +9,8 @@ use super::panel::{Panel, State, mappings};
 use super::query::Queries;
 use crate::Tone;
 
-const CONNECTIONS: &str = "quorate_database_connections";
-const PAUSED: &str = "quorate_galera_flow_control_paused_nanoseconds_total";
+const CONNECTIONS_METRIC: &str = "quorate_database_connections";
+const FLOW_CONTROL_METRIC: &str = "quorate_galera_flow_control_paused_nanoseconds_total";
 
 pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
     let cluster = queries.cluster;
@@ -43,7 +43,12 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
             tiles.push(members("quorate_galera_local_state * quorate_galera_primary", &states));
             graphs.extend([
                 gauge("dashboard-heartbeat", "ms", "quorate_canary_age_milliseconds"),
-                graph("dashboard-flow-control", "percentunit", PAUSED, &format!("rate({PAUSED}[5m]) / 1e9")),
+                graph(
+                    "dashboard-flow-control",
+                    "percentunit",
+                    FLOW_CONTROL_METRIC,
+                    &format!("rate({FLOW_CONTROL_METRIC}[5m]) / 1e9"),
+                ),
                 gauge("dashboard-receive-queue", "short", "quorate_galera_receive_queue"),
             ]);
         }
@@ -58,8 +63,8 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
             graphs.push(gauge("dashboard-lag", "ms", "quorate_replication_lag_milliseconds"));
         }
     }
-    let used = format!("100 * {CONNECTIONS} / {CONNECTIONS}_limit");
-    graphs.push(graph("dashboard-connections", "percent", CONNECTIONS, &used));
+    let used = format!("100 * {CONNECTIONS_METRIC} / {CONNECTIONS_METRIC}_limit");
+    graphs.push(graph("dashboard-connections", "percent", CONNECTIONS_METRIC, &used));
     layout.section(texts.plain("dashboard-section-database"));
     layout.line(4, tiles);
     layout.line(8, graphs);

@@ -57,7 +57,7 @@ pub fn assumptions(cluster: &Cluster, texts: &Texts) -> Markup {
 fn row(name: &str, rate: Rate, source: &str) -> Markup {
     html! {
         th scope="row" { (name) }
-        td class="number" { (numbers::grouped(&format!("{:.0}", rate.mtbf_hours))) }
+        td class="number" { (numbers::group_digits(&format!("{:.0}", rate.mtbf_hours))) }
         td class="number" { (numbers::significant(rate.mttr_hours)) }
         td class="number" { (numbers::significant(rate.unavailability())) }
         td { (source) }

@@ -1,8 +1,8 @@
 //! The HTML report of a cluster's failure tolerance, for decision makers and auditors.
 
 mod assumptions;
+mod summary;
 mod tables;
-mod verdict;
 
 use components::Capability;
 use maud::{Markup, html};
@@ -26,7 +26,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
         }
     };
     let single_points_section = html! {
-        @if !survey.single_points.is_empty() || survey.single_parts.is_empty() { (verdict::single_points(survey, texts)) }
+        @if !survey.single_points.is_empty() || survey.single_parts.is_empty() { (summary::single_points(survey, texts)) }
         @for note in &survey.single_parts { p { (texts.note(note)) } }
         @for note in survey.split_brains.iter().chain(&survey.data_loss_risks) { p { strong { (texts.note(note)) } } }
     };
@@ -55,7 +55,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
                 (texts.get("page-survive-subtitle", &[("hosts", cluster.hosts.len().to_string())]))
             }
         }
-        (verdict::verdict(survey, texts))
+        (summary::verdict(survey, texts))
         nav aria-label=(texts.plain("page-contents")) {
             ul { @for (id, heading, _) in &sections { li { a href=(format!("#{id}")) { (texts.plain(heading)) } } } }
         }

@@ -76,7 +76,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
             td class="number" colspan="3" { (texts.plain("page-too-large")) }
         }
         td class="number" {
-            @for (index, count) in c.cut_sets.iter().enumerate() { div { (order(index)) (texts.plain("page-colon")) (numbers::grouped(count)) } }
+            @for (index, count) in c.cut_sets.iter().enumerate() { div { (order(index)) (texts.plain("page-colon")) (numbers::group_digits(count)) } }
             @if c.cut_sets.is_empty() { "–" }
         }
     }
@@ -123,7 +123,7 @@ pub fn partitions(survey: &Survey, texts: &Texts) -> Markup {
             html! {
                 th scope="row" { (cut.name) }
                 td class="name" { (phrases::list(texts, &near, 6)) }
-                @for c in &cut.capabilities { td { (sides(c.near, c.far, texts)) } }
+                @for c in &cut.capabilities { td { (partition_badge(c.near, c.far, texts)) } }
             }
         })
         .collect();
@@ -137,7 +137,7 @@ pub fn partitions(survey: &Survey, texts: &Texts) -> Markup {
     }
 }
 
-fn sides(near: bool, far: bool, texts: &Texts) -> Markup {
+fn partition_badge(near: bool, far: bool, texts: &Texts) -> Markup {
     let (tone, id) = match (near, far) {
         (false, true) => (Tone::Good, "page-side-far"),
         (true, false) => (Tone::Warning, "page-side-near"),

@@ -25,7 +25,7 @@ pub fn draw(shape: &Shape) -> ((f64, f64), String) {
     let margin = 6.0;
     let total_width: f64 = shape.top.inputs.iter().map(|n| extent(n).0 + GAP).sum();
     let size = if shape.top.inputs.len() > 1 && total_width <= MAX_WIDTH {
-        pen.spread(&shape.top, margin, margin, total_width - GAP)
+        pen.draw_side_by_side(&shape.top, margin, margin, total_width - GAP)
     } else if shape.top.inputs.len() > 1 {
         pen.columns(&shape.top, margin, margin)
     } else {
@@ -100,7 +100,7 @@ impl Pen<'_> {
     }
 
     /// Draws the top event centred above its inputs.
-    fn spread(&mut self, top: &Node, x: f64, y: f64, total_width: f64) -> (f64, f64) {
+    fn draw_side_by_side(&mut self, top: &Node, x: f64, y: f64, total_width: f64) -> (f64, f64) {
         let total_width = total_width.max(BOX_WIDTH);
         let middle = x + total_width / 2.0;
         self.gate_box(top, middle - BOX_WIDTH / 2.0, y, true);

@@ -123,7 +123,7 @@ impl ShapeBuilder<'_> {
         match input {
             Input::Event(event) => {
                 let again = !self.seen.insert(event);
-                leaf(phrases::loss(self.texts, &self.source.losses[event.0]), Symbol::Event { again })
+                leaf(phrases::loss(self.texts, &self.source.loss_by_event[event.0]), Symbol::Event { again })
             }
             Input::Constant(happened) => {
                 let id = if happened { "page-tree-happened" } else { "page-tree-impossible" };
@@ -253,9 +253,9 @@ impl ShapeBuilder<'_> {
     fn host_down(&self, gate: GateId) -> Option<String> {
         let definition = &self.source.tree.gates[gate.0];
         let [Input::Event(first), rest @ ..] = definition.inputs.as_slice() else { return None };
-        let Loss::Host(host) = &self.source.losses[first.0] else { return None };
+        let Loss::Host(host) = &self.source.loss_by_event[first.0] else { return None };
         let is_cause = |loss: &Loss| matches!(loss, Loss::Domain { .. } | Loss::Cut { .. });
-        let cause = |i: &Input| matches!(i, Input::Event(e) if is_cause(&self.source.losses[e.0]));
+        let cause = |i: &Input| matches!(i, Input::Event(e) if is_cause(&self.source.loss_by_event[e.0]));
         (definition.kind == GateKind::Or && rest.iter().all(cause)).then(|| host.to_string())
     }
 
@@ -267,7 +267,7 @@ impl ShapeBuilder<'_> {
                 let definition = &self.source.tree.gates[gate.0];
                 let [Input::Event(own), host] = definition.inputs.as_slice() else { return None };
                 let is_host = match host {
-                    Input::Event(e) => matches!(self.source.losses[e.0], Loss::Host(_)),
+                    Input::Event(e) => matches!(self.source.loss_by_event[e.0], Loss::Host(_)),
                     Input::Gate(g) => self.host_down(*g).is_some(),
                     Input::Constant(_) => true,
                 };
@@ -278,7 +278,7 @@ impl ShapeBuilder<'_> {
             }
             Input::Constant(_) => return None,
         };
-        match &self.source.losses[event.0] {
+        match &self.source.loss_by_event[event.0] {
             Loss::Component { component, host } => Some((phrases::component(self.texts, component), host.to_string())),
             _ => None,
         }

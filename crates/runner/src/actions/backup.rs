@@ -29,7 +29,7 @@ pub fn backup_hosts(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
 }
 
 /// The hosts that can read the backup target, which may hold only etcd snapshots.
-pub fn target_readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+pub fn hosts_with_backup_access(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     let hosts: Vec<_> = components::backup_access_hosts(cluster).into_iter().map(|host| host.name.clone()).collect();
     if hosts.is_empty() { Err(components::backups_unavailable_error(cluster).into()) } else { Ok(hosts) }
 }
@@ -64,11 +64,11 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, purpose: HostPurpose
         let reached = candidates.iter().find_map(|host| fleet.links.get(host));
         return reached
             .cloned()
-            .ok_or_else(|| fleet.explain(Note::new("files-hosts-down").with("hosts", hosts)).into());
+            .ok_or_else(|| fleet.add_connection_errors(Note::new("files-hosts-down").with("hosts", hosts)).into());
     }
     let control_plane_nodes = components::backup_control_plane_nodes(cluster);
     let candidates = match purpose {
-        HostPurpose::Reading => target_readers(cluster)?,
+        HostPurpose::Reading => hosts_with_backup_access(cluster)?,
         HostPurpose::Snapshots if !control_plane_nodes.is_empty() => {
             control_plane_nodes.iter().map(|host| host.name.clone()).collect()
         }

@@ -8,7 +8,7 @@ use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
 use retry::Retry;
 use wire::database::replication::{
-    AgentRequest, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT, Status, Verification,
+    AgentRequest, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT, Status, TableComparison,
 };
 use wire::transfer::{Kind, PROGRESS_PREFIX};
 use wire::{FactQuery, Facts, Note};
@@ -29,7 +29,7 @@ const CRASH_RECOVERY_TIMEOUT: Duration = Duration::from_secs(130);
 /// The time allowed for replicas to follow a new primary.
 const REPLICA_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A stopped agent refuses the connection at once. A query that fails after this long has timed out.
-const LATE_THRESHOLD: Duration = Duration::from_millis(850);
+const TIMED_OUT_AFTER: Duration = Duration::from_millis(850);
 /// How long to keep retrying an agent whose queries time out.
 const SLOW_AGENT_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -52,7 +52,7 @@ async fn query_members<R: Send + 'static>(
 }
 
 /// Has every member of a multi-primary database compare its tables with the others'.
-pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostName, Verification> {
+pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostName, TableComparison> {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
     let call = if cluster.database.as_ref().is_some_and(|it| it.mode == model::DatabaseMode::Single) {
         call::inspect_tables
@@ -67,7 +67,7 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
             Some(Err(note)) => note,
             None => fleet.absent.get(&host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", &host)),
         };
-        (host, Verification { error: Some(error), ..Verification::default() })
+        (host, TableComparison { error: Some(error), ..TableComparison::default() })
     };
     members.into_iter().map(verification).collect()
 }
@@ -118,7 +118,7 @@ pub(crate) async fn hosts_with_vip_link_down(cluster: &Cluster, fleet: &Fleet) -
 }
 
 /// Returns the primary and its switchover target. Waits for the replicas to settle after a recent switchover.
-pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
+pub async fn plan_switchover(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
     crate::actions::pause::require_failover(cluster, fleet).await?;
     let in_maintenance = maintenance_list::peek(fleet).await;
     let hosts_without_link = hosts_with_vip_link_down(cluster, fleet).await;
@@ -128,7 +128,7 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
         let (replies, failures) = statuses(cluster, fleet).await;
         let timed_out: Vec<&HostName> = failures
             .keys()
-            .filter(|host| queried_at.elapsed() >= LATE_THRESHOLD && fleet.links.contains_key(*host))
+            .filter(|host| queried_at.elapsed() >= TIMED_OUT_AFTER && fleet.links.contains_key(*host))
             .collect();
         let replicas =
             Replicas::new(cluster, &replies).with_maintenance(&in_maintenance).with_lost_links(&hosts_without_link);

@@ -112,12 +112,16 @@ pub async fn last_resort_notes(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     }
     let drained: Vec<_> = entries(fleet).await.into_iter().map(|entry| HostName(entry.host)).collect();
     let reports = removal::reports(cluster, fleet).await;
-    last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None }, hosts, &drained)
+    last_instance_notes(
+        ClusterReports { cluster, reports: &reports, absent: &fleet.absent, overlap: None },
+        hosts,
+        &drained,
+    )
 }
 
 /// A note for each published service that `hosts` must keep serving, because all its healthy instances are on `drained`
 /// hosts. `drained` includes `hosts` and the hosts in maintenance.
-fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostName]) -> Vec<Note> {
+fn last_instance_notes(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostName]) -> Vec<Note> {
     let published =
         seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.is_singleton());
     let notes = published.filter_map(|service| {
@@ -233,7 +237,7 @@ mod tests {
             let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), overlap: None };
             let expected = Note::new("drain-keeps-serving").with("hosts", "node1").with("service", "web");
             assert_eq!(
-                last_instances(seen, &drained[..1], &drained),
+                last_instance_notes(seen, &drained[..1], &drained),
                 Vec::from_iter(serves.then_some(expected)),
                 "{healthy}"
             );

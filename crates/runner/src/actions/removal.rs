@@ -9,8 +9,8 @@ use model::{Cluster, Host, HostName};
 use planner::confirmation::{CONFIRMATION_TIMEOUT, Confirmation};
 use planner::guard;
 use planner::health::{ClusterReports, probes};
-use planner::leave::{RemovalAction, check_successors_joined, removal_actions};
-use planner::slow::SlowHosts;
+use planner::host_removal::{RemovalAction, check_successors_joined, removal_actions};
+use planner::slow_hosts::SlowHosts;
 use tokio_util::sync::CancellationToken;
 use wire::database::replication::AgentRequest;
 use wire::{Facts, Note, ProbeReport, Resource};
@@ -47,7 +47,7 @@ pub struct Removal<'a> {
     /// Whether the unreachable `hosts` are permanently lost.
     pub lost: bool,
     /// The CAs must be rotated afterwards, even if this command does not get that far.
-    pub distrusted: bool,
+    pub needs_ca_rotation: bool,
     /// Whether the removed hosts' etcd data is deleted too.
     pub delete_data: bool,
 }
@@ -59,7 +59,9 @@ pub async fn check_feasible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<
     crate::state::lock::require_reachable_majority(before, fleet)?;
     let unreachable: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
     match unreachable.first() {
-        Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
+        Some(host) if !lost => {
+            return Err(fleet.add_connection_errors(Note::new("remove-host-silent").with("host", host)).into());
+        }
         None if *lost => {
             return Err(Note::new("remove-host-answers").with("host", comma_separated(hosts.iter())).into());
         }
@@ -247,7 +249,7 @@ async fn remove_locked(
         }
     }
     state.left.extend(std::mem::take(&mut state.leaving));
-    if removal.distrusted {
+    if removal.needs_ca_rotation {
         external_ca::distrust_hosts(&mut state, removal.before, removal.hosts, removal.lost);
     }
     facts::store(fleet, &remaining_state_hosts, token, &state).await
@@ -306,7 +308,7 @@ async fn remove_member(
     }
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
-    let limit = if resources.iter().any(Resource::takes_long) { DRAIN_TIMEOUT } else { MEMBER_REMOVAL_TIMEOUT };
+    let limit = if resources.iter().any(Resource::is_long_running) { DRAIN_TIMEOUT } else { MEMBER_REMOVAL_TIMEOUT };
     link.execute_step(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
     Ok(())
 }

@@ -31,7 +31,7 @@ use crate::state::revision;
 const PROPERTIES: &str = "LoadState,ActiveState,SubState,ActiveEnterTimestamp,StateChangeTimestamp,NRestarts";
 
 /// The instances of all services, and the observations that they derive from.
-pub struct Observed {
+pub struct ServiceObservation {
     pub instances: Vec<Instance>,
     pub facts: BTreeMap<HostName, Facts>,
     pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
@@ -39,26 +39,26 @@ pub struct Observed {
 }
 
 /// Reads the state of all instances. A host that does not answer within `limit` is marked as absent.
-pub async fn observe(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Observed {
+pub async fn observe(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> ServiceObservation {
     let (facts, reports) = tokio::join!(
         call_each(&fleet.links, limit, |host| Some(call::facts(queries(cluster, host)))),
         call_each(&fleet.links, limit, |host| Some(call::probe(probes(cluster, cluster.host(host)?)))),
     );
-    let (mut facts, mut reports) = (fleet.require(facts), fleet.require(reports));
+    let (mut facts, mut reports) = (fleet.successes_marking_absent(facts), fleet.successes_marking_absent(reports));
     facts.retain(|host, _| fleet.links.contains_key(host));
     reports.retain(|host, _| fleet.links.contains_key(host));
     let absent = fleet.absent.clone();
     let seen = ClusterReports { cluster, reports: &reports, absent: &absent, overlap: None };
     let instances =
         instances(seen, &facts, &|facts, unit| Some(parse_status(facts.get(&unit_status_query(unit))?.as_ref().ok()?)));
-    Observed { instances, facts, reports, absent }
+    ServiceObservation { instances, facts, reports, absent }
 }
 
 fn queries(cluster: &Cluster, host: &HostName) -> Vec<FactQuery> {
     let mut queries: Vec<FactQuery> = Vec::new();
     for service in cluster.services.iter().filter(|service| service.hosts().contains(host)) {
         let Some(units) = units(cluster, service) else { continue };
-        queries.push(unit_status_query(&units.enabled).into());
+        queries.push(unit_status_query(&units.enabled_unit).into());
         if service.is_singleton() {
             queries.push(unit_status_query(&units.server).into());
             queries.push(lease_query(service).into());
@@ -104,7 +104,7 @@ impl LockedRun {
     /// `directory` is this machine's directory for the cluster.
     pub async fn begin(cluster: &Cluster, mut fleet: Fleet, directory: &Path, holder: String) -> Result<Self, Error> {
         let replies = call_each(&fleet.links, FACTS_TIMEOUT, |_| Some(call::facts(vec![]))).await;
-        let facts = fleet.require(replies);
+        let facts = fleet.successes_marking_absent(replies);
         lock::require_reachable_majority(cluster, &fleet)?;
         revision::newest(&facts).ok_or_else(|| fleet.missing_state_error())?;
         let journal = Journal::begin(directory, OffsetDateTime::now_utc())?;
@@ -135,7 +135,7 @@ impl LockedRun {
             token,
             journal: Arc::new(journal),
             renewer: lock.into_renewer(),
-            hold: None,
+            pause_point: None,
             events,
             stop,
         };

@@ -46,11 +46,11 @@ fn snapshot_component(choice: ComponentChoice) -> Result<(&'static dyn Component
 }
 
 /// The link to the first connected member of the group.
-pub fn member(choice: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
+pub fn first_member_link(choice: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
     let members = snapshot_component(choice)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || comma_separated(members.iter().map(|host| &host.name));
-    reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
+    reached.ok_or_else(|| fleet.add_connection_errors(Note::new("snapshot-no-member").with("hosts", names())).into())
 }
 
 /// A snapshot that was copied to this machine.
@@ -86,9 +86,9 @@ pub async fn decrypt_cas(link: &Link, name: String, identity: Secret) -> Result<
 }
 
 /// The state of the group before a restore.
-pub struct Members {
+pub struct GroupStatus {
     pub facts: BTreeMap<HostName, Facts>,
-    pub works: bool,
+    pub is_serving: bool,
     /// Members that have data.
     pub with_data: Vec<HostName>,
     /// Unreachable members, which may have data.
@@ -99,7 +99,7 @@ pub struct Members {
     pub required_but_unreachable: Vec<HostName>,
 }
 
-pub async fn members(choice: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
+pub async fn group_status(choice: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<GroupStatus, Error> {
     let (component, snapshots) = snapshot_component(choice)?;
     let facts = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
@@ -111,7 +111,14 @@ pub async fn members(choice: ComponentChoice, cluster: &Cluster, fleet: &mut Fle
         components::all().iter().filter(|c| choice.is_none() && c.membership().has_stale_state(view).is_some());
     let hosts = with_derived_state.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
     let unreachable = hosts.filter(|host| !facts.contains_key(host)).collect();
-    Ok(Members { facts, works, with_data, absent, majority_absent, required_but_unreachable: unreachable })
+    Ok(GroupStatus {
+        facts,
+        is_serving: works,
+        with_data,
+        absent,
+        majority_absent,
+        required_but_unreachable: unreachable,
+    })
 }
 
 /// The resources to apply on each host, in order.
@@ -130,7 +137,7 @@ pub async fn restore(
     (from, extra_steps): (&Path, Steps),
     holder: String,
 ) -> Result<Option<HostName>, Error> {
-    let link = member(choice, cluster, fleet)?;
+    let link = first_member_link(choice, cluster, fleet)?;
     let run = crate::unique::name("snapshot");
     let lock_guard = RunLockGuard::take(cluster, fleet, facts, holder, run.clone()).await?;
     let outcome = restore_locked(choice, cluster, fleet, &link, (from, extra_steps), (lock_guard.token, &run)).await;

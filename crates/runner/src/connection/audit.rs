@@ -25,16 +25,21 @@ pub struct Audit {
     started: OnceCell<()>,
     /// Up to [`COPIES`] links of each fleet, history recorders first. A workflow can use several fleets at a time.
     links: Mutex<Vec<Vec<WeakLink>>>,
-    uninstalled: Mutex<BTreeSet<HostName>>,
+    uninstalled_hosts: Mutex<BTreeSet<HostName>>,
 }
 
 impl Audit {
     pub fn new(action: Action) -> Arc<Self> {
-        Arc::new(Self { action, started: OnceCell::new(), links: Mutex::default(), uninstalled: Mutex::default() })
+        Arc::new(Self {
+            action,
+            started: OnceCell::new(),
+            links: Mutex::default(),
+            uninstalled_hosts: Mutex::default(),
+        })
     }
 
     pub fn attach(self: &Arc<Self>, cluster: &Cluster, links: &BTreeMap<HostName, Link>) {
-        links.values().for_each(|link| link.audit(self));
+        links.values().for_each(|link| link.set_audit(self));
         let recorders = recorders(cluster);
         let mut links: Vec<_> = links.values().map(|link| link.downgrade()).collect();
         links.sort_by_key(|link| recorders.iter().all(|host| host.name != link.host));
@@ -46,7 +51,7 @@ impl Audit {
 
     /// The hosts on which to record the result; none if nothing was changed.
     pub fn hosts_for_result(&self) -> Vec<HostName> {
-        let withdrawn = self.uninstalled.lock().unwrap_or_else(PoisonError::into_inner);
+        let withdrawn = self.uninstalled_hosts.lock().unwrap_or_else(PoisonError::into_inner);
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         let hosts = links.last().into_iter().flatten().map(|link| &link.host).filter(|host| !withdrawn.contains(*host));
         hosts.filter(|_| self.started.initialized()).cloned().collect()
@@ -60,7 +65,7 @@ impl Audit {
 
     pub(crate) async fn before_change(&self, host: &HostName, request: &Request) {
         if matches!(request, Request::Withdraw { .. }) {
-            self.uninstalled.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
+            self.uninstalled_hosts.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
         }
         let record = async || {
             let links = self.open_links();

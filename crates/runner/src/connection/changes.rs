@@ -12,9 +12,9 @@ use wire::{Request, registry};
 
 /// A flag that one command's runs and connections share through clones.
 #[derive(Clone, Debug, Default)]
-pub struct Changes(Arc<AtomicBool>);
+pub struct ChangeTracker(Arc<AtomicBool>);
 
-impl Changes {
+impl ChangeTracker {
     /// Records a change to a host, to the cluster file or to the operator's keys.
     pub fn record(&self) {
         self.0.store(true, Ordering::SeqCst);

@@ -12,7 +12,7 @@ use wire::{Note, Request, code};
 use crate::Error;
 use crate::connection::call::Call;
 use crate::connection::link::Link;
-use crate::connection::pacing::Throttle;
+use crate::connection::throttle::Throttle;
 use crate::connection::timeouts;
 
 /// The result of a call on each host that received it.
@@ -78,7 +78,7 @@ pub async fn connect(
             Ok(link) => {
                 fleet.links.insert(host, link);
             }
-            Err(error) if error.is_absent() => {
+            Err(error) if error.is_offline() => {
                 let note = Note::new(code::HOST_UNREACHABLE).with("host", &host).with_note("error", &error.note());
                 fleet.absent.insert(host, note);
             }
@@ -129,7 +129,7 @@ impl Fleet {
     }
 
     /// Returns the successful results. A host with any error is absent from now on.
-    pub(crate) fn require<R>(&mut self, replies: Replies<R>) -> BTreeMap<HostName, R> {
+    pub(crate) fn successes_marking_absent<R>(&mut self, replies: Replies<R>) -> BTreeMap<HostName, R> {
         self.mark_disconnected(&replies);
         for (host, note) in replies.iter().filter_map(|(host, reply)| Some((host, reply.as_ref().err()?))) {
             self.links.remove(host);
@@ -139,7 +139,7 @@ impl Fleet {
     }
 
     /// Adds each absent host's connection error to an error that their absence caused.
-    pub fn explain(&self, note: Note) -> Note {
+    pub fn add_connection_errors(&self, note: Note) -> Note {
         self.absent
             .iter()
             .fold(note, |note, (host, why)| note.caused_by(host.as_str(), why.inner("error").as_ref().unwrap_or(why)))
@@ -153,7 +153,11 @@ impl Fleet {
 
     /// The error if no host returned a cluster state. The cluster is known not to exist only if all hosts answered.
     pub fn missing_state_error(&self) -> Note {
-        if self.absent.is_empty() { Note::new("state-none") } else { self.explain(Note::new("state-unreachable")) }
+        if self.absent.is_empty() {
+            Note::new("state-none")
+        } else {
+            self.add_connection_errors(Note::new("state-unreachable"))
+        }
     }
 
     /// Requests sent to each host so far.
@@ -186,7 +190,7 @@ pub async fn call_hosts<R: Send + 'static>(
 }
 
 async fn send_all<R: Send + 'static>(calls: Vec<(Link, Call<R>)>, limit: Duration) -> Replies<R> {
-    let limit = limit.saturating_add(timeouts::for_round(calls.len()));
+    let limit = limit.saturating_add(timeouts::extra_for_hosts(calls.len()));
     let window = Arc::new(Throttle::for_probes(calls.len()));
     let mut tasks = JoinSet::new();
     for (link, call) in calls {

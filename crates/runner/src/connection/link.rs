@@ -13,7 +13,7 @@ use wire::{Envelope, Note, Reply, Request, Resource, StepRequest, code, frame};
 use crate::Error;
 use crate::connection::audit::Audit;
 use crate::connection::call::{self, Call};
-use crate::connection::changes::{self, Changes};
+use crate::connection::changes::{self, ChangeTracker};
 
 /// Time for the reply to arrive after the host's own limit has expired.
 const REPLY_GRACE: Duration = Duration::from_secs(5);
@@ -39,7 +39,7 @@ impl WeakLink {
 
 struct Inner {
     audit: OnceLock<Arc<Audit>>,
-    changes: OnceLock<Changes>,
+    changes: OnceLock<ChangeTracker>,
     sender: tokio::sync::Mutex<HelperSender>,
     pending: Arc<Mutex<PendingReplies>>,
     next_id: AtomicU64,
@@ -67,7 +67,7 @@ struct PendingReplies {
 impl Link {
     /// Takes over a freshly started helper.
     pub fn new(host: HostName, session: Session, pipe: HelperPipe) -> Self {
-        let uploaded = pipe.uploaded();
+        let uploaded = pipe.uploaded_bytes();
         let (sender, mut receiver) = pipe.split();
         let waiting: Arc<Mutex<PendingReplies>> = Arc::default();
         let for_reader = Arc::clone(&waiting);
@@ -111,7 +111,7 @@ impl Link {
     }
 
     /// Bytes of the binary that had to be uploaded before the first request. `None` if the host already had it.
-    pub fn uploaded(&self) -> Option<u64> {
+    pub fn uploaded_bytes(&self) -> Option<u64> {
         self.inner.uploaded
     }
 
@@ -134,12 +134,12 @@ impl Link {
     }
 
     /// Changes over this link are recorded in `changes` from now on.
-    pub fn track(&self, changes: &Changes) {
+    pub fn track_changes(&self, changes: &ChangeTracker) {
         let _ = self.inner.changes.set(changes.clone());
     }
 
     /// Changes over this link are recorded in the history from now on.
-    pub(crate) fn audit(&self, audit: &Arc<Audit>) {
+    pub(crate) fn set_audit(&self, audit: &Arc<Audit>) {
         let _ = self.inner.audit.set(Arc::clone(audit));
     }
 
@@ -172,7 +172,7 @@ impl Link {
             Ok(outcome) => outcome,
             Err(_) => {
                 self.inner.pending.lock().unwrap_or_else(PoisonError::into_inner).replies.remove(&id);
-                Err(Note::new(code::HOST_SILENT).with("host", &self.host).with("seconds", limit.as_secs_f32()))
+                Err(Note::new(code::HOST_UNRESPONSIVE).with("host", &self.host).with("seconds", limit.as_secs_f32()))
             }
         }
     }

@@ -5,7 +5,7 @@ pub mod call;
 pub mod changes;
 pub mod fleet;
 pub mod link;
-pub(crate) mod pacing;
 pub mod ssh_config;
 pub mod targets;
+pub(crate) mod throttle;
 pub(crate) mod timeouts;

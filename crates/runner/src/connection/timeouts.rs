@@ -7,22 +7,22 @@ use std::time::Duration;
 
 use ssh::Limits;
 
-const HOSTS_PER_SECOND: usize = 25;
+const HOSTS_PER_EXTRA_SECOND: usize = 25;
 const MAX_EXTRA: Duration = Duration::from_secs(20);
 /// Covers one more retransmission of a dropped ARP request or SYN. An unreachable host always adds this delay.
 const MAX_EXTRA_TO_CONNECT: Duration = Duration::from_secs(2);
 
 /// The time to add to the timeout of a request that is sent to this many hosts at once.
-pub(crate) fn for_round(hosts: usize) -> Duration {
-    Duration::from_secs((hosts / HOSTS_PER_SECOND) as u64).min(MAX_EXTRA)
+pub(crate) fn extra_for_hosts(hosts: usize) -> Duration {
+    Duration::from_secs((hosts / HOSTS_PER_EXTRA_SECOND) as u64).min(MAX_EXTRA)
 }
 
 /// The timeouts for connecting to this many hosts at once.
 pub(crate) fn for_connections(limits: Limits, hosts: usize) -> Limits {
-    let extra = for_round(hosts);
+    let extra = extra_for_hosts(hosts);
     Limits {
         connect: limits.connect + extra.min(MAX_EXTRA_TO_CONNECT),
-        exchange: limits.exchange + extra,
+        key_exchange: limits.key_exchange + extra,
         login: limits.login + extra,
         start: limits.start + extra,
         ..limits
@@ -39,7 +39,7 @@ mod tests {
         for (hosts, connect, exchange) in [(3, 0, 0), (24, 0, 0), (25, 1, 1), (200, 2, 8), (10_000, 2, 20)] {
             let limits = for_connections(base, hosts);
             assert_eq!(limits.connect, base.connect + Duration::from_secs(connect), "{hosts}");
-            assert_eq!(limits.exchange, base.exchange + Duration::from_secs(exchange), "{hosts}");
+            assert_eq!(limits.key_exchange, base.key_exchange + Duration::from_secs(exchange), "{hosts}");
         }
     }
 }

@@ -102,14 +102,14 @@ pub fn root(secrets: &ClusterSecrets) -> &str {
 }
 
 /// The expected path of the external root's key, if that key is not in `directory`.
-pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+pub fn missing_key_path(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
 }
 
 /// Like [`missing_key_path`], but only if the key is needed: the root is kept, and its intermediate must be replaced.
-pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+pub fn required_missing_key_path(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     secrets.outside.as_ref().filter(|outside| outside.exposed && outside.retirement != Retirement::Due)?;
-    missing_key(secrets, directory)
+    missing_key_path(secrets, directory)
 }
 
 fn is_rotation_pending(state: &ClusterState) -> bool {
@@ -269,11 +269,11 @@ mod tests {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
         for (host, is_missing) in [("worker", false), ("node1", true), ("worker", true)] {
             distrust_hosts(&mut state, &cluster(), &[host.into()], false);
-            assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), is_missing, "{host}");
+            assert_eq!(required_missing_key_path(&state.secrets, directory.path()).is_some(), is_missing, "{host}");
         }
         let replaced = &rotation_phases(&state.secrets, false, Some(&root))[3];
-        assert_eq!(required_missing_key(replaced, directory.path()), None);
+        assert_eq!(required_missing_key_path(replaced, directory.path()), None);
         keyring::save_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
-        assert_eq!(required_missing_key(&state.secrets, directory.path()), None);
+        assert_eq!(required_missing_key_path(&state.secrets, directory.path()), None);
     }
 }

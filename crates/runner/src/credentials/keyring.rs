@@ -15,13 +15,13 @@ use crate::Error;
 use crate::state::journal::write_private;
 
 /// The key that decrypts backups.
-pub const BACKUP_KEY: &str = "backup.key";
+pub const BACKUP_KEY_FILE: &str = "backup.key";
 /// The root certificate that clients trust.
-pub const ROOT_CERTIFICATE: &str = "root-ca.crt";
-const ROOT_KEY: &str = "root-ca.key";
+pub const ROOT_CERTIFICATE_FILE: &str = "root-ca.crt";
+const ROOT_KEY_FILE: &str = "root-ca.key";
 /// The root that clients need, if [`ROOT_CERTIFICATE_FILE`] lacks it. Not named `.crt`, because [`root_key_file`]
 /// expects a key next to each such file.
-const CURRENT_ROOT: &str = "current-root-ca.pem";
+const CURRENT_ROOT_FILE: &str = "current-root-ca.pem";
 
 fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
     match fs::read(path) {
@@ -43,7 +43,7 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
     if secrets.backup.is_some() || cluster.backup_destination().is_none() {
         return Ok(());
     }
-    if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(parse_private_keys) {
+    if let Some(identity) = read(&directory.join(BACKUP_KEY_FILE))?.as_deref().and_then(parse_private_keys) {
         let identity = backup::encryption::first_identity(&identity).unwrap_or(identity);
         let backup = BackupSecrets { identity, cluster: None, inherited: true, access_key: None, secret_key: None };
         secrets.backup = Some(backup);
@@ -53,7 +53,7 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
 
 /// Saves the cluster's backup key on this machine. Returns notes about a first key, a rotated key or a renamed file.
 pub fn save_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
-    let path = directory.join(BACKUP_KEY);
+    let path = directory.join(BACKUP_KEY_FILE);
     let existing = read(&path)?;
     let recipient = |key: &Secret| backup::encryption::recipient(key).ok();
     // Compare the keys, not the bytes: the operator may have added comments to the file.
@@ -83,7 +83,7 @@ pub fn save_root(
     outside: Option<&str>,
     now: OffsetDateTime,
 ) -> Result<Vec<Note>, Error> {
-    let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
+    let (certificate, key) = (directory.join(ROOT_CERTIFICATE_FILE), directory.join(ROOT_KEY_FILE));
     let archived = archive_files(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
@@ -95,8 +95,8 @@ pub fn save_root(
 /// it must match its key.
 pub(crate) fn save_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
     let contains_root = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
-    let path = directory.join(CURRENT_ROOT);
-    if contains_root(&directory.join(ROOT_CERTIFICATE)) {
+    let path = directory.join(CURRENT_ROOT_FILE);
+    if contains_root(&directory.join(ROOT_CERTIFICATE_FILE)) {
         if path.exists() {
             fs::remove_file(&path).map_err(|source| Error::File { what: "cannot remove", path, source })?;
         }
@@ -115,7 +115,7 @@ pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
 
 /// Warns if this machine has a root key, but none for the `trusted` roots: another machine has rotated the CAs.
 pub(crate) fn outdated_root_warning(directory: &Path, trusted: &str) -> Option<Note> {
-    let path = directory.join(ROOT_KEY);
+    let path = directory.join(ROOT_KEY_FILE);
     let outdated =
         path.exists() && pki::split_certificates(trusted).all(|certificate| root(directory, certificate).is_none());
     outdated.then(|| Note::new("key-root-outdated").with("path", path.display()))
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn a_new_cluster_adopts_the_existing_backup_key() {
         let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join(BACKUP_KEY);
+        let path = directory.path().join(BACKUP_KEY_FILE);
         let mut fresh = secrets();
         adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
         assert!(fresh.backup.is_none(), "there is no key to adopt");
@@ -221,7 +221,7 @@ mod tests {
         let [old, new, other] = [(); 3].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
         save_root(directory.path(), &old, None, NOW).unwrap();
         save_root(directory.path(), &new, Some(&old.certificate), NOW).unwrap();
-        let contents = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
+        let contents = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE_FILE)).unwrap();
         assert_eq!(contents, old.certificate.clone() + &new.certificate);
         let found = [&old, &new, &other].map(|wanted| root(directory.path(), &wanted.certificate));
         for saved in [&old, &new] {
@@ -248,7 +248,7 @@ mod tests {
             assert_eq!(root_notes.len(), 1 + usize::from(identities.len() > 2));
             assert_eq!(root_notes.last().unwrap().code, "key-made-root");
         }
-        fs::write(directory.path().join(BACKUP_KEY), "no key").unwrap();
+        fs::write(directory.path().join(BACKUP_KEY_FILE), "no key").unwrap();
         let mut last = secrets();
         crate::credentials::secrets::add_missing(&cluster(), &mut last, &Default::default());
         assert_eq!(save_backup_key(directory.path(), &last.backup.unwrap(), NOW).unwrap().len(), 1);
@@ -299,17 +299,17 @@ mod tests {
         let text = |name: &str| fs::read_to_string(directory.join(name)).unwrap();
         let check = |current: &pki::Root, name: &str| {
             save_client_root(directory, &current.certificate).unwrap();
-            assert_eq!(directory.join(CURRENT_ROOT).exists(), name == CURRENT_ROOT);
+            assert_eq!(directory.join(CURRENT_ROOT_FILE).exists(), name == CURRENT_ROOT_FILE);
             assert_eq!(text(name), current.certificate);
         };
-        check(&old, CURRENT_ROOT);
-        check(&new, CURRENT_ROOT);
+        check(&old, CURRENT_ROOT_FILE);
+        check(&new, CURRENT_ROOT_FILE);
         save_root(directory, &old, None, NOW).unwrap();
-        check(&old, ROOT_CERTIFICATE);
+        check(&old, ROOT_CERTIFICATE_FILE);
         // Another operator has rotated the CAs.
-        check(&new, CURRENT_ROOT);
-        assert_eq!(text(ROOT_CERTIFICATE), old.certificate);
-        assert_eq!(text(ROOT_KEY), old.key.expose());
+        check(&new, CURRENT_ROOT_FILE);
+        assert_eq!(text(ROOT_CERTIFICATE_FILE), old.certificate);
+        assert_eq!(text(ROOT_KEY_FILE), old.key.expose());
         assert_eq!(root_key_file(directory, &new.certificate), directory.join("root-ca-outside.key"));
     }
 }

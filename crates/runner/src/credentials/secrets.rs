@@ -67,7 +67,7 @@ pub fn add_missing(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &B
         secrets.passwords.insert(name, secret);
     }
     if cluster.console.is_none() {
-        secrets.passwords.remove(model::Console::PASSWORD);
+        secrets.passwords.remove(model::Console::PASSWORD_SECRET);
     }
     for name in components::secrets(cluster) {
         let secret = provided.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(generate_password);
@@ -102,8 +102,8 @@ pub fn certificate_warnings(cluster: &Cluster, provided: &BTreeMap<String, Secre
     for site in cluster.site_certificates() {
         let Some(chain) = provided.get(&site.secret_names()[0]).map(Secret::expose) else { continue };
         warnings.extend(match site.endpoint {
-            Some(endpoint) => uncovered_names(cluster, endpoint, chain),
-            None => uncovered_console(cluster, chain),
+            Some(endpoint) => uncovered_names_warning(cluster, endpoint, chain),
+            None => uncovered_console_warning(cluster, chain),
         });
         for problem in pki::client_problems(chain, OffsetDateTime::now_utc()) {
             let warning = Note::new("plan-tls-clients")
@@ -118,7 +118,7 @@ pub fn certificate_warnings(cluster: &Cluster, provided: &BTreeMap<String, Secre
 }
 
 /// Warns of endpoint names that the certificate does not cover. Not an error: some may be used only by the hosts.
-fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -> Option<Note> {
+fn uncovered_names_warning(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -> Option<Note> {
     let routed =
         cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
     let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
@@ -128,7 +128,7 @@ fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -
 }
 
 /// The certificate must cover only one name of the console's endpoint, because the others may belong to applications.
-fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
+fn uncovered_console_warning(cluster: &Cluster, chain: &str) -> Option<Note> {
     let endpoint = cluster.endpoint(cluster.console.as_ref()?.endpoint.as_ref()?)?;
     let names = &endpoint.names;
     (!names.is_empty() && !names.iter().any(|name| pki::is_valid_for_name(chain, name)))
@@ -136,14 +136,14 @@ fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
 }
 
 /// The names under which [`add_missing`] receives the S3 keys. They cannot collide with account names.
-pub const S3_ACCESS_KEY: &str = "backup/access-key";
-pub const S3_SECRET_KEY: &str = "backup/secret-key";
+pub const S3_ACCESS_KEY_NAME: &str = "backup/access-key";
+pub const S3_SECRET_KEY_NAME: &str = "backup/secret-key";
 
 /// The value that [`add_missing`] stored for a secret that the operator provided under this name.
-pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secret> {
+pub fn deployed_secret<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secret> {
     match name {
-        S3_ACCESS_KEY => secrets.backup.as_ref()?.access_key.as_ref(),
-        S3_SECRET_KEY => secrets.backup.as_ref()?.secret_key.as_ref(),
+        S3_ACCESS_KEY_NAME => secrets.backup.as_ref()?.access_key.as_ref(),
+        S3_SECRET_KEY_NAME => secrets.backup.as_ref()?.secret_key.as_ref(),
         _ => secrets.passwords.get(name),
     }
 }
@@ -162,8 +162,8 @@ fn add_backup_secrets(cluster: &Cluster, secrets: &mut ClusterSecrets, provided:
     };
     let backup = secrets.backup.get_or_insert_with(new);
     backup.cluster.get_or_insert_with(|| backup::cluster_id(&secrets.intermediate_certificate));
-    backup.access_key = provided.get(S3_ACCESS_KEY).cloned().or(backup.access_key.take());
-    backup.secret_key = provided.get(S3_SECRET_KEY).cloned().or(backup.secret_key.take());
+    backup.access_key = provided.get(S3_ACCESS_KEY_NAME).cloned().or(backup.access_key.take());
+    backup.secret_key = provided.get(S3_SECRET_KEY_NAME).cloned().or(backup.secret_key.take());
 }
 
 /// The credentials of a backup host: everything except the decryption key.

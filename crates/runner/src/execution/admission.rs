@@ -52,7 +52,7 @@ pub type EarlyPreflight = JoinSet<FactReplies>;
 /// Starts preflight in the background if all hosts needed an upload of the binary, and so are probably new. This saves
 /// the second that detecting a virtual IP conflict takes.
 pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
-    let all_hosts_are_new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
+    let all_hosts_are_new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded_bytes().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
     all_hosts_are_new
         .then_some(async move { query_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
@@ -80,7 +80,7 @@ pub async fn check_engine_source(
         (_, Some(provided), Some(None)) => (provided, false),
         _ => return Ok(BTreeSet::new()),
     };
-    let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
+    let queries = |host: &model::Host| preflight::version_queries(cluster, host).into_iter().collect();
     let found = facts::collect(cluster, fleet, FACTS_TIMEOUT, queries).await;
     let mut notes = BTreeSet::new();
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
@@ -107,7 +107,7 @@ async fn query_preflight(
 ) -> FactReplies {
     let queries = |host: &model::Host| {
         // The other hosts report only their versions, because new hosts must not be older.
-        let versions = || preflight::offer(cluster, host).into_iter().collect();
+        let versions = || preflight::version_queries(cluster, host).into_iter().collect();
         let queries_for_host = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
         queries_for_host.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
     };
@@ -128,7 +128,7 @@ pub async fn new_host_errors(options: &ApplyOptions, fleet: &mut Fleet, hosts: &
     let answers = query_preflight(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &facts::from_replies(fleet, answers).facts, recover_with: None };
     let mut findings = new_host_findings(hosts, view, &seen, &Selection::default());
-    let gap = crate::actions::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
+    let gap = crate::actions::registry::served_architecture_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
     findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
     findings
 }
@@ -155,11 +155,12 @@ pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap
         && !fleet.absent.is_empty()
     {
         let hosts = comma_separated(fleet.absent.keys());
-        return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
+        return Err(fleet.add_connection_errors(Note::new("authority-needs-all").with("hosts", hosts)));
     }
     // An unreachable new host has an error of its own: its address is probably mistyped.
     let adds_absent_host = || {
-        let added = preflight::applied(facts.values()).map(|applied| planner::leave::added(&applied, &options.cluster));
+        let added = preflight::applied(facts.values())
+            .map(|applied| planner::host_removal::added_hosts(&applied, &options.cluster));
         added.into_iter().flatten().any(|host| fleet.absent.contains_key(&host.name))
     };
     crate::state::lock::require_reachable_majority(&options.cluster, fleet)
@@ -273,7 +274,9 @@ pub async fn check_feasible(
         if !findings.is_empty() {
             return Err(Error::NotReady(findings));
         }
-        let gaps = crate::actions::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &new_hosts).await;
+        let gaps =
+            crate::actions::registry::served_architecture_gaps(&options.cluster, fleet, &fleet_facts.facts, &new_hosts)
+                .await;
         gaps.binaries.map_or(Ok(()), Err)?;
         // The new host may have another package source, or need no package.
         notes.extend(gaps.packages);
@@ -296,7 +299,7 @@ pub fn preflight_error(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
             || finding.host.as_ref().is_some_and(|host| fleet.absent.contains_key(host))
     };
     if let Some(finding) = findings.iter_mut().find(is_due_to_absent_host) {
-        finding.note = fleet.explain(finding.note.clone());
+        finding.note = fleet.add_connection_errors(finding.note.clone());
     }
     Error::NotReady(findings)
 }
@@ -306,5 +309,5 @@ pub fn validate_plan(plan: &Plan) -> Result<(), Error> {
     if flaws.is_empty() {
         return Ok(());
     }
-    Err(Error::Flawed(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
+    Err(Error::InvalidPlan(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
 }

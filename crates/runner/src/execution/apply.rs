@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use model::HostName;
 use planner::health::{Health, State};
 use planner::select::{Selection, select};
-use planner::slow::SlowHosts;
+use planner::slow_hosts::SlowHosts;
 use planner::{Plan, preflight, tolerance};
 use serde::Serialize;
 use time::OffsetDateTime;
@@ -34,7 +34,7 @@ use crate::execution::recorders;
 use crate::execution::settle::{SettleOptions, settle};
 use crate::execution::vip_transition::transition_cluster;
 use crate::images::copy::ImageCopy;
-use crate::images::engines::{assign_images, plan_image_copies, upload_during, upload_images};
+use crate::images::engines::{assign_images, plan_image_copies, upload_during_preflight, upload_images};
 use crate::observe::facts;
 use crate::observe::facts::FACTS_TIMEOUT;
 use crate::observe::health::status;
@@ -96,7 +96,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     let mut fleet_facts = facts::collect(&options.cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await;
     let DesiredState { state, notes, .. } =
         desired_state(options, &fleet_facts.facts).map_err(|error| match error {
-            Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
+            Error::Noted(note) if note.code == code::STATE_MISSING => fleet.add_connection_errors(note).into(),
             other => other,
         })?;
     let notes = [notes, check_feasible(options, fleet, &mut fleet_facts).await?].concat();
@@ -226,7 +226,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     if new {
         let assigned = assign_images(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
         let preflight = require_ready(&options.cluster, &mut fleet, &fleet_facts, passwords, early_preflight);
-        upload_during(assigned, preflight).await?;
+        upload_during_preflight(assigned, preflight).await?;
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }
@@ -352,7 +352,7 @@ async fn review_locked(
     let image_copies = review(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
     crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
-    if let Some(saved) = &options.saved
+    if let Some(saved) = &options.saved_plan
         && saved.steps != plan.steps
     {
         return Err(Note::new(code::PLAN_OUTDATED).into());
@@ -401,7 +401,7 @@ async fn run_locked(
         commit(options, fleet, fleet_facts, &state, root, &state_hosts, token).await?;
         emit_notes(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
-    let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).after(&plan.steps);
+    let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).with_completed_steps(&plan.steps);
     let mut passes =
         Passes { options, state: &state, fleet, fleet_facts, plan, partial_hosts, outcomes: BTreeMap::new() };
     if !unchanged && !declined {
@@ -413,7 +413,7 @@ async fn run_locked(
             token,
             journal: Arc::clone(journal),
             renewer,
-            hold: options.hold.clone(),
+            pause_point: options.pause_point.clone(),
             events: options.events.clone(),
             stop: options.stop.clone(),
         });
@@ -455,8 +455,14 @@ async fn run_locked(
     // After a complete run, the former addresses are no longer served.
     let moving = overlap.filter(|_| !all_done);
     let slow_hosts = is_complete.then_some(slow_hosts);
-    let conditions =
-        SettleOptions { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, vip_overlap: moving, untouched };
+    let conditions = SettleOptions {
+        unchanged: outcomes.is_empty(),
+        timeout,
+        slow_hosts,
+        awaited_components: touched,
+        vip_overlap: moving,
+        untouched_hosts: untouched,
+    };
     let (mut health, settling_retries) = settle(options, fleet, token, conditions).await;
     // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
     if RotationPhase::from_secrets(&state.secrets) != RotationPhase::Idle && !options.rotation.is_ca_rotation() {

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use components::authorities;
 use model::{Cluster, HostName};
-use planner::leave::unfinished_replacements;
+use planner::host_removal::unfinished_replacements;
 use planner::preflight::applied;
 use time::OffsetDateTime;
 use wire::state::{Author, Retirement};
@@ -20,7 +20,7 @@ use crate::execution::vip_transition::names_use_former_addresses;
 use crate::images::selection;
 use crate::observe::facts;
 use crate::state::journal::write_private;
-use crate::state::revision::{BaseRevision, Relation, is_equivalent, latest, relate};
+use crate::state::revision::{BaseRevision, Relation, compare_with_deployed, is_equivalent, newest_by_majority};
 
 pub struct DesiredState {
     pub state: ClusterState,
@@ -65,14 +65,14 @@ pub fn resolve_base(
     facts: &BTreeMap<HostName, Facts>,
     from_generation: Option<u64>,
 ) -> Result<Option<u64>, Error> {
-    save_base_if_current(directory, text, latest(facts).as_ref());
+    save_base_if_current(directory, text, newest_by_majority(facts).as_ref());
     let replacing = applied(facts.values()).is_some_and(|applied| unfinished_replacements(&applied).next().is_some());
     let states = facts.values().filter_map(|f| f.state.as_ref());
     let before = states
         .max_by_key(|state| state.generation)
         .filter(|state| replacing && state.previous.as_deref() == Some(text));
     Ok(
-        match relate(
+        match compare_with_deployed(
             cluster,
             text,
             facts,
@@ -86,10 +86,11 @@ pub fn resolve_base(
 }
 
 pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<DesiredState, Error> {
-    save_base_if_current(&options.directory, &options.text, latest(facts).as_ref());
+    save_base_if_current(&options.directory, &options.text, newest_by_majority(facts).as_ref());
     let author = Some(Author { operator: options.holder.clone(), at_ms: facts::now_ms() });
     let base = read_base(&options.directory);
-    let relation = relate(&options.cluster, &options.text, facts, base.as_ref(), options.from_generation)?;
+    let relation =
+        compare_with_deployed(&options.cluster, &options.text, facts, base.as_ref(), options.from_generation)?;
     let (mut state, mut root) = match relation {
         Relation::New => {
             let (secrets, root) = secrets::generate(&options.cluster, OffsetDateTime::now_utc())?;

@@ -38,7 +38,7 @@ pub struct Run {
     pub token: u64,
     pub journal: Arc<Journal>,
     pub renewer: Renewer,
-    pub hold: Option<PausePoint>,
+    pub pause_point: Option<PausePoint>,
     pub events: mpsc::UnboundedSender<Event>,
     /// After cancellation, running steps finish and no new step starts.
     pub stop: CancellationToken,

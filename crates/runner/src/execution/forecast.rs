@@ -35,7 +35,11 @@ pub async fn plan_complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Res
             step.disrupted_parts(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
         });
         let note = refused.find(|note| is_due_to_absent_hosts(note, &fleet.absent));
-        refusals.extend(note.map(|note| Finding { severity: Severity::Error, host: None, note: fleet.explain(note) }));
+        refusals.extend(note.map(|note| Finding {
+            severity: Severity::Error,
+            host: None,
+            note: fleet.add_connection_errors(note),
+        }));
     }
     require_no_findings(refusals, fleet)?;
     Ok(plan)
@@ -82,7 +86,7 @@ pub async fn before_join(
 
 /// Updates the facts as if the hosts had been removed, and fails if the cluster file would then be refused.
 fn check_removal(cluster: &Cluster, fleet: &Fleet, seen: &mut FleetFacts, leaving: &[Host]) -> Result<(), Error> {
-    preflight::project_removal(cluster, &mut seen.facts, leaving);
+    preflight::simulate_removal(cluster, &mut seen.facts, leaving);
     require_no_findings(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
 }
 

@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use wire::{ClusterState, Note};
 
-use crate::connection::changes::Changes;
+use crate::connection::changes::ChangeTracker;
 use crate::credentials::rotation::Rotation;
 use crate::event::Event;
 use crate::execution::context::PausePoint;
@@ -26,7 +26,7 @@ pub struct ApplyOptions {
     pub directory: PathBuf,
     pub selection: Selection,
     /// A saved plan. It is executed only if it still matches the hosts' state.
-    pub saved: Option<Plan>,
+    pub saved_plan: Option<Plan>,
     pub from_generation: Option<u64>,
     /// The database member whose data is authoritative after a full outage.
     pub recover_with: Option<HostName>,
@@ -40,8 +40,8 @@ pub struct ApplyOptions {
     /// The operator's identity, shown to others who find the lock held.
     pub holder: String,
     /// Records changes on this machine. The links record changes on the hosts.
-    pub changes: Changes,
-    pub hold: Option<PausePoint>,
+    pub changes: ChangeTracker,
+    pub pause_point: Option<PausePoint>,
     pub events: mpsc::UnboundedSender<Event>,
     pub stop: CancellationToken,
 }

@@ -16,7 +16,7 @@ use crate::execution::admission::validate_plan;
 use crate::execution::context::Run;
 use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::execution::steps::execute;
-use crate::execution::vip_transition::{leave_former_addresses, serve_both};
+use crate::execution::vip_transition::{leave_former_addresses, serve_old_and_new_vips};
 use crate::observe::facts::{self, FACTS_TIMEOUT, FleetFacts};
 use crate::state::progress::RunProgress;
 
@@ -63,7 +63,7 @@ impl Passes<'_> {
             self.outcomes.extend(outcomes);
             let primary_moved = self.has_failed(&Note::is_not_primary);
             let is_retryable = self.has_failed(&|note| note.code == code::STEP_TIMEOUT) || primary_moved;
-            let has_work_left = has_work_left && !self.has_failed(&Note::is_final);
+            let has_work_left = has_work_left && !self.has_failed(&Note::forbids_retry);
             let is_last_pass = pass >= MAX_PASSES + usize::from(needs_extra_pass);
             if is_last_pass || !(made_progress || is_retryable) || !has_work_left || self.options.stop.is_cancelled() {
                 break;
@@ -102,7 +102,7 @@ impl Passes<'_> {
         run_progress.begin(&self.fleet.links, &self.plan).await;
         emit_notes(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(overlap))]);
         let overlap_plan = self.plan_for(overlap).await;
-        let outcomes = serve_both(run, overlap, overlap_plan).await;
+        let outcomes = serve_old_and_new_vips(run, overlap, overlap_plan).await;
         if let Some(needs) = outcomes.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
             let skipped = self.plan.steps.iter().filter(|s| !outcomes.contains_key(&s.id)).map(|s| s.id.clone());
             self.outcomes.extend(skipped.map(|id| (id, StepOutcome::Skipped { needs: needs.clone() })));

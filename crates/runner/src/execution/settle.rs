@@ -7,8 +7,8 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, Host, HostName};
 use planner::health::{Health, State, held_roles};
-use planner::login::PlatformWait;
-use planner::slow::{self, SlowHosts};
+use planner::platform_wait::PlatformWait;
+use planner::slow_hosts::{self, SlowHosts};
 use wire::platform::login;
 use wire::{Note, ProbeReport, code};
 
@@ -44,11 +44,11 @@ pub struct SettleOptions {
     /// Extends the timeout. `None` unless the run has completed its steps on all hosts.
     pub slow_hosts: Option<SlowHosts>,
     /// The components to wait for. `None` means all.
-    pub touched: Option<BTreeSet<String>>,
+    pub awaited_components: Option<BTreeSet<String>>,
     /// The cluster with both the old and the new virtual IPs, if their change is incomplete.
     pub vip_overlap: Option<Cluster>,
     /// Hosts without steps, and the generation that they receive with the first probe round.
-    pub untouched: BTreeMap<HostName, u64>,
+    pub untouched_hosts: BTreeMap<HostName, u64>,
 }
 
 /// A host's reports, and whether it released the lock in the same round trip.
@@ -64,7 +64,14 @@ pub async fn settle(
     token: u64,
     conditions: SettleOptions,
 ) -> (Health, BTreeMap<HostName, u64>) {
-    let SettleOptions { unchanged, timeout, mut slow_hosts, touched, vip_overlap: moving, untouched } = conditions;
+    let SettleOptions {
+        unchanged,
+        timeout,
+        mut slow_hosts,
+        awaited_components: touched,
+        vip_overlap: moving,
+        untouched_hosts: untouched,
+    } = conditions;
     let probing = Prober { cluster: &options.cluster, vip_overlap: moving.as_ref() };
     let begun = Instant::now();
     let (mut deadline, mut copy_announced, mut healing_progress) = (begun + timeout, false, None);
@@ -90,7 +97,7 @@ pub async fn settle(
     // `None` until the untouched hosts have answered.
     let mut stable = untouched.is_empty().then(Answers::new);
     // A round over many hosts is slow by itself, and overlapping rounds would make it slower.
-    let max_rounds = if timeouts::for_round(links.len()).is_zero() { MAX_CONCURRENT_ROUNDS } else { 1 };
+    let max_rounds = if timeouts::extra_for_hosts(links.len()).is_zero() { MAX_CONCURRENT_ROUNDS } else { 1 };
     let mut extended = false;
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
@@ -161,7 +168,10 @@ pub async fn settle(
                 emit_notes(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
-        if platform == PlatformWait::Extended && slow_hosts.is_some() && begun.elapsed().as_secs() < login::START_S {
+        if platform == PlatformWait::Extended
+            && slow_hosts.is_some()
+            && begun.elapsed().as_secs() < login::START_TIMEOUT_S
+        {
             deadline = deadline.max(Instant::now() + BUSY_PERIOD);
         }
         let overdue = Instant::now() >= deadline;
@@ -179,7 +189,7 @@ pub async fn settle(
         progress.update(transfers::from_health(&health));
         if let Some(host) = slow_host.filter(|_| overdue && !extended) {
             extended = true;
-            let seconds = slow::MAX_EXTENDED_WAIT.saturating_sub(begun.elapsed()).as_secs();
+            let seconds = slow_hosts::MAX_EXTENDED_WAIT.saturating_sub(begun.elapsed()).as_secs();
             emit_notes(options, vec![Note::new("settling-slow").with("host", host).with("seconds", seconds)]);
         }
         if !announced && begun.elapsed() >= WAIT_NOTICE_DELAY {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use model::HostName;
 use planner::guard::{clears_by_itself, common_hosts_to_probe, guard, inconclusive_probes, waiting_note};
 use planner::health::{ClusterReports, probes};
-use planner::slow::SlowHosts;
+use planner::slow_hosts::SlowHosts;
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use tokio::sync::{Mutex, watch};
@@ -19,7 +19,7 @@ use wire::{Note, Outcome, ProbeReport, Resource, StepRequest, code};
 use crate::connection::call;
 use crate::connection::fleet::{call_each, call_hosts, partition};
 use crate::connection::link::Link;
-use crate::connection::pacing::Throttle;
+use crate::connection::throttle::Throttle;
 use crate::credentials::redact;
 use crate::credentials::secrets::{self, UuidCache};
 use crate::event::{Event, StepOutcome};
@@ -221,7 +221,7 @@ async fn execute_step(run: &Run, step: &Step, uuids: &UuidCache) -> StepOutcome 
     if let Err(error) = run.journal.write(&step.id, Outcome::Intent) {
         return StepOutcome::Failed(Note::new("journal-failed").with("error", error));
     }
-    let pause = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
+    let pause = run.pause_point.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
     run.emit(Event::Started { step: step.id.clone() });
     if pause == Some(PauseLocation::Operator) {
         std::future::pending::<()>().await;

@@ -11,7 +11,7 @@ use futures_util::future::try_join_all;
 use model::{Cluster, SourceContents, SourceEntry};
 use planner::Step;
 use wire::registry::Digest;
-use wire::upload::{CHUNK, Entry, Upload};
+use wire::upload::{CHUNK_BYTES, Entry, Upload};
 use wire::{Note, Resource};
 
 use crate::connection::call;
@@ -101,7 +101,7 @@ impl Transfer<'_> {
 
     async fn copy(&self, origin: Origin<'_>) -> Result<(), Note> {
         // An empty file has one chunk too.
-        for offset in (0..self.size.div_ceil(CHUNK).max(1)).map(|number| number * CHUNK) {
+        for offset in (0..self.size.div_ceil(CHUNK_BYTES).max(1)).map(|number| number * CHUNK_BYTES) {
             let data = match origin {
                 Origin::Local(path) => read_chunk(path, offset).map_err(|error| {
                     Note::new("source-unreadable").with("path", path.display()).with("error", error)
@@ -121,6 +121,6 @@ impl Transfer<'_> {
 fn read_chunk(path: &Path, offset: u64) -> io::Result<String> {
     let (mut file, mut data) = (std::fs::File::open(path)?, Vec::new());
     file.seek(SeekFrom::Start(offset))?;
-    file.take(CHUNK).read_to_end(&mut data)?;
+    file.take(CHUNK_BYTES).read_to_end(&mut data)?;
     Ok(STANDARD.encode(data))
 }

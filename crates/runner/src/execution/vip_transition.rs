@@ -47,7 +47,7 @@ pub fn names_use_former_addresses<'p>(
 }
 
 /// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `overlap`.
-pub async fn serve_both(run: &Arc<Run>, overlap: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+pub async fn serve_old_and_new_vips(run: &Arc<Run>, overlap: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
     let plan = select(full, &overlap_steps(overlap));
     if !check::check(&plan).is_empty() {
         // The main plan then runs without a transition.

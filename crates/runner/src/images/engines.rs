@@ -46,7 +46,7 @@ pub fn files(source: Option<&Source>) -> &[ImageFile] {
 }
 
 /// The errors for the image files that are not on this machine.
-pub fn missing_files(source: Option<&Source>) -> &[Note] {
+pub fn missing_file_errors(source: Option<&Source>) -> &[Note] {
     match source {
         Some(Source::Images { missing, .. }) => missing,
         _ => &[],
@@ -168,7 +168,10 @@ pub async fn provide_images(
 
 /// Starts the uploads during `preflight`, which mostly waits. Hosts that have no part of their image buffer its
 /// beginning in memory, so a refusal leaves nothing on them.
-pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, preflight: impl Future<Output = T>) -> T {
+pub(crate) async fn upload_during_preflight<T>(
+    assigned: Vec<(Link, &ImageFile)>,
+    preflight: impl Future<Output = T>,
+) -> T {
     let (end, ended) = watch::channel(false);
     let mut uploads = Vec::new();
     for (link, file) in &assigned {

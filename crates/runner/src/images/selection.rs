@@ -21,7 +21,7 @@ pub(crate) fn choose(
     if matches!(source, Some(Source::Packages)) {
         return Ok(None);
     }
-    let missing = engines::missing_files(source);
+    let missing = engines::missing_file_errors(source);
     if let Some(note) = missing.first().filter(|_| stored.is_none()) {
         return Err(note.clone().into());
     }

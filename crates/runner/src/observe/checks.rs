@@ -1,7 +1,7 @@
 //! Component checks that only `status` runs. Each probe can run on any one of the component's hosts.
 
 use components::Component;
-use components::component::SurveyReports;
+use components::component::ReportByHost;
 use components::inspection::Check;
 use model::Cluster;
 use wire::Probe;
@@ -9,7 +9,7 @@ use wire::Probe;
 use crate::connection::call;
 use crate::connection::fleet::Fleet;
 use crate::connection::link::Link;
-use crate::observe::survey::{self, PROBE_TIMEOUT, TRIES};
+use crate::observe::network_check::{self, PROBE_TIMEOUT, TRIES};
 
 pub(crate) async fn component_checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
     let mut all = Vec::new();
@@ -20,7 +20,7 @@ pub(crate) async fn component_checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Ch
             all.extend(check(*component, &links, name, probe).await);
         }
         if let Some(survey) = component.monitoring().survey(cluster) {
-            all.extend(survey::run(*component, &survey, &component.hosts(cluster), fleet).await);
+            all.extend(network_check::run(*component, &survey, &component.hosts(cluster), fleet).await);
         }
     }
     all
@@ -36,7 +36,7 @@ async fn check(component: &dyn Component, links: &[&Link], name: &'static str, p
             return None;
         }
         let fault = report.note.clone().map(|note| (link.host.clone(), note));
-        let remark = component.monitoring().status_remark(&SurveyReports::from([(link.host.clone(), report)]));
+        let remark = component.monitoring().status_remark(&ReportByHost::from([(link.host.clone(), report)]));
         let passed = fault.is_none();
         result = Check::from_items(name, [fault]).map(|check| Check { remark, ..check });
         if passed {

@@ -67,7 +67,7 @@ pub async fn request_facts(
 
 /// Extracts the facts and clock offsets from the replies. A host with an error is marked as absent.
 pub fn from_replies(fleet: &mut Fleet, FactReplies { replies }: FactReplies) -> FleetFacts {
-    let replies = fleet.require(replies).into_iter();
+    let replies = fleet.successes_marking_absent(replies).into_iter();
     let (facts, offsets) = replies.map(|(host, (facts, offset))| ((host.clone(), facts), (host, offset))).unzip();
     FleetFacts { facts, skew_ms: clock_skew::estimate(&offsets) }
 }
@@ -98,14 +98,15 @@ pub async fn compare(
     drop(desired);
     let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
     let mut grants = BTreeMap::new();
-    for (host, (seen, lock)) in fleet.require(answers) {
+    for (host, (seen, lock)) in fleet.successes_marking_absent(answers) {
         grants.extend(lock.map(|l| (host.clone(), l)));
         observed.insert(host, seen);
     }
     // A host lost between the two round trips is treated as absent.
     let facts: BTreeMap<_, _> =
         facts.iter().filter(|(h, _)| observed.contains_key(*h)).map(|(h, f)| (h.clone(), f.clone())).collect();
-    let seen = Comparisons { facts: &facts, observed: &observed, absent: &fleet.absent, recover_with, supply };
+    let seen =
+        Comparisons { facts: &facts, observed: &observed, absent: &fleet.absent, recover_with, engine_source: supply };
     let plan = plan(cluster, seen);
     (plan, grants)
 }
@@ -124,6 +125,8 @@ pub async fn store(fleet: &mut Fleet, state_hosts: &[HostName], token: u64, stat
     }
     let refusal = answers.into_values().find_map(Result::err);
     Err(Error::Noted(refusal.unwrap_or_else(|| {
-        fleet.explain(Note::new("state-no-majority").with("stored", stored).with("keepers", state_hosts.len()))
+        fleet.add_connection_errors(
+            Note::new("state-no-majority").with("stored", stored).with("keepers", state_hosts.len()),
+        )
     })))
 }

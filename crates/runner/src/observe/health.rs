@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
 use planner::health::{ClusterReports, Health, State, health_with_operator_probes, probes};
-use planner::leave::unfinished_replacements;
+use planner::host_removal::unfinished_replacements;
 use planner::pending::{RUN_IN_PROGRESS, blocking_move_command, pending_changes};
-use planner::slow::SlowHosts;
-use planner::vip_change::{previous_if_unfinished, probes_of_former};
+use planner::slow_hosts::SlowHosts;
+use planner::vip_change::{old_vip_probes, previous_if_unfinished};
 use wire::engines::{Condition, Image, ImageSet};
 use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::state::ClusterSecrets;
@@ -21,7 +21,7 @@ use crate::credentials::rotation;
 use crate::execution::vip_transition::transition_cluster;
 use crate::observe::endpoints;
 use crate::observe::facts::FACTS_TIMEOUT;
-pub use crate::observe::probe_cache::Round;
+pub use crate::observe::probe_cache::CachedRound;
 use crate::state::maintenance_list::remarks;
 use crate::state::revision::state_hosts;
 
@@ -30,7 +30,7 @@ pub const NOT_DEPLOYED: &str = "not-deployed";
 /// A probe that took this long has reached its one-second limit.
 const PROBE_TIMEOUT_MS: u64 = 900;
 /// How often the probes are repeated for a slow host.
-const MAX_REPETITIONS: usize = 5;
+const MAX_PROBE_RETRIES: usize = 5;
 
 type ProbeReplies = Replies<Vec<ProbeReport>>;
 
@@ -93,7 +93,7 @@ pub async fn status_with_reports(
     cluster: &Cluster,
     fleet: &mut Fleet,
     records: StoredRecords,
-    latest: &mut Option<Round>,
+    latest: &mut Option<CachedRound>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
     let StoredRecords { state, progress, maintenance: maintained, images, stale_password_hosts: old_passwords } =
@@ -113,7 +113,7 @@ pub async fn status_with_reports(
     let leaving = state
         .as_ref()
         .filter(|state| !state.leaving.is_empty())
-        .map(|state| Note::new(code::REMOVAL_NOT_ENDED).with("hosts", state.leaving.join(",")));
+        .map(|state| Note::new(code::REMOVAL_UNFINISHED).with("hosts", state.leaving.join(",")));
     let pending = match state {
         Some(state) => {
             let mut notes = pending_changes(state.generation, &state_hosts(cluster), &progress);
@@ -131,7 +131,7 @@ pub async fn status_with_reports(
             notes.retain(|note| apply_suffices || note.code == RUN_IN_PROGRESS);
             notes.extend(image_note(Condition::Unusable, Note::new("status-engines-unusable")));
             notes.extend(image_note(Condition::Replaced, Note::new("status-engines-replaced")));
-            let moved = wire::relocation::names(&state.moves);
+            let moved = wire::host_move::names(&state.moves);
             notes.extend((!moved.is_empty()).then(|| Note::new("relocation-incomplete").with("hosts", moved)));
             let key_rotation = rotation::incomplete_key_rotation(cluster, &state.secrets);
             let left = (!state.left.is_empty())
@@ -152,10 +152,10 @@ pub async fn status_with_reports(
     let (mut answers, mut local_reports) = probing.probe_round_reusing(fleet, latest, limit).await;
     // A repeated timeout indicates a fault, unless the host is slow.
     let mut slow = SlowHosts::new(Duration::ZERO);
-    for repetition in 0..MAX_REPETITIONS {
+    for repetition in 0..MAX_PROBE_RETRIES {
         let reports = successes(answers.clone());
         let is_final = slow_hosts(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports));
-        if is_final && !reports.values().flatten().any(planner::login::is_pending) {
+        if is_final && !reports.values().flatten().any(planner::platform_wait::is_pending) {
             break;
         }
         slow.observe(Duration::ZERO, &reports);
@@ -229,12 +229,12 @@ pub(crate) struct Prober<'a> {
 
 impl Prober<'_> {
     pub fn probes(&self, host: &Host) -> Vec<Probe> {
-        let former = self.vip_overlap.map(|overlap| probes_of_former(overlap, host)).unwrap_or_default();
+        let former = self.vip_overlap.map(|overlap| old_vip_probes(overlap, host)).unwrap_or_default();
         probes(self.cluster, host).into_iter().chain(former).collect()
     }
 
     /// Runs the probes on every host, except those that `skipping` makes unnecessary.
-    async fn probe_hosts(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> ProbeReplies {
+    async fn probe_hosts(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&CachedRound>) -> ProbeReplies {
         let request = |host: &Host| {
             let mut probes = self.probes(host);
             probes.retain(|probe| !skipping.is_some_and(|round| round.skips(&probe.name)));
@@ -259,7 +259,7 @@ impl Prober<'_> {
     async fn probe_round_reusing(
         &self,
         fleet: &mut Fleet,
-        latest: &mut Option<Round>,
+        latest: &mut Option<CachedRound>,
         limit: Duration,
     ) -> (ProbeReplies, Vec<ProbeReport>) {
         if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
@@ -269,7 +269,7 @@ impl Prober<'_> {
             }
         }
         let (answers, local_reports) = self.probe_round(fleet, limit).await;
-        *latest = Some(Round::new(self.cluster, answers.clone(), local_reports.clone()));
+        *latest = Some(CachedRound::new(self.cluster, answers.clone(), local_reports.clone()));
         (answers, local_reports)
     }
 
@@ -280,7 +280,7 @@ impl Prober<'_> {
         let seen =
             ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, overlap: self.vip_overlap };
         let mut health = health_with_operator_probes(seen, local_reports);
-        health.remarks.extend(crate::observe::transfers::running(&reports));
+        health.remarks.extend(crate::observe::transfers::running_transfers(&reports));
         health
     }
 }

@@ -5,7 +5,7 @@ pub(crate) mod clock_skew;
 pub(crate) mod endpoints;
 pub mod facts;
 pub mod health;
+pub(crate) mod network_check;
 pub mod placement;
 pub(crate) mod probe_cache;
-pub(crate) mod survey;
 pub mod transfers;

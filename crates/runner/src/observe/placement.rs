@@ -4,14 +4,14 @@ use std::time::{Duration, Instant};
 
 use components::placement::{self, Impact, Placement};
 use model::{Cluster, HostName};
-use wire::placement::{DEADLINE_S, PAGE_LIMIT_S};
+use wire::placement::{DEADLINE_S, PAGE_TIMEOUT_S};
 use wire::query;
 
 use crate::actions::maintenance::{entries, stoppable_hosts};
 use crate::connection::call;
 use crate::connection::fleet::Fleet;
 
-const QUERY_TIMEOUT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_LIMIT_S);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_TIMEOUT_S);
 /// Another host is tried only after a quick failure: an API that hangs would hang on all of them.
 const RETRY_WINDOW: Duration = Duration::from_secs(2);
 

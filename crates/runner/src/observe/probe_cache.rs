@@ -17,7 +17,7 @@ const CACHE_TTL: Duration = Duration::from_secs(30);
 type ProbeReplies = Replies<Vec<ProbeReport>>;
 
 /// The latest complete round of probes.
-pub struct Round {
+pub struct CachedRound {
     probed_at: Instant,
     /// The names of the SQL greeting probes.
     skippable_probes: BTreeSet<String>,
@@ -25,7 +25,7 @@ pub struct Round {
     local_reports: Vec<ProbeReport>,
 }
 
-impl Round {
+impl CachedRound {
     pub(crate) fn new(cluster: &Cluster, answers: ProbeReplies, here: Vec<ProbeReport>) -> Self {
         let probes = components::published(cluster).into_iter().map(|port| port.probe);
         let greetings = probes.filter(|probe| matches!(probe.kind, ProbeKind::SqlGreeting { .. }));
@@ -87,9 +87,9 @@ mod tests {
     #[test]
     fn sql_greeting_results_are_cached_only_if_they_passed_and_nothing_changed() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let round = |ok| Round::new(&cluster, answers(&["a", "b"], &[("member", true), (GREETING, ok)]), vec![]);
+        let round = |ok| CachedRound::new(&cluster, answers(&["a", "b"], &[("member", true), (GREETING, ok)]), vec![]);
         assert!(round(true).is_reusable() && !round(false).is_reusable());
-        assert!(!Round { probed_at: Instant::now() - CACHE_TTL, ..round(true) }.is_reusable());
+        assert!(!CachedRound { probed_at: Instant::now() - CACHE_TTL, ..round(true) }.is_reusable());
 
         let (unchanged, _) = round(true).merge_cached(answers(&["a", "b"], &[("member", true)])).unwrap();
         assert_eq!(unchanged, round(true).answers);

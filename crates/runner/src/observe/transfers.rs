@@ -16,11 +16,11 @@ use crate::event::Event;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The transfers that the hosts report. A joiner does not know its total size, so that comes from the other members.
-pub(crate) fn running(reports: &Reports) -> Vec<Note> {
+pub(crate) fn running_transfers(reports: &Reports) -> Vec<Note> {
     let mut notes = Vec::new();
     for (host, own) in reports {
         for mut transfer in own.iter().flat_map(|report| Transfer::in_readings(&report.readings)) {
-            let is_source = |report: &&ProbeReport| !report.readings.contains_key(&transfer.kind.done_reading());
+            let is_source = |report: &&ProbeReport| !report.readings.contains_key(&transfer.kind.done_key());
             let sources = reports.values().flatten().filter(is_source);
             transfer.total = transfer.total.or(sources.filter_map(|it| transfer.kind.total(&it.readings)).max());
             notes.push(transfer.note(host.as_str()));
@@ -37,7 +37,7 @@ fn healing_progress((host, fault): &(HostName, Note)) -> Option<Note> {
 
 /// The healing and transfers in progress according to one probe round.
 pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-    let mut notes = running(reports);
+    let mut notes = running_transfers(reports);
     for component in components::all().iter() {
         notes.extend(component.monitoring().cross_host_faults(cluster, reports).iter().filter_map(healing_progress));
     }
@@ -63,7 +63,7 @@ pub async fn probe(
         probes.retain(|probe| selected(host, &probe.component));
         (!probes.is_empty()).then(|| call::probe(probes))
     };
-    running(&fleet::successes(fleet::call_each(links, PROBE_TIMEOUT, request).await))
+    running_transfers(&fleet::successes(fleet::call_each(links, PROBE_TIMEOUT, request).await))
 }
 
 /// Sends an [`Event::Transfers`] whenever the progress changes, and an empty one when it is dropped.
@@ -115,10 +115,10 @@ mod tests {
     #[test]
     fn a_transfer_total_comes_from_its_source_not_from_another_transfer() {
         let (ist, backup) = (Kind::Ist, Kind::DatabaseBackup);
-        let notes = running(&reports(&[
-            ("a", &[(ist.done_reading(), 90), (backup.done_reading(), 5)]),
-            ("b", &[(ist.total_reading(), 99), (backup.done_reading(), 1), (backup.total_reading(), 8)]),
-            ("c", &[(ist.total_reading(), 100), (Kind::Sst.total_reading(), 7)]),
+        let notes = running_transfers(&reports(&[
+            ("a", &[(ist.done_key(), 90), (backup.done_key(), 5)]),
+            ("b", &[(ist.total_key(), 99), (backup.done_key(), 1), (backup.total_key(), 8)]),
+            ("c", &[(ist.total_key(), 100), (Kind::Sst.total_key(), 7)]),
         ]));
         let expected = [("a", ist, 90, Some(100)), ("a", backup, 5, None), ("b", backup, 1, Some(8))];
         assert_eq!(notes, expected.map(|(host, kind, done, total)| Transfer { kind, done, total }.note(host)));

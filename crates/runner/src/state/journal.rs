@@ -81,5 +81,5 @@ pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     if let Some(parent) = path.parent() {
         atomic_file::create_dir_all(parent, 0o700).map_err(write_error("cannot create the directory", parent))?;
     }
-    atomic_file::write(path, bytes, atomic_file::PRIVATE).map_err(write_error("cannot write", path))
+    atomic_file::write(path, bytes, atomic_file::PRIVATE_MODE).map_err(write_error("cannot write", path))
 }

@@ -44,13 +44,14 @@ pub fn require_majority(state_hosts: &[HostName], grants: &BTreeMap<HostName, Lo
 
 /// Adds the root cause to an error of [`require_majority`].
 pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
-    if refusal.code == code::LOCK_HELD { refusal } else { fleet.explain(refusal) }
+    if refusal.code == code::LOCK_HELD { refusal } else { fleet.add_connection_errors(refusal) }
 }
 
 /// Fails if too few hosts are connected to grant the lock.
 pub fn require_reachable_majority(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
     let best_case = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
-    require_majority(&crate::state::revision::state_hosts(cluster), &best_case).map_err(|note| fleet.explain(note))
+    require_majority(&crate::state::revision::state_hosts(cluster), &best_case)
+        .map_err(|note| fleet.add_connection_errors(note))
 }
 
 /// A fencing token above all that the hosts have seen. It is at least the current time in milliseconds, and so also

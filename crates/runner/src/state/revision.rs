@@ -30,7 +30,7 @@ pub enum Relation {
 /// Compares the file with the state on the control hosts.
 ///
 /// `from_generation` is the generation on which the operator declares the file to be based.
-pub fn relate(
+pub fn compare_with_deployed(
     cluster: &Cluster,
     text: &str,
     facts: &BTreeMap<HostName, Facts>,
@@ -42,7 +42,7 @@ pub fn relate(
     {
         return Err(Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", other));
     }
-    let Some(state) = latest(facts) else {
+    let Some(state) = newest_by_majority(facts) else {
         return match facts.iter().find(|(_, f)| f.cluster.is_some()) {
             // An unreachable control host may have the state. Without it, the cluster's certificates are lost too.
             Some((host, _)) => Err(Note::new(code::STATE_MISSING).with("host", host)),
@@ -80,7 +80,7 @@ pub fn newest(facts: &BTreeMap<HostName, Facts>) -> Option<&ClusterState> {
 }
 
 /// The state with the highest version. Ties go to the state that most hosts store.
-pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
+pub(crate) fn newest_by_majority(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
     let newest = states.iter().map(|s| s.version()).max()?;
     states
@@ -147,24 +147,25 @@ mod tests {
 
     #[test]
     fn hosts_without_state_form_a_new_cluster() {
-        assert_eq!(relate(&cluster(), "f", &facts(&[None, None]), None, None), Ok(Relation::New));
+        assert_eq!(compare_with_deployed(&cluster(), "f", &facts(&[None, None]), None, None), Ok(Relation::New));
     }
 
     #[test]
     fn a_machine_without_local_state_does_not_create_a_new_cluster() {
         let seen = facts(&[Some(state(3, "theirs")), None]);
-        assert_eq!(relate(&cluster(), "mine", &seen, None, None).unwrap_err().code, "file-stale");
-        assert!(matches!(relate(&cluster(), "theirs", &seen, None, None), Ok(Relation::Same(_))));
-        assert!(matches!(relate(&cluster(), "mine", &seen, None, Some(3)), Ok(Relation::Next(_))));
+        assert_eq!(compare_with_deployed(&cluster(), "mine", &seen, None, None).unwrap_err().code, "file-stale");
+        assert!(matches!(compare_with_deployed(&cluster(), "theirs", &seen, None, None), Ok(Relation::Same(_))));
+        assert!(matches!(compare_with_deployed(&cluster(), "mine", &seen, None, Some(3)), Ok(Relation::Next(_))));
     }
 
     #[test]
     fn a_file_of_an_older_generation_is_refused() {
         let seen = facts(&[Some(state(3, "new")), Some(state(2, "old"))]);
-        let stale = relate(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 2 }), None).unwrap_err();
+        let stale =
+            compare_with_deployed(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 2 }), None).unwrap_err();
         assert_eq!((stale.code.as_str(), stale.args["generation"].as_str()), ("file-stale", "3"));
         assert!(matches!(
-            relate(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 3 }), None),
+            compare_with_deployed(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 3 }), None),
             Ok(Relation::Next(_))
         ));
     }
@@ -173,7 +174,7 @@ mod tests {
     fn a_stale_file_error_includes_the_deployed_file_its_author_and_time() {
         let refusal = |author| {
             let seen = facts(&[Some(ClusterState { author, ..state(3, "theirs") })]);
-            let note = relate(&cluster(), "mine", &seen, None, None).unwrap_err();
+            let note = compare_with_deployed(&cluster(), "mine", &seen, None, None).unwrap_err();
             ["diff", "by", "at_ms"].map(|name| note.args.get(name).cloned().unwrap_or_default())
         };
         let author = wire::state::Author { operator: "li@desk".into(), at_ms: 7000 };
@@ -186,7 +187,10 @@ mod tests {
         let current = ClusterState { token: Some(20), ..state(3, "f") };
         for token in [None, Some(10)] {
             let stale = Some(ClusterState { token, ..state(3, "f") });
-            assert_eq!(latest(&facts(&[Some(current.clone()), stale.clone(), stale])).as_ref(), Some(&current));
+            assert_eq!(
+                newest_by_majority(&facts(&[Some(current.clone()), stale.clone(), stale])).as_ref(),
+                Some(&current)
+            );
         }
     }
 
@@ -194,7 +198,10 @@ mod tests {
     fn a_host_of_another_cluster_is_refused() {
         let mut seen = facts(&[None]);
         seen.get_mut(&HostName::from("node1")).unwrap().cluster = Some("other".into());
-        assert_eq!(relate(&cluster(), "f", &seen, None, None).unwrap_err().code, "host-of-other-cluster");
+        assert_eq!(
+            compare_with_deployed(&cluster(), "f", &seen, None, None).unwrap_err().code,
+            "host-of-other-cluster"
+        );
     }
 
     #[test]
@@ -202,8 +209,8 @@ mod tests {
         let applied = model::preset(model::Preset::ThreeNode);
         let seen = facts(&[Some(state(3, applied))]);
         let mine = applied.replace("id_ed25519", "mine").replace('\n', "\r\n");
-        assert!(matches!(relate(&cluster(), &mine, &seen, None, None), Ok(Relation::Next(_))));
+        assert!(matches!(compare_with_deployed(&cluster(), &mine, &seen, None, None), Ok(Relation::Next(_))));
         let edited = mine.replace("galera: {}", "galera: { maxConnections: 333 }");
-        assert_eq!(relate(&cluster(), &edited, &seen, None, None).unwrap_err().args["base"], "unknown");
+        assert_eq!(compare_with_deployed(&cluster(), &edited, &seen, None, None).unwrap_err().args["base"], "unknown");
     }
 }

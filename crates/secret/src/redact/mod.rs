@@ -1,12 +1,12 @@
 //! Redacts secrets in text that the operator may share, by their known values and by patterns.
 
 mod decode;
-mod known;
+mod known_values;
 mod patterns;
 
 use std::ops::Range;
 
-use self::known::KnownValues;
+use self::known_values::KnownValues;
 pub use self::patterns::is_sensitive_name;
 
 /// The placeholder for each secret, whatever its length.

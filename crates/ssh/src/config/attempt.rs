@@ -94,7 +94,7 @@ impl Attempt<'_> {
         }
         // A fallback route may pin a key. That key must not later count as proof that the cluster file's route worked.
         if !self.is_pinned && !routes.is_empty() && memory.get(self.target.socket()).is_none() {
-            self.remember(Some(CachedRoute::Unproven));
+            self.cache_route(Some(CachedRoute::Unproven));
         }
         match self.try_each(routes, start).await {
             Some(outcome) => outcome,
@@ -127,7 +127,7 @@ impl Attempt<'_> {
             };
             let failure = match outcome {
                 Ok(started) => {
-                    self.remember((!route.is_cluster_file()).then_some(CachedRoute::Alias(route.alias)));
+                    self.cache_route((!route.is_cluster_file()).then_some(CachedRoute::Alias(route.alias)));
                     return Some(Ok(started));
                 }
                 Err(error) => Failure { route, error },
@@ -168,7 +168,7 @@ impl Attempt<'_> {
     fn reports_unknown_key(&self, error: &Error) -> bool {
         let trust = self.connector.trust();
         let has_moved = !self.is_pinned && !trust.has_route_for(self.target) && trust.knows_host(&self.target.host);
-        let is_absent = self.failures.first().is_some_and(|failure| failure.error.is_absent());
+        let is_absent = self.failures.first().is_some_and(|failure| failure.error.is_offline());
         !self.is_down && (!is_absent || trust.may_prompt() || (has_moved && matches!(error, Error::UnknownHostKey(_))))
     }
 
@@ -184,7 +184,7 @@ impl Attempt<'_> {
         found.filter(|_| !self.failures.is_empty())
     }
 
-    fn remember(&self, route: Option<CachedRoute>) {
+    fn cache_route(&self, route: Option<CachedRoute>) {
         if self.records_route {
             self.connector.trust().routes.set(self.target.socket(), route);
         }

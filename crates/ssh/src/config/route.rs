@@ -44,7 +44,7 @@ pub struct Fallback {
     pub(super) config: Arc<Config>,
     pub(super) omitted: Omitted,
     /// The host's name, and the address that it has in the cluster.
-    member: (String, IpAddr),
+    name_and_address: (String, IpAddr),
     local: Arc<dyn LocalMachine>,
     pub(super) history: Arc<Mutex<FailureHistory>>,
 }
@@ -89,7 +89,7 @@ impl Target {
 
 impl Fallback {
     pub fn new(config: Arc<Config>, omitted: Omitted, member: (String, IpAddr), local: Arc<dyn LocalMachine>) -> Self {
-        Self { config, omitted, member, local, history: Arc::default() }
+        Self { config, omitted, name_and_address: member, local, history: Arc::default() }
     }
 
     pub(super) fn annotate_error(&self, target: &Target, error: Error, notes: Vec<Note>) -> Error {
@@ -155,7 +155,7 @@ impl Fallback {
 
     /// The address that the machine must have, if the route was found only by the host's name and sets `HostName`.
     pub(super) fn expected_address(&self, target: &Target, route: &Route) -> Option<IpAddr> {
-        let (name, address) = &self.member;
+        let (name, address) = &self.name_and_address;
         let is_redirected = route.supplied.hostname.is_some() && route.alias != target.address.to_string();
         is_redirected.then_some(if *name == target.host { *address } else { target.address })
     }

@@ -298,7 +298,7 @@ fn a_down_host_is_reported_as_unreachable_despite_other_route_errors() {
             Failure { route: route("port 2"), error: config_error },
         ];
         let (error, notes) = decisive_error(&failures).unwrap();
-        assert!(error.is_absent(), "{error}");
+        assert!(error.is_offline(), "{error}");
         assert_eq!(notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
     }
 }

@@ -168,7 +168,7 @@ async fn an_unreachable_host_fails_within_the_timeout() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limit = Duration::from_millis(500);
-    let limits = Limits { connect: limit, exchange: limit, ..Limits::default() };
+    let limits = Limits { connect: limit, key_exchange: limit, ..Limits::default() };
     let connector = Connector::new(trust, limits);
     let frozen = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
@@ -187,7 +187,7 @@ async fn an_unreachable_host_fails_within_the_timeout() {
     ] {
         let started = Instant::now();
         let error = connector.connect(&target).await.unwrap_err();
-        assert!(error.is_absent(), "{error}");
+        assert!(error.is_offline(), "{error}");
         assert!(started.elapsed() < Duration::from_millis(900), "{error} after {:?}", started.elapsed());
     }
 }
@@ -200,7 +200,11 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let mut pipe = start_helper(&session, &server, &binary).await;
     // On a busy machine, the round trip may be slow enough to enable compression.
     let full_size = binary.bytes().len() as u64;
-    assert!(pipe.uploaded().is_some_and(|bytes| (full_size / 2..=full_size).contains(&bytes)), "{:?}", pipe.uploaded());
+    assert!(
+        pipe.uploaded_bytes().is_some_and(|bytes| (full_size / 2..=full_size).contains(&bytes)),
+        "{:?}",
+        pipe.uploaded_bytes()
+    );
     for size in [0, 1, 3, 70_000, 5_000_000] {
         assert_echoes(&mut pipe, size).await;
     }
@@ -212,7 +216,7 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let restart_uploads = async || {
         let mut pipe = start_helper(&session, &server, &binary).await;
         assert_echoes(&mut pipe, 100).await;
-        pipe.uploaded().is_some()
+        pipe.uploaded_bytes().is_some()
     };
     assert!(!restart_uploads().await, "the second start uploads nothing");
 
@@ -380,12 +384,12 @@ async fn the_helper_runs_through_a_bastion_and_bastion_errors_are_reported() {
     // Uploads through a bastion are always compressed.
     let binary = large_helper(1, 3);
     let mut pipe = start_helper(&one, &server, &binary).await;
-    assert!(pipe.uploaded().is_some_and(|sent| sent < binary.bytes().len() as u64));
+    assert!(pipe.uploaded_bytes().is_some_and(|sent| sent < binary.bytes().len() as u64));
     assert_echoes(&mut pipe, 3_000_000).await;
 
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
     let error = connector.connect(&Target { port: closed, ..behind.clone() }).await.unwrap_err();
-    assert!(matches!(&error, Error::Bastion { bastion, .. } if bastion == "door") && error.is_absent(), "{error}");
+    assert!(matches!(&error, Error::Bastion { bastion, .. } if bastion == "door") && error.is_offline(), "{error}");
     let wrong_login = Target { auth: password("wrong"), user: "ops".into(), ..jump_host };
     let error = connector.connect(&Target { bastion: Some(Box::new(wrong_login)), ..behind }).await.unwrap_err();
     assert!(
@@ -417,7 +421,7 @@ async fn keepalives_detect_a_frozen_host() {
     let mut pipe = start_helper(&session, &server, &binary).await;
     let started = Instant::now();
     let error = pipe.recv().await.unwrap_err();
-    assert!(matches!(&error, Error::Lost { .. }) && error.is_absent(), "{error}");
+    assert!(matches!(&error, Error::Lost { .. }) && error.is_offline(), "{error}");
     assert!(started.elapsed() < Duration::from_millis(2500), "{:?}", started.elapsed());
     assert!(!session.is_open());
 }

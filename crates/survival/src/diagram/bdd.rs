@@ -4,7 +4,7 @@
 //! means that when no event occurs, a plain edge is false and a negated one is true. In a coherent tree only the
 //! constant is negated, so sums of products of probabilities lose no precision.
 
-use super::store::{BOTTOM, NodeLimitReached, Store};
+use super::store::{NodeLimitReached, Store, TERMINAL_LEVEL};
 
 /// A node, or its negation: twice the node's number, plus one if negated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -189,7 +189,7 @@ impl Bdd {
                 new_index[Edge(node.low).node()] = 0;
             }
         }
-        let mut nodes = vec![super::store::Node { level: BOTTOM, high: 0, low: 0 }];
+        let mut nodes = vec![super::store::Node { level: TERMINAL_LEVEL, high: 0, low: 0 }];
         new_index[0] = 0;
         for index in 1..=root.node() {
             if new_index[index] != u32::MAX {

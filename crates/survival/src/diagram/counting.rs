@@ -2,7 +2,7 @@
 
 use super::build::Leaf;
 use super::cut_sets::ModuleSets;
-use super::zbdd::{NONE, UNIT};
+use super::zbdd::{EMPTY_FAMILY, UNIT_FAMILY};
 
 /// The limit of simultaneously stored counts was exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ pub fn counts(
         }
         uses[module.family.root as usize] += 1;
         let mut node_counts: Vec<Counts> = vec![Counts::default(); nodes.len()];
-        node_counts[UNIT as usize] = Counts::one();
+        node_counts[UNIT_FAMILY as usize] = Counts::one();
         let mut stored = 0;
         for (index, node) in nodes.iter().enumerate().skip(2) {
             let (high, low) = (node.high as usize, node.low as usize);
@@ -108,6 +108,6 @@ pub fn counts(
     let Some(top) = module_counts.pop() else { return Ok(Vec::new()) };
     let mut counts = vec![0; top.lowest];
     counts.extend(top.counts);
-    debug_assert_eq!(NONE, 0);
+    debug_assert_eq!(EMPTY_FAMILY, 0);
     Ok(counts)
 }

@@ -16,7 +16,7 @@ use super::build::{Leaf, Module, inner_gates};
 use super::graph::{Graph, Lit, Op};
 use super::order::{Heuristic, Weights, leaves};
 use super::store::NodeLimitReached;
-use super::zbdd::{ANY_ORDER, Family, NONE, UNIT, Zbdd};
+use super::zbdd::{ANY_ORDER, EMPTY_FAMILY, Family, UNIT_FAMILY, Zbdd};
 
 /// The minimal cut sets of a module, over its own variables.
 #[derive(Clone, Debug)]
@@ -43,15 +43,15 @@ pub fn from_diagrams(
 fn edge_cut_sets(edge: u32, node_sets: impl Fn(usize) -> u32) -> u32 {
     let edge = Edge(edge);
     match (edge.is_negated(), edge.node()) {
-        (true, _) => UNIT,
-        (false, 0) => NONE,
+        (true, _) => UNIT_FAMILY,
+        (false, 0) => EMPTY_FAMILY,
         (false, node) => node_sets(node),
     }
 }
 
 fn all_cut_sets(module: &Module, limit: usize) -> Result<Family, NodeLimitReached> {
     let mut sets = Zbdd::new(limit);
-    let mut families = vec![NONE; module.diagram.nodes.len()];
+    let mut families = vec![EMPTY_FAMILY; module.diagram.nodes.len()];
     for (index, node) in module.diagram.nodes.iter().enumerate().skip(1) {
         let low = edge_cut_sets(node.low, |n| families[n]);
         let high = edge_cut_sets(node.high, |n| families[n]);
@@ -99,13 +99,16 @@ fn cut_sets_up_to(module: &Module, order: usize, limit: usize) -> Result<Family,
         }
     }
     let mut sets = Zbdd::new(limit);
-    let mut families = vec![NONE; nodes.len() * width];
+    let mut families = vec![EMPTY_FAMILY; nodes.len() * width];
     for (index, node) in nodes.iter().enumerate().skip(1) {
         for order in 0..width {
             if needed[index * width + order] {
                 let low = edge_cut_sets(node.low, |n| families[n * width + order]);
-                let high =
-                    if order == 0 { NONE } else { edge_cut_sets(node.high, |n| families[n * width + order - 1]) };
+                let high = if order == 0 {
+                    EMPTY_FAMILY
+                } else {
+                    edge_cut_sets(node.high, |n| families[n * width + order - 1])
+                };
                 let high = sets.without(high, low)?;
                 families[index * width + order] = sets.node(node.level, high, low)?;
             }
@@ -133,7 +136,10 @@ pub fn from_gates(
         let mut families: HashMap<usize, u32> = HashMap::new();
         let mut variables = Vec::with_capacity(levels.len());
         for (level, node) in levels.iter().enumerate() {
-            families.insert(*node, if order == 0 { NONE } else { sets.node(level as u32, UNIT, NONE)? });
+            families.insert(
+                *node,
+                if order == 0 { EMPTY_FAMILY } else { sets.node(level as u32, UNIT_FAMILY, EMPTY_FAMILY)? },
+            );
             variables.push(match (graph.nodes[*node].op, module_index[*node]) {
                 (Op::Event(event), _) => Leaf::Event(event),
                 (_, inner) => Leaf::Module(inner.unwrap_or_default()),
@@ -151,7 +157,7 @@ pub fn from_gates(
             let family = at_least_cut_sets(&mut sets, k, inputs, order)?;
             families.insert(node, family);
         }
-        let family = families.get(root).copied().unwrap_or(NONE);
+        let family = families.get(root).copied().unwrap_or(EMPTY_FAMILY);
         found.push(ModuleSets { leaves: variables, family: sets.extract(family) });
         module_index[*root] = Some(index);
     }
@@ -166,8 +172,8 @@ fn at_least_cut_sets(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32
     };
     inputs.sort_by_key(|family| sort_key(sets, *family));
     let count = inputs.len();
-    let mut row = vec![NONE; k + 1];
-    row[0] = UNIT;
+    let mut row = vec![EMPTY_FAMILY; k + 1];
+    row[0] = UNIT_FAMILY;
     // The largest number of inputs below that a set of the requested order can satisfy. Higher rows are empty.
     let mut reach = 0;
     for (above, input) in inputs.iter().enumerate().rev() {
@@ -178,7 +184,7 @@ fn at_least_cut_sets(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32
             row[j] = sets.union(row[j], with_input)?;
         }
         // Rows below `min_j` are neither updated nor read again.
-        while reach < k && row[reach + 1] != NONE {
+        while reach < k && row[reach + 1] != EMPTY_FAMILY {
             reach += 1;
         }
     }

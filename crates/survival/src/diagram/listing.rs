@@ -5,7 +5,7 @@
 
 use super::build::Leaf;
 use super::cut_sets::ModuleSets;
-use super::zbdd::{NONE, UNIT};
+use super::zbdd::{EMPTY_FAMILY, UNIT_FAMILY};
 use crate::fault_tree::EventId;
 
 /// The highest order that is listed. Longer sets are of no use to a reader.
@@ -28,9 +28,9 @@ struct Branch {
     module: usize,
     node: u32,
     after: Option<usize>,
-    missing: usize,
-    chosen: usize,
-    pending: usize,
+    remaining_events: usize,
+    chosen_len: usize,
+    pending_len: usize,
 }
 
 /// All sums of an order in `a` and an order in `b`.
@@ -84,19 +84,22 @@ fn sets_of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, m
     let mut sets = Vec::new();
     let mut chosen: Vec<EventId> = Vec::new();
     let mut pending: Vec<Pending> = Vec::new();
-    let mut stack = vec![Branch { module: top, node: root, after: None, missing: order, chosen: 0, pending: 0 }];
+    let mut stack =
+        vec![Branch { module: top, node: root, after: None, remaining_events: order, chosen_len: 0, pending_len: 0 }];
     while let Some(mut branch) = stack.pop() {
         if sets.len() >= max_sets {
             break;
         }
-        chosen.truncate(branch.chosen);
-        pending.truncate(branch.pending);
+        chosen.truncate(branch.chosen_len);
+        pending.truncate(branch.pending_len);
         loop {
             let rest = branch.after.map_or(1, |after| pending[after].orders);
-            if branch.node == NONE || !has_sum(orders[branch.module][branch.node as usize], rest, branch.missing) {
+            if branch.node == EMPTY_FAMILY
+                || !has_sum(orders[branch.module][branch.node as usize], rest, branch.remaining_events)
+            {
                 break;
             }
-            if branch.node == UNIT {
+            if branch.node == UNIT_FAMILY {
                 let Some(after) = branch.after else {
                     let mut set = chosen.clone();
                     set.sort_unstable();
@@ -112,13 +115,13 @@ fn sets_of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, m
                 continue;
             }
             let node = modules[branch.module].family.nodes[branch.node as usize];
-            stack.push(Branch { node: node.low, chosen: chosen.len(), pending: pending.len(), ..branch });
+            stack.push(Branch { node: node.low, chosen_len: chosen.len(), pending_len: pending.len(), ..branch });
             match modules[branch.module].leaves[node.level as usize] {
                 Leaf::Event(event) => {
                     chosen.push(event);
                     branch.node = node.high;
-                    branch.missing = branch.missing.wrapping_sub(1);
-                    if branch.missing == usize::MAX {
+                    branch.remaining_events = branch.remaining_events.wrapping_sub(1);
+                    if branch.remaining_events == usize::MAX {
                         break;
                     }
                 }

@@ -130,7 +130,7 @@ impl Analysis {
     /// # Errors
     /// As [`Analysis::probability`].
     pub fn probability_given(&mut self, known: &[(EventId, bool)]) -> Result<f64, AnalysisError> {
-        let mut chances = self.chances(known)?;
+        let mut chances = self.event_probabilities(known)?;
         for (event, happened) in known {
             if let Some(chance) = chances.get_mut(event.0) {
                 *chance = Probability::new(f64::from(u8::from(*happened)));
@@ -141,7 +141,7 @@ impl Analysis {
     }
 
     /// The probabilities of all events. Only those that the top depends on and that are not in `known` must have one.
-    fn chances(&mut self, known: &[(EventId, bool)]) -> Result<Vec<Probability>, AnalysisError> {
+    fn event_probabilities(&mut self, known: &[(EventId, bool)]) -> Result<Vec<Probability>, AnalysisError> {
         let mut chances: Vec<Probability> =
             self.events.iter().map(|event| Probability::new(event.probability.unwrap_or_default())).collect();
         let used = self.diagrams()?.iter().flat_map(|module| &module.leaves).filter_map(|leaf| match leaf {
@@ -164,7 +164,7 @@ impl Analysis {
     /// # Errors
     /// As [`Analysis::probability`].
     pub fn importance(&mut self) -> Result<Vec<Importance>, AnalysisError> {
-        let chances = self.chances(&[])?;
+        let chances = self.event_probabilities(&[])?;
         let negated = self.top_is_negated();
         Ok(probability::importance(self.diagrams()?, negated, &|event| chances[event.0]))
     }
@@ -248,7 +248,7 @@ impl Analysis {
     ///
     /// # Errors
     /// [`AnalysisError::TooLarge`].
-    pub fn single_points(&mut self) -> Result<Vec<EventId>, AnalysisError> {
+    pub fn single_points_of_failure(&mut self) -> Result<Vec<EventId>, AnalysisError> {
         let sets = self.cut_sets(Some(1), usize::MAX)?;
         Ok(sets.into_iter().flatten().collect())
     }

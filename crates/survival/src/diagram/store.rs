@@ -16,7 +16,7 @@ pub struct Node {
 }
 
 /// The level of the terminals, below every variable.
-pub const BOTTOM: u32 = u32::MAX;
+pub const TERMINAL_LEVEL: u32 = u32::MAX;
 
 #[derive(Clone, Copy)]
 struct CacheEntry {
@@ -48,7 +48,7 @@ fn hash3(a: u32, b: u32, c: u32) -> usize {
 
 impl Store {
     pub fn new(terminals: usize, limit: usize) -> Self {
-        let terminal = Node { level: BOTTOM, high: 0, low: 0 };
+        let terminal = Node { level: TERMINAL_LEVEL, high: 0, low: 0 };
         Self {
             nodes: vec![terminal; terminals],
             limit: limit.min(1 << 30),
@@ -84,7 +84,7 @@ impl Store {
     fn grow(&mut self) {
         let size = self.index.len() * 2;
         self.index = vec![0; size];
-        for (number, node) in self.nodes.iter().enumerate().filter(|(_, node)| node.level != BOTTOM) {
+        for (number, node) in self.nodes.iter().enumerate().filter(|(_, node)| node.level != TERMINAL_LEVEL) {
             let mut slot = hash3(node.level, node.high, node.low) & (size - 1);
             while self.index[slot] != 0 {
                 slot = (slot + 1) & (size - 1);

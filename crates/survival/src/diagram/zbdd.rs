@@ -7,17 +7,17 @@
 
 use super::store::{Node, NodeLimitReached, Store};
 
-pub const NONE: u32 = 0;
+pub const EMPTY_FAMILY: u32 = 0;
 /// The family that contains only the empty set.
-pub const UNIT: u32 = 1;
+pub const UNIT_FAMILY: u32 = 1;
 
-const WITHOUT: u32 = 0;
-const UNION: u32 = 1;
+const WITHOUT_CACHE_KEY: u32 = 0;
+const UNION_CACHE_KEY: u32 = 1;
 /// The cache key of a product is this value plus its order limit.
-const PRODUCT: u32 = 16;
+const PRODUCT_CACHE_KEY: u32 = 16;
 
 /// No limit on the order, which is the size of a set.
-pub const ANY_ORDER: u32 = u32::MAX - PRODUCT;
+pub const ANY_ORDER: u32 = u32::MAX - PRODUCT_CACHE_KEY;
 
 /// A pending step. Results are passed on a stack of values.
 #[derive(Clone, Copy)]
@@ -70,7 +70,7 @@ impl Zbdd {
     }
 
     pub fn node(&mut self, level: u32, high: u32, low: u32) -> Result<u32, NodeLimitReached> {
-        if high == NONE {
+        if high == EMPTY_FAMILY {
             return Ok(low);
         }
         let node = self.store.node(level, high, low)?;
@@ -126,7 +126,7 @@ impl Zbdd {
                     self.values.push(node);
                 }
                 Task::ThenCache { operation, a, b } => {
-                    let result = self.values.last().copied().unwrap_or(NONE);
+                    let result = self.values.last().copied().unwrap_or(EMPTY_FAMILY);
                     self.store.cache_result(operation, a, b, result);
                 }
             }
@@ -135,7 +135,7 @@ impl Zbdd {
     }
 
     fn pop_value(&mut self) -> u32 {
-        self.values.pop().unwrap_or(NONE)
+        self.values.pop().unwrap_or(EMPTY_FAMILY)
     }
 
     /// Pushes the cached result and returns true, or schedules caching of the result of the following tasks.
@@ -149,14 +149,14 @@ impl Zbdd {
     }
 
     fn start_without(&mut self, p: u32, q: u32) {
-        if q == NONE || p == NONE {
+        if q == EMPTY_FAMILY || p == EMPTY_FAMILY {
             return self.values.push(p);
         }
-        if q == UNIT || p == q {
-            return self.values.push(NONE);
+        if q == UNIT_FAMILY || p == q {
+            return self.values.push(EMPTY_FAMILY);
         }
         // A set cannot contain a larger one.
-        if p == UNIT || self.sizes(p).max < self.sizes(q).min {
+        if p == UNIT_FAMILY || self.sizes(p).max < self.sizes(q).min {
             return self.values.push(p);
         }
         let a = self.store.nodes[p as usize];
@@ -166,10 +166,10 @@ impl Zbdd {
             q = b.low;
             b = self.store.nodes[q as usize];
         }
-        if q == NONE || q == p {
-            return self.values.push(if q == NONE { p } else { NONE });
+        if q == EMPTY_FAMILY || q == p {
+            return self.values.push(if q == EMPTY_FAMILY { p } else { EMPTY_FAMILY });
         }
-        if self.push_cached(WITHOUT, p, q) {
+        if self.push_cached(WITHOUT_CACHE_KEY, p, q) {
             return;
         }
         // The last task pushed is done first: low, then high.
@@ -185,23 +185,23 @@ impl Zbdd {
     }
 
     fn start_union(&mut self, p: u32, q: u32) {
-        if p == NONE || p == q {
+        if p == EMPTY_FAMILY || p == q {
             return self.values.push(q);
         }
-        if q == NONE {
+        if q == EMPTY_FAMILY {
             return self.values.push(p);
         }
-        if p == UNIT || q == UNIT {
-            return self.values.push(UNIT);
+        if p == UNIT_FAMILY || q == UNIT_FAMILY {
+            return self.values.push(UNIT_FAMILY);
         }
         let (p, q) = (p.min(q), p.max(q));
-        if self.push_cached(UNION, p, q) {
+        if self.push_cached(UNION_CACHE_KEY, p, q) {
             return;
         }
         let (a, b) = (self.store.nodes[p as usize], self.store.nodes[q as usize]);
         let level = a.level.min(b.level);
-        let (a_high, a_low) = if a.level == level { (a.high, a.low) } else { (NONE, p) };
-        let (b_high, b_low) = if b.level == level { (b.high, b.low) } else { (NONE, q) };
+        let (a_high, a_low) = if a.level == level { (a.high, a.low) } else { (EMPTY_FAMILY, p) };
+        let (b_high, b_low) = if b.level == level { (b.high, b.low) } else { (EMPTY_FAMILY, q) };
         self.tasks.push(Task::ThenMinimal { level });
         self.tasks.push(Task::Union(a_low, b_low));
         self.tasks.push(Task::Union(a_high, b_high));
@@ -209,14 +209,14 @@ impl Zbdd {
 
     fn start_product(&mut self, p: u32, q: u32, order: u32) {
         // The operands may contain sets up to the overall order limit, which may exceed this call's.
-        if p == NONE || q == NONE || self.sizes(p).min.max(self.sizes(q).min) > order {
-            return self.values.push(NONE);
+        if p == EMPTY_FAMILY || q == EMPTY_FAMILY || self.sizes(p).min.max(self.sizes(q).min) > order {
+            return self.values.push(EMPTY_FAMILY);
         }
         let (p, q) = (p.min(q), p.max(q));
-        if p == UNIT && self.sizes(q).max <= order {
+        if p == UNIT_FAMILY && self.sizes(q).max <= order {
             return self.values.push(q);
         }
-        if self.push_cached(PRODUCT + order, p, q) {
+        if self.push_cached(PRODUCT_CACHE_KEY + order, p, q) {
             return;
         }
         let reduced_order = if order == ANY_ORDER { order } else { order - 1 };
@@ -264,7 +264,7 @@ impl Zbdd {
             }
         }
         let mut nodes = self.store.nodes[..2].to_vec();
-        (new_index[0], new_index[1]) = (NONE, UNIT);
+        (new_index[0], new_index[1]) = (EMPTY_FAMILY, UNIT_FAMILY);
         for index in 2..new_index.len() {
             if new_index[index] != u32::MAX {
                 let old = self.store.nodes[index];

@@ -13,7 +13,7 @@ use crate::fault_tree::depth_first;
 pub struct Parameter<'a> {
     pub name: String,
     /// The container that names are looked up in first.
-    pub base: String,
+    pub scope: String,
     pub element: Element<'a>,
 }
 
@@ -48,7 +48,7 @@ impl<'a> Parameters<'a> {
             for element in parameter.element.descendants().filter(|element| element.tag() == "parameter") {
                 let (name, at) = required_attribute(sources, element, "name")?;
                 let undefined = || Problem::Undefined { what: "parameter", name: name.to_owned() };
-                used.push(self.find(name, &parameter.base).ok_or_else(|| sources.error(at, undefined()))?);
+                used.push(self.find(name, &parameter.scope).ok_or_else(|| sources.error(at, undefined()))?);
             }
             uses.push(used);
         }
@@ -64,7 +64,7 @@ impl<'a> Parameters<'a> {
         for at in order {
             let parameter = &self.defined[at];
             let evaluator = Evaluator { sources, parameters: self, mission_time };
-            let value = evaluator.evaluate_content(parameter.element, &parameter.base)?;
+            let value = evaluator.evaluate_content(parameter.element, &parameter.scope)?;
             self.values[at] = value;
         }
         Ok(())

@@ -56,7 +56,7 @@ impl Model {
         self.gates.len()
     }
 
-    /// The tree below one of the [`Model::tops`].
+    /// The tree below one of the [`Model::find_top_events`].
     pub fn fault_tree(&self, top: &Top) -> FaultTree {
         let mut events = HashMap::new();
         let mut gates = HashMap::from([(top.id, GateId(0))]);
@@ -116,20 +116,20 @@ pub fn read(files: &[Source<'_>], options: Options) -> Result<Model, OpenPsaErro
 
 struct GateDefinition<'a> {
     element: Element<'a>,
-    base: String,
+    scope: String,
     /// The index of its fault tree.
     tree: Option<usize>,
 }
 
 struct EventDefinition<'a> {
     element: Element<'a>,
-    base: String,
+    scope: String,
 }
 
-struct Group<'a> {
+struct CcfGroup<'a> {
     element: Element<'a>,
     name: &'a str,
-    base: String,
+    scope: String,
     members: Vec<usize>,
 }
 
@@ -143,7 +143,7 @@ struct Reader<'s, 'a> {
     /// Indexed like `events`. `None` for the members of a common-cause group.
     event_definitions: Vec<Option<EventDefinition<'a>>>,
     parameters: Parameters<'a>,
-    groups: Vec<Group<'a>>,
+    groups: Vec<CcfGroup<'a>>,
     group_names: HashMap<String, Element<'a>>,
     trees: Vec<&'a str>,
     tree_names: HashMap<&'a str, Element<'a>>,
@@ -244,7 +244,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                     let id = container.id(name, element);
                     // A placeholder until the formula is read. An OR with one input passes that input through.
                     self.gates.push(Gate { name: id, kind: GateKind::Or, inputs: Vec::new() });
-                    self.gate_definitions.push(GateDefinition { element, base: container.path.clone(), tree });
+                    self.gate_definitions.push(GateDefinition { element, scope: container.path.clone(), tree });
                 }
                 ("define-component", Some(_)) => {
                     let name = name_of(self.sources, element)?;
@@ -253,7 +253,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                 ("define-CCF-group", Some(_)) => self.define_group(element, container)?,
                 ("define-basic-event", _) => {
                     let name = name_of(self.sources, element)?;
-                    let definition = EventDefinition { element, base: container.path.clone() };
+                    let definition = EventDefinition { element, scope: container.path.clone() };
                     self.define_event(name, element, container, Some(definition))?;
                 }
                 ("define-house-event", _) => {
@@ -295,7 +295,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             return Err(self.duplicate(&id, element, first));
         }
         self.parameters.by_path.insert(container.qualified_name(name), index);
-        self.parameters.defined.push(Parameter { name: id, base: container.path.clone(), element });
+        self.parameters.defined.push(Parameter { name: id, scope: container.path.clone(), element });
         Ok(())
     }
 
@@ -316,7 +316,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                 members.push(self.define_event(name, member, container, None)?);
             }
         }
-        self.groups.push(Group { element, name, base: container.path.clone(), members });
+        self.groups.push(CcfGroup { element, name, scope: container.path.clone(), members });
         Ok(())
     }
 
@@ -327,10 +327,10 @@ impl<'s, 'a> Reader<'s, 'a> {
         let definitions = std::mem::take(&mut self.gate_definitions);
         let mut formulas = FormulaCompiler { sources: self.sources, names: &self.names, gates: &mut self.gates };
         for (gate, definition) in definitions.iter().enumerate() {
-            formulas.define(gate, definition.element, &definition.base)?;
+            formulas.define(gate, definition.element, &definition.scope)?;
         }
         self.check_cycles(&definitions)?;
-        let tops = self.tops(&definitions);
+        let tops = self.find_top_events(&definitions);
         self.parameters.evaluate(self.sources, self.options.mission_time)?;
         self.evaluate_probabilities()?;
         self.expand_common_causes()?;
@@ -360,7 +360,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         })
     }
 
-    fn tops(&self, definitions: &[GateDefinition<'_>]) -> Vec<Top> {
+    fn find_top_events(&self, definitions: &[GateDefinition<'_>]) -> Vec<Top> {
         // A nested gate belongs to the tree of its enclosing gate. Nested gates follow all defined gates, inner before
         // outer, so visit the defined gates first and then the nested ones in reverse.
         let mut tree_of: Vec<Option<usize>> = vec![None; self.gates.len()];
@@ -401,7 +401,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             if definition.element.content().next().is_none() {
                 continue;
             }
-            let value = self.evaluator().evaluate_content(definition.element, &definition.base)?;
+            let value = self.evaluator().evaluate_content(definition.element, &definition.scope)?;
             self.events[event].probability =
                 Some(self.check_probability(&self.events[event].name, value, definition.element)?);
         }
@@ -437,7 +437,7 @@ impl<'s, 'a> Reader<'s, 'a> {
     }
 
     /// The members' total probability, the model and its factors.
-    fn group_values(&self, group: &Group<'a>) -> Result<(f64, CcfModel, Vec<f64>), OpenPsaError> {
+    fn group_values(&self, group: &CcfGroup<'a>) -> Result<(f64, CcfModel, Vec<f64>), OpenPsaError> {
         let error =
             |element: Element<'_>, text: String| self.sources.error(element.position(), Problem::CommonCause(text));
         let (model, at) = required_attribute(self.sources, group.element, "model")?;
@@ -456,7 +456,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         for part in group.element.content() {
             match part.tag() {
                 "members" => {}
-                "distribution" => total = Some(evaluator.evaluate_content(part, &group.base)?),
+                "distribution" => total = Some(evaluator.evaluate_content(part, &group.scope)?),
                 "factor" => factors.push(part),
                 "factors" => factors.extend(part.content()),
                 _ => return Err(self.unexpected(part)),
@@ -478,7 +478,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             if wanted > members {
                 return Err(error(*factor, format!("there are only {members} members")));
             }
-            let value = evaluator.evaluate_content(*factor, &group.base)?;
+            let value = evaluator.evaluate_content(*factor, &group.scope)?;
             values.push(self.check_probability("factor", value, *factor)?);
         }
         let sum: f64 = values.iter().sum();
@@ -494,7 +494,7 @@ impl<'s, 'a> Reader<'s, 'a> {
 
     fn add_common_cause_events(
         &mut self,
-        group: &Group<'a>,
+        group: &CcfGroup<'a>,
         total: f64,
         shares: &[f64],
         replaced: &mut HashMap<usize, GateId>,

@@ -41,14 +41,14 @@ fn write_tree(
         }
     });
     let events = events.collect();
-    let mut writer = Writer { text, gates, events, taken, aliases: Vec::new() };
+    let mut writer = Writer { text, gate_names: gates, event_names: events, used_names: taken, aliases: Vec::new() };
     let _ = writeln!(writer.text, "  <define-fault-tree name=\"{}\">", mangle(&tree.name, "tree"));
     write_label(&mut writer.text, "    ", &tree.name);
     match tree.top {
         // The top is the gate that no other depends on.
         Input::Gate(_) => {}
         input => {
-            let name = unique_name("top", "gate", &mut writer.taken);
+            let name = unique_name("top", "gate", &mut writer.used_names);
             let _ = writeln!(writer.text, "    <define-gate name=\"{name}\">");
             writer.input(6, input);
             writer.text.push_str("    </define-gate>\n");
@@ -63,7 +63,7 @@ fn write_tree(
         tree.evaluation_order(start.into_iter()).unwrap_or_default().into_iter().map(|gate| gate.0).collect();
     below.sort_unstable();
     for at in below {
-        let (gate, name) = (&tree.gates[at], writer.gates[at].clone());
+        let (gate, name) = (&tree.gates[at], writer.gate_names[at].clone());
         let _ = writeln!(writer.text, "    <define-gate name=\"{name}\">");
         write_label(&mut writer.text, "      ", &gate.name);
         writer.formula(6, gate.kind, &gate.inputs);
@@ -74,7 +74,7 @@ fn write_tree(
         writer.input(6, input);
         writer.text.push_str("    </define-gate>\n");
     }
-    for (event, name) in tree.events.iter().zip(writer.events.clone()).filter(|(_, name)| new.contains(name)) {
+    for (event, name) in tree.events.iter().zip(writer.event_names.clone()).filter(|(_, name)| new.contains(name)) {
         let _ = writeln!(writer.text, "    <define-basic-event name=\"{name}\">");
         write_label(&mut writer.text, "      ", &event.name);
         if let Some(probability) = event.probability {
@@ -84,15 +84,15 @@ fn write_tree(
         writer.text.push_str("    </define-basic-event>\n");
     }
     writer.text.push_str("  </define-fault-tree>\n");
-    *names = writer.taken;
+    *names = writer.used_names;
     writer.text
 }
 
 struct Writer {
     text: String,
-    gates: Vec<String>,
-    events: Vec<String>,
-    taken: HashSet<String>,
+    gate_names: Vec<String>,
+    event_names: Vec<String>,
+    used_names: HashSet<String>,
     aliases: Vec<(String, Input)>,
 }
 
@@ -104,15 +104,15 @@ impl Writer {
     fn input(&mut self, indent: usize, input: Input) {
         let text = match input {
             Input::Constant(value) => format!("<constant value=\"{value}\"/>"),
-            Input::Gate(gate) => format!("<gate name=\"{}\"/>", self.gates[gate.0]),
-            Input::Event(event) => format!("<basic-event name=\"{}\"/>", self.events[event.0]),
+            Input::Gate(gate) => format!("<gate name=\"{}\"/>", self.gate_names[gate.0]),
+            Input::Event(event) => format!("<basic-event name=\"{}\"/>", self.event_names[event.0]),
         };
         self.line(indent, &text);
     }
 
     /// SCRAM rejects duplicate arguments, so an input that counts twice in a K/N gate needs an alias.
     fn alias(&mut self, indent: usize, input: Input) {
-        let name = unique_name("again", "gate", &mut self.taken);
+        let name = unique_name("again", "gate", &mut self.used_names);
         self.line(indent, &format!("<gate name=\"{name}\"/>"));
         self.aliases.push((name, input));
     }

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::client::TlsStream;
 use wire::AGENT_PORT;
 
-use super::tls::Connector;
+use super::tls::AgentTlsConnector;
 
 const MIN_INTERVAL: Duration = Duration::from_millis(500);
 /// A console polls at most about a hundred agents per second.
@@ -51,17 +51,17 @@ impl PollResult {
 pub type PollResults = BTreeMap<HostName, PollResult>;
 
 pub struct Agents {
-    connector: Connector,
-    contacts: watch::Sender<PollResults>,
+    connector: AgentTlsConnector,
+    results: watch::Sender<PollResults>,
     host_count: usize,
     pub interval: Duration,
 }
 
 impl Agents {
-    pub fn start(cluster: &Cluster, connector: Connector) -> Arc<Self> {
+    pub fn start(cluster: &Cluster, connector: AgentTlsConnector) -> Arc<Self> {
         let hosts = cluster.hosts.len();
         let interval = (INTERVAL_PER_HOST * u32::try_from(hosts).unwrap_or(u32::MAX)).clamp(MIN_INTERVAL, MAX_INTERVAL);
-        let agents = Arc::new(Self { connector, contacts: watch::Sender::default(), host_count: hosts, interval });
+        let agents = Arc::new(Self { connector, results: watch::Sender::default(), host_count: hosts, interval });
         for host in &cluster.hosts {
             tokio::spawn(Arc::clone(&agents).poll_forever(host.name.clone(), host.address));
         }
@@ -70,16 +70,16 @@ impl Agents {
 
     /// Waits for the first poll of every host. A stale answer, such as after this process was suspended, counts as
     /// unresponsive.
-    pub async fn contacts(&self) -> PollResults {
+    pub async fn poll_results(&self) -> PollResults {
         let is_fresh = |contact: &PollResult| match contact {
             PollResult::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,
             _ => true,
         };
-        let mut receiver = self.contacts.subscribe();
+        let mut receiver = self.results.subscribe();
         let complete =
             receiver.wait_for(|contacts| contacts.len() == self.host_count && contacts.values().all(is_fresh));
         let _ = timeout(MAX_POLL_TIME, async { complete.await.is_ok() }).await;
-        let mut contacts = self.contacts.borrow().clone();
+        let mut contacts = self.results.borrow().clone();
         contacts.values_mut().filter(|contact| !is_fresh(contact)).for_each(|stale| *stale = PollResult::Unresponsive);
         contacts
     }
@@ -91,8 +91,7 @@ impl Agents {
 
     async fn handshake(&self, stream: TcpStream, address: IpAddr) -> io::Result<Stream> {
         stream.set_nodelay(true)?;
-        let connector =
-            self.connector.current().map_err(|failure| io::Error::other(format!("{:?}", failure.reason)))?;
+        let connector = self.connector.build().map_err(|failure| io::Error::other(format!("{:?}", failure.reason)))?;
         connector.connect(address.into(), stream).await
     }
 
@@ -111,7 +110,7 @@ impl Agents {
                 Ok(overview) => PollResult::Answered(Arc::new(overview), Instant::now()),
                 Err((contact, _)) => contact,
             };
-            self.contacts.send_modify(|contacts| drop(contacts.insert(host.clone(), contact)));
+            self.results.send_modify(|contacts| drop(contacts.insert(host.clone(), contact)));
             sleep_until(next).await;
         }
     }

@@ -10,7 +10,7 @@ use wire::Note;
 use wire::maintenance::Maintenance;
 
 use super::agents::{PollResult, PollResults};
-use super::blind_spots;
+use super::caveats;
 use crate::source::Observation;
 
 /// `None` if no agent has reported a snapshot.
@@ -42,7 +42,7 @@ pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &Poll
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
     health.remarks.extend(ops::status::maintenance_remarks(&maintenance.hosts));
-    blind_spots::add_caveats(&mut health, &cluster, local_host, contacts);
+    caveats::add_caveats(&mut health, &cluster, local_host, contacts);
     let reports =
         snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
@@ -169,13 +169,14 @@ mod tests {
             revise(contacts, 3);
             contacts.insert("node3".into(), PollResult::Unreachable);
         });
-        assert_eq!(advice[0], report::advice::OUTDATED);
+        assert_eq!(advice[0], report::advice::OUTDATED_CODE);
         assert!(!advice.contains(&"advice-replace".to_owned()), "{advice:?}");
     }
 
     #[test]
     fn a_console_without_a_majority_reports_its_own_isolation_first() {
-        for (dead, first) in [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED)]
+        for (dead, first) in
+            [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED_CODE)]
         {
             let cut = |contacts: &mut PollResults| {
                 contacts.extend(dead.iter().map(|host| (HostName::from(*host), PollResult::Unreachable)))

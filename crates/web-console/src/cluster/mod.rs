@@ -1,7 +1,7 @@
 //! The read-only console on a control host. It reads from the agents, and needs neither etcd nor the database.
 
 mod agents;
-mod blind_spots;
+mod caveats;
 mod health;
 mod records;
 mod source;
@@ -16,7 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use components::console::{Config, PASSWORD, SITE_CHAIN};
+use components::console::{Config, PASSWORD_FILE, SITE_CHAIN};
 use ops::Failure;
 use secret::Secret;
 use tokio::net::TcpListener;
@@ -36,9 +36,9 @@ const BINARY_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 pub fn run(configuration: &Path) -> Result<(), Failure> {
     let config: Config =
         serde_json::from_str(&read(configuration)?).map_err(|error| unusable_file_error(configuration, error))?;
-    let password = Secret::new(read(Path::new(PASSWORD))?.trim().to_owned());
+    let password = Secret::new(read(Path::new(PASSWORD_FILE))?.trim().to_owned());
     if password.expose().is_empty() {
-        return Err(unusable_file_error(PASSWORD, "the file is empty"));
+        return Err(unusable_file_error(PASSWORD_FILE, "the file is empty"));
     }
     let mut builder = tokio::runtime::Builder::new_multi_thread();
     let runtime = builder.worker_threads(1).max_blocking_threads(BLOCKING_THREADS).enable_all().build();

@@ -15,11 +15,11 @@ const HOURS_PER_DAY: i64 = 24;
 
 /// The lines that were read last, so that a repeated query fetches only the hours that have changed.
 #[derive(Default)]
-pub struct Cache {
+pub struct HistoryCache {
     hours: BTreeMap<i64, (Digest, String)>,
 }
 
-impl Cache {
+impl HistoryCache {
     /// Loads the history of `days`. Returns whether earlier records were left out.
     pub async fn load(
         &mut self,
@@ -65,7 +65,7 @@ async fn fetch(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), hour: i64, co
         if known.len() == before {
             break;
         }
-        let excess = text.len() - newest_lines(&text, MAX_BYTES + wire::history::MAX_LINE + 1).len();
+        let excess = text.len() - newest_lines(&text, MAX_BYTES + wire::history::MAX_LINE_BYTES + 1).len();
         text.drain(..excess);
     }
     Ok(text)
@@ -90,7 +90,7 @@ mod tests {
     const HOUR_MS: i64 = DAY_MS / HOURS_PER_DAY;
 
     /// Loads from an agent with records at these times. Also returns the number of requests for lines.
-    async fn load(cache: &mut Cache, times: &[i64]) -> (Vec<i64>, bool, usize) {
+    async fn load(cache: &mut HistoryCache, times: &[i64]) -> (Vec<i64>, bool, usize) {
         let line = |&at_ms: &i64| Record { at_ms, host: "h".repeat(1000), event: Event::Booted }.to_line().unwrap();
         let texts: Vec<_> = times.iter().map(line).collect();
         let lines: Vec<_> = texts.iter().map(|text| Line::parse(text).unwrap()).collect();
@@ -130,7 +130,7 @@ mod tests {
 
     #[tokio::test]
     async fn only_changed_hours_are_fetched_again() {
-        let mut cache = Cache::default();
+        let mut cache = HistoryCache::default();
         assert_eq!(load(&mut cache, &[1, DAY_MS]).await, (vec![1, DAY_MS], false, 2));
         assert_eq!(load(&mut cache, &[1, DAY_MS, DAY_MS + 1]).await, (vec![1, DAY_MS, DAY_MS + 1], false, 1));
     }
@@ -139,7 +139,7 @@ mod tests {
     async fn a_large_history_is_truncated_to_its_newest_records() {
         for step_ms in [1, HOUR_MS / 100] {
             let times: Vec<_> = (0..1500).map(|n| n * step_ms).collect();
-            let (loaded, incomplete, _) = load(&mut Cache::default(), &times).await;
+            let (loaded, incomplete, _) = load(&mut HistoryCache::default(), &times).await;
             assert!(incomplete && loaded.len() > MAX_BYTES / 1150 && times.ends_with(&loaded), "{}", loaded.len());
         }
     }

@@ -23,8 +23,8 @@ use wire::history::day_of;
 
 use super::agents::{Agents, PollResult};
 use super::health;
-use super::records::Cache;
-use super::tls::Connector;
+use super::records::HistoryCache;
+use super::tls::AgentTlsConnector;
 use crate::source::{Observation, ObserveError, Source};
 
 const PARALLEL_REQUESTS: usize = 16;
@@ -37,11 +37,11 @@ pub struct AgentSource {
     host: HostName,
     agents: Arc<Agents>,
     /// The lock also serializes history queries, which bounds their memory use.
-    history: Arc<Mutex<Cache>>,
+    history: Arc<Mutex<HistoryCache>>,
 }
 
 impl AgentSource {
-    pub fn start(cluster: Cluster, host: HostName, connector: Connector) -> Self {
+    pub fn start(cluster: Cluster, host: HostName, connector: AgentTlsConnector) -> Self {
         let agents = Agents::start(&cluster, connector);
         Self { cluster: Arc::new(cluster), host, agents, history: Arc::default() }
     }
@@ -51,7 +51,7 @@ impl AgentSource {
     }
 
     async fn read_metrics(&self) -> Result<BTreeMap<HostName, String>, Failure> {
-        let contacts = self.agents.contacts().await;
+        let contacts = self.agents.poll_results().await;
         let answering = self.cluster.hosts.iter().filter(|host| contacts.get(&host.name).is_some_and(has_answered));
         let requests: Vec<_> =
             answering.map(|host| metrics_of(Arc::clone(&self.agents), host.name.clone(), host.address)).collect();
@@ -63,7 +63,7 @@ impl AgentSource {
     }
 
     async fn read_history(&self, filter: Filter) -> Result<Report<Timeline>, Failure> {
-        let contacts = self.agents.contacts().await;
+        let contacts = self.agents.poll_results().await;
         // Every host that records the history copies all records, so the largest copy is the most complete.
         let copies = self.cluster.hosts.iter().filter_map(|host| Some((host, contacts.get(&host.name)?.overview()?)));
         let largest = copies.max_by_key(|(host, overview)| (overview.log.count, host.name == self.host));
@@ -117,7 +117,7 @@ impl Source for AgentSource {
     fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
             let (cluster, host, contacts) =
-                (Arc::clone(&self.cluster), self.host.clone(), self.agents.contacts().await);
+                (Arc::clone(&self.cluster), self.host.clone(), self.agents.poll_results().await);
             let observation = spawn_blocking(move || health::observation(cluster, &host, &contacts)).await;
             let observation = observation.map_err(|error| ObserveError::Failed(Failure::failed(error.to_string())))?;
             observation.ok_or_else(|| ObserveError::Failed(self.no_agent_error()))

@@ -13,7 +13,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use super::unusable_file_error;
 
 /// Returns the TLS acceptor for browsers and the connector for agents.
-pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Failure> {
+pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, AgentTlsConnector), Failure> {
     let (certificate, key) =
         if has_site_certificate { (SITE_CERTIFICATE, SITE_CERTIFICATE) } else { (CERTIFICATE, KEY) };
     let (chain, key) = (certificates(Path::new(certificate))?, private_key(key)?);
@@ -22,20 +22,20 @@ pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Fail
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
         .map_err(|error| unusable_file_error(certificate, error))?;
     // Agents accept only a certificate of the cluster's CA.
-    let connector = Connector { chain: certificates(Path::new(CERTIFICATE))?, key: private_key(KEY)? };
-    connector.current()?;
+    let connector = AgentTlsConnector { chain: certificates(Path::new(CERTIFICATE))?, key: private_key(KEY)? };
+    connector.build()?;
     Ok((Arc::new(server).into(), connector))
 }
 
-pub struct Connector {
+pub struct AgentTlsConnector {
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 }
 
-impl Connector {
+impl AgentTlsConnector {
     /// Builds a TLS connector. Reads the root CAs each time, because a rotation of the cluster's CA need not change the
     /// console's certificate.
-    pub fn current(&self) -> Result<TlsConnector, Failure> {
+    pub fn build(&self) -> Result<TlsConnector, Failure> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates(&trusted_roots())?);
         let config = net::agent_tls::console_client(roots, self.chain.clone(), self.key.clone_key());

@@ -10,32 +10,32 @@ use tokio::runtime::Handle;
 
 use super::run::{Prompt, Run};
 use super::secrets::SecretCache;
-use crate::workspace::Purpose;
+use crate::workspace::PromptKey;
 
-pub struct Browser {
+pub struct BrowserFrontend {
     run: Arc<Run>,
     /// The secrets that were entered in earlier runs.
     remembered: Arc<SecretCache>,
     /// The secrets that were entered in this run.
-    entered: Mutex<BTreeMap<Purpose, Secret>>,
+    entered: Mutex<BTreeMap<PromptKey, Secret>>,
 }
 
-impl Browser {
+impl BrowserFrontend {
     pub fn new(run: Arc<Run>, remembered: Arc<SecretCache>) -> Self {
         Self { run, remembered, entered: Mutex::default() }
     }
 
-    fn entered(&self) -> MutexGuard<'_, BTreeMap<Purpose, Secret>> {
+    fn entered(&self) -> MutexGuard<'_, BTreeMap<PromptKey, Secret>> {
         self.entered.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Shares the entered secrets with the views and with later runs, once the hosts have accepted the login.
     pub fn keep_secrets(&self) {
-        self.entered().iter().for_each(|(purpose, secret)| self.remembered.keep(purpose, secret));
+        self.entered().iter().for_each(|(purpose, secret)| self.remembered.store(purpose, secret));
     }
 }
 
-impl Frontend for Browser {
+impl Frontend for BrowserFrontend {
     fn event(&self, event: Event<'_>) {
         // A deployment takes minutes, during which the views should work.
         if matches!(event, Event::PhaseStarted(Phase::Execute { .. })) {
@@ -52,7 +52,7 @@ impl Frontend for Browser {
     }
 
     fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret> {
-        let purpose = Purpose::of(prompt);
+        let purpose = PromptKey::of(prompt);
         let known = self.entered().get(&purpose).cloned().or_else(|| self.remembered.get(&purpose));
         let prompt = match (prompt, known) {
             (SecretPrompt::Question { .. } | SecretPrompt::Passphrase { retry: false, .. }, Some(known)) => {

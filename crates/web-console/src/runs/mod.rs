@@ -40,11 +40,11 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
 /// How long a shutdown waits for the event streams to produce a run's final state.
 const STREAM_FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// Additional time for the connections to send that state.
-const WRITE_DELAY: Duration = Duration::from_millis(300);
+const SOCKET_FLUSH_DELAY: Duration = Duration::from_millis(300);
 
 pub struct Runs {
     workspace: Arc<Workspace>,
-    remembered: Arc<SecretCache>,
+    secret_cache: Arc<SecretCache>,
     answer_timeout: Duration,
     list: Mutex<RunList>,
 }
@@ -75,7 +75,7 @@ impl StoppingRun {
     /// Gives open event streams a limited time to send the final state.
     pub async fn flush(&self) {
         let _ = tokio::time::timeout(STREAM_FLUSH_TIMEOUT, self.0.wait_for_no_subscribers()).await;
-        tokio::time::sleep(WRITE_DELAY).await;
+        tokio::time::sleep(SOCKET_FLUSH_DELAY).await;
     }
 }
 
@@ -99,7 +99,7 @@ impl Runs {
 
     fn with_answer_timeout(workspace: Arc<Workspace>, answer_limit: Duration) -> Arc<Self> {
         let remembered = Arc::new(SecretCache::new(Arc::clone(&workspace)));
-        Arc::new(Self { workspace, remembered, answer_timeout: answer_limit, list: Mutex::default() })
+        Arc::new(Self { workspace, secret_cache: remembered, answer_timeout: answer_limit, list: Mutex::default() })
     }
 
     fn list(&self) -> MutexGuard<'_, RunList> {
@@ -143,7 +143,7 @@ impl Runs {
         }
         let id = list.runs.front().map_or(1, |run| run.id + 1);
         let run = Arc::new(Run::new(id, operation, command, file.cluster.clone(), self.answer_timeout));
-        workflow::spawn(Arc::clone(&run), &self.workspace.settings, Arc::clone(&self.remembered), file, workflow)?;
+        workflow::spawn(Arc::clone(&run), &self.workspace.settings, Arc::clone(&self.secret_cache), file, workflow)?;
         let mut bytes = 0;
         list.runs.retain(|run| {
             bytes += run.size();

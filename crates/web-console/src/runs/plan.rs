@@ -28,7 +28,7 @@ pub struct PlanProgress {
 struct PlanSnapshot {
     /// The plan without its resources, because only their diffs are shown.
     plan: Plan,
-    hosts: usize,
+    host_count: usize,
     /// For each change of each step.
     diffs: Vec<Vec<Option<String>>>,
     size: usize,
@@ -68,7 +68,7 @@ impl PlanProgress {
         }
         let changes: usize = diffs.iter().flatten().map(|diff| ITEM_BYTES + diff.as_ref().map_or(0, String::len)).sum();
         let size = changes + ITEM_BYTES * plan.steps.len();
-        Self { snapshot: Arc::new(PlanSnapshot { plan, hosts, diffs, size }), progress: BTreeMap::new() }
+        Self { snapshot: Arc::new(PlanSnapshot { plan, host_count: hosts, diffs, size }), progress: BTreeMap::new() }
     }
 
     pub fn size(&self) -> usize {
@@ -111,7 +111,7 @@ impl PlanProgress {
     }
 
     pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
-        let PlanSnapshot { plan, hosts, diffs, .. } = &*self.snapshot;
+        let PlanSnapshot { plan, host_count: hosts, diffs, .. } = &*self.snapshot;
         let planned = plan.steps.iter().zip(diffs).map(|(step, diffs)| {
             let view = self.step_view(&step.id, &step.component, step.host.as_str(), texts);
             let blocked = step.blocked.as_ref().filter(|_| view.state == StepState::Pending);

@@ -30,20 +30,22 @@ pub enum Request {
 pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Failure> {
     let mut args = CommandArgs::default();
     let request = match operation {
-        Operation::Connect => args.verb_for("status", Request::Connect),
-        Operation::Apply => args.verb_for("apply", Request::Apply),
-        Operation::Handover => args.verb_for("handover", Request::Handover),
-        Operation::Backup => args.verb_for("db backup", Request::Backup),
+        Operation::Connect => args.subcommand_for("status", Request::Connect),
+        Operation::Apply => args.subcommand_for("apply", Request::Apply),
+        Operation::Handover => args.subcommand_for("handover", Request::Handover),
+        Operation::Backup => args.subcommand_for("db backup", Request::Backup),
         Operation::EnterMaintenance { hosts } => {
-            Request::EnterMaintenance(args.verb("maintenance enter").hosts(hosts)?)
+            Request::EnterMaintenance(args.subcommand("maintenance enter").hosts(hosts)?)
         }
-        Operation::ExitMaintenance { hosts } => Request::ExitMaintenance(args.verb("maintenance exit").hosts(hosts)?),
+        Operation::ExitMaintenance { hosts } => {
+            Request::ExitMaintenance(args.subcommand("maintenance exit").hosts(hosts)?)
+        }
         Operation::Switchover { to } => {
-            args.verb("db switchover").options("--to", to)?;
+            args.subcommand("db switchover").options("--to", to)?;
             Request::Switchover(to.as_deref().map(host_name).transpose()?)
         }
         Operation::AddHost { name, address, roles } => {
-            let host = args.verb("node add").new_host(name, address)?;
+            let host = args.subcommand("node add").new_host(name, address)?;
             let parsed = ops::node::parse_roles(roles)?;
             if parsed.is_empty() {
                 return Err(Failure::input(Note::new("console-run-no-roles")));
@@ -52,7 +54,7 @@ pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Fa
             Request::AddHost(host, parsed)
         }
         Operation::ReplaceHost { old, name, address, lost } => {
-            args.verb("node replace").flag("--lost", *lost).positional(old)?;
+            args.subcommand("node replace").flag("--lost", *lost).positional(old)?;
             Request::ReplaceHost { old: host_name(old)?, new: args.new_host(name, address)?, lost: *lost }
         }
         Operation::Restore { backup, until, schemas, new_name, replace } => {
@@ -62,13 +64,13 @@ pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Fa
                 return Err(Failure::input(Note::new("console-run-needs-schema")));
             }
             load.check().map_err(Failure::input)?;
-            args.verb("db restore").positional(backup)?.options("--until", until)?;
+            args.subcommand("db restore").positional(backup)?.options("--until", until)?;
             args.options("--schema", &load.schemas)?.options("--as", &load.new_name)?.flag("--replace", *replace);
             let until = ops::backup::parse_recovery_target(until.as_deref())?;
             Request::Restore(RestoreOptions { backup: backup.clone(), until, load, key_file: None })
         }
         Operation::Drill { faults, expect_loss } => {
-            args.verb("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
+            args.subcommand("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
             Request::Drill { faults: faults.clone(), expect_loss: *expect_loss }
         }
     };
@@ -132,13 +134,13 @@ fn host_name(name: &str) -> Result<HostName, Failure> {
 struct CommandArgs(Vec<String>);
 
 impl CommandArgs {
-    fn verb(&mut self, command: &str) -> &mut Self {
+    fn subcommand(&mut self, command: &str) -> &mut Self {
         self.0.extend(command.split(' ').map(str::to_owned));
         self
     }
 
-    fn verb_for(&mut self, verb: &str, request: Request) -> Request {
-        self.verb(verb);
+    fn subcommand_for(&mut self, verb: &str, request: Request) -> Request {
+        self.subcommand(verb);
         request
     }
 

@@ -11,7 +11,7 @@ use super::*;
 use crate::api::{Block, QuestionKind, RunState, RunView};
 use crate::runs::request::Request;
 use crate::runs::run::Prompt;
-use crate::workspace::Purpose;
+use crate::workspace::PromptKey;
 
 fn runs(answer_limit: Duration) -> Arc<Runs> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/three-node.yaml");
@@ -108,8 +108,8 @@ async fn a_cached_secret_is_reused_only_for_the_same_prompt() {
         origin: SecretOrigin { cluster, key, repetition },
     };
     let (runs, login) = (runs(ANSWER_TIMEOUT), prompt("shop", "ssh.passwordFrom", 0));
-    runs.remembered.keep(&Purpose::of(login), &secret::Secret::new("entered".to_owned()));
-    let browser = frontend::Browser::new(idle_run(&runs), Arc::clone(&runs.remembered));
+    runs.secret_cache.store(&PromptKey::of(login), &secret::Secret::new("entered".to_owned()));
+    let browser = frontend::BrowserFrontend::new(idle_run(&runs), Arc::clone(&runs.secret_cache));
     assert_eq!(browser.secret(login).unwrap().expose(), "entered");
     for other in [
         prompt("shop", "database.accounts[app].passwordFrom", 0),

@@ -36,10 +36,10 @@ pub struct Transcript {
     /// The index of the plan that is being executed.
     executing: Option<usize>,
     /// The index of the first entry that reports the result of the latest plan or drill.
-    result: Option<usize>,
+    result_start: Option<usize>,
     pub phases: Vec<Phase>,
     /// The transfer in progress, which the next report replaces.
-    activity: Option<Renderer>,
+    current_transfer: Option<Renderer>,
     failure: Option<Arc<Failure>>,
     /// The run has failed without attempting a change.
     is_unchanged: bool,
@@ -118,7 +118,7 @@ impl Transcript {
             Event::PhaseStarted(phase) => self.phases.push(phase.clone()),
             Event::PhaseEnded(_) => {
                 self.phases.pop();
-                self.activity = None;
+                self.current_transfer = None;
             }
             Event::Message(message) => self.add_note(message.level, message.note.clone()),
             Event::Preview(preview) => self.add_preview(preview),
@@ -142,7 +142,7 @@ impl Transcript {
                 if let Some(plan) = self.current_plan() {
                     report.outcomes.iter().for_each(|(step, outcome)| plan.end_step(step, outcome.clone()));
                 }
-                (self.executing, self.result) = (None, Some(self.entries.len()));
+                (self.executing, self.result_start) = (None, Some(self.entries.len()));
                 self.add_lines(plan::incomplete_work_renderer(report, announced));
                 self.add(health::health_renderer(&report.health, &report::run::explained_components(report, deferred)));
                 let conclusion = report::run::Conclusion::of(report, explains_resumption);
@@ -151,11 +151,12 @@ impl Transcript {
             Event::BackupProgress { host, stage, bytes, total } => {
                 let (host, id) = (host.clone(), format!("backup-stage-{stage}"));
                 let text = move |texts: &Texts| format!("{host}: {}", texts.plain(&id));
-                self.activity = Some(Arc::new(move |texts| vec![Block::Transfer { text: text(texts), bytes, total }]));
+                self.current_transfer =
+                    Some(Arc::new(move |texts| vec![Block::Transfer { text: text(texts), bytes, total }]));
             }
             Event::DatabaseBackedUp { backup, removed } => {
                 let (backup, removed) = (backup.clone(), removed.to_vec());
-                self.add_lines(move |texts| report::backup::taken(&backup, &removed, texts));
+                self.add_lines(move |texts| report::backup::backup_result(&backup, &removed, texts));
             }
             Event::FilesBackedUp(backups) => {
                 let names = backups.iter().map(|backup| backup.name.as_str()).collect::<Vec<_>>().join(", ");
@@ -169,7 +170,7 @@ impl Transcript {
 
     /// Selects the previewed plan for progress updates. A later phase's plan has no preview, so it is added.
     fn begin_execution(&mut self, plan: &Plan) {
-        self.result = None;
+        self.result_start = None;
         let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
         self.executing = self.entries.iter().rposition(is_shown);
         if self.executing.is_none() {
@@ -198,7 +199,7 @@ impl Transcript {
             ops::run::StepEvent::Noted { note } => self.add_note(Level::Progress, note),
             ops::run::StepEvent::Transfers { step: None, notes } => {
                 let line = |note, texts: &Texts| block(Line::from_note(Tone::Plain, &note, texts));
-                self.activity =
+                self.current_transfer =
                     Some(Arc::new(move |texts| notes.iter().map(|note| line(note.clone(), texts)).collect()));
             }
             event => {
@@ -211,7 +212,7 @@ impl Transcript {
 
     pub fn end_drill(&mut self, report: drill::Report) {
         self.current_drill().into_iter().for_each(|drill| drill.end(&report));
-        self.result = Some(self.entries.len());
+        self.result_start = Some(self.entries.len());
         self.add_lines(move |texts| {
             let mut lines = report::drill::summary::findings(&report, texts);
             lines.push(report::drill::summary::verdict(&report, texts));
@@ -230,7 +231,7 @@ impl Transcript {
                 vec![Line { text: format!("{}\n{diff}", line.text), ..line }]
             });
         }
-        (self.phases, self.activity) = (vec![], None);
+        (self.phases, self.current_transfer) = (vec![], None);
         (self.failure, self.is_unchanged) = (failure.map(Arc::new), is_unchanged);
     }
 
@@ -244,7 +245,7 @@ impl Transcript {
             Entry::Plan(plan) => plan.blocks(texts),
             Entry::Drill(drill) => vec![drill.block(texts)],
         });
-        entries.chain(self.activity.iter().flat_map(|render| render(texts))).collect()
+        entries.chain(self.current_transfer.iter().flat_map(|render| render(texts))).collect()
     }
 
     pub fn phases(&self, texts: &Texts) -> Vec<Named> {
@@ -256,7 +257,7 @@ impl Transcript {
 
     /// The messages about the result, followed by the errors.
     pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
-        let entries = self.entries.iter().skip(self.result.unwrap_or(self.entries.len()));
+        let entries = self.entries.iter().skip(self.result_start.unwrap_or(self.entries.len()));
         let blocks = entries.flat_map(|entry| if let Entry::Fixed(render) = entry { render(texts) } else { vec![] });
         let messages =
             blocks.filter_map(|it| if let Block::Message { message, .. } = it { Some(message) } else { None });

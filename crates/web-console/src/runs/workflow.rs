@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use messages::Texts;
 use ops::Action;
-use ops::Changes;
+use ops::ChangeTracker;
 use ops::drill::{DrillOptions, DrillOutcome, Trials};
 use ops::handover::PreparedHandover;
 use ops::maintenance::Purpose;
@@ -18,7 +18,7 @@ use report::{Line, Tone};
 use wire::Note;
 use wire::history::Outcome;
 
-use super::frontend::Browser;
+use super::frontend::BrowserFrontend;
 use super::request::Request;
 use super::run::Run;
 use super::secrets::SecretCache;
@@ -51,8 +51,8 @@ pub fn spawn(
         if run.operation == Operation::Connect {
             remembered.distrust();
         }
-        let browser = Arc::new(Browser::new(Arc::clone(&run), Arc::clone(&remembered)));
-        let (action, changes) = (Action::new(&settings, &run.command), Changes::default());
+        let browser = Arc::new(BrowserFrontend::new(Arc::clone(&run), Arc::clone(&remembered)));
+        let (action, changes) = (Action::new(&settings, &run.command), ChangeTracker::default());
         let session = Session::new(settings, browser.clone(), run.cancellation.clone());
         let session = session.with_action(action.clone()).with_changes(changes.clone());
         let context = Context { session, file, run: Arc::clone(&run) };
@@ -106,7 +106,7 @@ fn panic_failure(panic: &(dyn Any + Send)) -> Failure {
     Failure::failed(Note::new("console-run-crashed").with("error", text.unwrap_or("panic")))
 }
 
-fn outcome_of_failure(failure: &Failure, run: &Run, changes: &Changes) -> Outcome {
+fn outcome_of_failure(failure: &Failure, run: &Run, changes: &ChangeTracker) -> Outcome {
     match failure.kind {
         Kind::Cancelled => Outcome::Interrupted,
         _ if run.refusal.get().is_some() || (run.cancellation.is_cancelled() && !changes.attempted()) => {
@@ -217,7 +217,7 @@ fn describe_console(Context { file, run, .. }: &Context) {
 async fn connect(Context { session, file, run }: &Context) -> Result<Outcome, Failure> {
     let (_, fleet) = session.connect_applied(file, RequiredHosts::AllHosts, Default::default()).await?;
     if fleet.links.is_empty() {
-        return Err(Failure::failed(fleet.explain(Note::new("console-run-unreachable"))));
+        return Err(Failure::failed(fleet.add_connection_errors(Note::new("console-run-unreachable"))));
     }
     let connected = Note::new("console-run-connected").with("hosts", comma_separated(fleet.links.keys()));
     let (outcome, absent) =
@@ -252,18 +252,18 @@ async fn handover(Context { session, file, run }: &Context) -> Result<(), Failur
     Ok(())
 }
 
-fn restored_lines(restored: &wire::backup::Restored, texts: &Texts) -> Vec<Line> {
+fn restored_lines(restored: &wire::backup::RestoreResult, texts: &Texts) -> Vec<Line> {
     let sizes = restored.schemas.iter().map(|schema| {
         let arguments = [("tables", schema.tables.to_string()), ("rows", schema.rows.to_string())];
         Line::new(Tone::Plain, "console-run-schema", &arguments, texts).with_subject(&schema.name)
     });
-    sizes.chain(report::backup::restored(restored, texts)).collect()
+    sizes.chain(report::backup::restore_result(restored, texts)).collect()
 }
 
 async fn drill(context: &Context, faults: Vec<String>, expect_loss: bool, texts: &Texts) -> Result<Outcome, Failure> {
     let Context { session, file, run } = context;
     let trials = if faults.is_empty() { Trials::All { order: 1, hosts_only: false } } else { Trials::Named(faults) };
-    let options = DrillOptions { expect_loss, ..DrillOptions::new(trials) };
+    let options = DrillOptions { allow_outage: expect_loss, ..DrillOptions::new(trials) };
     let DrillOutcome { report, directory } = ops::drill::drill(session, file, options).await?;
     let (path, page) = (directory.join("report.html"), report::drill::page(&report, texts));
     let has_failed = report.trials.iter().any(|trial| trial.outcome == drill::Outcome::Failed);

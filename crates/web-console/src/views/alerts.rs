@@ -43,10 +43,10 @@ pub(super) struct Evaluation {
     cluster: Arc<Cluster>,
     started: DualClockInstant,
     /// The rules whose condition holds, by name.
-    active: BTreeMap<String, Active>,
+    active: BTreeMap<String, ActiveAlert>,
 }
 
-struct Active {
+struct ActiveAlert {
     state: AlertState,
     since_ms: Option<i64>,
     hosts: Vec<String>,
@@ -99,7 +99,7 @@ impl Evaluator {
         }
     }
 
-    fn is_valid_for(&self, cluster: &Cluster) -> bool {
+    fn can_continue_with(&self, cluster: &Cluster) -> bool {
         *self.cluster == *cluster && self.previous.is_some_and(|previous| previous.age() <= MAX_GAP)
     }
 
@@ -134,7 +134,7 @@ impl Evaluator {
             // A start time that arrives late must not turn a firing alert into a pending one.
             let is_firing = has_lasted || self.firing.contains(&rule.name());
             let state = if is_firing { AlertState::Firing } else { AlertState::Pending };
-            active.insert(rule.name(), Active { state, since_ms, hosts: hosts.into_iter().collect() });
+            active.insert(rule.name(), ActiveAlert { state, since_ms, hosts: hosts.into_iter().collect() });
         }
         self.firing =
             active.iter().filter(|(_, it)| it.state == AlertState::Firing).map(|(name, _)| name.clone()).collect();
@@ -170,7 +170,7 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
         let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.latest.clone());
         let Ok(Some(mut seen)) = observed else { return };
         if seen.is_loading_start_times
-            && !latest_evaluator.as_ref().is_some_and(|it| it.is_valid_for(&seen.observation.cluster))
+            && !latest_evaluator.as_ref().is_some_and(|it| it.can_continue_with(&seen.observation.cluster))
         {
             let has_start_times = |state: &State| state.latest.as_ref().is_none_or(|seen| !seen.is_loading_start_times);
             let _ = tokio::time::timeout(HISTORY_WAIT_TIMEOUT, states.wait_for(has_start_times)).await;
@@ -182,7 +182,7 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
             let previous = latest_evaluator.take();
             let evaluated = tokio::task::spawn_blocking(move || {
                 let cluster = &seen.observation.cluster;
-                let previous = previous.filter(|evaluator| evaluator.is_valid_for(cluster));
+                let previous = previous.filter(|evaluator| evaluator.can_continue_with(cluster));
                 let mut evaluator = previous.unwrap_or_else(|| Evaluator::new(Arc::clone(cluster)));
                 (evaluator.evaluate(scraped, &seen, started), evaluator)
             });

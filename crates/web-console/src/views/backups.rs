@@ -13,12 +13,12 @@ use wire::backup::{ListedBackup, ListedFiles, ListedSnapshot};
 use wire::history::DAY_MS;
 
 use super::observer::Shared;
-use super::{MAX_PAGE, run_exclusively};
+use super::{MAX_PAGE_SIZE, run_exclusively};
 use crate::api::{BackupView, BackupsView, Message, Named};
 use crate::error::messages;
 use crate::source::Observation;
 
-const COMPONENTS: [&str; 3] = ["backup", "files-backup", "kube-snapshots"];
+const BACKUP_COMPONENTS: [&str; 3] = ["backup", "files-backup", "kube-snapshots"];
 const DATABASE: &str = "database";
 const HISTORY_LOOKBACK_MS: i64 = 7 * DAY_MS;
 
@@ -49,7 +49,7 @@ pub(super) async fn read(
         add_listed(&mut view, &listing, texts);
     } else {
         let since_ms = Some(observation.at_ms.saturating_sub(HISTORY_LOOKBACK_MS));
-        let history = shared.history(Filter { since_ms, limit: Some(MAX_PAGE), ..Filter::default() }).await;
+        let history = shared.history(Filter { since_ms, limit: Some(MAX_PAGE_SIZE), ..Filter::default() }).await;
         view.warnings.extend(history.as_ref().err().into_iter().flat_map(|failure| messages(failure, texts)));
         add_reported(&mut view, &history.map(|report| report.content.events).unwrap_or_default(), observation, texts);
     }
@@ -59,7 +59,7 @@ pub(super) async fn read(
 
 /// The warnings of `status` about backups, such as overdue ones.
 fn findings(Observation { health, .. }: &Observation, texts: &Texts) -> Vec<Message> {
-    let components = health.components.iter().filter(|it| COMPONENTS.contains(&it.component.as_str()));
+    let components = health.components.iter().filter(|it| BACKUP_COMPONENTS.contains(&it.component.as_str()));
     let notes = report::status::merge_similar(components.flat_map(|it| &it.notes), health, texts).into_iter();
     notes.map(|(host, note, text)| Message { text, ..Message::from_note(note, texts).with_host(host) }).collect()
 }
@@ -131,7 +131,7 @@ fn add_reported(view: &mut BackupsView, history: &[Entry], observation: &Observa
     view.backups.extend(recorded);
     // Only the database's readings are used: the others may show when backups were configured, not taken.
     let reading = |name: &str| {
-        let reports = observation.reports.values().flatten().filter(|report| report.component == COMPONENTS[0]);
+        let reports = observation.reports.values().flatten().filter(|report| report.component == BACKUP_COMPONENTS[0]);
         reports.filter_map(|report| parse_timestamp(report.readings.get(name)?)).max()
     };
     let Some(latest_s) = reading("latest") else { return };

@@ -37,7 +37,7 @@ pub(super) struct Tracker {
     partitioned: BTreeSet<String>,
     history_read: JoinSet<RecordedFailures>,
     read_at: Option<Instant>,
-    delay: Duration,
+    read_interval: Duration,
 }
 
 struct OngoingFailure {
@@ -77,7 +77,7 @@ impl Tracker {
         self.down.retain(|failed, _| failing.contains(failed));
         for failed in failing {
             self.down.entry(failed).or_insert_with(|| {
-                self.delay = FIRST_DELAY;
+                self.read_interval = FIRST_DELAY;
                 OngoingFailure { since_ms: worked_ms.map(|_| *at_ms), last_healthy_ms: worked_ms, is_recorded: false }
             });
         }
@@ -86,11 +86,11 @@ impl Tracker {
         }
         self.forget_recovered_hosts();
         let is_partitioned = !self.partitioned.is_empty();
-        let delay = if is_partitioned { self.delay.min(PARTITION_DELAY) } else { self.delay };
+        let delay = if is_partitioned { self.read_interval.min(PARTITION_DELAY) } else { self.read_interval };
         let is_due = self.history_read.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= delay);
         if is_due && (is_partitioned || self.down.values().any(|down| !down.is_recorded)) {
             if self.read_at.replace(Instant::now()).is_some() {
-                self.delay = MAX_DELAY.min(self.delay * 2);
+                self.read_interval = MAX_DELAY.min(self.read_interval * 2);
             }
             let since_ms = Some(at_ms.saturating_sub(LOOKBACK_MS));
             let read = read_history(Filter { since_ms, limit: Some(MAX_ENTRIES), ..Filter::default() });
@@ -120,7 +120,7 @@ impl Tracker {
     /// The remark about the hosts that a network partition has cut off.
     pub fn partition_remark(&self) -> Option<Note> {
         let hosts: Vec<_> = self.partitioned.iter().map(String::as_str).collect();
-        (!hosts.is_empty()).then(|| Note::new(report::advice::PARTITIONED).with("hosts", hosts.join(", ")))
+        (!hosts.is_empty()).then(|| Note::new(report::advice::PARTITIONED_CODE).with("hosts", hosts.join(", ")))
     }
 
     fn forget_recovered_hosts(&mut self) {
@@ -146,7 +146,7 @@ impl Tracker {
 
 /// The key of a whole capability, or of one of its services.
 pub(super) fn subject_key(health: &CapabilityHealth) -> FailedItem {
-    FailedItem::Subject(Subject { capability: health.capability, service: health.service.clone() }.id())
+    FailedItem::CapabilityOrService(Subject { capability: health.capability, service: health.service.clone() }.id())
 }
 
 pub(super) fn member_key(component: &str, host: &model::HostName) -> FailedItem {
@@ -170,7 +170,7 @@ fn causes(failed: &FailedItem, health: &Health) -> Vec<FailedItem> {
     match failed {
         FailedItem::Host(_) => {}
         FailedItem::Member { host, .. } => all.push(FailedItem::Host(host.clone())),
-        FailedItem::Subject(id) => {
+        FailedItem::CapabilityOrService(id) => {
             let parent = health.capabilities.iter().filter(|parent| parent.capability.id() == id);
             all.extend(
                 parent.flat_map(|parent| &parent.parts).filter(|part| part.state == State::Lost).map(subject_key),

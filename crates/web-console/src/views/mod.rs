@@ -24,14 +24,14 @@ pub use self::monitor::Monitor;
 pub use self::run_aware_source::RunAwareSource;
 
 /// The end of the year 9999. Later times cannot be formatted.
-pub(crate) const LATEST_TIME_MS: i64 = 253_402_300_799_000;
+pub(crate) const MAX_TIME_MS: i64 = 253_402_300_799_000;
 /// The code of the remark that the saved cluster file is invalid. Its arguments are the error, by language tag.
 pub(crate) const FILE_INVALID: &str = "console-file-invalid";
-const DEFAULT_PAGE: usize = 200;
-const MAX_PAGE: usize = 2000;
+const DEFAULT_PAGE_SIZE: usize = 200;
+const MAX_PAGE_SIZE: usize = 2000;
 
 pub(crate) fn page_size(requested: Option<usize>) -> usize {
-    requested.unwrap_or(DEFAULT_PAGE).clamp(1, MAX_PAGE)
+    requested.unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE)
 }
 
 /// An empty value in a query selects everything.

@@ -26,7 +26,7 @@ const IDLE_AFTER: Duration = Duration::from_secs(60);
 /// Data is stale after this many intervals. An observation takes several if it has to wait for a host that has just
 /// failed.
 const STALE_INTERVALS: u32 = 6;
-const MIN_STALE: Duration = Duration::from_secs(5);
+const MIN_STALE_AGE: Duration = Duration::from_secs(5);
 /// How long a request waits for the first result of a background task.
 const FIRST_RESULT_TIMEOUT: Duration = Duration::from_secs(8);
 
@@ -65,7 +65,7 @@ impl Monitor {
     }
 
     /// Like `state`, but waits for the first observation.
-    async fn settled_state(&self) -> State {
+    async fn wait_for_state(&self) -> State {
         let mut states = self.shared.state.subscribe();
         if self.state().stage == Stage::Connecting {
             let _ = timeout(FIRST_RESULT_TIMEOUT, states.wait_for(|state| state.stage != Stage::Connecting)).await;
@@ -74,18 +74,18 @@ impl Monitor {
     }
 
     fn stale_after(&self) -> Duration {
-        MIN_STALE.max(self.shared.source.interval() * STALE_INTERVALS)
+        MIN_STALE_AGE.max(self.shared.source.interval() * STALE_INTERVALS)
     }
 
     /// The latest observation that succeeded, however old.
     async fn last_observation(&self) -> Result<Arc<TimedObservation>, Failure> {
-        let state = self.settled_state().await;
+        let state = self.wait_for_state().await;
         state.latest.ok_or_else(|| unobserved_error(state.stage))
     }
 
     /// The latest observation unless it is stale, for views that cannot show an age.
     async fn fresh_observation(&self) -> Result<Arc<TimedObservation>, Failure> {
-        let State { stage, latest: seen, .. } = self.settled_state().await;
+        let State { stage, latest: seen, .. } = self.wait_for_state().await;
         let is_current =
             |seen: &Arc<TimedObservation>| stage == Stage::Observed && seen.started.age() <= self.stale_after();
         seen.filter(is_current).ok_or_else(|| unobserved_error(stage))
@@ -105,7 +105,7 @@ impl Monitor {
     }
 
     pub async fn live(&self, texts: &Texts) -> Live {
-        let state = self.settled_state().await;
+        let state = self.wait_for_state().await;
         self.live_view(&state, true, texts)
     }
 
@@ -136,7 +136,7 @@ impl Monitor {
 
     /// Works even if the latest observation failed, because a control host has a copy of the history.
     pub async fn history(&self, query: HistoryQuery, texts: &Texts) -> Result<HistoryView, Failure> {
-        let state = self.settled_state().await;
+        let state = self.wait_for_state().await;
         if ![Stage::Observed, Stage::Unavailable].contains(&state.stage) {
             return Err(unobserved_error(state.stage));
         }

@@ -92,14 +92,14 @@ pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
         let is_idle = demand.borrow_and_update().elapsed() >= idle_after;
         if is_idle {
             // The next client gets no data at all rather than old data.
-            observer.publish_gap(Stage::Connecting, None);
+            observer.publish_unobserved(Stage::Connecting, None);
             if demand.changed().await.is_err() {
                 return;
             }
         }
         let (next, started) = (Instant::now() + shared.source.interval(), DualClockInstant::now());
         if shared.source.is_paused() {
-            observer.publish_gap(Stage::Connecting, None);
+            observer.publish_unobserved(Stage::Connecting, None);
         } else {
             let outcome = observer.observe(next).await;
             observer.publish(outcome, started).await;
@@ -126,7 +126,7 @@ impl Observer<'_> {
         }
         let was_blocked = [Stage::NoFile, Stage::NotConnected].contains(&shared.state.borrow().stage);
         if was_blocked {
-            self.publish_gap(Stage::Connecting, None);
+            self.publish_unobserved(Stage::Connecting, None);
         }
         observing.await
     }
@@ -142,7 +142,7 @@ impl Observer<'_> {
             Err(ObserveError::NotDeployed) => (Stage::NotDeployed, None),
             Err(ObserveError::Failed(failure)) => (Stage::Unavailable, Some(failure)),
         };
-        self.publish_gap(stage, failure);
+        self.publish_unobserved(stage, failure);
     }
 
     async fn publish_observation(&mut self, mut observation: Observation, started: DualClockInstant) {
@@ -173,7 +173,7 @@ impl Observer<'_> {
         });
     }
 
-    fn publish_gap(&mut self, stage: Stage, failure: Option<Failure>) {
+    fn publish_unobserved(&mut self, stage: Stage, failure: Option<Failure>) {
         // While nothing is observed, a member may recover and fail again, so the start times are discarded.
         self.tracker = Tracker::default();
         self.shared.state.send_modify(|state| {

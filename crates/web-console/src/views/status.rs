@@ -16,7 +16,7 @@ use crate::api::{
     Named, PlannedEndpoint, ProbeQuery, ProbeResult,
 };
 use crate::source::Observation;
-use crate::survey::planned_endpoint;
+use crate::what_if::planned_endpoint;
 
 /// The note codes of members that run, but count as failed until they have caught up.
 const CATCHING_UP: [&str; 3] = ["replication-lags", wire::COPYING, wire::HEALING];

@@ -7,14 +7,14 @@ use report::timeline::{self, Emphasis};
 use wire::Note;
 use wire::history::DAY_MS;
 
-use super::{LATEST_TIME_MS, non_empty, page_size};
+use super::{MAX_TIME_MS, non_empty, page_size};
 use crate::api::{HistoryEntry, HistoryQuery, HistoryView, IncidentView, Message, Named, OutageView, Tone};
 
 const DEFAULT_PERIOD_MS: i64 = 7 * DAY_MS;
 
 pub(super) fn filter(query: HistoryQuery, now_ms: i64) -> Filter {
     Filter {
-        since_ms: Some(query.since_ms.unwrap_or(now_ms.saturating_sub(DEFAULT_PERIOD_MS)).clamp(0, LATEST_TIME_MS)),
+        since_ms: Some(query.since_ms.unwrap_or(now_ms.saturating_sub(DEFAULT_PERIOD_MS)).clamp(0, MAX_TIME_MS)),
         until_ms: None,
         hosts: non_empty(query.host).into_iter().collect(),
         components: non_empty(query.component).into_iter().collect(),

@@ -20,7 +20,7 @@ pub struct ExternalServer {
     pub tls: Option<bool>,
     /// If set, the session uses TLS regardless of `tls`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub verify: Option<Verification>,
+    pub verify: Option<TlsVerification>,
     /// Set only when sent to a host, never in a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Secret>,
@@ -36,7 +36,7 @@ impl ExternalServer {
 /// The conditions that the server's certificate must meet before the login is sent.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Verification {
+pub struct TlsVerification {
     /// The only trusted certificates, as PEM. Set with the password; while it is empty, every server is rejected.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub ca: String,

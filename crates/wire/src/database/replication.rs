@@ -25,7 +25,7 @@ pub const NFTABLES_TABLE: &str = "quorate_database";
 pub const KEY_PREFIX: &str = "quorate/database/";
 /// The etcd key of the record that names the primary.
 pub const RECORD_KEY: &str = "quorate/database/record";
-pub const REPORT_KEYS: &str = "quorate/database/hosts/";
+pub const HOST_REPORTS_PREFIX: &str = "quorate/database/hosts/";
 
 /// The note codes of a replica that has a replication filter, and of one that had a filter earlier.
 pub const FILTERED: &str = "replication-filtered";
@@ -45,8 +45,8 @@ pub const ROLLED_BACK: &str = "replication-rolled-back";
 pub const SKIPPED: &str = "replication-skipped";
 
 /// The note codes with which an agent refuses to stop its server ([`AgentRequest::Rest`]).
-pub const STOP_REFUSALS: [&str; 3] = [LEADS, AWAITS_REPLACEMENT, MAY_TAKE_OVER];
-pub const LEADS: &str = "database-leads";
+pub const STOP_REFUSALS: [&str; 3] = [IS_PRIMARY, AWAITS_REPLACEMENT, MAY_TAKE_OVER];
+pub const IS_PRIMARY: &str = "database-leads";
 pub const AWAITS_REPLACEMENT: &str = "replication-awaits-relief";
 pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 
@@ -132,13 +132,13 @@ pub struct Status {
     pub verifying: bool,
     /// The latest comparison with the primary since the agent started.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub verification: Option<Verification>,
+    pub verification: Option<TableComparison>,
 }
 
 /// The result of comparing a replica's tables with the primary's, or a Galera member's with the majority's.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Verification {
+pub struct TableComparison {
     /// The number of identical tables.
     pub identical: usize,
     pub different: Vec<String>,
@@ -162,13 +162,13 @@ pub struct Verification {
 
 impl Status {
     /// Whether a replication filter may have dropped writes that the host's log position includes.
-    pub fn filtered(&self) -> bool {
+    pub fn may_have_filtered_writes(&self) -> bool {
         self.trouble.as_ref().is_some_and(|note| [FILTERED, WAS_FILTERED].contains(&note.code.as_str()))
     }
 
     /// Whether the host's data is known to be stale, or to differ from the last primary's.
     pub fn has_bad_data(&self) -> bool {
-        self.filtered()
+        self.may_have_filtered_writes()
             || self
                 .trouble
                 .as_ref()

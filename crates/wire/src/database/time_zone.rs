@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The drop-in that sets `TZ` for the server. It is also the record of the zone that the data was written in.
 pub const DROP_IN: &str = "/etc/systemd/system/mariadb.service.d/quorate-time-zone.conf";
-pub const SETTING: &str = "Environment=TZ=";
+pub const TZ_SETTING_PREFIX: &str = "Environment=TZ=";
 pub const ZONEINFO: &str = "/usr/share/zoneinfo";
 pub const UTC: &str = "UTC";
 /// Probe reading: the UTC offsets of new sessions in January and July.

@@ -4,11 +4,11 @@ mod check;
 mod facts;
 mod names;
 mod nodes;
+mod operations;
 mod pki;
 mod release;
 mod settings;
 mod suspension;
-mod work;
 
 pub use check::{
     Check, DNS_UNANSWERED, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, EVICTION_WITHHELD, KUBELET_VERSION,
@@ -21,14 +21,14 @@ pub use names::{
     SETTINGS, VOLUMES,
 };
 pub use nodes::{AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint};
+pub use operations::NodeOperation;
 pub use pki::{
     CA, CA_STEMS, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, PKI, SERVER_SIGNER,
     SNAPSHOT_PKI_FILES, TOKEN_SIGNING_KEYS, pki_file, secret_name,
 };
 pub use release::{
-    BINARIES, CURRENT, FOLDER, PACKAGES, PAUSE, RELEASES, Release, binary_path, images, list_images_arguments, minor,
-    nested_coredns_image,
+    BINARIES, BUNDLE_DIR, CURRENT, PACKAGES, PAUSE_IMAGE, RELEASES, Release, binary_path, images,
+    list_images_arguments, minor, nested_coredns_image,
 };
 pub use settings::{Addons, ControlPlaneNode, FailoverTiming, Node, Proxy, Roles};
-pub use suspension::{SUSPENSION, Suspension};
-pub use work::NodeOperation;
+pub use suspension::{SUSPENSION_DROP_IN, Suspension};

@@ -12,9 +12,9 @@ pub const BINARIES: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
 pub const PACKAGES: [&str; 7] =
     ["ca-certificates", "containerd", "containernetworking-plugins", "conntrack", "iproute2", "iptables", "nftables"];
 /// The directory with the Kubernetes releases in an air-gapped bundle.
-pub const FOLDER: &str = "kubernetes";
+pub const BUNDLE_DIR: &str = "kubernetes";
 /// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
-pub const PAUSE: &str = "pause:3.9";
+pub const PAUSE_IMAGE: &str = "pause:3.9";
 
 /// The release to install on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +48,7 @@ pub fn images(listed: &str, repository: &str, is_control_plane: bool) -> Vec<Str
         Some("kube-apiserver" | "kube-controller-manager" | "kube-scheduler") => is_control_plane,
         _ => true,
     };
-    listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE}")]).collect()
+    listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE_IMAGE}")]).collect()
 }
 
 /// The alternative name of the CoreDNS image. kubeadm uses it only with its default registry, but mirrors have it too.

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// A systemd drop-in whose condition is its own absence, so it also holds across a reboot.
-pub const SUSPENSION: &str = "/etc/systemd/system/kubelet.service.d/quorate-restore.conf";
+pub const SUSPENSION_DROP_IN: &str = "/etc/systemd/system/kubelet.service.d/quorate-restore.conf";
 
 /// The progress of an unfinished restore.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,7 +20,7 @@ impl Suspension {
     pub fn drop_in(&self) -> String {
         let record = serde_json::to_string(self).unwrap_or_default();
         format!(
-            "# {record}\n# `quorate platform restore` removes this file.\n[Unit]\nConditionPathExists=!{SUSPENSION}\n"
+            "# {record}\n# `quorate platform restore` removes this file.\n[Unit]\nConditionPathExists=!{SUSPENSION_DROP_IN}\n"
         )
     }
 

@@ -8,9 +8,9 @@ use crate::Architecture;
 use crate::note::Note;
 
 /// The path prefixes under which each kind of file is served.
-pub const FILES: &str = "files/";
-pub const CHARTS: &str = "charts/";
-pub const PACKAGES: &str = "debian/";
+pub const FILES_PREFIX: &str = "files/";
+pub const CHARTS_PREFIX: &str = "charts/";
+pub const PACKAGES_PREFIX: &str = "debian/";
 
 /// The path of the engine image for an architecture.
 pub const fn engine_image(architecture: Architecture) -> &'static str {
@@ -128,9 +128,11 @@ impl Catalogue {
             (repository, None) => is_repository(repository) && **name == format!("{repository}@{}", image.manifest),
         };
         let is_valid_file = |path: &&String| {
-            let known = [FILES, CHARTS, PACKAGES].iter().any(|kind| path.starts_with(kind))
+            let known = [FILES_PREFIX, CHARTS_PREFIX, PACKAGES_PREFIX].iter().any(|kind| path.starts_with(kind))
                 || Architecture::ALL.map(engine_image).contains(&path.as_str());
-            known && is_path(path) && !path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]))
+            known
+                && is_safe_path(path)
+                && !path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]))
         };
         let invalid_image = self.images.iter().find(|entry| !is_valid_image(entry)).map(|(name, _)| name);
         match invalid_image.or_else(|| self.files.keys().find(|path| !is_valid_file(path))) {
@@ -141,7 +143,7 @@ impl Catalogue {
 }
 
 /// Whether it is a relative path that cannot escape its directory, and is valid on all host filesystems.
-pub fn is_path(path: &str) -> bool {
+pub fn is_safe_path(path: &str) -> bool {
     let part = |part: &str| !matches!(part, "" | "." | "..") && part.len() <= 255;
     path.len() <= 1024 && path.split('/').all(part) && !path.contains(|c: char| c.is_control() || c == '\\')
 }

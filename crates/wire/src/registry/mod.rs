@@ -11,8 +11,11 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-pub use catalogue::{CHARTS, Catalogue, Digest, FILES, Image, PACKAGES, engine_image, is_path, is_repository, is_tag};
-pub use uploads::{Upload, Uploaded, Uploads};
+pub use catalogue::{
+    CHARTS_PREFIX, Catalogue, Digest, FILES_PREFIX, Image, PACKAGES_PREFIX, engine_image, is_repository, is_safe_path,
+    is_tag,
+};
+pub use uploads::{Upload, UploadedImage, Uploads};
 
 use crate::note::Note;
 
@@ -21,20 +24,20 @@ pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
 /// The bootstrap daemon's runtime state, which does not survive a reboot.
 pub const RUNTIME: &str = "/run/quorate-bootstrap";
 /// In [`RUNTIME`]: the [`DaemonStatus`].
-pub const STATUS: &str = "standing.json";
+pub const STATUS_FILENAME: &str = "standing.json";
 /// In [`RUNTIME`]: a flag file. nginx serves the generation only while it exists.
 pub const SERVING_FLAG: &str = "serves";
 /// In [`RUNTIME`]: the zone file record for the service name, as the bootstrap daemon has selected it.
-pub const RECORD: &str = "record";
+pub const DNS_RECORD_FILE: &str = "record";
 /// In a generation's directory: the [`Generation`].
-pub const GENERATION: &str = "generation.json";
+pub const GENERATION_FILENAME: &str = "generation.json";
 /// In [`DIRECTORY`]: the [`Uploads`], preceded by a line with their digest.
-pub const UPLOADS: &str = "uploads";
+pub const UPLOADS_FILE: &str = "uploads";
 /// In [`RUNTIME`]: the socket on which the bootstrap daemon receives uploads from nginx.
 pub const UPLOAD_SOCKET: &str = "uploads.sock";
 /// The one account that may upload, and the file with its password.
 pub const UPLOADER: &str = "upload";
-pub const UPLOAD_PASSWORD: &str = "/etc/quorate/bootstrap/upload-password";
+pub const UPLOAD_PASSWORD_FILE: &str = "/etc/quorate/bootstrap/upload-password";
 /// The token of a client without an account.
 pub const ANONYMOUS: &str = "anonymous";
 /// The bootstrap daemon's [`Settings`].
@@ -49,7 +52,7 @@ pub const ANSWERED_BY: &str = "answeredBy";
 /// Reading key: the pair's address, if the host's resolvers have no reverse record for it.
 pub const NO_REVERSE_DNS: &str = "nameless";
 /// Reading key: the number of the generation that is served.
-pub const SERVED: &str = "generation";
+pub const SERVED_GENERATION: &str = "generation";
 /// Reading key: the number of images and files that are not served because they are damaged.
 pub const DAMAGED: &str = "damaged";
 /// Reading key on the standby: for how many seconds the service name has pointed to it, or 0 if it does not.

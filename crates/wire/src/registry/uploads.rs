@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::catalogue::{Catalogue, Digest, Image};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Uploaded {
+pub struct UploadedImage {
     pub image: Image,
     pub sizes: BTreeMap<Digest, u64>,
     /// The image has had a tag, so it was not uploaded only as part of an index.
@@ -23,7 +23,7 @@ pub struct Uploaded {
 pub struct Upload {
     pub at_ms: i64,
     /// The image, or `None` if the name was deleted.
-    pub is: Option<Uploaded>,
+    pub is: Option<UploadedImage>,
 }
 
 impl Upload {
@@ -38,7 +38,7 @@ impl Upload {
 pub struct Uploads(pub BTreeMap<String, Upload>);
 
 impl Uploads {
-    pub fn live(&self) -> impl Iterator<Item = (&String, &Uploaded)> {
+    pub fn live(&self) -> impl Iterator<Item = (&String, &UploadedImage)> {
         self.0.iter().filter_map(|(name, upload)| Some((name, upload.is.as_ref()?)))
     }
 
@@ -68,7 +68,7 @@ impl Uploads {
     }
 
     /// Entries for these names that are newer than the existing ones, even if the clock has gone backwards.
-    fn newer_entries(&self, names: impl Iterator<Item = String>, is: Option<&Uploaded>, now_ms: i64) -> Self {
+    fn newer_entries(&self, names: impl Iterator<Item = String>, is: Option<&UploadedImage>, now_ms: i64) -> Self {
         let entry = |name: String| {
             let at_ms = self.0.get(&name).map_or(now_ms, |before| now_ms.max(before.at_ms.saturating_add(1)));
             (name, Upload { at_ms, is: is.cloned() })
@@ -78,10 +78,10 @@ impl Uploads {
 
     /// The entries that add an image. It is also named by its digest, so it stays available when its tag moves.
     #[must_use]
-    pub fn entries_to_add(&self, repository: &str, tag: Option<&str>, is: &Uploaded, now_ms: i64) -> Self {
+    pub fn entries_to_add(&self, repository: &str, tag: Option<&str>, is: &UploadedImage, now_ms: i64) -> Self {
         let pinned = format!("{repository}@{}", is.image.manifest);
         let before = self.0.get(&pinned).and_then(|upload| upload.is.as_ref());
-        let is = Uploaded { tagged: tag.is_some() || before.is_some_and(|before| before.tagged), ..is.clone() };
+        let is = UploadedImage { tagged: tag.is_some() || before.is_some_and(|before| before.tagged), ..is.clone() };
         self.newer_entries(tag.map(|tag| format!("{repository}:{tag}")).into_iter().chain([pinned]), Some(&is), now_ms)
     }
 
@@ -92,7 +92,7 @@ impl Uploads {
         let Some(deleted) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
         let (repository, tag) = Image::split(name);
         let in_repository = self.live().filter(|(other, _)| Image::split(other).0 == repository);
-        let is_deleted = |(other, uploaded): &(&String, &Uploaded)| match (tag, &uploaded.image.manifest) {
+        let is_deleted = |(other, uploaded): &(&String, &UploadedImage)| match (tag, &uploaded.image.manifest) {
             (Some(_), _) => *other == name,
             (None, digest) => {
                 *digest == deleted.image.manifest || (deleted.image.platforms.contains(digest) && !uploaded.tagged)
@@ -106,10 +106,10 @@ impl Uploads {
 mod tests {
     use super::*;
 
-    fn image(manifest: u8, platforms: &[u8]) -> Uploaded {
+    fn image(manifest: u8, platforms: &[u8]) -> UploadedImage {
         let platforms = platforms.iter().map(|n| Digest::new([*n; 32])).collect();
         let image = Image { manifest: Digest::new([manifest; 32]), platforms, layers: vec![] };
-        Uploaded { image, sizes: BTreeMap::new(), tagged: false }
+        UploadedImage { image, sizes: BTreeMap::new(), tagged: false }
     }
 
     fn merged(lists: &[&Uploads]) -> Uploads {

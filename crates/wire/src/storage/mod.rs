@@ -24,7 +24,7 @@ pub const VOLUME: &str = "shared";
 pub const VOLUME_ID: &str = "71756f72-6174-4573-8861-726564000001";
 /// In a brick's directory: the data, and the file with the brick's identity.
 pub const DATA: &str = "brick";
-pub const PLACE: &str = "place";
+pub const PLACE_FILE: &str = "place";
 
 /// The first port after glusterd's, and below the kernel's ephemeral range.
 pub const PORT: u16 = 24009;
@@ -39,15 +39,15 @@ pub const MOUNT_WATCH_UNIT: &str = "quorate-mount-watch.service";
 pub const BRICK_DIR: &str = "/etc/quorate/brick";
 pub const MOUNT_DIR: &str = "/etc/quorate/mount";
 /// In both directories: the client volume file, a [`WatcherConfig`], and the file stem of the certificate.
-pub const CLIENT: &str = "client.vol";
-pub const WATCH: &str = "watch.json";
+pub const CLIENT_VOLFILE: &str = "client.vol";
+pub const WATCH_CONFIG: &str = "watch.json";
 pub const CERTIFICATE: &str = "storage";
 /// In [`BRICK_DIR`]: the volume file of its replica set without a quorum, used to notify the peers of a new brick.
-pub const JOIN: &str = "join.vol";
+pub const JOIN_VOLFILE: &str = "join.vol";
 /// The mount's source name on its host, after `glusterfs:`.
-pub const SOURCE: &str = "quorate/shared";
+pub const MOUNT_SOURCE: &str = "quorate/shared";
 /// In [`MOUNT_DIR`]: the `/etc/hosts` lines with each [`brick_host_name`], and the marker of their block there.
-pub const NAMES: &str = "hosts";
+pub const BRICK_HOSTS_FILE: &str = "hosts";
 pub const NAMES_MARKER: &str = "shared storage";
 
 /// While this file exists, the host does not mount the volume, even after a reboot. It contains [`STOPPED`] once the

@@ -8,7 +8,7 @@ use crate::note::Note;
 /// Contains the [`Export`] that a host mounts.
 pub const CONFIGURATION: &str = "/etc/quorate/mount/export.json";
 /// NFS 3 needs this unit for locks.
-pub const STATD: &str = "rpc-statd.service";
+pub const STATD_UNIT: &str = "rpc-statd.service";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Export {

@@ -10,7 +10,7 @@ pub const CONFIGURATION_DIR: &str = "/etc/quorate/nfs";
 pub const CONFIGURATION: &str = "/etc/quorate/nfs/server.json";
 pub const GANESHA_CONFIGURATION: &str = "/etc/quorate/nfs/ganesha.conf";
 /// In the unit's runtime directory.
-pub const PID: &str = "/run/quorate-nfs/ganesha.pid";
+pub const PID_FILE: &str = "/run/quorate-nfs/ganesha.pid";
 /// Allows the next start to create an empty export. Without it, a missing directory means a missing disk.
 pub const CREATE_FLAG: &str = "/run/quorate/nfs-create";
 
@@ -21,12 +21,12 @@ pub struct Server {
 
 impl Server {
     /// The exported directory.
-    pub fn files(&self) -> PathBuf {
+    pub fn export_dir(&self) -> PathBuf {
         self.directory.join("files")
     }
 
     /// The directory that records which clients may reclaim their locks after a restart.
-    pub fn recovery(&self) -> PathBuf {
+    pub fn recovery_dir(&self) -> PathBuf {
         self.directory.join("recovery")
     }
 }

@@ -15,7 +15,7 @@ fn member(now: u64, view_hosts: &str, host: &str, epoch: u64, beat: u64) -> Memb
         paused: false,
         backlog: false,
         sending: false,
-        granted: None,
+        received_grant: None,
         must_yield: false,
     }
 }
@@ -204,7 +204,7 @@ fn a_grant_extends_the_lease_without_a_heartbeat() {
     let mut a = elected_writer("a", 1, 0);
     let step = |a: &mut Election, now, epoch, until| {
         let granted = Some(Grant { host: "a".into(), epoch, until: ms(until) });
-        a.step(&MemberState { granted, ..member(now, "abc", "a", 1, 1) })
+        a.step(&MemberState { received_grant: granted, ..member(now, "abc", "a", 1, 1) })
     };
     assert_eq!(a.step(&member(1000, "abc", "a", 1, 1)).request_grants, None);
     assert_eq!(a.step(&member(1200, "abc", "a", 1, 1)).request_grants, Some(1));

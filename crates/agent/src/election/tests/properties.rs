@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::simulation::{ALTER_DELAYS, ALTER_DURATION, Event, STEP, Simulation, VIEW_CHANGE_DELAY};
+use super::simulation::{ALTER_DELAYS, ALTER_DURATION, Event, STEP_MS, Simulation, VIEW_CHANGE_DELAY};
 
 fn event() -> impl Strategy<Value = Event> {
     (0..11u8, 0..3usize, 0..4u8).prop_map(|(kind, h, delay_index)| match kind {
@@ -53,13 +53,13 @@ proptest! {
         }
         let stalled_until = simulation.hosts.iter().map(|h| h.stalled_until.max(h.sends_until).max(simulation.paused_until)).max().unwrap();
         let stalled_until = stalled_until.saturating_sub(simulation.now);
-        for _ in 0..((stalled_until + 9000) / STEP) {
+        for _ in 0..((stalled_until + 9000) / STEP_MS) {
             simulation.step();
             check(&simulation)?;
         }
         let settled = simulation.writers();
         prop_assert_eq!(settled.len(), 1, "no writer nine seconds after the last fault: {:?}", simulation.log.last());
-        for _ in 0..(5000 / STEP) {
+        for _ in 0..(5000 / STEP_MS) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), settled.clone(), "a healthy cluster changed its writer");
         }
@@ -72,7 +72,7 @@ proptest! {
         let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
         simulation.inject(Event::AlterTable(slowest, ALTER_DELAYS[delay_index]));
-        for _ in 0..(45_000 / STEP) {
+        for _ in 0..(45_000 / STEP_MS) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
@@ -84,7 +84,7 @@ proptest! {
         let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
         simulation.inject(Event::FlowControl);
-        for _ in 0..(25_000 / STEP) {
+        for _ in 0..(25_000 / STEP_MS) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
@@ -95,12 +95,12 @@ proptest! {
         let mut simulation = Simulation::after_idle_steps(idle_steps);
         let writer = simulation.writers();
         simulation.inject(Event::SendLargeWriteSet(writer[0]));
-        for _ in 0..(ALTER_DURATION / STEP - 1) {
+        for _ in 0..(ALTER_DURATION / STEP_MS - 1) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
         simulation.inject(Event::Freeze(writer[0]));
-        (0..7000 / STEP).for_each(|_| simulation.step());
+        (0..7000 / STEP_MS).for_each(|_| simulation.step());
         prop_assert!(simulation.writers().len() == 1 && simulation.writers() != writer);
     }
 
@@ -111,15 +111,15 @@ proptest! {
         let writer = simulation.writers();
         simulation.inject(Event::StartYielding(writer[0]));
         let mut gap = 0;
-        for _ in 0..(6000 / STEP) {
+        for _ in 0..(6000 / STEP_MS) {
             simulation.step();
-            gap += if simulation.writers().is_empty() { STEP } else { 0 };
+            gap += if simulation.writers().is_empty() { STEP_MS } else { 0 };
         }
         prop_assert!(simulation.writers().len() == 1 && simulation.writers() != writer);
         prop_assert!((1500..=2500).contains(&gap), "no writer for {gap} ms");
         simulation.inject(Event::StopYielding(writer[0]));
         let next = simulation.writers();
-        for _ in 0..(6000 / STEP) {
+        for _ in 0..(6000 / STEP_MS) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), next.clone(), "there must be no failback");
         }
@@ -134,10 +134,10 @@ proptest! {
         prop_assert_eq!(writer.len(), 1);
         simulation.inject(Event::Partition(victim));
         let mut gap = 0;
-        for _ in 0..(6000 / STEP) {
+        for _ in 0..(6000 / STEP_MS) {
             simulation.step();
             if !simulation.writers().iter().any(|h| simulation.hosts[*h].reachable) {
-                gap += STEP;
+                gap += STEP_MS;
             }
         }
         let after = simulation.writers();

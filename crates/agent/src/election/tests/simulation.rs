@@ -34,23 +34,23 @@ pub(super) struct Host {
     view_changes_at: u64,
     primary: bool,
     /// The number of log entries that the member has applied.
-    applied: usize,
+    applied_entries: usize,
     /// When the last passing verdict expires.
     passes_until: u64,
     pub won_epochs: Vec<u64>,
     in_flight: Option<(Action, u64)>,
     /// The outcome of the write in flight, once Galera has certified it.
-    ordered: Option<Outcome>,
+    certified_outcome: Option<Outcome>,
     pub stalled_until: u64,
     pub sends_until: u64,
     /// The log length that its catch-up check waits for.
     catch_up_target: Option<usize>,
     grant: Option<Grant>,
-    granted: Option<Grant>,
+    received_grant: Option<Grant>,
 }
 
-pub(super) const STEP: u64 = 50;
-const ROUND: u64 = 200;
+pub(super) const STEP_MS: u64 = 50;
+const ROUND_INTERVAL_MS: u64 = 200;
 pub(super) const VIEW_CHANGE_DELAY: u64 = 1500;
 /// Other members apply a log entry this much later.
 const REPLICATION_LAG: u64 = 100;
@@ -77,16 +77,16 @@ impl Simulation {
             must_yield: false,
             view_changes_at: 0,
             primary: true,
-            applied: 1,
+            applied_entries: 1,
             passes_until: 0,
             won_epochs: vec![],
             in_flight: None,
-            ordered: None,
+            certified_outcome: None,
             stalled_until: 0,
             sends_until: 0,
             catch_up_target: None,
             grant: None,
-            granted: None,
+            received_grant: None,
         };
         Self {
             hosts: hosts().iter().map(host).collect(),
@@ -122,7 +122,7 @@ impl Simulation {
                 // The server may still commit the write in flight.
                 self.hosts[h].election = Election::new(name, hosts());
                 self.hosts[h].passes_until = 0;
-                (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].catch_up_target) = (None, None, None);
+                (self.hosts[h].grant, self.hosts[h].received_grant, self.hosts[h].catch_up_target) = (None, None, None);
             }
             Event::Stall(h) => self.hosts[h].stalled_until = self.hosts[h].stalled_until.max(now + 6000),
             Event::SendLargeWriteSet(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
@@ -147,7 +147,7 @@ impl Simulation {
     }
 
     pub fn step(&mut self) {
-        self.now += STEP;
+        self.now += STEP_MS;
         for h in 0..3 {
             let settled = self.now >= self.hosts[h].view_changes_at;
             if settled {
@@ -155,10 +155,10 @@ impl Simulation {
             }
             if self.hosts[h].reachable && settled && self.now >= self.hosts[h].stalled_until {
                 let visible = self.log.iter().take_while(|(_, at)| at + REPLICATION_LAG <= self.now).count();
-                self.hosts[h].applied = self.hosts[h].applied.max(visible);
+                self.hosts[h].applied_entries = self.hosts[h].applied_entries.max(visible);
             }
             self.execute_write(h, settled);
-            if self.hosts[h].frozen || !(self.now + h as u64 * STEP).is_multiple_of(ROUND) {
+            if self.hosts[h].frozen || !(self.now + h as u64 * STEP_MS).is_multiple_of(ROUND_INTERVAL_MS) {
                 continue;
             }
             self.complete_catch_up_check(h);
@@ -170,11 +170,11 @@ impl Simulation {
                 now: ms(self.now),
                 fitness: if self.hosts[h].primary { Fitness::Synced } else { Fitness::Unfit },
                 view: GaleraView { hosts: self.view(h), unknown_members: 0 },
-                row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
+                row: Some(self.log[self.hosts[h].applied_entries - 1].0.clone()),
                 paused: self.now < self.paused_until,
-                backlog: self.hosts[h].applied < self.log.len(),
+                backlog: self.hosts[h].applied_entries < self.log.len(),
                 sending: self.now < self.hosts[h].sends_until,
-                granted: self.hosts[h].granted.clone(),
+                received_grant: self.hosts[h].received_grant.clone(),
             };
             let decision = self.hosts[h].election.step(&member);
             self.hosts[h].grant.clone_from(&decision.grant);
@@ -191,7 +191,7 @@ impl Simulation {
             self.hosts[h].passes_until = until.min(self.now + STALE_AFTER);
             if let Some(action) = decision.action {
                 self.hosts[h].in_flight = Some((action, self.now));
-                self.hosts[h].ordered = None;
+                self.hosts[h].certified_outcome = None;
             }
         }
     }
@@ -199,7 +199,7 @@ impl Simulation {
     /// Completes the member's catch-up check, if it has caught up or lost quorum.
     fn complete_catch_up_check(&mut self, h: usize) {
         let host = &mut self.hosts[h];
-        let done = host.applied >= host.catch_up_target.unwrap_or(usize::MAX) && self.now >= host.stalled_until;
+        let done = host.applied_entries >= host.catch_up_target.unwrap_or(usize::MAX) && self.now >= host.stalled_until;
         if done || host.catch_up_target.is_some() && !host.primary {
             host.catch_up_target = None;
             host.election.record_catch_up(done);
@@ -217,28 +217,28 @@ impl Simulation {
         let all: Option<Vec<_>> = others.filter(|o| *o != h).map(grant_from).collect();
         let shortest = all.and_then(|all| all.into_iter().min_by_key(|g| g.until));
         if let Some(grant) = shortest {
-            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
+            self.hosts[h].received_grant = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
         }
     }
 
     fn query_writer(&mut self, h: usize, writer: usize) {
         let is_reachable = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
         if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| is_reachable && it.host == hosts()[writer]) {
-            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
+            self.hosts[h].received_grant = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
         }
     }
 
     /// Galera certifies writes in a total order. Writes wait during a view change.
     fn execute_write(&mut self, h: usize, settled: bool) {
         let Some((action, sent)) = self.hosts[h].in_flight else { return };
-        let outcome = if let Some(outcome) = self.hosts[h].ordered {
+        let outcome = if let Some(outcome) = self.hosts[h].certified_outcome {
             outcome
         } else if !settled || self.now < self.paused_until.max(self.hosts[h].sends_until) {
             if self.now < sent + STALE_AFTER {
                 return;
             }
             Outcome::Unknown
-        } else if !self.hosts[h].primary || self.hosts[h].applied < self.log.len() {
+        } else if !self.hosts[h].primary || self.hosts[h].applied_entries < self.log.len() {
             // No quorum, or another write came first.
             Outcome::Refused
         } else {
@@ -267,12 +267,12 @@ impl Simulation {
         };
         let outcome = if self.now >= self.hosts[h].stalled_until {
             if outcome == Outcome::Done {
-                self.hosts[h].applied = self.log.len();
+                self.hosts[h].applied_entries = self.log.len();
             }
             outcome
         } else {
             // The write is ordered, and is acknowledged when the member resumes.
-            self.hosts[h].ordered = Some(outcome);
+            self.hosts[h].certified_outcome = Some(outcome);
             if self.now < sent + STALE_AFTER {
                 return;
             }

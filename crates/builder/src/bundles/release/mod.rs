@@ -14,7 +14,7 @@ use components::release::{self, Definition};
 use helm::fetch::VerifiedChart;
 use model::{ChartLocation, Cluster, Install, Version};
 use wire::platform::{Chart, FOLDER, Release, Source};
-use wire::registry::{Catalogue, Digest, FILES, Image};
+use wire::registry::{Catalogue, Digest, FILES_PREFIX, Image};
 use wire::upstream::Asset;
 use wire::{Architecture, Note};
 
@@ -115,12 +115,12 @@ fn registry_of(image: &str) -> &str {
 }
 
 fn bundle_path(name: &str) -> String {
-    format!("{FILES}{FOLDER}/{name}")
+    format!("{FILES_PREFIX}{FOLDER}/{name}")
 }
 
 /// This machine's platform in the notation of Helm's downloads.
 fn native_helm_platform() -> String {
-    format!("{}/{}", if cfg!(target_os = "macos") { "darwin" } else { "linux" }, Architecture::NATIVE.debian())
+    format!("{}/{}", if cfg!(target_os = "macos") { "darwin" } else { "linux" }, Architecture::NATIVE.debian_name())
 }
 
 /// Verifies a chart archive against the digests that the release pins, if any, as a host does after downloading it.

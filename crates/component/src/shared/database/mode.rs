@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use model::{BalancerKind, Cluster, DatabaseMode, DatabaseTls, Endpoint, Host};
 use secret::Secret;
-use wire::{ExternalServer, Verification};
+use wire::{ExternalServer, TlsVerification};
 
 pub fn galera(cluster: &Cluster) -> Option<&model::Galera> {
     match cluster.database.as_ref().map(|d| &d.mode) {
@@ -60,7 +60,7 @@ pub fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
 pub fn external(cluster: &Cluster) -> Option<ExternalServer> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, user, tls, .. }) => {
-            let verify = tls.ca_file().map(|_| Verification { ca: String::new(), checks_name: tls.verifies_name() });
+            let verify = tls.ca_file().map(|_| TlsVerification { ca: String::new(), checks_name: tls.verifies_name() });
             let tls = tls.is_required();
             Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, verify, password: None })
         }

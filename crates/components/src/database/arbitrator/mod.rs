@@ -28,8 +28,8 @@ const WATCH_UNIT: &str = "quorate-arbitrator-watch.service";
 /// The distribution's own unit, which its package enables.
 const PACKAGED_UNIT: &str = "garb.service";
 const ACCOUNT: &str = "quorate-arbitrator";
-const CERTIFICATES: &str = "/etc/quorate/arbitrator";
-const CERTIFICATE: &str = "arbitrator";
+const CERTIFICATE_DIR: &str = "/etc/quorate/arbitrator";
+const CERTIFICATE_NAME: &str = "arbitrator";
 /// The directory under `/var/lib` that holds the saved view.
 const STATE_DIRECTORY: &str = "quorate-arbitrator";
 
@@ -60,7 +60,7 @@ impl Component for Arbitrator {
             include_str!("garbd.cnf.j2"),
             context! {
                 cluster => at.cluster.name.as_str(), members => members.join(","), listen, times => group::TIMING_OPTIONS,
-                encryption => group::encryption_options(CERTIFICATES, CERTIFICATE), state => STATE_DIRECTORY,
+                encryption => group::encryption_options(CERTIFICATE_DIR, CERTIFICATE_NAME), state => STATE_DIRECTORY,
             },
         );
         let unit = |template: &str| {
@@ -73,15 +73,15 @@ impl Component for Arbitrator {
         vec![
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
-            directory(CERTIFICATES, "root", ACCOUNT, 0o755),
+            directory(CERTIFICATE_DIR, "root", ACCOUNT, 0o755),
             Resource::Certificate(credentials::certificate(
                 at,
-                (CERTIFICATES, CERTIFICATE),
+                (CERTIFICATE_DIR, CERTIFICATE_NAME),
                 ACCOUNT,
                 format!("{}.{}", at.host.name, at.cluster.name),
                 restart(UNIT),
             )),
-            plain_file(&format!("{CERTIFICATES}/garbd.cnf"), configuration, restart(UNIT)),
+            plain_file(&format!("{CERTIFICATE_DIR}/garbd.cnf"), configuration, restart(UNIT)),
             plain_file(&path(UNIT), unit(include_str!("quorate-arbitrator.service.j2")), restart(UNIT)),
             plain_file(&path(&service_unit), unit(include_str!("quorate-arbitrator-alone.service.j2")), vec![]),
             plain_file(&path(&path_unit), unit(include_str!("quorate-arbitrator-alone.path.j2")), restart(&path_unit)),

@@ -17,7 +17,7 @@ pub(crate) const TIMING_OPTIONS: &str = "evs.keepalive_period=PT0.3S;evs.inactiv
     evs.inactive_timeout=PT10S;evs.install_timeout=PT7S;evs.join_retrans_period=PT0.2S;gmcast.peer_timeout=PT1S;\
     gmcast.time_wait=PT1S;pc.announce_timeout=PT1S";
 /// Identifies an option file written by an earlier release with the 1 s suspect timeout.
-pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
+pub(super) const LEGACY_TIMEOUT_OPTION: &str = "evs.suspect_timeout=PT1S;";
 
 const OPTION_FILE_NAME: &str = "90-quorate-galera.cnf";
 /// The environment file with options for the unit's next start. `BOOTSTRAP_OPTION` in it requests a bootstrap.

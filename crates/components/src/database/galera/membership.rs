@@ -9,7 +9,7 @@ use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
-use super::group::{BOOTSTRAP_ENV_FILE, BOOTSTRAP_OPTION, FORMER_TIMEOUT, settings_path};
+use super::group::{BOOTSTRAP_ENV_FILE, BOOTSTRAP_OPTION, LEGACY_TIMEOUT_OPTION, settings_path};
 use crate::component::{COPY_TIMEOUT_S, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
@@ -46,7 +46,7 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let absent = view.unreachable_hosts(&members);
     let reached = reachable_members(view);
     let mut settings = members.iter().filter_map(|host| view.fact(&host.name, &super::settings_file())?.as_ref());
-    let has_former_timeouts = settings.any(|text| text.contains(FORMER_TIMEOUT));
+    let has_former_timeouts = settings.any(|text| text.contains(LEGACY_TIMEOUT_OPTION));
     let mut remarks = Vec::from_iter(has_former_timeouts.then(|| Note::new("plan-galera-timeouts")));
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)

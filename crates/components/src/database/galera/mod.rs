@@ -12,9 +12,9 @@ use std::net::IpAddr;
 use group::{BOOTSTRAP_ENV_FILE, BOOTSTRAP_OPTION, settings_path};
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
-use monitoring::MEMBER;
+use monitoring::MEMBER_PROBE;
 use wire::query::{self, Query};
-use wire::reach::ElectionGroup;
+use wire::reachability::ElectionGroup;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{
@@ -221,7 +221,7 @@ impl FailureModel for Galera {
 impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
-        let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::voters(cluster).len() });
+        let member = probe(ID, MEMBER_PROBE, ProbeKind::Galera { members: group::voters(cluster).len() });
         let capacity_probes = [capacity::disk_probe(ID, DATA_DIR), capacity::connections_probe(ID)];
         std::iter::once(member).chain(capacity_probes).chain(server::content_probes(ID, cluster)).collect()
     }

@@ -17,7 +17,7 @@ use crate::shared::{capacity, ids};
 /// probed simultaneously.
 const MAX_HEARTBEAT_LAG: u64 = 5;
 /// The name of the probe that reports a member's state and view.
-pub(super) const MEMBER: &str = "member";
+pub(super) const MEMBER_PROBE: &str = "member";
 
 /// Reports members that are in another group or miss writes, and members that are not in the cluster file.
 pub fn cross_member_faults(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
@@ -43,7 +43,7 @@ fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note
 }
 
 fn is_member_probe(report: &ProbeReport) -> bool {
-    report.component == ids::GALERA && report.name == MEMBER
+    report.component == ids::GALERA && report.name == MEMBER_PROBE
 }
 
 type Reports<'a> = [(&'a HostName, &'a ProbeReport)];

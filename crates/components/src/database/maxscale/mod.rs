@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use minijinja::context;
 use model::{Cluster, Endpoint, EndpointKind, Host};
 use wire::database::maxscale::{MaxscaleMember, MaxscaleSettings};
-use wire::resource::SECRET;
+use wire::resource::SECRET_PLACEHOLDER;
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::accounts::MAXSCALE as ACCOUNT;
@@ -25,7 +25,7 @@ const UNIT: &str = "maxscale.service";
 /// The system group, created by the package.
 const GROUP: &str = "maxscale";
 const DROP_IN_DIR: &str = "/etc/systemd/system/maxscale.service.d";
-const ADMIN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989);
+const ADMIN_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989);
 /// The password of MaxScale's administrator, which is also that of its database account.
 const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
 const SESSION_FILE: &str = "/etc/maxscale-session.sql";
@@ -54,7 +54,8 @@ fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
 
 /// The agent's MaxScale settings, if the host runs MaxScale.
 pub(crate) fn settings(cluster: &Cluster, host: &Host) -> Option<MaxscaleSettings> {
-    let settings = || MaxscaleSettings { admin: ADMIN, password_file: PASSWORD_FILE.into(), members: members(cluster) };
+    let settings =
+        || MaxscaleSettings { admin: ADMIN_ADDRESS, password_file: PASSWORD_FILE.into(), members: members(cluster) };
     Maxscale.hosts(cluster).iter().any(|h| h.name == host.name).then(settings)
 }
 
@@ -107,8 +108,8 @@ impl Component for Maxscale {
         let content = render(
             include_str!("maxscale.cnf.j2"),
             context! {
-                servers, binds, port => server::PORT, account => ACCOUNT, secret => SECRET, service => model::DATABASE,
-                admin_host => ADMIN.ip().to_string(), admin_port => ADMIN.port(), session_file => SESSION_FILE,
+                servers, binds, port => server::PORT, account => ACCOUNT, secret => SECRET_PLACEHOLDER, service => model::DATABASE,
+                admin_host => ADMIN_ADDRESS.ip().to_string(), admin_port => ADMIN_ADDRESS.port(), session_file => SESSION_FILE,
             },
         );
         let restart = || trigger(UNIT, UnitEffect::Restart);

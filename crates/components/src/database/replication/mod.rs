@@ -13,9 +13,9 @@ use std::path::Path;
 use failover::Settings;
 use minijinja::context;
 use model::{Cluster, Durability, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
-use wire::database::replication::{RECORD_KEY, REPORT_KEYS, ROLE_FILE, Status};
-use wire::reach::ElectionGroup;
-use wire::relocation::HostMove;
+use wire::database::replication::{HOST_REPORTS_PREFIX, RECORD_KEY, ROLE_FILE, Status};
+use wire::host_move::HostMove;
+use wire::reachability::ElectionGroup;
 use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{self, DATA_DIR, PORT, SOCKET_UNIT, UNIT};
@@ -27,7 +27,7 @@ use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
 use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
 use crate::shared::{agent_config, capacity, directory, links, plain_file, probe, render};
-use monitoring::MEMBER;
+use monitoring::MEMBER_PROBE;
 
 pub struct Replication;
 declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -182,7 +182,7 @@ impl Membership for Replication {
     /// Renames hosts in etcd. A host's report there holds the history of its data, without which it would copy all data
     /// again. Only the host that the replication record lists as the primary may resume as the primary.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
-        let prefixes = Vec::from_iter(mode::is_replicated(view.cluster).then(|| REPORT_KEYS.to_owned()));
+        let prefixes = Vec::from_iter(mode::is_replicated(view.cluster).then(|| HOST_REPORTS_PREFIX.to_owned()));
         let primary = (RECORD_KEY.to_owned(), "/primary/host".to_owned());
         Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[primary]), ..Relocation::default() })
     }
@@ -249,7 +249,7 @@ impl Monitoring for Replication {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![Probe { component: ID.to_owned(), name: MEMBER.to_owned(), kind: ProbeKind::Replication }]
+        vec![Probe { component: ID.to_owned(), name: MEMBER_PROBE.to_owned(), kind: ProbeKind::Replication }]
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -7,13 +7,13 @@ use crate::component::{AlertRule, Reports};
 use crate::shared::{capacity, ids};
 
 /// The name of the probe that reports a member's state.
-pub(super) const MEMBER: &str = "member";
+pub(super) const MEMBER_PROBE: &str = "member";
 
 /// Reports hosts that claim the primary role at the same time. A former primary must block its client port before it
 /// learns of its successor, so this is a fault.
 pub(super) fn cross_member_faults(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
-        let report = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
+        let report = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER_PROBE)?;
         (report.text(reading::ROLE) == Some("primary")).then(|| host.clone())
     };
     let primaries: Vec<HostName> = members.iter().filter_map(|h| primary(&h.name)).collect();

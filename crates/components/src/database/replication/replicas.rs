@@ -186,7 +186,7 @@ impl<'a> Replicas<'a> {
         if self.lost_links.contains(&to) && !self.lost_links.contains(primary) {
             return Err(Note::new(code::DB_SUCCESSOR_LINK_DOWN).with("host", &to));
         }
-        let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
+        let refusal = Note::new(code::DB_NOT_REPLICATING).with("host", &to).with("primary", primary);
         let faulty = self.statuses.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
         if let Some(why) = faulty.and_then(|status| status.trouble.as_ref()) {
             return Err(refusal.with("cause", "fault").with_note("why", why));
@@ -216,7 +216,7 @@ impl<'a> Replicas<'a> {
     pub fn is_transient_refusal(&self, refusal: &Note) -> bool {
         let is_subject = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
         let is_healthy = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
-        [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
+        [code::DB_NOT_REPLICATING, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
             && self.statuses.iter().any(|(host, status)| is_subject(host) && is_healthy(status))
     }
 
@@ -224,7 +224,7 @@ impl<'a> Replicas<'a> {
     pub fn awaits_agent(&self, refusal: &Note, late: &[&HostName]) -> bool {
         let needed = match self.primary() {
             None => self.unreachable_primary(),
-            Some(_) if refusal.code == code::DB_DOES_NOT_FOLLOW => refusal.args.get("host").map(String::as_str),
+            Some(_) if refusal.code == code::DB_NOT_REPLICATING => refusal.args.get("host").map(String::as_str),
             Some(_) => None,
         };
         late.iter().any(|host| Some(host.as_str()) == needed)

@@ -47,9 +47,9 @@ fn replicas(statuses: &BTreeMap<HostName, Status>) -> Replicas<'_> {
     }
 }
 
-const A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
-const B: (&str, MemberState, &str, &str) = ("b", MemberState::Following, "a", "0-1-9");
-const C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
+const PRIMARY_A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
+const REPLICA_B: (&str, MemberState, &str, &str) = ("b", MemberState::Following, "a", "0-1-9");
+const REPLICA_C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
 
 #[test]
 fn the_effect_of_losing_a_host_depends_on_its_role() {
@@ -57,25 +57,25 @@ fn the_effect_of_losing_a_host_depends_on_its_role() {
         let statuses = statuses(hosts, sync);
         replicas(&statuses).loss_effect(&host.into()).to_string()
     };
-    assert_eq!(loss_effect(&[A, B, C], &["b"], "a"), "db-fate-takes-over heir=b");
-    assert_eq!(loss_effect(&[A, B, C], &["b"], "b"), "db-fate-replaced other=c");
-    assert_eq!(loss_effect(&[A, B, C], &["b"], "c"), "db-fate-nothing");
-    assert_eq!(loss_effect(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
-    let blocked = statuses(&[A, B], &["b"]);
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"], "a"), "db-fate-takes-over heir=b");
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"], "b"), "db-fate-replaced other=c");
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"], "c"), "db-fate-nothing");
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_B], &["b"], "b"), "db-fate-alone primary=a");
+    let blocked = statuses(&[PRIMARY_A, REPLICA_B], &["b"]);
     assert_eq!(
         Replicas { blocks_writes: true, ..replicas(&blocked) }.loss_effect(&"b".into()).to_string(),
         "db-fate-waits"
     );
-    assert_eq!(loss_effect(&[A, C], &[], "a"), "db-fate-down host=a");
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_C], &[], "a"), "db-fate-down host=a");
     // Listed as synchronous, but unreachable.
-    assert_eq!(loss_effect(&[A, C], &["b"], "a"), "db-fate-down host=a");
+    assert_eq!(loss_effect(&[PRIMARY_A, REPLICA_C], &["b"], "a"), "db-fate-down host=a");
     assert_eq!(loss_effect(&[], &[], "a"), "db-fate-unknown");
 }
 
 #[test]
 fn the_failover_prediction_uses_the_replicas_lag_and_state() {
     let loss_effect = |change: &dyn Fn(&mut BTreeMap<HostName, Status>)| {
-        let mut statuses = statuses(&[A, B, C], &["b"]);
+        let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
         change(&mut statuses);
         replicas(&statuses).loss_effect(&"a".into()).to_string()
     };
@@ -104,7 +104,7 @@ fn the_failover_prediction_uses_the_replicas_lag_and_state() {
 
 #[test]
 fn unsafe_switchovers_promotions_and_reinits_are_refused() {
-    let all = statuses(&[A, B, C], &["b"]);
+    let all = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     let all = replicas(&all);
     let code = |note: Note| note.code;
     assert_eq!(all.check_switchover(None), Ok(("a".into(), "b".into())));
@@ -115,11 +115,11 @@ fn unsafe_switchovers_promotions_and_reinits_are_refused() {
     assert_eq!(all.check_reinit("a").map_err(code), Err("db-reinit-primary".into()));
     assert_eq!(all.check_reinit("b"), Ok("b".into()));
 
-    let alone = statuses(&[A], &[]);
+    let alone = statuses(&[PRIMARY_A], &[]);
     assert_eq!(replicas(&alone).check_switchover(None).map_err(code), Err("db-no-synchronous".into()));
     assert_eq!(replicas(&alone).check_switchover(Some("b")).map_err(code), Err("db-does-not-follow".into()));
 
-    let lost = statuses(&[B, C], &[]);
+    let lost = statuses(&[REPLICA_B, REPLICA_C], &[]);
     let lost = replicas(&lost);
     assert_eq!(lost.forced_promotion_target(None), Ok("b".into()));
     assert_eq!(lost.forced_promotion_target(Some("c")), Ok("c".into()));
@@ -127,13 +127,13 @@ fn unsafe_switchovers_promotions_and_reinits_are_refused() {
     assert_eq!(lost.check_reinit("c").map_err(code), Err("db-primary-unreachable".into()));
 
     // The last primary rejects clients until a replica has every write, so it needs this copy.
-    let mut waits = statuses(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
+    let mut waits = statuses(&[("a", MemberState::Promoting, "", "0-1-9"), REPLICA_C], &[]);
     assert_eq!(replicas(&waits).check_reinit("c").map_err(code), Err("db-no-primary".into()));
     waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
     assert_eq!(replicas(&waits).check_reinit("c"), Ok("c".into()));
     assert_eq!(replicas(&waits).check_reinit("a").map_err(code), Err("db-reinit-primary".into()));
 
-    let mut without_etcd = statuses(&[B, C], &[]);
+    let mut without_etcd = statuses(&[REPLICA_B, REPLICA_C], &[]);
     without_etcd.values_mut().for_each(|s| s.coordinated = false);
     assert_eq!(
         replicas(&without_etcd).forced_promotion_target(None).map_err(code),
@@ -148,14 +148,14 @@ fn unsafe_switchovers_promotions_and_reinits_are_refused() {
 
 #[test]
 fn forced_promotion_prefers_a_stopped_sync_replica_to_an_async_one() {
-    let mut restarted = statuses(&[B, C], &["b"]);
+    let mut restarted = statuses(&[REPLICA_B, REPLICA_C], &["b"]);
     restarted.get_mut(&"b".into()).unwrap().server = Server::default();
     assert_eq!(replicas(&restarted).forced_promotion_target(None), Ok("b".into()));
 }
 
 #[test]
 fn forced_promotion_ignores_writes_that_a_replica_cannot_apply() {
-    let mut statuses = statuses(&[B, C], &["b"]);
+    let mut statuses = statuses(&[REPLICA_B, REPLICA_C], &["b"]);
     for (host, position, sql) in [("b", "0-1-20", false), ("c", "0-1-80", true)] {
         let server = &mut statuses.get_mut(&host.into()).unwrap().server;
         (server.position, server.received, server.sql) = (position.into(), "0-1-81".into(), sql);
@@ -166,7 +166,7 @@ fn forced_promotion_ignores_writes_that_a_replica_cannot_apply() {
 
 #[test]
 fn a_reconnecting_replica_is_not_reported_as_connected() {
-    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.lag_ms = None;
     assert_eq!(["a", "b", "c"].map(|host| replicas(&statuses).is_connected(&host.into())), [false, true, false]);
 }
@@ -201,7 +201,7 @@ fn the_failover_prediction_accounts_for_etcd_quorum() {
 
 #[test]
 fn a_switchover_timeout_reports_the_lag() {
-    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     assert_eq!(replicas(&statuses).timeout_error(&"b".into(), 70).code, "db-order-not-done");
     statuses.get_mut(&"b".into()).unwrap().server.lag_ms = Some(80_500);
     assert_eq!(
@@ -212,7 +212,7 @@ fn a_switchover_timeout_reports_the_lag() {
 
 #[test]
 fn a_switchover_to_a_replica_with_a_full_disk_is_refused() {
-    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.out_of_space = true;
     assert_eq!(replicas(&statuses).check_switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
     assert!(replicas(&statuses).check_switchover(Some("b")).is_ok());
@@ -220,14 +220,14 @@ fn a_switchover_to_a_replica_with_a_full_disk_is_refused() {
 
 #[test]
 fn the_primarys_copy_of_the_replication_record_takes_precedence() {
-    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
     assert_eq!(replicas(&statuses).record().unwrap().sync, ["b"]);
 }
 
 #[test]
 fn a_switchover_refusal_is_transient_while_the_replica_reconnects() {
-    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     let is_transient = |statuses: &_, to| {
         replicas(statuses).is_transient_refusal(&replicas(statuses).check_switchover(Some(to)).unwrap_err())
     };
@@ -240,11 +240,11 @@ fn a_switchover_refusal_is_transient_while_the_replica_reconnects() {
 #[test]
 fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
     for (case, answered, to, late, expected) in [
-        ("the successor is late", vec![A, B], "c", "c", true),
-        ("the primary is late", vec![B, C], "b", "a", true),
-        ("the successor is down", vec![A], "c", "b", false),
-        ("the primary is down", vec![B], "b", "c", false),
-        ("the successor is unknown", vec![A, B], "x", "c", false),
+        ("the successor is late", vec![PRIMARY_A, REPLICA_B], "c", "c", true),
+        ("the primary is late", vec![REPLICA_B, REPLICA_C], "b", "a", true),
+        ("the successor is down", vec![PRIMARY_A], "c", "b", false),
+        ("the primary is down", vec![REPLICA_B], "b", "c", false),
+        ("the successor is unknown", vec![PRIMARY_A, REPLICA_B], "x", "c", false),
     ] {
         let statuses = statuses(&answered, &["b"]);
         let refusal = replicas(&statuses).check_switchover(Some(to)).unwrap_err();
@@ -254,7 +254,7 @@ fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
 
 #[test]
 fn the_sync_replica_replaces_a_removed_primary_unless_also_removed() {
-    let statuses = statuses(&[A, B, C], &["c"]);
+    let statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["c"]);
     let successor = |leaving: &[&str]| {
         let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
         replicas(&statuses).successor(&leaving[0], &leaving).map_err(|note| note.code)
@@ -268,7 +268,7 @@ fn the_sync_replica_replaces_a_removed_primary_unless_also_removed() {
 
 #[test]
 fn planned_switchovers_avoid_hosts_in_maintenance() {
-    let statuses = statuses(&[A, B, C], &["b"]);
+    let statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     for (quiet, command) in [(true, "maintenance exit"), (false, "node undrain")] {
         let maintained = [MaintenanceEntry { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
         let replicas = replicas(&statuses).with_maintenance(&maintained);
@@ -289,7 +289,7 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
     use wire::database::replication::{ERRANT, FILTERED, ROWS_DIFFER};
     for (code, applies) in [(ROWS_DIFFER, false), (ERRANT, true), (FILTERED, false), ("replication-apply-fails", false)]
     {
-        let mut statuses = statuses(&[A, B, C], &["b"]);
+        let mut statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
         let replica = statuses.get_mut(&"c".into()).unwrap();
         (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
         let refusal = replicas(&statuses).check_switchover(Some("c")).unwrap_err();
@@ -304,19 +304,19 @@ fn an_unreachable_primary_with_connected_replicas_is_not_reported_down() {
         (true, "db-fate-takes-over heir=b", "db-primary-unreachable host=a"),
         (false, "db-fate-taking-over heir=b host=a", "db-no-primary"),
     ] {
-        let mut statuses = statuses(&[B, C], &["b"]);
+        let mut statuses = statuses(&[REPLICA_B, REPLICA_C], &["b"]);
         statuses.get_mut(&"b".into()).unwrap().server.io = connected;
         assert_eq!(replicas(&statuses).loss_effect(&"a".into()).to_string(), loss_effect);
         assert_eq!(replicas(&statuses).check_switchover(None).unwrap_err().to_string(), refusal);
     }
-    let mut reconnecting = statuses(&[B, C], &["b"]);
+    let mut reconnecting = statuses(&[REPLICA_B, REPLICA_C], &["b"]);
     reconnecting.values_mut().for_each(|status| status.server.lag_ms = None);
     assert_eq!(replicas(&reconnecting).missing_primary_error().code, "db-no-primary");
 }
 
 #[test]
 fn planned_switchovers_avoid_hosts_without_their_service_link() {
-    let statuses = statuses(&[A, B, C], &["b"]);
+    let statuses = statuses(&[PRIMARY_A, REPLICA_B, REPLICA_C], &["b"]);
     let cases: [(&[&str], _, _); 5] = [
         (&["b"], None, Ok("c")),
         (&["b"], Some("b"), Err(code::DB_SUCCESSOR_LINK_DOWN)),

@@ -1,12 +1,12 @@
 //! The Kubernetes CAs in the cluster's secrets, and the certificates that they issue.
 
-pub mod replace;
+pub mod rotation;
 
 use std::collections::BTreeMap;
 
 use model::Cluster;
 use pki::kubernetes::{
-    Subject, find_ca_by_key, issue, issue_etcd_member, issue_serving, new_authority, new_signing_key, public_key,
+    Subject, find_ca_by_key, issue, issue_etcd_member, issue_serving, new_ca, new_signing_key, public_key,
 };
 use pki::{Error, Intermediate};
 use secret::Secret;
@@ -23,9 +23,9 @@ use crate::component::HostWork;
 
 /// The CAs and keys that accompany a snapshot: the files of [`SNAPSHOT_PKI_FILES`], by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Authorities(BTreeMap<String, Secret>);
+pub struct SnapshotPki(BTreeMap<String, Secret>);
 
-impl Authorities {
+impl SnapshotPki {
     pub fn from_secrets(secrets: &ClusterSecrets) -> Option<Self> {
         Self::gather(|name| secrets.passwords.get(&secret_name(name)).cloned())
     }
@@ -86,7 +86,7 @@ pub fn former_fingerprints(secrets: &ClusterSecrets) -> Vec<String> {
 
 /// Generates missing CAs. A snapshot's CAs, if `supplied`, replace the cluster's. Like the etcd data, they are kept
 /// when Kubernetes is removed from the cluster file.
-pub fn complete(
+pub fn ensure_cas(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
     supplied: &BTreeMap<String, Secret>,
@@ -94,7 +94,7 @@ pub fn complete(
 ) -> Result<(), Error> {
     generate_missing(cluster, secrets, now)?;
     if cluster.kubernetes.is_some() {
-        super::encryption::complete(secrets, supplied);
+        super::encryption::ensure_keys(secrets, supplied);
     }
     let supplied = SNAPSHOT_PKI_FILES.iter().filter_map(|name| supplied.get_key_value(&secret_name(name)));
     secrets.passwords.extend(supplied.map(|(name, text)| (name.clone(), text.clone())));
@@ -120,13 +120,13 @@ fn store_ca(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
     secrets.passwords.insert(secret_name(&format!("{stem}.key")), authority.key);
 }
 
-fn new_ca(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    new_authority(&format!("kubernetes {stem} {cluster}"), now)
+fn generate_ca(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
+    new_ca(&format!("kubernetes {stem} {cluster}"), now)
 }
 
 fn generate_all(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
     for stem in [CA, FRONT_PROXY_CA, ETCD_CA] {
-        store_ca(secrets, stem, new_ca(cluster, stem, now)?);
+        store_ca(secrets, stem, generate_ca(cluster, stem, now)?);
     }
     let (key, public) = new_signing_key()?;
     secrets

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::Pod;
 
 /// The first release that can limit anonymous access to a list of paths without a feature gate.
-const STRUCTURED_SINCE: u32 = 32;
+const STRUCTURED_CONFIG_MIN_MINOR: u32 = 32;
 /// The paths with anonymous access, because the kubelet's probes, the balancers and the agents have no credentials.
 const HEALTH_PATHS: [&str; 3] = ["/healthz", "/livez", "/readyz"];
 /// The algorithms that the structured configuration accepts. The flags default to RS256 alone.
@@ -14,7 +14,7 @@ const ALGORITHMS: &str = "RS256,RS384,RS512,ES256,ES384,ES512,PS256,PS384,PS512"
 
 pub(super) fn configure(pod: &mut Pod, kubernetes: &Kubernetes) {
     let (args, oidc) = (&kubernetes.control_plane.api_server.args, kubernetes.control_plane.oidc.as_ref());
-    if kubernetes.minor < STRUCTURED_SINCE {
+    if kubernetes.minor < STRUCTURED_CONFIG_MIN_MINOR {
         return oidc.into_iter().for_each(|oidc| oidc_flags(pod, oidc));
     }
     if args.contains_key("authentication-config") {

@@ -112,7 +112,7 @@ fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool, timing: Failover
     if kubernetes.minor >= 27 {
         pod.flag("shutdown-watch-termination-grace-period", "2s");
     }
-    pod.flag(encryption::FLAG, ENCRYPTION_CONFIG);
+    pod.flag(encryption::API_SERVER_FLAG, ENCRYPTION_CONFIG);
     pod.mount(GENERATED_FILES, true);
     audit::configure(&mut pod, kubernetes);
     authentication::configure(&mut pod, kubernetes);

@@ -6,8 +6,8 @@ use wire::history::Topic;
 
 use super::*;
 
-const DOWN: World = World { serving: None, ..HEALTHY };
-const OFF: World = World { sides: [None; 3], serving: None };
+const DATABASE_DOWN: World = World { serving: None, ..HEALTHY };
+const ALL_AGENTS_DOWN: World = World { sides: [None; 3], serving: None };
 
 /// A recorded event: its time in seconds, its host and the event.
 type Row = (i64, &'static str, Event);
@@ -37,11 +37,21 @@ fn downtime_is_measured_between_heartbeats() {
     let cases = [
         ("unnoticed", vec![], stall(Stalled, 0, 23), Some((3, "stalled"))),
         ("stale views", vec![], stall(Stalled, 0, 28), Some((8, "stalled"))),
-        ("noticed late", vec![(3, HEALTHY), (14, DOWN)], stall(Stalled, 0, 37), Some((17, "stalled"))),
-        ("stopped agents", vec![(14, OFF)], stall(AgentDown, 3, 31), Some((8, "agent-down"))),
-        ("power loss", vec![(600, OFF), (6, DOWN)], stall(HostDown, 0, 626), Some((606, "host-down"))),
-        ("a late virtual IP", vec![(12, OFF), (4, DOWN)], stall(HostDown, 0, 30), Some((16, "host-down"))),
-        ("restarted agents", vec![(6, OFF)], stall(AgentDown, 4, 23), None),
+        ("noticed late", vec![(3, HEALTHY), (14, DATABASE_DOWN)], stall(Stalled, 0, 37), Some((17, "stalled"))),
+        ("stopped agents", vec![(14, ALL_AGENTS_DOWN)], stall(AgentDown, 3, 31), Some((8, "agent-down"))),
+        (
+            "power loss",
+            vec![(600, ALL_AGENTS_DOWN), (6, DATABASE_DOWN)],
+            stall(HostDown, 0, 626),
+            Some((606, "host-down")),
+        ),
+        (
+            "a late virtual IP",
+            vec![(12, ALL_AGENTS_DOWN), (4, DATABASE_DOWN)],
+            stall(HostDown, 0, 30),
+            Some((16, "host-down")),
+        ),
+        ("restarted agents", vec![(6, ALL_AGENTS_DOWN)], stall(AgentDown, 4, 23), None),
         ("a switchover", vec![], vec![stopped(20, Stalled, 0), started(21, "b")], None),
         ("a successor of an earlier release", vec![], vec![stopped(27, Stalled, 0)], None),
         ("a successor that is upgraded", vec![], vec![stopped(15, Stalled, 0), started(25, "b")], None),
@@ -63,7 +73,7 @@ fn a_killed_server_stops_writes_before_its_stopped_agents_lease_expires() {
         let note = Note::new("history-server-killed");
         let kill = Event::Notice { topic: Topic::Repair, component: Some("replication".into()), note };
         let rows = vec![stopped(20, AgentDown, 4), (second, host, kill), started(28, "b")];
-        let (cluster, _) = simulate(&[(8, OFF), (10, HEALTHY)], rows);
+        let (cluster, _) = simulate(&[(8, ALL_AGENTS_DOWN), (10, HEALTHY)], rows);
         assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], seconds, "{host} at {second}");
     }
 }
@@ -81,21 +91,21 @@ fn an_mtu_black_hole_between_vip_and_writer_is_downtime_from_its_start() {
             (20, "a", Event::MemberFailed { component: crate::NETWORK.into(), reason }),
             started(25, "b"),
         ];
-        let (cluster, _) = simulate(&[(5, DOWN), (10, HEALTHY)], rows);
+        let (cluster, _) = simulate(&[(5, DATABASE_DOWN), (10, HEALTHY)], rows);
         assert_eq!(cluster.database_seconds(&[0, 1, 2], 0)[1], seconds, "{holder} {fault:?}");
     }
 }
 
 #[test]
 fn an_ongoing_write_stall_is_shown() {
-    let (cluster, _) = simulate(&[(3, HEALTHY), (5, DOWN)], vec![stopped(20, Stalled, 0)]);
+    let (cluster, _) = simulate(&[(3, HEALTHY), (5, DATABASE_DOWN)], vec![stopped(20, Stalled, 0)]);
     assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-started database", "20 writer-stalled a"]);
 }
 
 #[test]
 fn a_long_power_failure_is_one_incident_with_one_recording_gap() {
     let rows = vec![stopped(19, HostDown, 0), (615, "a", Event::Booted), started(618, "a")];
-    let (cluster, Timeline { incidents, .. }) = simulate(&[(600, OFF), (10, HEALTHY)], rows);
+    let (cluster, Timeline { incidents, .. }) = simulate(&[(600, ALL_AGENTS_DOWN), (10, HEALTHY)], rows);
     let expected = [
         "19 outage-started database",
         "19 writer-host-down a",
@@ -112,7 +122,7 @@ fn awaiting_replica(second: i64) -> (i64, &'static str, Event) {
 
 #[test]
 fn a_short_wait_for_a_replica_is_reported_as_the_outage_cause() {
-    let (_, Timeline { incidents, .. }) = simulate(&[(2, DOWN), (10, HEALTHY)], vec![awaiting_replica(20)]);
+    let (_, Timeline { incidents, .. }) = simulate(&[(2, DATABASE_DOWN), (10, HEALTHY)], vec![awaiting_replica(20)]);
     assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [Kind::WritesBlocked]);
 }
 
@@ -120,7 +130,7 @@ fn a_short_wait_for_a_replica_is_reported_as_the_outage_cause() {
 fn a_blocking_statement_explains_the_short_stall_before_it() {
     let mut rows = vec![stopped(20, Stalled, 0), started(23, "a"), stopped(25, Stalled, 0), started(35, "a")];
     rows.push((28, "a", Event::WritesBlocked(Note::new("database-locked-by"))));
-    let (_, Timeline { incidents, .. }) = simulate(&[(5, HEALTHY), (10, DOWN), (10, HEALTHY)], rows);
+    let (_, Timeline { incidents, .. }) = simulate(&[(5, HEALTHY), (10, DATABASE_DOWN), (10, HEALTHY)], rows);
     assert_eq!(
         Vec::from_iter(incidents.iter().map(|it| (it.outages.len(), it.cause.kind))),
         [(2, Kind::WritesBlocked)]
@@ -150,7 +160,7 @@ fn an_outage_and_its_failover_have_the_most_specific_cause() {
     for (name, mut rows, expected) in cases {
         rows.extend([stopped(20, Stalled, 0), started(30, "b")]);
         rows.extend([(0, "a", Event::RoleHeld("writer".into())), (30, "b", Event::RoleAcquired("writer".into()))]);
-        let (_, Timeline { events, incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], rows);
+        let (_, Timeline { events, incidents, .. }) = simulate(&[(10, DATABASE_DOWN), (10, HEALTHY)], rows);
         assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [expected], "{name}");
         let failover = events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
         assert_eq!(failover.note.inner("cause").unwrap().code, incidents[0].cause.note.code, "{name}");
@@ -159,7 +169,7 @@ fn an_outage_and_its_failover_have_the_most_specific_cause() {
 
 #[test]
 fn an_unexplained_outage_has_an_unknown_cause() {
-    let (_, Timeline { incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], vec![]);
+    let (_, Timeline { incidents, .. }) = simulate(&[(10, DATABASE_DOWN), (10, HEALTHY)], vec![]);
     assert_eq!(incidents[0].cause.note.code, "history-cause-unknown");
 }
 
@@ -197,7 +207,7 @@ fn failover_cause_is_the_killed_server_not_the_earlier_lock() {
         (30, "b", Event::RoleAcquired(crate::WRITER.into())),
         started(30, "b"),
     ];
-    let (_, timeline) = simulate(&[(10, DOWN), (10, HEALTHY)], rows);
+    let (_, timeline) = simulate(&[(10, DATABASE_DOWN), (10, HEALTHY)], rows);
     let failover = timeline.events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
     assert_eq!(failover.note.inner("cause").unwrap().code, "history-server-killed");
 }

@@ -55,7 +55,7 @@ impl Store {
         let (Some(access), Some(secret)) = (&credentials.access_key, &credentials.secret_key) else {
             return Err(Error::Noted(Note::new("backup-no-credentials")));
         };
-        let invalid = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is not a valid S3 endpoint: {e}"));
+        let invalid = |e: &dyn fmt::Display| Error::Other(format!("{endpoint} is not a valid S3 endpoint: {e}"));
         let with_style = |style| {
             let url = endpoint.parse().map_err(|e| invalid(&e))?;
             Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| invalid(&e))

@@ -140,7 +140,7 @@ fn default_response(request: &Request) -> MockResponse {
     }
 }
 
-const COMPLETED: &str = "<CompleteMultipartUploadResult><ETag>x</ETag></CompleteMultipartUploadResult>";
+const COMPLETION_RESPONSE: &str = "<CompleteMultipartUploadResult><ETag>x</ETag></CompleteMultipartUploadResult>";
 
 #[test]
 fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
@@ -173,7 +173,7 @@ fn uploads_have_the_md5_that_object_lock_requires() {
                 "InvalidRequest",
                 "Content-MD5 HTTP header is required for Put Object requests with Object Lock",
             ),
-            "POST" if request.target.contains("uploadId") => respond(200, COMPLETED),
+            "POST" if request.target.contains("uploadId") => respond(200, COMPLETION_RESPONSE),
             _ => default_response(request),
         }
     });
@@ -203,7 +203,7 @@ fn completion_is_retried_after_an_error_with_status_200() {
         "POST" if request.target.contains("uploadId") && earlier < 3 => {
             error(200, "InternalError", "We encountered an internal error. Please try again.")
         }
-        "POST" if request.target.contains("uploadId") => respond(200, &format!("   \n{COMPLETED}")),
+        "POST" if request.target.contains("uploadId") => respond(200, &format!("   \n{COMPLETION_RESPONSE}")),
         _ => default_response(request),
     });
     upload(&store).unwrap();
@@ -261,7 +261,7 @@ fn old_interrupted_uploads_of_this_host_are_aborted() {
     assert!(aborted.len() == 1 && aborted[0].contains("uploadId=old"), "{aborted:?}");
 }
 
-const RANGE: usize = super::download::RANGE_BYTES as usize;
+const RANGE_BYTES: usize = super::download::RANGE_BYTES as usize;
 
 /// Test data. The pattern's length does not divide the range size, so a wrong offset is detected.
 fn content(size: usize) -> String {
@@ -278,7 +278,7 @@ fn download(store: &Store) -> std::io::Result<String> {
 
 #[test]
 fn later_ranges_never_pass_the_end_of_the_object() {
-    for size in [0, 5, RANGE, RANGE + 5] {
+    for size in [0, 5, RANGE_BYTES, RANGE_BYTES + 5] {
         let (store, requests) = mock_store(move |request, _| match request.range {
             Some((first, last)) if last < size => partial(&content(size), first, last),
             // As Alibaba's OSS does.
@@ -293,7 +293,7 @@ fn later_ranges_never_pass_the_end_of_the_object() {
 
 #[test]
 fn an_interrupted_download_resumes_on_a_store_that_ignores_ranges() {
-    let size = RANGE + 500;
+    let size = RANGE_BYTES + 500;
     let (store, _) = mock_store(move |request, earlier| match earlier {
         0 => default_response(request),
         1 => Some((200, format!("content-length: {size}\r\n"), content(size - 100))),
@@ -321,7 +321,7 @@ fn an_upload_survives_a_restart_of_the_store() {
         ("PUT", 1 | 2) => None,
         ("PUT", 3) => error(503, "XMinioServerNotInitialized", ""),
         ("PUT", 4) => error(400, "RequestTimeout", ""),
-        ("POST", 1) => respond(200, COMPLETED),
+        ("POST", 1) => respond(200, COMPLETION_RESPONSE),
         _ => default_response(request),
     });
     upload(&store).unwrap();

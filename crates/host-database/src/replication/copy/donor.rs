@@ -17,7 +17,7 @@ use rustls::StreamOwned;
 use super::frames::{End, Head, IO_TIMEOUT, copy_as_frames, write_frame, write_message};
 use super::{clone_size, logs};
 use crate::mariadb::{Session, SessionError, data_size};
-use crate::replication::Site;
+use crate::replication::ReplicationHost;
 
 /// The interval between checks for commits that block the backup.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -44,11 +44,11 @@ impl Drop for DonorGuard {
 }
 
 /// Serves one connection. Blocks until the clone has ended.
-pub fn serve_clone(stream: TcpStream, trust: &TlsFiles, site: &Site) -> Result<(), Error> {
+pub fn serve_clone(stream: TcpStream, trust: &TlsFiles, site: &ReplicationHost) -> Result<(), Error> {
     let failed = Error::file("sending a data copy to", "another host");
     let peer = stream.peer_addr().map_err(failed)?.ip().to_canonical();
     if !site.peer_addresses().any(|a| a == peer) {
-        return Err(Error::Damaged(format!("{peer} requested a data copy but is not a database host")));
+        return Err(Error::Other(format!("{peer} requested a data copy but is not a database host")));
     }
     let serve = || -> Result<Result<(), Error>, io::Error> {
         stream.set_read_timeout(Some(IO_TIMEOUT))?;
@@ -62,7 +62,7 @@ pub fn serve_clone(stream: TcpStream, trust: &TlsFiles, site: &Site) -> Result<(
         let mut request = [0];
         tls.read_exact(&mut request)?;
         if !is_peer_valid_for(&tls.conn, peer) {
-            return Ok(Err(Error::Damaged(format!("{peer} requested a data copy with another host's certificate"))));
+            return Ok(Err(Error::Other(format!("{peer} requested a data copy with another host's certificate"))));
         }
         if request == [logs::LOGS_REQUEST] {
             logs::serve_logs(&mut tls)?;
@@ -93,7 +93,7 @@ pub fn serve_clone(stream: TcpStream, trust: &TlsFiles, site: &Site) -> Result<(
         let _ = socket.peek(&mut [0]);
         Ok(match end {
             End::Whole => Ok(()),
-            End::Failed(why) => Err(Error::Damaged(format!("mariabackup: {why}"))),
+            End::Failed(why) => Err(Error::Other(format!("mariabackup: {why}"))),
         })
     };
     serve().map_err(Error::file("sending a data copy to", peer.to_string()))?

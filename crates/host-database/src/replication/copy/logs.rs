@@ -65,7 +65,7 @@ pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
 fn closed_logs() -> Result<Vec<(Log, PathBuf)>, Error> {
     let mut session = Session::open(IO_TIMEOUT)?;
     if !is_current(&mut session)? {
-        return Err(Error::Damaged("this server is not up to date either".to_owned()));
+        return Err(Error::Other("this server is not up to date either".to_owned()));
     }
     let logs = rotate_and_list(&mut session)?.unwrap_or_default();
     Ok(logs.into_iter().map(|(from_s, sequence, to_s, path)| (Log { from_s, sequence, to_s }, path)).collect())

@@ -18,7 +18,7 @@ use host_system::Error;
 pub use donor::serve_clone;
 pub use logs::{LogSelection, fetch_logs};
 pub use receive::receive;
-pub use swap::{repair, replace};
+pub use swap::{replace, resume_swap};
 
 /// The directory that receives a clone. It is inside the data directory, which may be a mount point.
 const INCOMING_DIR: &str = ".quorate-new";

@@ -64,13 +64,13 @@ pub(super) fn connect(donor: &Donor) -> io::Result<TcpStream> {
 }
 
 pub(super) fn donor_error(what: &str, donor: &Donor, error: &io::Error) -> Error {
-    Error::Damaged(format!("{what} from {} at {}: {error}", donor.host, donor.address))
+    Error::Other(format!("{what} from {} at {}: {error}", donor.host, donor.address))
 }
 
 /// Fails if a clone of this size would fill the data disk, even after earlier replaced data is deleted.
 fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
     let needed = bytes.saturating_add(bytes / 10).saturating_add(RESERVED_BYTES);
-    retention::free_space(directory, needed, || host_system::disk::usage_of_mount(directory))
+    retention::reclaim_space(directory, needed, || host_system::disk::usage_of_mount(directory))
         .map_err(Error::file("deleting replaced data in", directory))?;
     let disk = rustix::fs::statvfs(directory)
         .map_err(|e| Error::file("checking the free space at", directory)(io::Error::from(e)))?;
@@ -79,7 +79,7 @@ fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
         return Ok(());
     }
     let (free, needed, path) = (free >> 20, needed >> 20, directory.display());
-    Err(Error::Damaged(format!("a copy needs {needed} MiB at {path}, and {free} MiB are free")))
+    Err(Error::Other(format!("a copy needs {needed} MiB at {path}, and {free} MiB are free")))
 }
 
 fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
@@ -122,7 +122,7 @@ fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     command::run_checked("mariabackup", &["--prepare", &target], PREPARE_TIMEOUT)?;
     let info = BINLOG_INFO_FILES.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
     let position =
-        parse_gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
+        parse_gtid(&info).ok_or_else(|| Error::Other("the data copy has no binary log position".to_owned()))?;
     let path = new.join(POSITION_FILE);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
     data_identity::assign(new)?;

@@ -10,13 +10,13 @@ use super::{REPLACED_DIR, clone_size};
 use crate::replication::COMPONENT;
 
 /// The prefix of the numbered directories in [`REPLACED_DIR`]. Each holds the data that one earlier clone replaced.
-const GENERATION_PREFIX: &str = ".earlier-";
+const ARCHIVE_PREFIX: &str = ".earlier-";
 
 /// Moves the latest replaced data into a new numbered directory.
 pub(super) fn archive(data: &Path) -> io::Result<()> {
     let old = data.join(REPLACED_DIR);
     let (earlier, latest) = entries(&old);
-    let target = old.join(format!("{GENERATION_PREFIX}{}", earlier.last().map_or(1, |(number, _)| number + 1)));
+    let target = old.join(format!("{ARCHIVE_PREFIX}{}", earlier.last().map_or(1, |(number, _)| number + 1)));
     for path in latest {
         fs::create_dir_all(&target)?;
         fs::rename(&path, target.join(path.file_name().unwrap_or_default()))?;
@@ -26,9 +26,9 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
 
 /// Deletes replaced data, oldest first, until a quarter of the disk stays free after a clone of `needed` bytes. Deletes
 /// nothing if the clone would not fit even then.
-pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
+pub(super) fn reclaim_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_low_on_space =
-        |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
+        |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.are_low());
     let old = data.join(REPLACED_DIR);
     if disk().is_some_and(|disk| disk.free + clone_size(&old) < needed) {
         return Ok(());
@@ -45,7 +45,7 @@ pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Dis
 fn entries(old: &Path) -> (Vec<(u64, PathBuf)>, Vec<PathBuf>) {
     let (mut earlier, mut latest) = (Vec::new(), Vec::new());
     for entry in fs::read_dir(old).into_iter().flatten().flatten() {
-        match entry.file_name().to_str().and_then(|name| name.strip_prefix(GENERATION_PREFIX)?.parse().ok()) {
+        match entry.file_name().to_str().and_then(|name| name.strip_prefix(ARCHIVE_PREFIX)?.parse().ok()) {
             Some(number) => earlier.push((number, entry.path())),
             None => latest.push(entry.path()),
         }
@@ -71,7 +71,7 @@ mod tests {
         let kept = || files.map(|file| fs::read_to_string(old.join(file)).unwrap_or_default()).concat();
         let disk = || Some(Disk { size: 100, free: 80 - 10 * kept().len() as u64, ..Disk::default() });
         for (needed, expected) in [(20, "abc"), (90, "abc"), (30, "bc"), (50, "")] {
-            free_space(data.path(), needed, disk).unwrap();
+            reclaim_space(data.path(), needed, disk).unwrap();
             assert_eq!(kept(), expected);
         }
     }

@@ -24,7 +24,7 @@ pub fn replace(new: &Path, data: &Path) -> Result<(), Error> {
 }
 
 /// Completes an interrupted swap.
-pub fn repair(data: &Path) -> Result<(), Error> {
+pub fn resume_swap(data: &Path) -> Result<(), Error> {
     resume(data).map_err(Error::file("repairing the data in", data))
 }
 
@@ -118,7 +118,7 @@ mod tests {
         let dir = Dir::new("whole");
         replace(&dir.0.join(INCOMING_DIR), &dir.0).unwrap();
         dir.check();
-        repair(&dir.0).unwrap();
+        resume_swap(&dir.0).unwrap();
         dir.check();
     }
 
@@ -138,7 +138,7 @@ mod tests {
                 write_phase(&data, PHASE_MOVE_IN).unwrap();
                 fs::rename(data.join(INCOMING_DIR).join("ibdata1"), data.join("ibdata1")).unwrap();
             }
-            repair(&data).unwrap();
+            resume_swap(&data).unwrap();
             dir.check();
         }
     }
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn resuming_without_a_swap_marker_changes_nothing() {
         let dir = Dir::new("none");
-        repair(&dir.0).unwrap();
+        resume_swap(&dir.0).unwrap();
         assert_eq!(fs::read_to_string(dir.0.join("ibdata1")).unwrap(), "old");
     }
 }

@@ -28,10 +28,10 @@ pub(super) enum Comparison {
 }
 
 pub(super) struct MountedSet {
-    pub watch: WatcherConfig,
-    pub own: usize,
+    pub config: WatcherConfig,
+    pub own_position: usize,
     pub data: PathBuf,
-    pub points: PathBuf,
+    pub mount_dir: PathBuf,
     peers: BTreeMap<usize, TemporaryMount>,
 }
 
@@ -99,7 +99,7 @@ impl MountedSet {
             .try_for_each(|(position, peer)| peer.wait_for(&[subvolume(*position)]))
             .map_err(io::Error::other)?;
         let (own, data) = (watch.place().ok_or(ErrorKind::NotFound)?, fs::canonicalize(watch.directory.join(DATA))?);
-        Ok(Self { watch: watch.clone(), own, data, points, peers })
+        Ok(Self { config: watch.clone(), own_position: own, data, mount_dir: points, peers })
     }
 
     /// Fails if a brick is disconnected.
@@ -125,16 +125,17 @@ impl MountedSet {
             return Ok(Comparison::Equal);
         }
         let changed = || fs::symlink_metadata(&local).map(|it| (it.ino(), it.ctime(), it.ctime_nsec()));
-        let roots =
-            || self.peers.iter().map(|(position, peer)| (*position, &peer.point)).chain([(self.own, &self.data)]);
+        let roots = || {
+            self.peers.iter().map(|(position, peer)| (*position, &peer.point)).chain([(self.own_position, &self.data)])
+        };
         let before = changed()?;
         let replicas = roots().map(|(position, root)| Ok((position, self.read(position, root, path)?)));
         let replicas = replicas.collect::<io::Result<Replicas>>()?;
-        if classify(&replicas[&self.own], &replicas, false) == Verdict::Equal {
+        if classify(&replicas[&self.own_position], &replicas, false) == Verdict::Equal {
             return Ok(Comparison::Equal);
         }
         for file in roots().flat_map(|(_, root)| path.ancestors().take(2).map(move |path| root.join(path))) {
-            if has_pending(&self.watch, &file)? {
+            if has_pending(&self.config, &file)? {
                 return Ok(Comparison::Busy);
             }
         }
@@ -150,8 +151,8 @@ impl MountedSet {
             names.retain(|name| !is_internal(path, name));
             return Ok(Replica { names: Some(names), ..Replica::default() });
         }
-        let inode = if position == self.own { self.local_inode(&file) } else { Some(metadata.ino()) };
-        let has_content = metadata.is_file() && !self.watch.arbiters.contains(&position);
+        let inode = if position == self.own_position { self.local_inode(&file) } else { Some(metadata.ino()) };
+        let has_content = metadata.is_file() && !self.config.arbiters.contains(&position);
         Ok(Replica { names: None, inode, digest: has_content.then(|| digest(&file)).transpose()? })
     }
 

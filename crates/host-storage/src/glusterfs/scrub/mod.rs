@@ -27,14 +27,14 @@ use wire::registry::Digest;
 use wire::storage::{BRICK_DIR, DATA, WatcherConfig};
 
 use self::compare::{Comparison, MountedSet, walk};
-use self::summary::{SUMMARY, Summary};
+use self::summary::{SUMMARY_FILE, Summary};
 use self::verdict::{Replicas, Verdict, classify, positions_where};
 use super::{brick, peers, refill};
 use crate::read_config;
 
-const SUSPECTS: &str = "/var/lib/quorate/brick-suspects";
-const CHANGES_SCANNED: &str = "/var/lib/quorate/brick-changes-scanned";
-const ALL_SCANNED: &str = "/var/lib/quorate/brick-all-scanned";
+const SUSPECTS_DIR: &str = "/var/lib/quorate/brick-suspects";
+const LAST_CHANGE_SCAN_FILE: &str = "/var/lib/quorate/brick-changes-scanned";
+const LAST_FULL_SCAN_FILE: &str = "/var/lib/quorate/brick-all-scanned";
 const ROUND_INTERVAL: Duration = Duration::from_secs(2);
 const CHANGE_SCAN_INTERVAL: Duration = Duration::from_secs(30);
 const FULL_SCAN_INTERVAL_S: i64 = 7 * 86_400;
@@ -44,7 +44,7 @@ const MIN_FILE_AGE_S: i64 = 3;
 const BURST: Duration = Duration::from_secs(3);
 /// Suspects per round, which bounds the size of a report.
 const BATCH_SIZE: usize = 300;
-const MAX_NAMED: usize = 5;
+const MAX_REPORTED_NAMES: usize = 5;
 
 fn key(path: &Path) -> String {
     hash::digest_bytes(path.as_os_str().as_bytes()).hex()[..32].to_owned()
@@ -54,17 +54,19 @@ fn version(path: &Path, digest: &Digest) -> String {
     key(&path.join(digest.hex()))
 }
 
-fn suspect(key: &str) -> Option<PathBuf> {
-    fs::read(Path::new(SUSPECTS).join(key)).ok().map(|bytes| OsString::from_vec(bytes).into())
+fn read_suspect_path(key: &str) -> Option<PathBuf> {
+    fs::read(Path::new(SUSPECTS_DIR).join(key)).ok().map(|bytes| OsString::from_vec(bytes).into())
 }
 
 fn add_suspect(path: &Path) -> io::Result<()> {
-    DirBuilder::new().recursive(true).mode(0o700).create(SUSPECTS)?;
-    store::replace(&Path::new(SUSPECTS).join(key(path)), path.as_os_str().as_bytes(), 0o600).map_err(io::Error::other)
+    DirBuilder::new().recursive(true).mode(0o700).create(SUSPECTS_DIR)?;
+    store::replace(&Path::new(SUSPECTS_DIR).join(key(path)), path.as_os_str().as_bytes(), 0o600)
+        .map_err(io::Error::other)
 }
 
 fn divergence_note(watch: &WatcherConfig, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
-    let names: Vec<_> = paths.take(MAX_NAMED).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
+    let names: Vec<_> =
+        paths.take(MAX_REPORTED_NAMES).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
     let note = refill::command_note("brick-divergent").with("count", count).with("files", names.join(", "));
     note.with("path", watch.directory.join(DATA).display())
 }
@@ -72,7 +74,7 @@ fn divergence_note(watch: &WatcherConfig, count: usize, paths: impl Iterator<Ite
 impl Summary {
     /// A warning about divergent files. It includes their paths only for root, which can read the list of suspects.
     pub fn note(&self, watch: &WatcherConfig) -> Option<Note> {
-        let paths = self.divergent.iter().filter_map(|key| suspect(key));
+        let paths = self.divergent.iter().filter_map(|key| read_suspect_path(key));
         (!self.divergent.is_empty()).then(|| divergence_note(watch, self.divergent.len(), paths))
     }
 }
@@ -119,15 +121,15 @@ fn repeat(pause: Duration, mut work: impl FnMut(&WatcherConfig) -> io::Result<()
 pub(super) fn start() {
     repeat(2 * CHANGE_SCAN_INTERVAL, |watch| {
         let now = now_ms() / 1000;
-        let is_recent =
-            read::<i64>(Path::new(ALL_SCANNED)).is_some_and(|at| (0..FULL_SCAN_INTERVAL_S).contains(&(now - at)));
+        let is_recent = read::<i64>(Path::new(LAST_FULL_SCAN_FILE))
+            .is_some_and(|at| (0..FULL_SCAN_INTERVAL_S).contains(&(now - at)));
         // The data bricks compare the arbiter's entries too.
         if is_recent || watch.place().is_some_and(|position| watch.arbiters.contains(&position)) {
             return Ok(());
         }
-        scan(watch, "all", |_, _| true).and_then(|()| publish(ALL_SCANNED, &now).map_err(io::Error::other))
+        scan(watch, "all", |_, _| true).and_then(|()| publish(LAST_FULL_SCAN_FILE, &now).map_err(io::Error::other))
     });
-    let mut since = read(Path::new(CHANGES_SCANNED)).unwrap_or(now_ms() / 1000);
+    let mut since = read(Path::new(LAST_CHANGE_SCAN_FILE)).unwrap_or(now_ms() / 1000);
     let (mut scanned, mut examined) = (Instant::now(), BTreeSet::new());
     repeat(ROUND_INTERVAL, move |watch| {
         let reported: BTreeSet<_> = peer_summaries(watch).into_values().flat_map(|peer| peer.divergent).collect();
@@ -138,7 +140,7 @@ pub(super) fn start() {
         let is_reported = |path: &Path| !reported.is_empty() && reported.contains(&key(path));
         scan(watch, "changes", |path, metadata| (since..until).contains(&metadata.ctime()) || is_reported(path))?;
         (since, scanned, examined) = (until, Instant::now(), reported);
-        publish(CHANGES_SCANNED, &since).map_err(io::Error::other)
+        publish(LAST_CHANGE_SCAN_FILE, &since).map_err(io::Error::other)
     });
     repeat(ROUND_INTERVAL, resolve_suspects);
 }
@@ -150,17 +152,17 @@ fn peer_summaries(watch: &WatcherConfig) -> BTreeMap<usize, Summary> {
 /// Runs until no suspect is left or healing begins.
 fn resolve_suspects(watch: &WatcherConfig) -> io::Result<()> {
     let batch = || {
-        let entries = fs::read_dir(SUSPECTS).into_iter().flatten().flatten();
+        let entries = fs::read_dir(SUSPECTS_DIR).into_iter().flatten().flatten();
         let keys: BTreeSet<_> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
         keys.iter()
             .filter(|key| !key.starts_with('.'))
-            .filter_map(|key| suspect(key))
+            .filter_map(|key| read_suspect_path(key))
             .take(BATCH_SIZE)
             .collect::<Vec<_>>()
     };
     repair::clean_index(watch)?;
     if batch().is_empty() {
-        let _ = fs::remove_file(SUMMARY);
+        let _ = fs::remove_file(SUMMARY_FILE);
         return Ok(());
     }
     let (set, mut previous) = (MountedSet::mount(watch, "suspects")?, BTreeMap::new());
@@ -172,7 +174,7 @@ fn resolve_suspects(watch: &WatcherConfig) -> io::Result<()> {
             let is_stable = previous.remove(&path).as_ref() == Some(&comparison);
             match &comparison {
                 Comparison::Equal => {
-                    fs::remove_file(Path::new(SUSPECTS).join(key))?;
+                    fs::remove_file(Path::new(SUSPECTS_DIR).join(key))?;
                     continue;
                 }
                 Comparison::Different(replicas) if is_stable => {
@@ -186,7 +188,7 @@ fn resolve_suspects(watch: &WatcherConfig) -> io::Result<()> {
             }
             previous.insert(path, comparison);
         }
-        publish(SUMMARY, &summary).map_err(io::Error::other)?;
+        publish(SUMMARY_FILE, &summary).map_err(io::Error::other)?;
         sleep(ROUND_INTERVAL + started.elapsed().saturating_sub(BURST) * 9);
     }
     Ok(())
@@ -199,7 +201,7 @@ fn resolve(
     replicas: &Replicas,
     peers: &BTreeMap<usize, Summary>,
 ) -> io::Result<Option<String>> {
-    let own = &replicas[&set.own];
+    let own = &replicas[&set.own_position];
     match (classify(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
         (Verdict::Damaged, Some(digest)) => return set.save(path, digest).map(|()| Some(version(path, digest))),
         (Verdict::EntriesMissing(positions), _) => set.heal_entries(path, &positions)?,
@@ -240,7 +242,7 @@ pub fn verify() -> Result<(), Error> {
     if found.is_empty() {
         Ok(())
     } else {
-        Err(Error::Noted(divergence_note(&set.watch, found.len(), found.into_iter())))
+        Err(Error::Noted(divergence_note(&set.config, found.len(), found.into_iter())))
     }
 }
 
@@ -254,8 +256,8 @@ pub fn keep_copy(given_path: &Path) -> Result<(), Error> {
     let Some(Comparison::Different(replicas)) = comparison else {
         return Err(Error::Noted(Note::new("brick-not-divergent").with("path", given_path.display())));
     };
-    let own = &replicas[&set.own];
-    let healed = if set.watch.arbiters.contains(&set.own) {
+    let own = &replicas[&set.own_position];
+    let healed = if set.config.arbiters.contains(&set.own_position) {
         return Err(Error::Noted(Note::new("brick-has-no-data")));
     } else if replicas.values().all(|other| other.names.is_some()) {
         set.heal_entries(path, &positions_where(&replicas, |other| other != own))

@@ -40,7 +40,7 @@ pub(super) fn was_edited_directly(file: &Path) -> bool {
 
 impl MountedSet {
     fn backup_path(&self, version: &str, path: &Path) -> io::Result<PathBuf> {
-        let backup = self.watch.directory.join(format!("{PRESERVED_PREFIX}files")).join(version).join(path);
+        let backup = self.config.directory.join(format!("{PRESERVED_PREFIX}files")).join(version).join(path);
         backup.parent().map_or(Ok(()), |parent| DirBuilder::new().recursive(true).mode(0o700).create(parent))?;
         Ok(backup)
     }
@@ -73,8 +73,8 @@ impl MountedSet {
     }
 
     pub fn heal_entries(&self, directory: &Path, positions: &[usize]) -> io::Result<()> {
-        let set = TemporaryMount::of_set(&self.points.join("set")).map_err(io::Error::other)?;
-        let all: Vec<_> = self.watch.peers().into_iter().chain([self.own]).map(subvolume).collect();
+        let set = TemporaryMount::of_set(&self.mount_dir.join("set")).map_err(io::Error::other)?;
+        let all: Vec<_> = self.config.peers().into_iter().chain([self.own_position]).map(subvolume).collect();
         set.wait_for(&all).map_err(io::Error::other)?;
         tracing::warn!(?directory, places = ?positions, "healing the entries of a directory");
         positions.iter().try_for_each(|position| set.blame(&subvolume(*position), directory))

@@ -6,7 +6,7 @@ use std::path::Path;
 use host_system::json_file::read;
 use serde::{Deserialize, Serialize};
 
-pub(super) const SUMMARY: &str = "/run/quorate-brick/scrub.json";
+pub(super) const SUMMARY_FILE: &str = "/run/quorate-brick/scrub.json";
 
 /// Paths are hashed, because agents serve the summary without authentication.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -18,6 +18,6 @@ pub(crate) struct Summary {
 
 impl Summary {
     pub fn load() -> Self {
-        read(Path::new(SUMMARY)).unwrap_or_default()
+        read(Path::new(SUMMARY_FILE)).unwrap_or_default()
     }
 }

@@ -7,7 +7,7 @@ use super::*;
 use crate::check::{login_warnings, without_credentials};
 
 const HASH: &str = "*D821809F681A40A6E379B50D0463EFAE20BDD122";
-const ON_SHOP: &str = "GRANT ALL PRIVILEGES ON `shop`.* TO `app`@`%` WITH GRANT OPTION";
+const GRANT_ALL_ON_SHOP: &str = "GRANT ALL PRIVILEGES ON `shop`.* TO `app`@`%` WITH GRANT OPTION";
 
 fn account(user: &str, host: &str, grants: &[&str]) -> Account {
     Account {
@@ -34,7 +34,7 @@ fn statements<'p>(plan: &'p Plan, user: &str) -> Vec<&'p str> {
 #[test]
 fn privileges_are_limited_to_the_imported_schemas() {
     let cases: [(&[&str], &[&str]); 7] = [
-        (&[ON_SHOP], &["ALL PRIVILEGES ON `shop`.*"]),
+        (&[GRANT_ALL_ON_SHOP], &["ALL PRIVILEGES ON `shop`.*"]),
         (
             &["GRANT ALL PRIVILEGES ON *.* TO 'root'@'%' WITH GRANT OPTION"],
             &["PROCESS, REPLICATION CLIENT, SHOW DATABASES ON *.*", "ALL PRIVILEGES ON `shop`.*"],
@@ -86,9 +86,16 @@ fn an_existing_account_only_gains_privileges_on_imported_schemas() {
 
 #[test]
 fn only_native_password_hashes_are_imported_and_hashes_are_redacted() {
-    let native = Account { clauses: "REQUIRE SSL".into(), is_locked: true, ..account("app", "10.0.0.0/8", &[ON_SHOP]) };
-    let sha2 =
-        Account { plugin: "caching_sha2_password".into(), authentication: None, ..account("new", "%", &[ON_SHOP]) };
+    let native = Account {
+        clauses: "REQUIRE SSL".into(),
+        is_locked: true,
+        ..account("app", "10.0.0.0/8", &[GRANT_ALL_ON_SHOP])
+    };
+    let sha2 = Account {
+        plugin: "caching_sha2_password".into(),
+        authentication: None,
+        ..account("new", "%", &[GRANT_ALL_ON_SHOP])
+    };
     let plan = import(vec![native, sha2], &[], &Options::default());
     let create = format!("CREATE USER IF NOT EXISTS `app`@`10.0.0.0/255.0.0.0` IDENTIFIED BY PASSWORD '{HASH}'");
     assert_eq!(statements(&plan, "app")[0], format!("{create} REQUIRE SSL ACCOUNT LOCK"));
@@ -128,7 +135,7 @@ fn imported_accounts_keep_the_privileges_of_their_default_roles() {
 
 #[test]
 fn account_hosts_that_do_not_match_every_proxy_cause_a_warning() {
-    let web = |host: &str| account("web", host, &[ON_SHOP]);
+    let web = |host: &str| account("web", host, &[GRANT_ALL_ON_SHOP]);
     let reader = account("web", "%", &["GRANT SELECT ON `shop`.* TO a"]);
     let proxied = Options {
         proxy_addresses: vec!["10.1.0.11".parse().unwrap(), "10.1.0.12".parse().unwrap()],

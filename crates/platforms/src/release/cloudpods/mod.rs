@@ -16,7 +16,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::{Account, Chart, Job, Release, Source};
 
-use super::{Configuration, Definition, Http, Kubernetes, Profile, Replicas, Session, items};
+use super::{Configuration, Definition, Http, Kubernetes, Profile, Session, SpreadDeployment, items};
 use crate::cloudpods_chart::NAMESPACE;
 use crate::shared::addresses;
 use crate::site::Site;
@@ -33,14 +33,14 @@ const PROFILE: Profile = Profile {
     release: "default",
     namespace: NAMESPACE,
     stateful_hooks: &[KIND],
-    data_values: &[
+    data_value_pointers: &[
         "/cluster/mysql/host",
         "/cluster/mysql/port",
         "/cluster/mysql/statefulset/enabled",
         "/cluster/storageClass",
     ],
     administrator: "admin",
-    administrator_secret: "platform/admin-password",
+    admin_secret_name: "platform/admin-password",
 };
 
 /// The digest of `charts/cloudpods` at each of ocboot's tags. GitHub generates the archives on demand.
@@ -115,7 +115,7 @@ impl Definition for Cloudpods {
     }
 
     fn login_needs(&self, part: &str, version: Option<Version>) -> bool {
-        let has_read_replicas = version.is_none_or(|version| version >= read_replicas::OLDEST);
+        let has_read_replicas = version.is_none_or(|version| version >= read_replicas::MIN_VERSION);
         let region = if has_read_replicas { read_replicas::DEPLOYMENT } else { read_replicas::REGION };
         part == region || services::replicated().any(|service| service.deployment == part)
     }
@@ -141,7 +141,7 @@ impl Definition for Cloudpods {
         rollout::converge(release, kubernetes)
     }
 
-    fn replicas(&self) -> Vec<Replicas> {
+    fn replicas(&self) -> Vec<SpreadDeployment> {
         rollout::replicas()
     }
 

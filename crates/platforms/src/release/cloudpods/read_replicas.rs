@@ -11,9 +11,9 @@ use wire::platform::Release;
 use super::{CLUSTER_PATH, Kubernetes, deployment_path, items, pending, require, services};
 use crate::release::workload::is_rolled_out;
 
-pub(super) const OLDEST: Version = Version(4, 0, 2);
+pub(super) const MIN_VERSION: Version = Version(4, 0, 2);
 /// The service's key in the OnecloudCluster's `spec`, and the key of the number of replicas in it.
-pub(super) const KEYS: (&str, &str) = ("regionServer", "slave_replicas");
+pub(super) const REPLICA_COUNT_KEYS: (&str, &str) = ("regionServer", "slave_replicas");
 /// The value of the pods' label `app`.
 pub(super) const APP: &str = "region-slave";
 pub(super) const DEPLOYMENT: &str = "default-cloudpods-region-slave";
@@ -49,8 +49,8 @@ pub(super) fn resume(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), No
 }
 
 pub(super) fn are_used(spec: &Value) -> bool {
-    spec[KEYS.0][KEYS.1].as_u64().is_some_and(|count| count > 0)
-        && ["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key))
+    spec[REPLICA_COUNT_KEYS.0][REPLICA_COUNT_KEYS.1].as_u64().is_some_and(|count| count > 0)
+        && ["keystone", "apiGateway", REPLICA_COUNT_KEYS.0].iter().all(|key| services::is_enabled(spec, key))
 }
 
 /// Patches a Deployment's pod template, and returns a pending error until the next check. The operator keeps the patch

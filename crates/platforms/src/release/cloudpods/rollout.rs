@@ -7,13 +7,13 @@ use wire::platform::Release;
 use super::services::{self, Service};
 use super::settings::Settings;
 use super::{CLUSTER_PATH, KIND, Kubernetes, NAMESPACE, deployment_path, pending, read_replicas, require};
-use crate::release::{Replicas, spread};
+use crate::release::{SpreadDeployment, spread};
 
 /// The Deployments to spread across nodes. The API gateway keeps its connections, so its backends come before it.
-pub(super) fn replicas() -> Vec<Replicas> {
+pub(super) fn replicas() -> Vec<SpreadDeployment> {
     let services = services::replicated().map(|service| (service.deployment, service.name));
     let all = [(read_replicas::DEPLOYMENT, read_replicas::APP)].into_iter().chain(services);
-    all.map(|(deployment, app)| Replicas { namespace: NAMESPACE, deployment, label: ("app", app) }).collect()
+    all.map(|(deployment, app)| SpreadDeployment { namespace: NAMESPACE, deployment, label: ("app", app) }).collect()
 }
 
 /// The OnecloudCluster has no `observedGeneration`, so its Deployments are compared with its `spec`.
@@ -40,7 +40,7 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     // The operator writes every field that it supports, so a missing field is skipped.
     let differs =
         |(service, key): (&str, &str)| spec[service][key].as_u64().is_some_and(|it| it != settings.replicas as u64);
-    let read_only = (settings.replicas > 1).then_some(read_replicas::KEYS);
+    let read_only = (settings.replicas > 1).then_some(read_replicas::REPLICA_COUNT_KEYS);
     let counts = services::REPLICATED.map(|service| (service, "replicas")).into_iter().chain(read_only);
     let outdated = counts.filter(|&keys| services::is_enabled(spec, keys.0) && !is_patched(keys) && differs(keys));
     let scaled: Map<_, _> =

@@ -10,12 +10,12 @@ use super::{Configuration, KIND, NAMESPACE, read_replicas, services};
 use crate::shared::database::accounts::INSTALLER;
 use crate::site::{Site, quoting_warning, yaml_string};
 
-const OLDEST: Version = Version(3, 11, 0);
+const MIN_VERSION: Version = Version(3, 11, 0);
 /// The node directory that the image service writes to. The service's PVC holds no data, and only pins it to the node.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
 const MAX_REPLICAS: usize = 3;
 /// The name of the console's Service. It matches the one that `quorate handover` prints.
-const CONSOLE: &str = "console";
+const CONSOLE_SERVICE: &str = "console";
 
 /// The input of the steps that run on a host.
 #[derive(Default, Serialize, Deserialize)]
@@ -49,8 +49,10 @@ fn cluster_patch() -> Patch {
             json!({ "affinity": affinity(service.name), "tolerations": services::tolerations(), "dnsConfig": dns });
         (service.key.to_owned(), spec)
     };
-    let region =
-        (read_replicas::KEYS.0.to_owned(), json!({ "affinity": affinity(read_replicas::APP), "dnsConfig": dns }));
+    let region = (
+        read_replicas::REPLICA_COUNT_KEYS.0.to_owned(),
+        json!({ "affinity": affinity(read_replicas::APP), "dnsConfig": dns }),
+    );
     let spec: Map<_, _> = services::replicated().map(spread).chain([region]).collect();
     // The operator sets the checksum again when it has reconciled all services, which marks the end of a release.
     let merge = json!({ "spec": spec, "status": { "specChecksum": "" } });
@@ -62,13 +64,13 @@ fn cluster_patch() -> Patch {
 fn console_service(address: &str) -> Value {
     json!({
         "apiVersion": "v1", "kind": "Service",
-        "metadata": { "name": CONSOLE, "namespace": NAMESPACE, "labels": { "app": CONSOLE } },
+        "metadata": { "name": CONSOLE_SERVICE, "namespace": NAMESPACE, "labels": { "app": CONSOLE_SERVICE } },
         "spec": { "selector": { "app": "web" }, "externalIPs": [address], "ports": [{ "port": 443, "protocol": "TCP" }] },
     })
 }
 
 pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
-    if version < OLDEST {
+    if version < MIN_VERSION {
         return Err(Note::new("platform-cloudpods-old").with("version", version));
     }
     let cluster = site.cluster;

@@ -33,7 +33,7 @@ fn release(from: &str, to: &str) -> Release {
     crate::release::preview(&cluster(from, to)).unwrap()
 }
 
-fn patched(spec: &str) -> String {
+fn install_with_patch(spec: &str) -> String {
     format!("install: {{ patches: [{{ kind: OnecloudCluster, merge: {{ spec: {spec} }} }}] }}")
 }
 
@@ -116,7 +116,7 @@ fn with_fake_http<T>(answers: &[(u16, Value)], run: impl FnOnce(Http<'_>) -> T) 
     (result, sent.into_inner())
 }
 
-fn lines(requests: &[HttpRequest], base: &str) -> Vec<String> {
+fn request_lines(requests: &[HttpRequest], base: &str) -> Vec<String> {
     requests.iter().map(|request| format!("{} {}", request.method, request.url.replace(base, ""))).collect()
 }
 
@@ -164,7 +164,7 @@ fn hidden_images_are_derived_from_the_onecloudcluster_spec() {
 
 #[test]
 fn single_replica_workloads_exclude_replicated_and_disabled_services() {
-    let single = Cloudpods.single_parts(&cluster("install: {}", &patched("{ notify: { disable: true } }")));
+    let single = Cloudpods.single_parts(&cluster("install: {}", &install_with_patch("{ notify: { disable: true } }")));
     let names = ["region", "operator", "keystone", "notify"];
     let listed = names.map(|name| single.contains(&format!("default-cloudpods-{name}").as_str()));
     assert_eq!(listed, [true, true, false, false]);
@@ -173,7 +173,7 @@ fn single_replica_workloads_exclude_replicated_and_disabled_services() {
 #[test]
 fn replicas_are_added_after_the_operators_first_reconciliation() {
     let (objects, release) =
-        (FakeKubernetes::installed(), release("install: {}", &patched("{ web: { replicas: 1 } }")));
+        (FakeKubernetes::installed(), release("install: {}", &install_with_patch("{ web: { replicas: 1 } }")));
     let replicas =
         || ["keystone", "web", "regionServer"].map(|key| objects.at(CLUSTER_PATH)["spec"][key]["replicas"].take());
     let pending = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
@@ -279,7 +279,7 @@ fn create_accounts_leaves_an_active_admin_account_unchanged() {
             with_fake_http(answers, |http| api::create_accounts(&accounts[0], &accounts[1], &objects, http));
         result.unwrap();
         assert!(sent[0].body.as_ref().unwrap().contains("boot") && sent[1].headers["x-auth-token"] == "t");
-        lines(&sent[1..], "https://10.96.0.5:30500/v3/").join(", ")
+        request_lines(&sent[1..], "https://10.96.0.5:30500/v3/").join(", ")
     };
     assert_eq!(
         create(&[&ok, &missing, &ok, &ok, &missing, &ok, &ok].map(Clone::clone)),
@@ -307,7 +307,7 @@ fn a_login_session_writes_and_reads_back_a_test_value() {
     });
     assert_eq!(read, [None, Some("a1".to_owned())]);
     let expected = ["PUT parameters/quorate", "POST parameters", "GET parameters/quorate", "POST auth/logout"];
-    assert_eq!(lines(&sent[3..], "https://c/api/v1/"), expected);
+    assert_eq!(request_lines(&sent[3..], "https://c/api/v1/"), expected);
     assert!(sent[0].body.as_ref().unwrap().contains("c2VjcmV0") && sent[1].headers["cookie"] == "yunionauth=c");
 
     for answers in [[401, 200], [200, 502]] {

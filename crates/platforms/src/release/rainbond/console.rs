@@ -9,7 +9,7 @@ use super::{CONSOLE, Http, Kubernetes, NAMESPACE, Session, items};
 
 /// The name of the bookmark that tests writes. Every user may store bookmarks, so the monitoring account needs no team
 /// and no role.
-const BOOKMARK: &str = "quorate";
+const BOOKMARK_NAME: &str = "quorate";
 
 /// Sends a request, and returns the `data` field of the response.
 fn send(http: Http<'_>, request: &HttpRequest) -> Result<Value, Note> {
@@ -93,11 +93,11 @@ fn bookmarks_url(url: &str, session: &Session) -> String {
 
 fn bookmark(http: Http<'_>, url: &str, session: &Session) -> Result<Option<Value>, Note> {
     let all = send(http, &authorized("GET", bookmarks_url(url, session), &session.token))?;
-    Ok(items(&all["list"]).find(|bookmark| bookmark["name"] == BOOKMARK).cloned())
+    Ok(items(&all["list"]).find(|bookmark| bookmark["name"] == BOOKMARK_NAME).cloned())
 }
 
 pub(super) fn write(http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {
-    let (collection, mut body) = (bookmarks_url(url, session), json!({ "name": BOOKMARK, "url": text }));
+    let (collection, mut body) = (bookmarks_url(url, session), json!({ "name": BOOKMARK_NAME, "url": text }));
     let request = match bookmark(http, url, session)? {
         Some(old) => {
             // An update fails without the bookmark's sort position.

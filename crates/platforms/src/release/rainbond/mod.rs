@@ -21,8 +21,8 @@ use crate::shared::addresses;
 use crate::site::Site;
 use crate::{rainbond, rainbond6};
 
-const COMPONENT: &str = "RbdComponent";
-const CLUSTER: &str = "RainbondCluster";
+const COMPONENT_KIND: &str = "RbdComponent";
+const CLUSTER_KIND: &str = "RainbondCluster";
 /// The default of `Cluster.rainbondImageRepository`. Rainbond also hard-codes it for images that have no Helm value.
 const VENDOR_REPOSITORY: &str = "registry.cn-hangzhou.aliyuncs.com/goodrain";
 
@@ -33,7 +33,7 @@ const PROFILE_5: Profile = Profile {
     namespace: NAMESPACE,
     // The only hooks are the environment checks of 5.17, which are Jobs without state.
     stateful_hooks: &[],
-    data_values: &[
+    data_value_pointers: &[
         "/Cluster/regionDatabase/enable",
         "/Cluster/regionDatabase/host",
         "/Cluster/regionDatabase/port",
@@ -48,10 +48,10 @@ const PROFILE_5: Profile = Profile {
         // The chart of version 6 does not have these.
         "/Cluster/etcd/enable",
         "/Cluster/RWX/enable",
-        settings::CLASS_5,
+        settings::V5_STORAGE_CLASS_POINTER,
     ],
     administrator: "admin",
-    administrator_secret: "platform/admin-password",
+    admin_secret_name: "platform/admin-password",
 };
 const PROFILE_6: Profile = Profile { id: "rainbond-6", ..PROFILE_5 };
 
@@ -84,8 +84,8 @@ impl Definition for Rainbond {
 
     fn chart(&self, version: Version) -> Chart {
         let (url, name) = match self {
-            Self::V5 => (rainbond::CHARTS, "rainbond-cluster"),
-            Self::V6 => (rainbond6::CHARTS, "rainbond"),
+            Self::V5 => (rainbond::CHART_REPO_URL, "rainbond-cluster"),
+            Self::V6 => (rainbond6::CHART_REPO_URL, "rainbond"),
         };
         let source = Source::Repository { url: url.to_owned(), name: name.to_owned(), version: version.to_string() };
         Chart { source, directory: None, sha256: None, contents: None, version: Some(version.to_string()) }
@@ -107,9 +107,9 @@ impl Definition for Rainbond {
     fn hidden_images(&self, release: &Release, objects: &[&Value]) -> BTreeSet<String> {
         let of_kind = |kind: &'static str| objects.iter().filter(move |object| object["kind"] == kind);
         // The chart of 5.17 always has this component, but the operator starts it only without a storage class.
-        let started = of_kind(COMPONENT).filter(|component| component["metadata"]["name"] != "nfs-provisioner");
+        let started = of_kind(COMPONENT_KIND).filter(|component| component["metadata"]["name"] != "nfs-provisioner");
         let mut images: BTreeSet<_> = started.flat_map(|it| component_images(it)).map(str::to_owned).collect();
-        let repository = of_kind(CLUSTER).find_map(|cluster| cluster["spec"]["rainbondImageRepository"].as_str());
+        let repository = of_kind(CLUSTER_KIND).find_map(|cluster| cluster["spec"]["rainbondImageRepository"].as_str());
         let repository = repository.unwrap_or(VENDOR_REPOSITORY);
         if *self == Self::V6 {
             // For the Job that edits /etc/hosts, and for local volumes.

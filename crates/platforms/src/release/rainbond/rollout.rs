@@ -5,13 +5,13 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::{Patch, Release};
 
-use super::{COMPONENT, CONSOLE, Kubernetes, NAMESPACE, component_images, items};
+use super::{COMPONENT_KIND, CONSOLE, Kubernetes, NAMESPACE, component_images, items};
 
 /// The components that always have a workload of the same name.
-const CORE: [&str; 6] = ["rbd-gateway", "rbd-mq", "rbd-api", "rbd-worker", "rbd-chaos", CONSOLE];
+const CORE_COMPONENTS: [&str; 6] = ["rbd-gateway", "rbd-mq", "rbd-api", "rbd-worker", "rbd-chaos", CONSOLE];
 /// The ConfigMap from which the operators of version 6 read the installation's ID.
-pub(super) const ENTERPRISE_ID: &str = "quorate-enterprise-id";
-const SEEN_GENERATION: &str = "quorate.dev/cluster-generation";
+pub(super) const ID_CONFIG_MAP: &str = "quorate-enterprise-id";
+const GENERATION_ANNOTATION: &str = "quorate.dev/cluster-generation";
 
 fn path(api: &str, resource: &str) -> String {
     format!("/{api}/namespaces/{NAMESPACE}/{resource}")
@@ -54,7 +54,7 @@ pub(super) fn create_enterprise_id(kubernetes: &dyn Kubernetes) -> Result<(), No
     let namespace = kubernetes.get(&format!("/api/v1/namespaces/{NAMESPACE}"))?.unwrap_or_default();
     let id = namespace["metadata"]["uid"].as_str().ok_or_else(|| pending(NAMESPACE))?.replace('-', "");
     let object =
-        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": ENTERPRISE_ID }, "data": { "id": id } });
+        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": ID_CONFIG_MAP }, "data": { "id": id } });
     kubernetes.create(&path("api/v1", "configmaps"), &object)
 }
 
@@ -72,13 +72,13 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     let cluster = kubernetes.get(&cluster_path())?;
     let generation = cluster.ok_or_else(|| pending("rainbondcluster"))?["metadata"]["generation"].to_string();
     let mut waiting = None;
-    for name in CORE {
+    for name in CORE_COMPONENTS {
         let component = kubernetes.get(&component_path(name))?.ok_or_else(|| pending(name))?;
         // Annotate the component to trigger a reconciliation. The operator watches only components, so it would miss a
         // new database password or gateway.
-        let is_current = component["metadata"]["annotations"][SEEN_GENERATION] == *generation;
+        let is_current = component["metadata"]["annotations"][GENERATION_ANNOTATION] == *generation;
         if !is_current {
-            let annotation = json!({ "metadata": { "annotations": { SEEN_GENERATION: generation } } });
+            let annotation = json!({ "metadata": { "annotations": { GENERATION_ANNOTATION: generation } } });
             kubernetes.merge(&component_path(name), &annotation)?;
         }
         let workload = workload(kubernetes, name)?.unwrap_or_default();
@@ -90,13 +90,13 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     if let Some(name) = waiting {
         return Err(pending(name));
     }
-    claims(release).try_for_each(|(name, _)| replicate(release, kubernetes, name))
+    claims(release).try_for_each(|(name, _)| scale_up(release, kubernetes, name))
 }
 
-fn replicate(release: &Release, kubernetes: &dyn Kubernetes, name: &str) -> Result<(), Note> {
+fn scale_up(release: &Release, kubernetes: &dyn Kubernetes, name: &str) -> Result<(), Note> {
     // `required` marks the patches that come from the cluster file.
     let sets_replicas = |patch: &Patch| {
-        let selects = patch.kind == COMPONENT && patch.name.as_deref().is_none_or(|selected| selected == name);
+        let selects = patch.kind == COMPONENT_KIND && patch.name.as_deref().is_none_or(|selected| selected == name);
         patch.required && selects && !patch.merge["spec"]["replicas"].is_null()
     };
     let deployment = workload(kubernetes, name)?.ok_or_else(|| pending(name))?;

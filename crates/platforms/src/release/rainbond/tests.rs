@@ -30,7 +30,7 @@ spec:
   platform: { kind: rainbond, version: 6.9.3, kubernetes: 1.27.16, storageClass: shared, install: {} }
 ";
 const URL: &str = "http://10.88.0.100:7070";
-const TO_5: (&str, &str) = ("6.9.3", "5.17.3");
+const VERSION_5: (&str, &str) = ("6.9.3", "5.17.3");
 const NO_STORAGE_CLASS: (&str, &str) = ("storageClass: shared, ", "");
 const EXTERNAL_REGISTRY: (&str, &str) = (
     "  storage:",
@@ -52,8 +52,8 @@ fn the_built_in_registry_uses_the_vip_and_a_shared_volume() {
         (&[], true, &["rbd-app-ui-data", "rbd-hub"], 0),
         (&[EXTERNAL_REGISTRY], false, &["rbd-app-ui-data"], 0),
         (&[NO_STORAGE_CLASS], true, &[], 0),
-        (&[TO_5], true, &[], 1),
-        (&[TO_5, EXTERNAL_REGISTRY], false, &[], 0),
+        (&[VERSION_5], true, &[], 1),
+        (&[VERSION_5, EXTERNAL_REGISTRY], false, &[], 0),
     ];
     for (changes, is_built_in, claims, routes) in cases {
         let (cluster, release) = (cluster(changes), release(changes).unwrap());
@@ -109,8 +109,8 @@ fn unsupported_versions_and_missing_storage_classes_are_refused() {
     let own_class =
         ("install: {}", "install: { values: { Cluster: { RWX: { config: { storageClassName: ceph } } } } }");
     let cases: [(&[_], _); 4] = [
-        (&[TO_5, NO_STORAGE_CLASS], Some("rainbond-install-storage")),
-        (&[TO_5, NO_STORAGE_CLASS, own_class], None),
+        (&[VERSION_5, NO_STORAGE_CLASS], Some("rainbond-install-storage")),
+        (&[VERSION_5, NO_STORAGE_CLASS, own_class], None),
         (&[("6.9.3", "5.17.1")], Some("rainbond-install-version")),
         (&[("6.9.3", "6.8.1")], Some("rainbond-install-version")),
     ];
@@ -130,16 +130,16 @@ fn console_and_registry_are_single_replica_without_a_storage_class() {
 #[test]
 fn hidden_images_include_those_that_the_rainbond_operator_starts() {
     let component =
-        |name, image| json!({ "kind": COMPONENT, "metadata": { "name": name }, "spec": { "image": image } });
+        |name, image| json!({ "kind": COMPONENT_KIND, "metadata": { "name": name }, "spec": { "image": image } });
     let objects = [
         component("rbd-gateway", "r/controller:1@r/apisix:2"),
         component("rbd-api", "r/api@sha256:00"),
         component("nfs-provisioner", "r/nfs:1"),
-        json!({ "kind": CLUSTER, "spec": { "rainbondImageRepository": "r" } }),
+        json!({ "kind": CLUSTER_KIND, "spec": { "rainbondImageRepository": "r" } }),
     ];
     let images = V6.hidden_images(&release(&[]).unwrap(), &Vec::from_iter(&objects));
     assert_eq!(Vec::from_iter(images), ["r/alpine:3", "r/api@sha256:00", "r/apisix:2", "r/controller:1"]);
-    let images = V5.hidden_images(&release(&[TO_5]).unwrap(), &[]);
+    let images = V5.hidden_images(&release(&[VERSION_5]).unwrap(), &[]);
     assert!(images.contains(&format!("{VENDOR_REPOSITORY}/rbd-init-probe:v5.17.3-release")));
 }
 

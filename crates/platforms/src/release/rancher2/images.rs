@@ -35,7 +35,7 @@ fn tags(version: Version) -> Option<&'static str> {
 }
 
 /// Refuses an air-gapped cluster if the image tags are unknown: its bundle would lack them. Other clusters pull them.
-pub(super) fn require_known(cluster: &Cluster, version: Version) -> Result<(), Note> {
+pub(super) fn require_known_tags(cluster: &Cluster, version: Version) -> Result<(), Note> {
     let is_listed = cluster.install().and_then(|install| install.values.get(OVERRIDE_KEY)).is_some_and(Value::is_array);
     if cluster.bootstrap.is_none() || is_listed || tags(version).is_some() {
         return Ok(());

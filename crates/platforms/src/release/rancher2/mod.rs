@@ -29,15 +29,16 @@ const PROFILE: Profile = Profile {
     stateful_hooks: &[],
     // The data is in etcd. These values select the address and the CA, without which downstream clusters cannot
     // reconnect.
-    data_values: &["/hostname", "/privateCA", "/tls", "/ingress/enabled"],
+    data_value_pointers: &["/hostname", "/privateCA", "/tls", "/ingress/enabled"],
     administrator: "admin",
-    administrator_secret: shared::PASSWORD_SECRET,
+    admin_secret_name: shared::PASSWORD_SECRET,
 };
 /// The first version with the login API that [`monitor`] uses.
 const MIN_VERSION: Version = Version(2, 13, 0);
 const MANAGEMENT_API: &str = "/apis/management.cattle.io/v3";
 const WEBHOOK: &str = "rancher-webhook";
-const WEBHOOK_RULES: &str = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/rancher.cattle.io";
+const WEBHOOK_CONFIG_PATH: &str =
+    "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/rancher.cattle.io";
 
 fn pending(what: &str) -> Note {
     Note::new("platform-rancher2-awaited").with("what", what)
@@ -62,7 +63,7 @@ impl Definition for Rancher2 {
     }
 
     fn chart(&self, version: Version) -> Chart {
-        let (url, name) = (shared::CHARTS.to_owned(), RELEASE.to_owned());
+        let (url, name) = (shared::CHART_REPO_URL.to_owned(), RELEASE.to_owned());
         let source = Source::Repository { url, name, version: version.to_string() };
         Chart { source, directory: None, sha256: None, contents: None, version: Some(version.to_string()) }
     }
@@ -75,7 +76,7 @@ impl Definition for Rancher2 {
         if version < MIN_VERSION {
             return Err(Note::new("platform-rancher2-old").with("oldest", MIN_VERSION));
         }
-        images::require_known(site.cluster, version)?;
+        images::require_known_tags(site.cluster, version)?;
         let parse = |file: Secret| {
             model::parse_kubernetes_yaml(file.expose()).map_err(|line| Note::new("chart-output").with("line", line))
         };
@@ -154,7 +155,11 @@ impl Definition for Rancher2 {
             return Err(pending(&format!("{WEBHOOK} replicaCount={wanted}")));
         }
         // The chart creates this object empty. Until the webhook fills it in, a password would be stored unhashed.
-        if require(kubernetes, WEBHOOK_RULES)?["webhooks"][0].is_null() { Err(pending(WEBHOOK_RULES)) } else { Ok(()) }
+        if require(kubernetes, WEBHOOK_CONFIG_PATH)?["webhooks"][0].is_null() {
+            Err(pending(WEBHOOK_CONFIG_PATH))
+        } else {
+            Ok(())
+        }
     }
 
     /// Rancher creates `admin` with the generated password itself. `first-login` stays set: it opens no registration,

@@ -14,8 +14,8 @@ use super::MANAGEMENT_API;
 use crate::release::{Http, Kubernetes, Session};
 
 /// The name of the Secret and of its namespace. In `cattle-system`, Helm and Rancher would act on the Secret's labels.
-const PROBE: &str = "quorate-probe";
-const PASSWORDS: &str = "/api/v1/namespaces/cattle-local-user-passwords/secrets";
+const PROBE_SECRET: &str = "quorate-probe";
+const PASSWORDS_PATH: &str = "/api/v1/namespaces/cattle-local-user-passwords/secrets";
 
 pub(super) fn create(account: &Account, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     // The webhook refuses a duplicate user before Kubernetes can report the conflict, so existence is checked first.
@@ -34,23 +34,28 @@ pub(super) fn create(account: &Account, kubernetes: &dyn Kubernetes) -> Result<(
     let fields = json!({ "userName": user, "globalRoleName": "user-base" });
     ensure(&format!("{MANAGEMENT_API}/globalrolebindings"), user, rancher, "GlobalRoleBinding", fields)?;
 
-    ensure("/api/v1/namespaces", PROBE, "v1", "Namespace", json!({}))?;
-    ensure(&format!("/api/v1/namespaces/{PROBE}/secrets"), PROBE, "v1", "Secret", json!({}))?;
-    let rule =
-        json!({ "apiGroups": [""], "resources": ["secrets"], "resourceNames": [PROBE], "verbs": ["get", "patch"] });
-    ensure(&format!("/apis/{rbac}/namespaces/{PROBE}/roles"), PROBE, rbac, "Role", json!({ "rules": [rule] }))?;
+    ensure("/api/v1/namespaces", PROBE_SECRET, "v1", "Namespace", json!({}))?;
+    ensure(&format!("/api/v1/namespaces/{PROBE_SECRET}/secrets"), PROBE_SECRET, "v1", "Secret", json!({}))?;
+    let rule = json!({ "apiGroups": [""], "resources": ["secrets"], "resourceNames": [PROBE_SECRET], "verbs": ["get", "patch"] });
+    ensure(
+        &format!("/apis/{rbac}/namespaces/{PROBE_SECRET}/roles"),
+        PROBE_SECRET,
+        rbac,
+        "Role",
+        json!({ "rules": [rule] }),
+    )?;
     let reference =
         |kind: &str, name: &str| json!({ "apiGroup": "rbac.authorization.k8s.io", "kind": kind, "name": name });
-    let fields = json!({ "roleRef": reference("Role", PROBE), "subjects": [reference("User", user)] });
-    ensure(&format!("/apis/{rbac}/namespaces/{PROBE}/rolebindings"), PROBE, rbac, "RoleBinding", fields)?;
+    let fields = json!({ "roleRef": reference("Role", PROBE_SECRET), "subjects": [reference("User", user)] });
+    ensure(&format!("/apis/{rbac}/namespaces/{PROBE_SECRET}/rolebindings"), PROBE_SECRET, rbac, "RoleBinding", fields)?;
 
     // The webhook hashes the password of a Secret that lacks the `password-hash` annotation.
     let data = json!({ "password": STANDARD.encode(account.password.expose()) });
-    if ensure(PASSWORDS, user, "v1", "Secret", json!({ "data": data }))? {
+    if ensure(PASSWORDS_PATH, user, "v1", "Secret", json!({ "data": data }))? {
         return Ok(());
     }
     let patch = json!({ "metadata": { "annotations": { "cattle.io/password-hash": null } }, "data": data });
-    kubernetes.merge(&format!("{PASSWORDS}/{user}"), &patch)
+    kubernetes.merge(&format!("{PASSWORDS_PATH}/{user}"), &patch)
 }
 
 fn send(http: Http<'_>, request: &HttpRequest) -> Result<HttpResponse, Note> {
@@ -69,7 +74,7 @@ fn authorized(method: &'static str, url: String, session: &Session) -> HttpReque
 
 /// The URL of the probe Secret. Rancher forwards this path to Kubernetes as the user, without a cache.
 fn probe_url(url: &str) -> String {
-    format!("{url}/api/v1/namespaces/{PROBE}/secrets/{PROBE}")
+    format!("{url}/api/v1/namespaces/{PROBE_SECRET}/secrets/{PROBE_SECRET}")
 }
 
 fn unexpected(url: &str) -> Note {

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use wire::platform::{HttpRequest, HttpResponse};
 
 use super::*;
-use crate::release::{MONITOR, preview};
+use crate::release::{MONITOR_USER, preview};
 
 const URL: &str = "https://rancher.example.com";
-const SECRETS: &str = "/api/v1/namespaces/cattle-system/secrets";
+const SECRETS_PATH: &str = "/api/v1/namespaces/cattle-system/secrets";
 
 fn cluster(version: &str, values: &str) -> Cluster {
     let platform =
@@ -28,7 +28,7 @@ fn release(version: &str) -> Release {
 }
 
 fn account() -> Account {
-    Account { user: MONITOR.to_owned(), password: Secret::new("password".to_owned()) }
+    Account { user: MONITOR_USER.to_owned(), password: Secret::new("password".to_owned()) }
 }
 
 /// A mock Kubernetes API. A patch replaces its object, so that a test sees what was sent.
@@ -115,12 +115,13 @@ fn images_depend_on_the_version_the_registry_and_the_override_list() {
 
 #[test]
 fn the_ca_is_generated_once() {
-    let (signer, stored) = (format!("{SECRETS}/tls-rancher"), json!({ "data": { "tls.crt": STANDARD.encode("old") } }));
+    let (signer, stored) =
+        (format!("{SECRETS_PATH}/tls-rancher"), json!({ "data": { "tls.crt": STANDARD.encode("old") } }));
     for (api, expected) in [(Api::default(), "new"), (Api::default().with(&signer, stored), "old")] {
         for _ in 0..2 {
             Rancher2.prepare(&release("2.15.0"), &api).unwrap();
             assert_eq!(api.at(&signer)["data"]["tls.crt"], STANDARD.encode(expected));
-            assert_eq!(api.at(&format!("{SECRETS}/tls-ca"))["data"]["cacerts.pem"], STANDARD.encode(expected));
+            assert_eq!(api.at(&format!("{SECRETS_PATH}/tls-ca"))["data"]["cacerts.pem"], STANDARD.encode(expected));
         }
     }
 }
@@ -133,7 +134,7 @@ fn converge_waits_for_the_webhook_version_replicas_and_rules() {
         (new, 3, json!([{}]), None),
         (old, 3, json!([{}]), Some("rancher-webhook 110.0.0+up0.11.0")),
         (new, 1, json!([{}]), Some("rancher-webhook replicaCount=3")),
-        (new, 3, Value::Null, Some(WEBHOOK_RULES)),
+        (new, 3, Value::Null, Some(WEBHOOK_CONFIG_PATH)),
     ] {
         let api = Api::default()
             .with(&format!("{MANAGEMENT_API}/settings/rancher-webhook-version"), json!({ "value": new }))
@@ -142,7 +143,7 @@ fn converge_waits_for_the_webhook_version_replicas_and_rules() {
                 json!({ "spec": { "chart": { "metadata": { "version": chart } } } }),
             )
             .with(&deployment_path(WEBHOOK), json!({ "spec": { "replicas": replicas } }))
-            .with(WEBHOOK_RULES, json!({ "webhooks": rules }));
+            .with(WEBHOOK_CONFIG_PATH, json!({ "webhooks": rules }));
         assert_eq!(Rancher2.converge(&release("2.15.0"), &api).err(), expected.map(pending));
     }
 }
@@ -177,10 +178,13 @@ fn create_accounts_waits_for_the_admin_and_keeps_an_existing_server_url() {
         let api = Api::default().with(&users, json!({ "items": [{}] })).with(&setting, json!({ "value": before }));
         create(&api).and_then(|()| create(&api)).unwrap();
         assert_eq!(api.at(&setting)["value"], after);
-        assert_eq!(api.at(&format!("{MANAGEMENT_API}/globalrolebindings/{MONITOR}"))["globalRoleName"], "user-base");
+        assert_eq!(
+            api.at(&format!("{MANAGEMENT_API}/globalrolebindings/{MONITOR_USER}"))["globalRoleName"],
+            "user-base"
+        );
         let annotations = json!({ "cattle.io/password-hash": null });
         let patch = json!({ "metadata": { "annotations": annotations }, "data": { "password": "cGFzc3dvcmQ=" } });
-        assert_eq!(api.at(&format!("/api/v1/namespaces/cattle-local-user-passwords/secrets/{MONITOR}")), patch);
+        assert_eq!(api.at(&format!("/api/v1/namespaces/cattle-local-user-passwords/secrets/{MONITOR_USER}")), patch);
     }
 }
 

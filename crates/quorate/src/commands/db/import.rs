@@ -26,8 +26,8 @@ pub const EXAMPLES: &str = "Examples:
 
 // clap does not enforce `requires` if the missing argument conflicts with one that is present, so options list these
 // actions as conflicts instead.
-const WITHOUT_SERVER: [&str; 3] = ["dump", "status", "abort"];
-const WITHOUT_SOURCE: [&str; 2] = ["status", "abort"];
+const ACTIONS_WITHOUT_SERVER: [&str; 3] = ["dump", "status", "abort"];
+const ACTIONS_WITHOUT_SOURCE: [&str; 2] = ["status", "abort"];
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("action").args(["from", "dump", "status", "abort"]).required(true))]
@@ -38,40 +38,40 @@ pub struct ImportArgs {
     #[arg(long, value_name = "[USER@]HOST[:PORT]")]
     pub from: Option<String>,
     /// Read the source's password from this environment variable instead of prompting
-    #[arg(long, value_name = "NAME", conflicts_with_all = WITHOUT_SERVER, conflicts_with = "password_file")]
+    #[arg(long, value_name = "NAME", conflicts_with_all = ACTIONS_WITHOUT_SERVER, conflicts_with = "password_file")]
     pub password_env: Option<String>,
     /// Read the source's password from the first line of this file instead of prompting
-    #[arg(long, value_name = "FILE", conflicts_with_all = WITHOUT_SERVER)]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ACTIONS_WITHOUT_SERVER)]
     pub password_file: Option<PathBuf>,
     /// Whether to use TLS to the source, and what to verify; by default, TLS is used if the source offers it
-    #[arg(long, value_enum, value_name = "MODE", conflicts_with_all = WITHOUT_SERVER)]
+    #[arg(long, value_enum, value_name = "MODE", conflicts_with_all = ACTIONS_WITHOUT_SERVER)]
     pub tls: Option<Tls>,
     /// Trust only the CA in this local PEM file for the source's certificate; without --tls, it implies verify-ca
-    #[arg(long, value_name = "FILE", conflicts_with_all = WITHOUT_SERVER)]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ACTIONS_WITHOUT_SERVER)]
     pub ca_file: Option<PathBuf>,
     /// Import this SQL dump from this machine, plain or compressed
     #[arg(long, value_name = "PATH")]
     pub dump: Option<PathBuf>,
     /// The schema for a dump that names none
-    #[arg(long = "as", value_name = "SCHEMA", conflicts_with = "from", conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long = "as", value_name = "SCHEMA", conflicts_with = "from", conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub schema_as: Option<String>,
     /// Import only this schema; may be repeated. Defaults to all application schemas
-    #[arg(long, value_name = "NAME", conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long, value_name = "NAME", conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub schema: Vec<String>,
     /// Only list what would not carry over unchanged; exit with 1 if the import would be refused
-    #[arg(long, conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long, conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub check: bool,
     /// Replace schemas that are not empty
-    #[arg(long, conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long, conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub replace: bool,
     /// Publish a snapshot at once, without following the source or stopping its writes
-    #[arg(long, conflicts_with_all = WITHOUT_SERVER)]
+    #[arg(long, conflicts_with_all = ACTIONS_WITHOUT_SERVER)]
     pub once: bool,
     /// Do not import accounts and grants
-    #[arg(long, conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long, conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub skip_accounts: bool,
     /// Number of parallel connections; by default, it depends on the database host's CPUs
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=64), conflicts_with_all = WITHOUT_SOURCE)]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=64), conflicts_with_all = ACTIONS_WITHOUT_SOURCE)]
     pub jobs: Option<u8>,
     /// Show the current or the last import
     #[arg(long)]

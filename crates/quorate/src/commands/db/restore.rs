@@ -66,7 +66,7 @@ pub async fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure>
 #[cfg(test)]
 mod tests {
     use messages::Texts;
-    use ops::backup::recovery_target;
+    use ops::backup::describe_recovery_target;
 
     #[test]
     fn the_recovery_target_is_shown_in_utc_or_as_a_gtid() {
@@ -76,7 +76,7 @@ mod tests {
                 ("2026-11-20T22:05:00+08:00", "2026-11-20 14:05:00 UTC"),
                 ("0-1-15", "GTID 0-1-15"),
             ] {
-                let shown = texts.note(&recovery_target(&backup::parse_until(typed).unwrap()));
+                let shown = texts.note(&describe_recovery_target(&backup::parse_until(typed).unwrap()));
                 assert!(shown.contains(expected), "{shown}");
             }
         }

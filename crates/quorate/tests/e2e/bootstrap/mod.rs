@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use lab::{Options, Release};
 use net::hash;
 use serde_json::json;
-use wire::registry::{DIRECTORY, RUNTIME, STATUS};
+use wire::registry::{DIRECTORY, RUNTIME, STATUS_FILENAME};
 
 use crate::bundle_fixtures::{chart, image, noise};
 use crate::drills::{assert_as_predicted, prediction_and_observation};
@@ -463,7 +463,8 @@ fn an_hour_on_standby_fires_an_alert(demo: &Demo) {
     };
     assert!(!fires());
     let set_failover_time = |ms: i64| {
-        let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS}"#);
+        let edit =
+            format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS_FILENAME}"#);
         demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
     };
     set_failover_time(host_system::clock::now_ms() - 3_700_000);
@@ -510,7 +511,7 @@ fn bare_hosts_are_deployed_from_a_single_bundle() {
     let service = components::registry::service(&demo.cluster()).unwrap();
     let client =
         net::registry::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
-    let seen = client.fetch().unwrap();
+    let seen = client.query_and_check().unwrap();
     assert_eq!((seen.status.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
     demo.run(&["node", "drain", "node2"]).expect(0);
     assert_output(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");

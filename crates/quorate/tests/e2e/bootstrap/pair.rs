@@ -498,7 +498,9 @@ fn removing_hosts_does_not_affect_external_clients() {
     let (service, vip) = (components::registry::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
     net::crypto::install_provider();
     let served = |root: &[u8]| {
-        net::registry::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
+        net::registry::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5))
+            .query_and_check()
+            .is_ok()
     };
     let first = root();
     demo.sh("node4", "cp -r /etc/quorate/pki /root/copy");
@@ -551,8 +553,9 @@ fn a_host_is_replaced_without_the_root_ca_key_and_during_a_ca_rotation() {
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
     net::crypto::install_provider();
     let (service, address) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
-    let accepted =
-        |ca: &str| net::registry::Client::new(&service, address.parse().unwrap(), ca.as_bytes(), LIMIT).fetch().is_ok();
+    let accepted = |ca: &str| {
+        net::registry::Client::new(&service, address.parse().unwrap(), ca.as_bytes(), LIMIT).query_and_check().is_ok()
+    };
     let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     fs::rename(&key, &moved_key).unwrap();
     assert_output(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");

@@ -7,7 +7,7 @@ use host_database::mariadb::external::{Limits, connect_with_limits};
 use mysql::Conn;
 use mysql::prelude::Queryable;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
-use wire::{ExternalError, ExternalServer, Verification};
+use wire::{ExternalError, ExternalServer, TlsVerification};
 
 use crate::support::eventually;
 use crate::support::sql_server::{Engine, MYSQL_8_4, SqlServer};
@@ -28,7 +28,7 @@ fn create_account(server: &SqlServer) -> ExternalServer {
 }
 
 fn connect(login: &ExternalServer, ca: &str, checks_name: bool) -> Result<Conn, ExternalError> {
-    let verify = Some(Verification { ca: ca.to_owned(), checks_name });
+    let verify = Some(TlsVerification { ca: ca.to_owned(), checks_name });
     connect_with_limits(&ExternalServer { tls: Some(true), verify, ..login.clone() }, LIMITS)
         .map(|(session, _)| session)
 }

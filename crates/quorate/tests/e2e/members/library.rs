@@ -81,7 +81,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
 
     let address = demo.lab.host("node4").unwrap().address.into();
     let replace = move |session, file| async move {
-        let options = RemoveOptions { keep_authorities: true, ..RemoveOptions::default() };
+        let options = RemoveOptions { skip_ca_rotation: true, ..RemoveOptions::default() };
         ops::node::replace(&session, &file, &"node3".into(), &NewHost::new("node4".into(), address), options).await
     };
     let has_database = |host| demo.try_sh(host, "systemctl is-active mariadb").0 == 0;

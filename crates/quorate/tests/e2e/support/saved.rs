@@ -25,7 +25,7 @@ impl Demo {
     /// A healthy cluster deployed from this file. Its hosts may have been power-cycled since.
     pub fn deployed_as(name: &str, example: &str, hosts: usize) -> Self {
         let site = Site::from_env();
-        let build_directory = site.saved().join(build_id());
+        let build_directory = site.snapshot_dir().join(build_id());
         let cluster_directory = build_directory.join(digest(&(example, hosts, on_bare_hosts())));
         loop {
             if let Some(demo) =
@@ -90,7 +90,7 @@ fn deploy_and_save(lab: LabGuard, example: &str, snapshot: &Path) -> Demo {
 fn remove_other_builds(site: &Site, current: &Path) {
     let labs = site.lab_names().into_iter().filter_map(|name| State::load(site, &name).ok());
     let used: Vec<PathBuf> = labs.flat_map(|state| [state.saved, state.layer]).flatten().collect();
-    let builds = fs::read_dir(site.saved()).into_iter().flatten().flatten().map(|e| e.path());
+    let builds = fs::read_dir(site.snapshot_dir()).into_iter().flatten().flatten().map(|e| e.path());
     for build in builds.filter(|b| b != current && !used.iter().any(|u| u.starts_with(b))) {
         // Another test may be removing it too.
         let _ = fs::remove_dir_all(build);
@@ -100,7 +100,7 @@ fn remove_other_builds(site: &Site, current: &Path) {
 /// Returns a file or directory that all tests of this build share. The first caller creates it at the path passed to
 /// `create`, and the others wait.
 pub fn create_once(name: &str, create: impl FnOnce(&Path)) -> PathBuf {
-    let directory = Site::from_env().saved().join(build_id());
+    let directory = Site::from_env().snapshot_dir().join(build_id());
     fs::create_dir_all(&directory).unwrap();
     let path = directory.join(name);
     let lock = fs::File::create(directory.join(format!("{name}.lock"))).unwrap();

@@ -43,7 +43,7 @@ impl Engine {
                 let output = Command::new("../../scripts/mysql").arg(version).output().unwrap();
                 CommandOutput::from(output).expect(0).stdout.trim().into()
             }
-            Self::MariaDb => lab::root::ensure(&Site::from_env(), Release::Bookworm, false).unwrap().join("usr"),
+            Self::MariaDb => lab::rootfs::ensure(&Site::from_env(), Release::Bookworm, false).unwrap().join("usr"),
         }
     }
 }

@@ -25,7 +25,7 @@ pub async fn check_architectures(cluster: &Cluster, fleet: &Fleet, bundle: &Bund
 }
 
 /// The architectures of new hosts that the served bundle lacks.
-pub(crate) async fn served_gaps(
+pub(crate) async fn served_architecture_gaps(
     cluster: &Cluster,
     fleet: &Fleet,
     facts: &BTreeMap<HostName, Facts>,

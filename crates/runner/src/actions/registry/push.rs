@@ -11,7 +11,7 @@ use wire::{Note, code};
 
 use super::decide::{self, PushRequest};
 use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absence_reason, member, pair, request, uploads};
-use super::survey::{Member, Survey, survey, survey_until};
+use super::status::{Member, PairStatus, probe_pair, probe_pair_until};
 use super::switch;
 use crate::connection::call::{self, RegistryState};
 use crate::connection::fleet;
@@ -32,7 +32,7 @@ pub struct PreparedPush<'b> {
     /// Tags of uploaded images that will resolve to the bundle's images instead.
     pub shadowed_tags: Vec<String>,
     /// Hosts that the new generation returns to service although they lack uploads.
-    pub without_uploads: Vec<String>,
+    pub hosts_missing_uploads: Vec<String>,
     bundle: Option<&'b Bundle>,
     catalogue: Catalogue,
     links: Vec<Link>,
@@ -41,7 +41,7 @@ pub struct PreparedPush<'b> {
 /// A progress event of a push.
 #[derive(Clone, Copy, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Step<'a> {
+pub enum PushEvent<'a> {
     /// The number of bytes that must be sent to a host.
     Lacks { host: &'a str, bytes: u64 },
     /// This many more bytes were sent.
@@ -124,7 +124,7 @@ pub async fn prepare<'b>(
         is_new,
         difference,
         shadowed_tags: shadowed,
-        without_uploads,
+        hosts_missing_uploads: without_uploads,
         bundle,
         catalogue,
         links,
@@ -139,7 +139,7 @@ fn has_movable_endpoint(cluster: &Cluster) -> bool {
 
 /// Requires a failback to the primary before an upgrade (DCE-12).
 async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
-    let seen = survey(cluster, fleet).await?;
+    let seen = probe_pair(cluster, fleet).await?;
     match (seen.hosts.iter().find(|host| host.active && !host.primary), seen.hosts.first()) {
         (Some(standby), _) if has_movable_endpoint(cluster) => {
             Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host))
@@ -166,13 +166,13 @@ pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &
 /// Executes the push, and then probes the pair from every host (DCE-13, DCE-14).
 ///
 /// # Errors
-/// If the push fails. The previous generation is still served, unless [`Step::Activated`] was reported.
+/// If the push fails. The previous generation is still served, unless [`PushEvent::Activated`] was reported.
 pub async fn execute(
     cluster: &Cluster,
     fleet: &Fleet,
     push: &PreparedPush<'_>,
-    on_progress: &(dyn Fn(Step<'_>) + Sync),
-) -> Result<Survey, Error> {
+    on_progress: &(dyn Fn(PushEvent<'_>) + Sync),
+) -> Result<PairStatus, Error> {
     let PreparedPush { generation, links, .. } = push;
     wire::frame::raise_mmap_threshold();
     let mut blobs = push.catalogue.sizes.clone();
@@ -198,7 +198,7 @@ pub async fn execute(
             .filter(|(digest, _)| source.has(digest))
             .map(|(d, offset)| (d.clone(), blobs[d], *offset))
             .collect();
-        on_progress(Step::Lacks {
+        on_progress(PushEvent::Lacks {
             host: link.host.as_str(),
             bytes: wanted.iter().map(|(_, size, offset)| size - offset).sum(),
         });
@@ -213,7 +213,7 @@ pub async fn execute(
     let flip = |link| request(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
-    on_progress(Step::Activated);
+    on_progress(PushEvent::Activated);
     // A host of the pair would stop serving if it learned the new generation number before its own flip. All other
     // hosts are notified immediately, because the second host may be lost.
     let notify = |later: bool| {
@@ -227,8 +227,10 @@ pub async fn execute(
     flipped?;
     let is_pushed = |host: &&Member| links.iter().any(|link| link.host == host.host);
     let serves = |host: &Member| host.ready && host.generation.as_ref() == Some(generation);
-    let seen =
-        survey_until(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
+    let seen = probe_pair_until(cluster, fleet, |seen| {
+        seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_unavailable()
+    })
+    .await?;
     // After the first push, either host may hold the endpoint, so it is moved to the primary.
     let prefers_primary = generation.previous.is_none()
         && push.is_new
@@ -236,7 +238,7 @@ pub async fn execute(
         && switch::manages_endpoint(cluster);
     match pair(cluster)?[..] {
         [primary, _] if prefers_primary && seen.hosts.iter().any(|host| host.active && !host.primary) => {
-            switch::command_switch(cluster, fleet, primary).await
+            switch::request_switch(cluster, fleet, primary).await
         }
         _ => Ok(seen),
     }
@@ -265,7 +267,7 @@ impl BlobSource<'_> {
         &self,
         link: &Link,
         blobs: Vec<(Digest, u64, u64)>,
-        on_progress: &(dyn Fn(Step<'_>) + Sync),
+        on_progress: &(dyn Fn(PushEvent<'_>) + Sync),
     ) -> Result<(), Error> {
         stream::iter(blobs)
             .map(Ok)
@@ -277,14 +279,14 @@ impl BlobSource<'_> {
         &self,
         link: &Link,
         (digest, size, mut offset): (Digest, u64, u64),
-        on_progress: &(dyn Fn(Step<'_>) + Sync),
+        on_progress: &(dyn Fn(PushEvent<'_>) + Sync),
     ) -> Result<(), Error> {
         let mut resumed = offset > 0;
         loop {
             let put = call::registry_put(digest.clone(), size, offset, self.read_range(&digest, offset)?);
             match request(link, put, BULK_TIMEOUT).await {
                 Ok((bytes, is_complete)) => {
-                    on_progress(Step::Sent(bytes.saturating_sub(offset)));
+                    on_progress(PushEvent::Sent(bytes.saturating_sub(offset)));
                     if is_complete {
                         return Ok(());
                     }

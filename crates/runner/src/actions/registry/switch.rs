@@ -7,7 +7,7 @@ use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
 use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absence_reason, pair, request};
-use super::survey::{Survey, survey, survey_until};
+use super::status::{PairStatus, probe_pair, probe_pair_until};
 use super::transient::wait_while_transient;
 use crate::connection::call;
 use crate::{Error, Fleet};
@@ -38,14 +38,19 @@ pub async fn switch(
     fleet: &mut Fleet,
     to: &Host,
     stop: &CancellationToken,
-) -> Result<Survey, Error> {
-    let before = survey(cluster, fleet).await?;
+) -> Result<PairStatus, Error> {
+    let before = probe_pair(cluster, fleet).await?;
     let before = wait_while_transient(cluster, fleet, to, stop, before, |seen| seen.is_ready(to)).await?;
     let after = move_endpoint(cluster, fleet, to, before).await?;
     require_active(wait_while_transient(cluster, fleet, to, stop, after, |seen| seen.faults.is_empty()).await?, to)
 }
 
-async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: Survey) -> Result<Survey, Error> {
+async fn move_endpoint(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    to: &Host,
+    before: PairStatus,
+) -> Result<PairStatus, Error> {
     if points_to(&before, to) {
         return Ok(before);
     }
@@ -70,7 +75,7 @@ async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: 
             Note::new("bootstrap-switch-by-hand").with("name", before.name.split(':').next().unwrap_or_default());
         return Err(note.with("host", &to.name).with("address", to.address).into());
     }
-    command_switch(cluster, fleet, to).await
+    request_switch(cluster, fleet, to).await
 }
 
 async fn is_drained(fleet: &mut Fleet, host: &Host) -> bool {
@@ -79,26 +84,27 @@ async fn is_drained(fleet: &mut Fleet, host: &Host) -> bool {
 
 /// Fails back to the primary, if it can serve, after a run has caused a failover. Returns whether it succeeded.
 pub async fn fail_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
-    let (Some(primary), Ok(seen)) = (cluster.bootstrap_hosts().first().copied(), survey(cluster, fleet).await) else {
+    let (Some(primary), Ok(seen)) = (cluster.bootstrap_hosts().first().copied(), probe_pair(cluster, fleet).await)
+    else {
         return false;
     };
     let can_fail_back = manages_endpoint(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
-    can_fail_back && !is_drained(fleet, primary).await && command_switch(cluster, fleet, primary).await.is_ok()
+    can_fail_back && !is_drained(fleet, primary).await && request_switch(cluster, fleet, primary).await.is_ok()
 }
 
 /// Whether the endpoint points only to `to`. Also checks `pointed_at`, because DNS may lag behind the daemons.
-fn points_to(seen: &Survey, to: &Host) -> bool {
+fn points_to(seen: &PairStatus, to: &Host) -> bool {
     seen.hosts.iter().all(|host| if host.host == to.name { host.active } else { !host.active && !host.pointed_at })
 }
 
-pub(super) async fn command_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
+pub(super) async fn request_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<PairStatus, Error> {
     let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
     let send_to_pair = |host: Option<String>| {
         join_all(links.iter().map(move |link| request(link, call::registry_order(host.clone()), QUERY_TIMEOUT)))
     };
     let sent: Result<Vec<_>, _> = send_to_pair(Some(to.name.to_string())).await.into_iter().collect();
     let seen = match sent {
-        Ok(_) => survey_until(cluster, fleet, |seen| points_to(seen, to)).await.map_err(Error::from),
+        Ok(_) => probe_pair_until(cluster, fleet, |seen| points_to(seen, to)).await.map_err(Error::from),
         Err(error) => Err(error),
     };
     // On a host that misses this request, the switch command expires.
@@ -106,7 +112,7 @@ pub(super) async fn command_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) 
     require_active(seen?, to)
 }
 
-fn require_active(seen: Survey, to: &Host) -> Result<Survey, Error> {
+fn require_active(seen: PairStatus, to: &Host) -> Result<PairStatus, Error> {
     match points_to(&seen, to) {
         true => Ok(seen),
         false => Err(Note::new("bootstrap-switch-unseen").with("host", &to.name).into()),

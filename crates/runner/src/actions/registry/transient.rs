@@ -3,12 +3,12 @@
 use std::time::{Duration, Instant};
 
 use model::{Cluster, Host};
-use planner::slow::SlowHosts;
+use planner::slow_hosts::SlowHosts;
 use tokio_util::sync::CancellationToken;
 use wire::{Note, Probe, ProbeKind, code};
 
 use super::hosts::QUERY_TIMEOUT;
-use super::survey::{Survey, survey};
+use super::status::{PairStatus, probe_pair};
 use crate::Fleet;
 use crate::connection::call;
 use crate::execution::settle::SLOW_ROUND_INTERVAL;
@@ -23,16 +23,16 @@ pub(super) async fn wait_while_transient(
     fleet: &Fleet,
     target: &Host,
     stop: &CancellationToken,
-    mut seen: Survey,
-    done: impl Fn(&Survey) -> bool,
-) -> Result<Survey, Note> {
+    mut seen: PairStatus,
+    done: impl Fn(&PairStatus) -> bool,
+) -> Result<PairStatus, Note> {
     let (begun, mut slow_hosts, mut booted) = (Instant::now(), SlowHosts::new(STARTUP_GRACE), None::<Instant>);
     while !done(&seen) && seen.hosts.iter().all(|host| host.reached) && begun.elapsed() < TRANSIENT_TIMEOUT {
         if is_booting(fleet, target).await {
             booted = Some(Instant::now());
         }
         // The boot may have ended since the last probes.
-        seen = survey(cluster, fleet).await?;
+        seen = probe_pair(cluster, fleet).await?;
         let faults: Vec<&str> = seen.faults.iter().map(|(_, note)| note.code.as_str()).collect();
         let has_source = seen.hosts.iter().any(|host| host.ready);
         let is_transient = slow_hosts.observe(begun.elapsed(), &seen.reports).is_some()
@@ -63,7 +63,7 @@ async fn is_booting(fleet: &Fleet, host: &Host) -> bool {
 fn is_catching_up(faults: &[&str], has_source: bool, waited: Duration) -> bool {
     let is_transient = |fault: &&str| match *fault {
         code::BOOTSTRAP_BEHIND | code::BOOTSTRAP_UPLOADS_BEHIND => has_source,
-        code::BOOTSTRAP_NO_DAEMON | code::BOOTSTRAP_UNPOINTED => waited < STARTUP_GRACE,
+        code::BOOTSTRAP_NO_DAEMON | code::BOOTSTRAP_NAME_NOT_ROUTED => waited < STARTUP_GRACE,
         _ => false,
     };
     !faults.is_empty() && faults.iter().all(is_transient)
@@ -80,7 +80,7 @@ mod tests {
             (vec![code::BOOTSTRAP_UPLOADS_BEHIND], true, 30, true),
             (vec![code::BOOTSTRAP_BEHIND], false, 0, false),
             (vec![code::BOOTSTRAP_BEHIND, code::BOOTSTRAP_NO_SPACE], true, 0, false),
-            (vec![code::BOOTSTRAP_NO_DAEMON, code::BOOTSTRAP_UNPOINTED], true, 1, true),
+            (vec![code::BOOTSTRAP_NO_DAEMON, code::BOOTSTRAP_NAME_NOT_ROUTED], true, 1, true),
             (vec![code::BOOTSTRAP_NO_DAEMON], true, 5, false),
             (vec![], true, 0, false),
         ] {
