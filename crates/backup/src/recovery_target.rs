@@ -2,7 +2,7 @@
 
 use time::format_description::well_known::Rfc3339;
 use time::macros::format_description;
-use time::{OffsetDateTime, PrimitiveDateTime};
+use time::{Date, OffsetDateTime, PrimitiveDateTime};
 use wire::backup::RecoveryTarget;
 
 /// Parses `latest`; a time, in UTC unless it has an offset (`2026-11-20 14:05:00`, `2026-11-20T15:05:00+01:00`); or the
@@ -20,6 +20,10 @@ pub fn parse_until(text: &str) -> Option<RecoveryTarget> {
     if let Ok(time) = OffsetDateTime::parse(text, &Rfc3339) {
         return Some(RecoveryTarget::Time(time.unix_timestamp()));
     }
+    // A date without a time of day has the form of a GTID.
+    if Date::parse(text, format_description!("[year]-[month]-[day]")).is_ok() {
+        return None;
+    }
     let is_gtid = |part: &str| {
         let numbers: Vec<_> = part.split('-').collect();
         numbers.len() == 3 && numbers.iter().all(|n| n.parse::<u64>().is_ok())
@@ -36,6 +40,12 @@ pub fn format_time(at_s: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_date_without_a_time_is_refused_and_not_read_as_a_gtid() {
+        assert_eq!(["2020-01-01", "2026-11-20"].map(parse_until), [None, None]);
+        assert_eq!(parse_until("2026-11-2000"), Some(RecoveryTarget::Gtid("2026-11-2000".into())));
+    }
 
     #[test]
     fn times_and_gtids_are_parsed() {
