@@ -51,10 +51,11 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
         Check::Command(argv) => {
             let message = match command::run_argv_unprivileged(argv, PROBE_TIMEOUT) {
                 Ok(output) if output.success => return Ok(()),
-                Ok(output) => net::sanitize_line(&(output.stderr + &output.stdout)),
+                Ok(output) => failure_reason(&output),
                 Err(error) => error.to_string(),
             };
-            return Err(Note::new("service-command-fails").with("command", argv.join(" ")).with("said", message));
+            let words: Vec<_> = argv.iter().map(|word| wire::shell::quote(word)).collect();
+            return Err(Note::new("service-command-fails").with("command", words.join(" ")).with("said", message));
         }
         Check::Session { address, tls, exchange } => {
             return health_check::check_session(*address, tls.as_ref(), exchange);
@@ -63,6 +64,16 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
         Check::Runs => unit_name.map(unit::probe_active),
     };
     result.and_then(|result| result.note).map_or(Ok(()), Err)
+}
+
+/// The output of a failed command, or its exit status if it printed nothing.
+fn failure_reason(output: &command::Output) -> String {
+    let printed = net::sanitize_line(&format!("{}{}", output.stderr, output.stdout));
+    match output.code {
+        _ if !printed.trim().is_empty() => printed,
+        Some(code) => format!("exit status {code}"),
+        None => "killed by a signal".to_owned(),
+    }
 }
 
 /// Like [`run_check`], but the ports that the gateways connect to must also be open.
@@ -153,4 +164,19 @@ pub fn check_refusal(name: &str, check: &Check, published: &[SocketAddr]) -> Opt
             .with("service", name)
             .with_note("why", &check_ready(check, published).err()?),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_health_command_reports_its_output_or_else_its_exit_status() {
+        for (script, reason) in [("exit 3", "exit status 3"), ("echo full; exit 3", "full")] {
+            let check = Check::Command(["/bin/sh", "-c", script].map(str::to_owned).into());
+            let note = run_check(&check, None).unwrap_err();
+            assert_eq!(note.args["said"], reason);
+            assert_eq!(note.args["command"], format!("/bin/sh -c '{script}'"));
+        }
+    }
 }

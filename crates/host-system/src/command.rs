@@ -26,6 +26,8 @@ pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Debug)]
 pub struct Output {
     pub success: bool,
+    /// `None` if a signal ended the process.
+    pub code: Option<i32>,
     pub stdout: String,
     pub stderr: String,
 }
@@ -158,7 +160,7 @@ fn run_with_input(
             Err(e) => return Err(failed("could not be waited for".to_owned(), e.to_string())),
         }
     };
-    Ok(Output { success: status.success(), stdout: stdout(), stderr: stderr() })
+    Ok(Output { success: status.success(), code: status.code(), stdout: stdout(), stderr: stderr() })
 }
 
 /// Like [`run`], but a non-zero exit status is an error.

@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     fn failed(stderr: &str) -> Output {
-        Output { success: false, stdout: String::new(), stderr: stderr.to_owned() }
+        Output { success: false, code: Some(1), stdout: String::new(), stderr: stderr.to_owned() }
     }
 
     #[test]
