@@ -231,6 +231,7 @@ note-db-no-synchronous = there is no synchronous replica, so no other host is kn
 note-db-already-primary = { $host } is already the primary
 note-db-does-not-follow = { $cause ->
     [fault] { $host } cannot become the primary: { $why }
+    [unreachable] { $host } cannot become the primary: the host is unreachable or its agent does not respond. Check `quorate status`, or choose another replica with --to
    *[other] { $host } is lagging behind { $primary } or is not replicating. Find the cause with `quorate db status`, or reinitialize it with `quorate db reinit { $host }`
 }
 note-db-successor-out-of-space = { $host } cannot become the primary: its data disk is full or out of inodes. Free space on it, or choose another replica with --to

@@ -231,6 +231,7 @@ note-db-no-synchronous = 目前没有同步从库，因此没有主机确定拥�
 note-db-already-primary = { $host } 已经是主库
 note-db-does-not-follow = { $cause ->
     [fault] { $host } 不能成为主库：{ $why }
+    [unreachable] { $host } 不能成为主库：主机不可达，或其代理没有响应。请查看 `quorate status`，或用 --to 选择另一个从库
    *[other] { $host } 落后于 { $primary } 或没有在复制：请先恢复它（`quorate db status` 会说明它在等待什么），或用 `quorate db reinit { $host }` 重新复制数据
 }
 note-db-successor-out-of-space = { $host } 不能成为主库：其数据盘的空间或 inode 已耗尽。请释放空间，或用 --to 选择另一个从库

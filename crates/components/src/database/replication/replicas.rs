@@ -195,7 +195,7 @@ impl<'a> Replicas<'a> {
             return Err(Note::new("db-successor-out-of-space").with("host", &to));
         }
         if !self.follows(&to) {
-            return Err(refusal.with("cause", "other"));
+            return Err(refusal.with("cause", if self.statuses.contains_key(&to) { "other" } else { "unreachable" }));
         }
         Ok((primary.clone(), to))
     }

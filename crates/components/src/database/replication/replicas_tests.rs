@@ -52,6 +52,13 @@ const REPLICA_B: (&str, MemberState, &str, &str) = ("b", MemberState::Following,
 const REPLICA_C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
 
 #[test]
+fn a_switchover_to_an_unreachable_host_does_not_suggest_reinitializing_it() {
+    let statuses = statuses(&[PRIMARY_A, REPLICA_B], &["b"]);
+    let refusal = replicas(&statuses).check_switchover(Some("c")).unwrap_err();
+    assert_eq!([&refusal.code, &refusal.args["cause"]], ["db-does-not-follow", "unreachable"]);
+}
+
+#[test]
 fn the_effect_of_losing_a_host_depends_on_its_role() {
     let loss_effect = |hosts: &[_], sync: &[&str], host: &str| {
         let statuses = statuses(hosts, sync);
