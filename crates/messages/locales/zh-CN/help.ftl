@@ -264,7 +264,7 @@ help-exec-after =
       # 列出 etcd 成员
       quorate exec node1 etcdctl member list
 help-exec--host = 主机
-help-exec--command = 命令及其参数；默认为 shell。可直接使用引擎的程序，etcdctl 自带证书
+help-exec--command = 命令及其参数；默认为 shell。含空格的单个参数由 sh 执行。可直接使用引擎的程序，etcdctl 自带证书
 help-engines = 为没有软件源的主机构建引擎镜像
 help-engines-build = 在有软件源的机器上，用 Debian 软件包构建镜像
 help-engines-build--output = 输出文件；不覆盖已有文件。默认为 quorate-engines.img，指定 --arch 时为 quorate-engines-ARCH.img

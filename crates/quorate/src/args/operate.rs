@@ -15,7 +15,8 @@ pub struct ExecArgs {
     pub file: PathBuf,
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub host: String,
-    /// Command and arguments; defaults to a shell. Engine binaries are on PATH, and etcdctl has its client certificate
+    /// Command and arguments; defaults to a shell. A single argument with spaces is run by sh. Engine binaries are on
+    /// PATH, and etcdctl has its client certificate
     #[arg(value_name = "COMMAND", trailing_var_arg = true, allow_hyphen_values = true)]
     pub command: Vec<String>,
 }
