@@ -23,7 +23,7 @@ const MAINTENANCE_ALERT: &str = "QuorateHostInMaintenance";
 const PROBE_OK_METRIC: &str = "quorate_probe_ok";
 
 /// Reading alerts that mean that clients are not served.
-const OUTAGES: [&str; 2] = [code::REPLICATION_NO_PRIMARY, "service-inactive"];
+const OUTAGES: [&str; 3] = [code::REPLICATION_NO_PRIMARY, "replication-writes-blocked", "service-inactive"];
 /// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY_DAEMON_ALERTS: [&str; 2] = ["notify-down", "watchdog-down"];
 /// Reading alerts for which `status` prints a remark but still reports a healthy cluster.

@@ -195,6 +195,16 @@ fn a_port_that_no_host_reaches_is_an_outage() {
 }
 
 #[test]
+fn blocked_writes_on_the_primary_are_notified_as_an_outage() {
+    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let primary = "quorate_replication_primary 1\nquorate_replication_writes_blocked 1\n";
+    let mut alarms = evaluate(&cluster, &[primary, "", ""]);
+    alarms.retain(|name, _| name.starts_with("QuorateReplicationWritesBlocked"));
+    assert_eq!(max_severity(&alarms), Some(Severity::Outage));
+    assert_eq!(notification_times(&[(100, &alarms)]), [115]);
+}
+
+#[test]
 fn a_platform_port_alerts_only_after_it_has_listened() {
     let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
     let is_reported = |awaited: &[u16]| {
