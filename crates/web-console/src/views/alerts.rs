@@ -53,8 +53,8 @@ struct ActiveAlert {
 }
 
 impl Evaluation {
-    pub fn is_recent(&self) -> bool {
-        self.started.age() <= MAX_GAP
+    pub fn age(&self) -> Duration {
+        self.started.age()
     }
 }
 
@@ -213,5 +213,5 @@ pub(super) fn view(cluster: &Cluster, evaluation: Option<&Evaluation>, texts: &T
     };
     let mut alerts: Vec<_> = Rule::all(cluster).map(alert).collect();
     alerts.sort_by_key(|alert| (alert.state as u8, Reverse(alert.severity as u8)));
-    AlertsView { alerts, age_ms: evaluation.map(|evaluation| millis(evaluation.started.age())) }
+    AlertsView { alerts, age_ms: evaluation.map(|evaluation| millis(evaluation.age())) }
 }

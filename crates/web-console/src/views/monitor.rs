@@ -152,7 +152,7 @@ impl Monitor {
         let seen = self.last_observation().await?;
         let mut evaluations = self.alerts.clone();
         if self.state().stage == Stage::Observed {
-            let is_recent = |it: &Option<Arc<Evaluation>>| it.as_ref().is_some_and(|it| it.is_recent());
+            let is_recent = |it: &Option<Arc<Evaluation>>| it.as_ref().is_some_and(|it| it.age() <= self.stale_after());
             let _ = timeout(FIRST_RESULT_TIMEOUT, evaluations.wait_for(is_recent)).await;
         }
         let evaluation = evaluations.borrow().clone();

@@ -1,11 +1,13 @@
 //! Alert states, and the runbook entry of every rule.
 
+use std::time::Duration;
+
 use messages::Texts;
 use survival::alerts::{Alert, alerts, reading_alerts};
 use web_console::api::AlertState;
 use wire::history::{Event, Record};
 
-use crate::support::{GALERA, NOW_MS, Scenario, english, start};
+use crate::support::{GALERA, NOW_MS, Scenario, english, start, start_with_idle_time};
 
 #[tokio::test]
 async fn a_condition_of_unknown_age_fires_without_a_start_time() {
@@ -21,6 +23,18 @@ async fn a_condition_of_unknown_age_fires_without_a_start_time() {
 }
 
 #[tokio::test]
+async fn the_first_request_after_an_idle_period_gets_no_stale_alerts() {
+    let scenario = |dead| Scenario { history: Some(vec![]), ..Scenario::new(GALERA, dead) };
+    let (source, monitor) = start_with_idle_time(scenario(&[]), Duration::from_secs(2));
+    monitor.alerts(&english()).await.unwrap();
+    let stale_after = Duration::from_millis(monitor.live(&english()).await.stale_after_ms);
+    tokio::time::sleep(stale_after + Duration::from_secs(4)).await;
+    source.scenario.send_replace(scenario(&["node2"]));
+    let view = monitor.alerts(&english()).await.unwrap();
+    assert_ne!(view.alerts.iter().find(|it| it.name == "QuorateEtcdNoMargin").unwrap().state, AlertState::Inactive);
+}
+
+#[tokio::test]
 async fn a_condition_that_began_recently_is_pending() {
     let (source, monitor) = start(Scenario::new(GALERA, &[]));
     monitor.alerts(&english()).await.unwrap();
@@ -32,7 +46,7 @@ async fn a_condition_that_began_recently_is_pending() {
             assert_eq!((alert.state, alert.since_ms.is_some()), (AlertState::Pending, true));
             return;
         }
-        tokio::time::sleep(std::time::Duration::from_millis(10)).await;
+        tokio::time::sleep(Duration::from_millis(10)).await;
     }
     panic!("the alert stayed inactive");
 }
