@@ -40,12 +40,12 @@ pub fn check_no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<
 /// If no other host could take over even in a healthy cluster, waiting would not help. The step is then allowed, and
 /// the interruption is part of the plan.
 pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
-    let adjusted = crate::degraded_etcd::reports_for_restart(seen, component, host);
+    let adjusted = crate::degraded_coordination::reports_for_restart(seen, component, host);
     let seen = ClusterReports { reports: adjusted.as_ref().unwrap_or(seen.reports), ..seen };
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
     crate::pause::guard(seen, &|c, h| is_part(c, component) && h == host)?;
-    crate::degraded_etcd::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
+    crate::degraded_coordination::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
     let is_restoring =
         |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_IN_PROGRESS);
     if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(is_restoring) {

@@ -288,14 +288,14 @@ fn capability_health(
     (capability, rule): (Capability, &Rule),
     found: Vec<Finding>,
 ) -> CapabilityHealth {
-    let leased = crate::degraded_etcd::reports_with_leases(seen, capability, rule);
+    let leased = crate::degraded_coordination::reports_with_leases(seen, capability, rule);
     let seen = ClusterReports { reports: leased.as_ref().unwrap_or(seen.reports), ..seen };
     let paused = crate::pause::Paused::find(seen.reports).filter(|pause| pause.affects(rule));
     let without_agents = paused.map(|pause| pause.without_agents(seen.reports));
     let seen = ClusterReports { reports: without_agents.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.is_up(c, h);
-    let failsafe = crate::degraded_etcd::failsafe_rule(seen, capability, rule);
+    let failsafe = crate::degraded_coordination::failsafe_rule(seen, capability, rule);
     let settled = seen.effective_rule(failsafe.as_ref().unwrap_or(rule));
     let current = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);

@@ -6,7 +6,7 @@
 
 pub mod check;
 pub mod confirmation;
-mod degraded_etcd;
+mod degraded_coordination;
 pub mod desired;
 mod finding;
 pub mod guard;

@@ -79,7 +79,7 @@ pub fn describe(note: Note, subjects: &BTreeSet<Subject>) -> Note {
 pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[HostName]) -> Result<(), Box<Refusal>> {
     let stopped = [hosts, in_maintenance].concat();
     crate::pause::guard(seen, &|_, host| hosts.contains(host)).map_err(Refusal::busy)?;
-    crate::degraded_etcd::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
+    crate::degraded_coordination::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
     let is_in_doubt = |c: &str, h: &HostName| {
         // If a silent link failure cannot be located, the only working link may be that of a stopped host.
         let may_be_cut =

@@ -153,7 +153,7 @@ impl Step {
         self.stage == Stage::Run
             && !self.resources.is_empty()
             && (self.resources.iter().all(Resource::is_action)
-                || self.resources.iter().any(Resource::is_etcd_member_change))
+                || self.resources.iter().any(Resource::is_member_operation))
     }
 
     /// Whether the step is only half of a change, so the run needs another pass.

@@ -501,7 +501,7 @@ impl Resource {
     }
 
     /// Whether it is an operation on an etcd member.
-    pub fn is_etcd_member_change(&self) -> bool {
+    pub fn is_member_operation(&self) -> bool {
         matches!(self, Self::EtcdMember { .. })
     }
 

@@ -73,7 +73,7 @@ fn expression(queries: &Queries<'_>, rule: &Rule, conditions: &Conditions) -> Op
 }
 
 /// Adds the tolerance of each group, which is negative if the group does not work. The formulas are those of
-/// [`Rule::as_settled`] and [`Rule::needs`]: a dynamic quorum (`recounts`) shrinks to its working members.
+/// [`Rule::as_settled`] and [`Rule::threshold`]: a dynamic quorum (`recounts`) shrinks to its working members.
 fn add_groups(queries: &Queries<'_>, rule: &Rule, terms: &mut BTreeSet<String>) -> Option<()> {
     let term = match rule {
         Rule::Outside(_) => return Some(()),
