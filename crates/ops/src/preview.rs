@@ -3,11 +3,11 @@
 use drill::{NotTested, Prediction};
 use model::{Cluster, HostName};
 use planner::Plan;
+use runner::connection::fleet::comma_separated;
 use serde::Serialize;
 use survival::survey::{Survey, survey};
 use wire::Note;
 
-use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 
 /// How prominently a message is shown. The CLI prints the first three to standard output.
