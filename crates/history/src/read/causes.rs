@@ -9,6 +9,8 @@ use super::entry::{Entry, Kind};
 
 /// Hosts detect one event at different times, so an effect can be dated this much before or after its cause.
 pub(super) const DETECTION_SKEW_MS: i64 = 3000;
+/// Polling can delay the recorded time of a host loss by this much.
+pub(super) const POLLING_MS: i64 = 1500;
 /// How long a command without a recorded end counts as running.
 const COMMAND_TIMEOUT_MS: i64 = 600_000;
 /// A failover can complete this long after its cause has ended, as when a partition heals.

@@ -6,7 +6,7 @@ use model::Capability;
 use serde::Serialize;
 use wire::Note;
 
-use super::causes::{DETECTION_SKEW_MS, is_unexplained_stall, with_entry_args, write_outage_cause};
+use super::causes::{DETECTION_SKEW_MS, POLLING_MS, is_unexplained_stall, with_entry_args, write_outage_cause};
 use super::entry::{Entry, Filter, Kind};
 use super::planned::has_unplanned_failure;
 
@@ -95,28 +95,50 @@ impl Group {
         })
     }
 
+    /// Whether a host returns in this group, from a boot or a drill.
+    fn has_rejoining_host(&self, entries: &[Entry]) -> bool {
+        self.entry_indices.iter().any(|index| matches!(entries[*index].kind, Kind::HostBooted | Kind::Fault))
+    }
+
+    /// Whether the group began during a command that has ended, and nothing that it left behind explains `failure`.
+    /// `unresolved` has the group's open conditions. Any component may depend on a host or an engine, but none is
+    /// assumed to depend on a service.
+    fn has_ended_with_command<'a>(
+        &self,
+        entries: &[Entry],
+        command: Option<usize>,
+        mut unresolved: impl Iterator<Item = Condition<'a>>,
+        failure: &Entry,
+    ) -> bool {
+        let is_same_component = |it: &Entry| condition(it).is_some() && it.component == failure.component;
+        self.command.is_some_and(|start| command != Some(start))
+            && unresolved.all(|(_, _, id)| id.is_some_and(|id| components::is_part(id, components::SERVICE)))
+            && !self.entry_indices.iter().rev().any(|index| is_same_component(&entries[*index]))
+            && !self.has_rejoining_host(entries)
+    }
+
     /// A resolved group explains only repeated failures of its components, and late symptoms on the host where it
     /// began. A host that returns from a boot or a drill can also disturb the members that it rejoins, but not their
     /// links.
     fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
-        let rejoins =
-            || self.entry_indices.iter().any(|index| matches!(entries[*index].kind, Kind::HostBooted | Kind::Fault));
         self.unresolved > 0
             || self.resolved_ms == 0
             || entries[self.entry_indices[0]].host == failure.host
             || self.entry_indices.iter().rev().any(|index| entries[*index].component == failure.component)
-            || (failure.component.as_deref() != Some(crate::NETWORK) && rejoins())
+            || (failure.component.as_deref() != Some(crate::NETWORK) && self.has_rejoining_host(entries))
     }
 
-    /// A lost host starts a new incident, unless the group's first entry explains the loss.
+    /// A lost host or a gap in the recording starts a new incident, unless the group's first entry explains it.
     fn explains_loss(&self, entries: &[Entry], loss: &Entry) -> bool {
         let (first, at_ms) = (&entries[self.entry_indices[0]], loss.at_ms);
+        let gap = self.entry_indices.iter().map(|index| &entries[*index]).rfind(|it| it.kind == Kind::NotRecorded);
         match first.kind {
+            _ if loss.kind == Kind::NotRecorded => at_ms - first.at_ms <= DETECTION_SKEW_MS,
             Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
             Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
             // The host has not returned after a gap in the recording.
-            _ if self.entry_indices.iter().any(|index| entries[*index].kind == Kind::NotRecorded) => {
-                self.resolved_ms == 0
+            _ if let Some(gap) = gap => {
+                self.resolved_ms == 0 || at_ms <= gap.at_ms + gap.duration_ms.unwrap_or(0) + DETECTION_SKEW_MS
             }
             Kind::HostBooted if first.host != loss.host => self.resolved_ms == 0,
             _ => at_ms - first.at_ms <= DETECTION_SKEW_MS,
@@ -161,7 +183,20 @@ pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>], filter: &
     incidents
 }
 
-fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
+/// The host loss or gap in the recording that follows `symptom`. An outage dates from the last heartbeat, and a member
+/// can notice a loss before the recorders' next poll.
+fn following_loss<'a>(
+    symptom: &Entry,
+    later: &'a [Entry],
+    is_reachable: impl Fn(Option<&'a str>) -> bool,
+) -> Option<&'a Entry> {
+    let lead_ms = if symptom.kind == Kind::OutageStarted { DETECTION_SKEW_MS } else { POLLING_MS };
+    later.iter().take_while(|it| it.at_ms - symptom.at_ms <= lead_ms).find(|it| {
+        it.kind == Kind::NotRecorded || (it.note.code == "history-host-unreachable" && is_reachable(it.host.as_deref()))
+    })
+}
+
+fn assign_groups<'a>(entries: &'a [Entry], commands: &[Option<usize>]) -> Vec<Group> {
     let (mut groups, mut recent) = (Vec::<Group>::new(), BTreeSet::<usize>::new());
     // The group of each open condition.
     let mut open: BTreeMap<Condition<'_>, usize> = BTreeMap::new();
@@ -178,16 +213,28 @@ fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let accepting = recent.iter().copied().rfind(accepts_symptoms);
         let active = accepting.or_else(|| recent.iter().copied().rfind(is_active));
         let loss_group = |host| open.get(&(Kind::HostUnreachable, host, None)).copied();
-        let host_group = || loss_group(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
+        let agent_group = |host| open.get(&(Kind::AgentUnresponsive, host, None)).copied();
+        let host_group = || loss_group(host).or_else(|| agent_group(host));
         let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
         let boot_group = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
         let flapping = || seen_within(identity, ACTIVE_WINDOW_MS).filter(accepts_failures);
         let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[index]);
-        let precedes_unexplained_loss = || {
-            let mut following = entries[index..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_SKEW_MS);
-            let loss = following
-                .find(|it| it.note.code == "history-host-unreachable" && loss_group(it.host.as_deref()).is_none());
-            loss.zip(accepting).is_some_and(|(loss, group)| !groups[group].explains_loss(entries, loss))
+        let explaining_loss = |loss: &'a Entry| {
+            let own = agent_group(loss.host.as_deref()).filter(accepts_symptoms);
+            own.or(accepting.filter(|group| groups[*group].explains_loss(entries, loss)))
+        };
+        let imminent_loss = || following_loss(entry, &entries[index..], |host| loss_group(host).is_none());
+        let explaining_symptom = || {
+            accepting.filter(|group| {
+                let unresolved = open.iter().filter(|it| it.1 == group).map(|it| *it.0);
+                !groups[*group].has_ended_with_command(entries, commands[index], unresolved, entry)
+            })
+        };
+        // The incident of this host's agent, if the agent is only now recording again.
+        let resumed_agent_group = || {
+            let stopped = seen.get(&(Kind::AgentUnresponsive, host, None))?.0;
+            let answered = seen_within((Kind::HostReachable, host, None), DETECTION_SKEW_MS);
+            agent_group(host).or(answered.filter(|group| *group == stopped))
         };
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
@@ -199,27 +246,26 @@ fn assign_groups(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (Some((key, false)), _) => (open.get(&key).copied(), false),
             (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
             (_, Kind::HostUnreachable) => {
-                let explaining = accepting.filter(|group| groups[*group].explains_loss(entries, entry));
                 // A host with a faulty link also reports healthy hosts as unreachable.
                 let mut links = open.iter().filter(|(key, _)| key.2 == Some(crate::NETWORK)).map(|(_, group)| *group);
                 let link_group = links.next().filter(|_| entry.note.code == "history-host-partitioned");
-                (host_group().filter(accepts_symptoms).or(explaining).or(link_group), true)
+                (explaining_loss(entry).or(link_group), true)
+            }
+            (_, Kind::MemberFailed | Kind::OutageStarted) if let Some(loss) = imminent_loss() => {
+                (boot_group().or_else(|| explaining_loss(loss)), true)
             }
             (_, Kind::MemberFailed) => {
-                let explaining = accepting.filter(|group| groups[*group].explains_failure(entries, entry));
-                (boot_group().or(explaining).or_else(flapping), true)
+                let explaining = explaining_symptom().filter(|group| groups[*group].explains_failure(entries, entry));
+                // The member failed at an unknown time since its agent stopped, so any later loss can be the cause.
+                let losses = open.iter().filter(|it| it.0.0 == Kind::HostUnreachable).map(|it| *it.1);
+                let unobserved = resumed_agent_group().map(|agent| losses.chain(explaining).fold(agent, usize::max));
+                (boot_group().or(unobserved).or(explaining).or_else(flapping), true)
             }
             (_, Kind::HealingStarted) => (boot_group().or(active), true),
-            // An outage dates from the last heartbeat, so it can precede the loss that causes it.
-            (_, Kind::OutageStarted) if precedes_unexplained_loss() => (None, true),
-            (Some(_), _) => (boot_group().or(accepting).or_else(flapping), true),
+            (Some(_), _) => (boot_group().or_else(explaining_symptom).or_else(flapping), true),
             (None, Kind::HostBooted) => (host_group().or(accepting.filter(is_related)), true),
             (None, Kind::Fault) => (accepting.filter(|group| groups[*group].unresolved > 0), true),
-            // An outage dates from the last heartbeat, so it can begin just before the recording stops.
-            (None, Kind::NotRecorded) => (
-                accepting.filter(|group| at_ms - entries[groups[*group].entry_indices[0]].at_ms <= DETECTION_SKEW_MS),
-                true,
-            ),
+            (None, Kind::NotRecorded) => (explaining_loss(entry), true),
             (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
             (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => {

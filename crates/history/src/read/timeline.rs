@@ -6,6 +6,7 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{Action, Event, HostState, Outcome, Record, Topic, ViewReason};
 
+use super::causes::POLLING_MS;
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
 use super::merged_views::{OUTAGE_MERGE_MS, Views, for_each_period};
@@ -19,8 +20,6 @@ use crate::{AGENT_DETECTION_MS, WRITER};
 const MIN_REPORTED_GAP_MS: i64 = 30_000;
 /// A host that keeps recording for this long after it became unreachable is partitioned, not down.
 const STILL_RUNNING_MS: i64 = 2000;
-/// Polling can delay the recorded time of a host loss by this much.
-const POLLING_MS: i64 = 1500;
 /// A role release and an acquisition within this time count as one move.
 const MOVE_MS: i64 = 30_000;
 
@@ -226,6 +225,8 @@ struct OpenConditions<'s, 'a> {
     spans: &'s [Span<'a>],
     entries: Vec<Entry>,
     now_ms: i64,
+    /// The end of the previous period in which a recorder observed.
+    observed_until_ms: Option<i64>,
     /// Whether conditions that are found now began before the first record.
     predates_records: bool,
     hosts: BTreeMap<&'a str, (HostState, Option<i64>)>,
@@ -236,12 +237,19 @@ struct OpenConditions<'s, 'a> {
 
 fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     let (hosts, outages, healing) = Default::default();
-    let mut open =
-        OpenConditions { spans, entries: vec![], now_ms: 0, predates_records: true, hosts, outages, healing };
+    let mut open = OpenConditions {
+        spans,
+        entries: vec![],
+        now_ms: 0,
+        observed_until_ms: None,
+        predates_records: true,
+        hosts,
+        outages,
+        healing,
+    };
     // The recorders write their daily views at slightly different times, so wait for all of them, not just the first.
     let first = spans.first().filter(|span| span.view.origin == ViewReason::Daily);
     let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
-    let mut observed_until_ms = None;
     for_each_period(spans, stalls, |from_ms, until_ms, views| {
         (open.now_ms, open.predates_records) = (from_ms, from_ms <= settled_ms);
         if until_ms <= settled_ms {
@@ -254,7 +262,7 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
         open.update_outages(views);
         open.update_healing(views);
         if let Some(gap_ms) =
-            observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= MIN_REPORTED_GAP_MS)
+            open.observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= MIN_REPORTED_GAP_MS)
         {
             let entry = Entry::new(gap_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
             open.entries.push(entry.with_duration(Some(from_ms - gap_ms)));
@@ -327,7 +335,8 @@ impl<'a> OpenConditions<'_, 'a> {
                         true => Note::new("history-host-partitioned"),
                         false => Note::new("history-host-unreachable"),
                     };
-                    let began_ms = self.begin(entry(Kind::HostUnreachable, note));
+                    let at_ms = self.unobserved_loss_ms(views, host).unwrap_or(now_ms);
+                    let began_ms = self.begin(Entry { at_ms, ..entry(Kind::HostUnreachable, note) }).and(Some(at_ms));
                     self.hosts.insert(host, (state, since_ms.or(began_ms)));
                 }
                 // A host that boots is unresponsive for a moment before it is reachable.
@@ -348,6 +357,16 @@ impl<'a> OpenConditions<'_, 'a> {
         let previous =
             self.entries.iter().rfind(|it| it.kind == Kind::HostReachable && it.host.as_deref() == Some(host));
         starts.max().filter(|ms| self.now_ms - ms <= AGENT_DETECTION_MS && previous.is_none_or(|it| it.at_ms < *ms))
+    }
+
+    /// When a lost host stopped recording, if it had outlived the recorders that now report the loss. They date it
+    /// to their own return, which is later than its symptoms. A long gap has its own entry, which explains both.
+    fn unobserved_loss_ms(&self, views: &Views<'a>, host: &str) -> Option<i64> {
+        let gap_ms = self.observed_until_ms.filter(|ms| (1..MIN_REPORTED_GAP_MS).contains(&(self.now_ms - ms)))?;
+        let earlier = &self.spans[..self.spans.partition_point(|span| span.from_ms < gap_ms)];
+        let last = earlier.iter().rfind(|span| span.recorder == host)?;
+        let outlived_reporters = views.spans.keys().all(|recorder| last.view.hosts.contains_key(*recorder));
+        (last.is_final && last.until_ms == gap_ms && outlived_reporters).then_some(gap_ms)
     }
 
     fn kept_recording(&self, views: &Views<'a>, host: &str) -> bool {

@@ -5,8 +5,9 @@ use wire::Note;
 use super::{Entry, Filter, Incident, Kind, group};
 use crate::read::causes;
 use Kind::{
-    ActionStarted, AgentUnresponsive, Alert, Failover, Fault, HealingEnded, HealingStarted, HostBooted, HostReachable,
-    HostUnreachable, MemberFailed, MemberRecovered, OutageEnded, OutageStarted, RoleAcquired,
+    ActionEnded, ActionStarted, AgentUnresponsive, Alert, Failover, Fault, HealingEnded, HealingStarted, HostBooted,
+    HostReachable, HostUnreachable, MemberFailed, MemberRecovered, NotRecorded, OutageEnded, OutageStarted,
+    RoleAcquired,
 };
 
 /// The second, the kind, `HOST/COMPONENT`, and the expected incident's index. A role's host is its previous holder.
@@ -15,11 +16,12 @@ type Row = (i64, Kind, &'static str, usize);
 fn entry(&(second, kind, subject, _): &Row) -> Entry {
     let (host, component) = subject.split_once('/').unwrap_or((subject, ""));
     let non_empty = |name: &str| (!name.is_empty()).then(|| name.to_owned());
-    // The grouping ignores the code.
-    let note = Note::new("history-member-failed");
+    // The grouping reads only the code of a lost host.
+    let note = Note::new(if kind == HostUnreachable { "history-host-unreachable" } else { "history-member-failed" });
     let entry = Entry { component: non_empty(component), ..Entry::new(second * 1000, kind, note.clone()) };
     match kind {
         Failover | RoleAcquired => Entry { note: note.with("from", host), ..entry }.with_host("successor"),
+        NotRecorded => entry.with_duration(Some(40_000)),
         _ => Entry { host: non_empty(host), ..entry },
     }
 }
@@ -136,6 +138,83 @@ fn the_symptoms_of_one_failure_form_one_incident() {
     ];
     for (name, rows) in cases {
         assert_grouped(name, rows);
+    }
+}
+
+#[test]
+fn a_host_loss_keeps_the_symptoms_that_are_recorded_early_or_late() {
+    let (agent, loss) = ((0, AgentUnresponsive, "c", 0), (30, HostUnreachable, "a", 1));
+    let cases: [(&str, &[Row]); 8] = [
+        ("a member notices the loss first", &[agent, (29, MemberFailed, "b/replication", 1), loss]),
+        ("an earlier failure is unrelated", &[agent, (28, MemberFailed, "b/replication", 0), loss]),
+        (
+            "the member also failed in the previous incident",
+            &[
+                (0, HostUnreachable, "c", 0),
+                (1, MemberFailed, "b/replication", 0),
+                (9, MemberRecovered, "b/replication", 0),
+                (29, MemberFailed, "b/replication", 1),
+                loss,
+            ],
+        ),
+        (
+            "the lost host's agent stopped first",
+            &[agent, (29, OutageStarted, "/database", 0), (30, HostUnreachable, "c", 0)],
+        ),
+        (
+            "the last recorder is lost",
+            &[agent, (29, OutageStarted, "/database", 1), (30, NotRecorded, "", 1), (70, HostUnreachable, "a", 1)],
+        ),
+        (
+            "the outage ends before the recording resumes",
+            &[
+                (0, NotRecorded, "", 0),
+                (0, OutageStarted, "/database", 0),
+                (38, OutageEnded, "/database", 0),
+                (40, HostUnreachable, "a", 0),
+            ],
+        ),
+        (
+            "a restarted agent records a failure before it answers",
+            &[agent, loss, (200, MemberFailed, "c/replication", 1), (201, HostReachable, "c", 0)],
+        ),
+        (
+            "a restarted agent records a failure after it answers",
+            &[agent, loss, (200, HostReachable, "c", 0), (201, MemberFailed, "c/replication", 1)],
+        ),
+    ];
+    for (name, rows) in cases {
+        assert_grouped(name, rows);
+    }
+}
+
+#[test]
+fn an_ended_command_explains_only_the_effects_of_its_own_failures() {
+    let (web, api) = ((2, MemberFailed, "a/service/web", 0), (21, MemberFailed, "a/service/api", 0));
+    let (etcd, recovered) = ((2, MemberFailed, "a/etcd", 0), (15, MemberRecovered, "a/etcd", 0));
+    // The command runs until second 20. The flag says whether it is the cause of the last entry's incident.
+    let cases: [(&str, &[Row], bool); 9] = [
+        ("another service", &[web, api], false),
+        ("another service's outage", &[web, (21, OutageStarted, "/service/api", 0)], false),
+        ("a singleton", &[web, (21, Kind::RoleReleased, "a/service/api", 0), api], false),
+        ("the database", &[web, (21, OutageStarted, "/database", 0)], false),
+        ("the restarted member has recovered", &[etcd, recovered, api], false),
+        ("the member is still down", &[etcd, api], true),
+        ("another instance", &[web, (21, MemberFailed, "b/service/web", 0)], true),
+        ("the service's outage", &[web, (21, OutageStarted, "/service/web", 0)], true),
+        ("the command is still running", &[web, (19, MemberFailed, "a/service/api", 0)], true),
+    ];
+    for (name, rows, is_cause) in cases {
+        let note = Note::new("history-action-started").with("action", "1").with("command", "apply");
+        let mut entries = vec![Entry::new(0, ActionStarted, note.clone()), Entry::new(20_000, ActionEnded, note)];
+        entries.extend(rows.iter().map(entry));
+        entries.sort_by_key(|entry| entry.at_ms);
+        let commands = causes::running_commands(&entries);
+        causes::attach_causes(&mut entries, &commands);
+        let incidents = group(&mut entries, &commands, &Filter::default());
+        let id = entries.iter().rfind(|entry| entry.kind != ActionEnded).unwrap().incident;
+        let incident = incidents.iter().find(|incident| Some(incident.id) == id).unwrap();
+        assert_eq!((incident.cause.kind == ActionStarted, incident.during.is_some()), (is_cause, false), "{name}");
     }
 }
 

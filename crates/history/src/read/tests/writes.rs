@@ -116,6 +116,50 @@ fn a_long_power_failure_is_one_incident_with_one_recording_gap() {
     assert_eq!((cluster.lines(&[0, 1, 2]), incidents.len()), (expected.map(str::to_owned).to_vec(), 1));
 }
 
+#[test]
+fn the_loss_of_the_only_recorder_is_one_incident_with_its_outage_and_failover() {
+    let only = |host: usize, serving| World { sides: [0, 1, 2].map(|it| (it == host).then_some(0)), serving };
+    // `b` is lost at second 120, and `a` boots. `a` starts recording after the gap.
+    for (gap, loss_second) in [(2, 119), (12, 119), (40, 160)] {
+        let (writer, resumed) = (|| crate::WRITER.to_owned(), 120 + gap);
+        let rows = vec![
+            (30, "b", Event::RoleAcquired(writer())),
+            (120, "b", Event::CommitsStopped { reason: HostDown, after_ms: 0 }),
+            (121, "a", Event::Booted),
+            (resumed + 5, "a", Event::RoleAcquired(writer())),
+            started(resumed + 5, "a"),
+        ];
+        let phases = [
+            (100, only(1, Some(0))),
+            (gap, ALL_AGENTS_DOWN),
+            (5, only(0, None)),
+            (20, only(0, Some(0))),
+            (10, HEALTHY),
+        ];
+        let (_, Timeline { events, .. }) = simulate(&phases, rows);
+        let last = |kind| events.iter().rfind(|entry| entry.kind == kind).unwrap();
+        let loss =
+            events.iter().find(|it| it.kind == Kind::HostUnreachable && it.host.as_deref() == Some("b")).unwrap();
+        let incidents = [Kind::OutageStarted, Kind::Failover].map(|kind| last(kind).incident);
+        assert_eq!((incidents, loss.at_ms / 1000), ([loss.incident; 2], loss_second), "{gap}");
+    }
+}
+
+#[test]
+fn a_loss_is_not_backdated_unless_the_host_is_known_to_have_outlived_the_other_recorders() {
+    let (only_a, only_b) = ([Some(0), None, None], [None, Some(0), None]);
+    for (name, sides, hosts) in [("power failure", HEALTHY.sides, &[0, 1][..]), ("unknown end", only_b, &[0])] {
+        let mut cluster = Simulation::starting_at(0);
+        cluster.run(10, HEALTHY);
+        cluster.run(5, World { sides, ..HEALTHY });
+        cluster.run(5, World { sides, serving: None });
+        cluster.run(10, ALL_AGENTS_DOWN);
+        cluster.run(5, World { sides: only_a, serving: None });
+        let lines = cluster.lines(hosts);
+        assert!(lines.contains(&"30 host-unreachable b".to_owned()), "{name}: {lines:?}");
+    }
+}
+
 fn awaiting_replica(second: i64) -> (i64, &'static str, Event) {
     (second, "a", Event::WritesBlocked(Note::new(wire::code::REPLICATION_AWAITING_REPLICA)))
 }
