@@ -48,15 +48,7 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
         }
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
         Check::Nfs(address) => return nfs::check_null_call(*address),
-        Check::Command(argv) => {
-            let message = match command::run_argv_unprivileged(argv, PROBE_TIMEOUT) {
-                Ok(output) if output.success => return Ok(()),
-                Ok(output) => failure_reason(&output),
-                Err(error) => error.to_string(),
-            };
-            let words: Vec<_> = argv.iter().map(|word| wire::shell::quote(word)).collect();
-            return Err(Note::new("service-command-fails").with("command", words.join(" ")).with("said", message));
-        }
+        Check::Command(argv) => return run_health_command(argv),
         Check::Session { address, tls, exchange } => {
             return health_check::check_session(*address, tls.as_ref(), exchange);
         }
@@ -66,13 +58,20 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
     result.and_then(|result| result.note).map_or(Ok(()), Err)
 }
 
-/// The output of a failed command, or its exit status if it printed nothing.
-fn failure_reason(output: &command::Output) -> String {
+/// A failure quotes the command's output, or its exit status if it printed nothing.
+fn run_health_command(argv: &[String]) -> Result<(), Note> {
+    let words: Vec<_> = argv.iter().map(|word| wire::shell::quote(word)).collect();
+    let failed = Note::new("service-command-fails").with("command", words.join(" "));
+    let output = match command::run_argv_unprivileged(argv, PROBE_TIMEOUT) {
+        Ok(output) => output,
+        Err(error) => return Err(failed.with("said", error)),
+    };
     let printed = net::sanitize_line(&format!("{}{}", output.stderr, output.stdout));
     match output.code {
-        _ if !printed.trim().is_empty() => printed,
-        Some(code) => format!("exit status {code}"),
-        None => "killed by a signal".to_owned(),
+        Some(0) => Ok(()),
+        _ if !printed.trim().is_empty() => Err(failed.with("said", printed)),
+        Some(code) => Err(failed.with_note("said", &Note::new("command-exit-status").with("status", code))),
+        None => Err(failed.with_note("said", &Note::new("command-killed"))),
     }
 }
 
@@ -172,10 +171,15 @@ mod tests {
 
     #[test]
     fn a_failed_health_command_reports_its_output_or_else_its_exit_status() {
-        for (script, reason) in [("exit 3", "exit status 3"), ("echo full; exit 3", "full")] {
+        for (script, code, reason) in [
+            ("exit 3", Some("command-exit-status"), "command-exit-status status=3"),
+            ("kill -9 $$", Some("command-killed"), "command-killed"),
+            ("echo full; exit 3", None, "full"),
+        ] {
             let check = Check::Command(["/bin/sh", "-c", script].map(str::to_owned).into());
             let note = run_check(&check, None).unwrap_err();
             assert_eq!(note.args["said"], reason);
+            assert_eq!(note.inner("said").map(|said| said.code).as_deref(), code);
             assert_eq!(note.args["command"], format!("/bin/sh -c '{script}'"));
         }
     }

@@ -91,3 +91,5 @@ note-settings-no-room = `{ $setting }` in `database.settings` requires { $needed
 note-settings-fatal = { $why }. Only this host has the new `database.settings`. Fix or revert them, then run `quorate apply`
 note-disk-inodes-exhausted = filesystem { $mount } has run out of inodes ({ $free } free): cannot create files in { $directory }. Delete unneeded files; `du --inodes -x { $mount }` counts them
 note-disk-inodes-scarce = filesystem { $mount } is running out of inodes: { $free } left for { $directory }. Delete unneeded files; `du --inodes -x { $mount }` counts them
+note-command-exit-status = exit status { $status }
+note-command-killed = killed by a signal

@@ -91,3 +91,5 @@ note-settings-no-room = `database.settings` 中的 `{ $setting }` 需要 { $dire
 note-settings-fatal = { $why }。只有这台主机写入了新的 `database.settings`：请在文件中改正或撤回它们，然后重新运行 `quorate apply`
 note-disk-inodes-exhausted = 文件系统 { $mount } 的 inode 已耗尽（剩余 { $free } 个）：无法在 { $directory } 中创建文件。请删除不需要的文件；可用 `du --inodes -x { $mount }` 统计
 note-disk-inodes-scarce = 文件系统 { $mount } 的 inode 即将耗尽：{ $directory } 还剩 { $free } 个。请删除不需要的文件；可用 `du --inodes -x { $mount }` 统计
+note-command-exit-status = 退出码 { $status }
+note-command-killed = 被信号终止
