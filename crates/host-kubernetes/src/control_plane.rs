@@ -222,7 +222,7 @@ pub fn validate_configuration(node: &ControlPlaneNode) -> Result<(), Error> {
     let argv = [kubeadm.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
     // If kubeadm cannot run, the step fails later, when it renders the manifests.
     let output = command::run_argv(&argv, Some(&Secret::new(node.kubeadm.clone())), command::DEFAULT_TIMEOUT);
-    let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
+    let Some(output) = output.ok().filter(|output| !output.success()) else { return Ok(()) };
     let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
     let reason: Vec<_> = errors.map(net::sanitize_line).collect();
     let note = Note::new(code::CONFIG_REJECTED).with("program", "kubeadm").with("file", "kubeadm.yaml");

@@ -96,14 +96,14 @@ fn run_with_input(argv: [&str; 3], input: String) -> Result<(), Error> {
         outcome: "failed".to_owned(),
         message: net::sanitize_line(&output.stderr),
     };
-    if output.success { Ok(()) } else { Err(failed()) }
+    if output.success() { Ok(()) } else { Err(failed()) }
 }
 
 /// Restores the routes, which disappear with their interface, and the NAT rule, which a firewall reload removes.
 fn maintain_network(node: &Node) -> Result<(), Error> {
     // If no Kubernetes release is active, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
-    if !command::run("nft", &["list", "table", "ip", NFT_TABLE], command::DEFAULT_TIMEOUT)?.success {
+    if !command::run("nft", &["list", "table", "ip", NFT_TABLE], command::DEFAULT_TIMEOUT)?.success() {
         let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
         run_with_input(
             ["nft", "--file", "-"],

@@ -64,7 +64,7 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
     let argv =
         argv.into_iter().chain(["--kubeconfig", credentials::ADMIN_KUBECONFIG, "--filename", "-"]).map(str::to_owned);
     let output = command::run_argv(&argv.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
-    match (!output.success).then(|| rejection(batch, &output.stderr)) {
+    match (!output.success()).then(|| rejection(batch, &output.stderr)) {
         Some((note, true)) => Err(Error::Noted(note)),
         other => Ok(other.map(|(note, _)| note)),
     }

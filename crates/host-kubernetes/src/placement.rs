@@ -43,7 +43,7 @@ fn kubectl(binary: &str, kubeconfig: &str, path: &str) -> Result<Value, Note> {
     };
     let output = command::run(binary, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_TIMEOUT)
         .map_err(|error| failed(&error.to_string()))?;
-    if !output.success {
+    if !output.success() {
         return Err(failed(&output.stderr));
     }
     // The output may contain environment values, so no error quotes it.

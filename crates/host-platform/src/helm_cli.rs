@@ -57,7 +57,7 @@ impl<'a> Helm<'a> {
         let prefix = [self.binary.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
         let args: Vec<_> = environment.iter().map(String::as_str).chain(prefix).chain(flags.iter().copied()).collect();
         let output = command::run("env", &args, timeout).map_err(|error| error.note())?;
-        if output.success {
+        if output.success() {
             return Ok(output.stdout);
         }
         Err(Note::new("platform-helm")

@@ -41,7 +41,7 @@ impl Client {
                 .with("command", arguments[0])
                 .with("said", self.secrets.redacted_excerpt(&output.stderr))
         };
-        if output.success { Ok(output.stdout.clone()) } else { Err(failed()) }
+        if output.success() { Ok(output.stdout.clone()) } else { Err(failed()) }
     }
 
     /// Runs kubectl on the objects. Objects without a namespace belong to `namespace`.

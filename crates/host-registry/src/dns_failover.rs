@@ -67,7 +67,7 @@ pub(super) fn update_record(
     server: IpAddr,
     (ttl_s, key): (u32, &str),
 ) -> Result<(), String> {
-    let stdout_of = |output: command::Output| match output.success {
+    let stdout_of = |output: command::Output| match output.success() {
         true => Ok(output.stdout),
         false => Err(net::sanitize_line(&(output.stderr + &output.stdout))),
     };

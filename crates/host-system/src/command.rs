@@ -25,11 +25,16 @@ pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Captured output and exit status of a process.
 #[derive(Debug)]
 pub struct Output {
-    pub success: bool,
     /// `None` if a signal ended the process.
     pub code: Option<i32>,
     pub stdout: String,
     pub stderr: String,
+}
+
+impl Output {
+    pub fn success(&self) -> bool {
+        self.code == Some(0)
+    }
 }
 
 /// Builds a `Command`, with the path that [`program`] resolves.
@@ -160,7 +165,7 @@ fn run_with_input(
             Err(e) => return Err(failed("could not be waited for".to_owned(), e.to_string())),
         }
     };
-    Ok(Output { success: status.success(), code: status.code(), stdout: stdout(), stderr: stderr() })
+    Ok(Output { code: status.code(), stdout: stdout(), stderr: stderr() })
 }
 
 /// Like [`run`], but a non-zero exit status is an error.
@@ -181,7 +186,7 @@ pub fn run_checked_with_password(
 }
 
 fn require_success(program: &str, args: &[&str], output: Output) -> Result<Output, Error> {
-    if output.success {
+    if output.success() {
         return Ok(output);
     }
     let text = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };

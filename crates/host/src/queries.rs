@@ -76,5 +76,5 @@ fn answer(query: &FactQuery) -> Fact {
 fn command_output(argv: &[String], input: Option<&Path>) -> Result<String, String> {
     let output = command::run_argv_with_input_file(argv, input, command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
     let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-    if output.success { Ok(output.stdout) } else { Err(net::sanitize_line(message)) }
+    if output.success() { Ok(output.stdout) } else { Err(net::sanitize_line(message)) }
 }

@@ -183,7 +183,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             &["delete", "table", "inet", wire::database::replication::NFTABLES_TABLE],
             command::DEFAULT_TIMEOUT,
         )?
-        .success),
+        .success()),
         ("address", OriginalState::Nothing) => {
             let Ok(vip) = name.parse::<ipnet::IpNet>() else { return Ok(false) };
             let Some(interface) = host_system::addresses::interface_of(vip.addr()) else { return Ok(false) };
@@ -193,7 +193,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("sysctl", OriginalState::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
         ("user", OriginalState::Nothing) => {
             // A user that still has processes is kept; all of Quorate's have been stopped by now.
-            Ok(command::run("userdel", &[name], command::DEFAULT_TIMEOUT)?.success)
+            Ok(command::run("userdel", &[name], command::DEFAULT_TIMEOUT)?.success())
         }
         // Binaries from the engine image are removed with the image.
         ("package", _) => host_system::image::provides(store, name),

@@ -108,7 +108,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     let _ = fs::remove_file(&temp_file);
     let output = output?;
     let messages = rejection_messages(&output.stderr);
-    if messages.is_empty() && output.success {
+    if messages.is_empty() && output.success() {
         return Ok(());
     }
     // Ignore the messages that the server also prints without the new settings.
@@ -117,7 +117,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     let new: Vec<String> = messages.into_iter().filter(|line| !baseline_messages.contains(line)).collect();
     match new.join("; ") {
         new if !new.is_empty() => Err(refusal("other", &new)),
-        _ if output.success || !baseline.success => Ok(()),
+        _ if output.success() || !baseline.success() => Ok(()),
         _ => Err(refusal("other", output.stderr.trim())),
     }
 }

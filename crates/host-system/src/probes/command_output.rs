@@ -10,12 +10,12 @@ use crate::command;
 pub fn probe_output(argv: &[String], input: Option<&Path>, expected_text: &str) -> ProbeResult {
     let name = argv.join(" ");
     match command::run_argv_with_input_file(argv, input, PROBE_TIMEOUT) {
-        Ok(output) if output.success && output.stdout.contains(expected_text) => {
+        Ok(output) if output.success() && output.stdout.contains(expected_text) => {
             let pairs = output.stdout.lines().filter_map(|line| line.split_once('='));
             pairs.fold(ProbeResult::passed(), |seen, (name, value)| seen.with_reading(name.trim(), value.trim()))
         }
         Ok(output) => {
-            let text = if output.success { &output.stdout } else { &output.stderr };
+            let text = if output.success() { &output.stdout } else { &output.stderr };
             ProbeResult::failed(Note::new("command-says").with("command", name).with("said", net::sanitize_line(text)))
         }
         Err(error) => ProbeResult::failed(Note::new("command-unanswered").with("command", name).with("error", error)),

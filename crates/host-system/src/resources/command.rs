@@ -21,7 +21,7 @@ pub struct CommandSetting<'r> {
 
 pub fn observe(get_command: &[String], wanted: &str) -> Result<Difference, Error> {
     let output = command::run_argv(get_command, None, DEFAULT_TIMEOUT)?;
-    if !output.success {
+    if !output.success() {
         return Ok(Difference::Missing);
     }
     let current = output.stdout.trim();
@@ -41,7 +41,7 @@ pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Res
         outcome: outcome.to_owned(),
         message: sanitize_line(message),
     };
-    if !output.success {
+    if !output.success() {
         let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
         return Err(failed("failed", message));
     }
@@ -61,7 +61,7 @@ pub fn revert(unset_command: &[String]) -> Result<bool, Error> {
         return Ok(false);
     }
     // A failure is ignored: the engine may already be gone, and the setting with it.
-    Ok(command::run_argv(unset_command, None, DEFAULT_TIMEOUT).is_ok_and(|output| output.success))
+    Ok(command::run_argv(unset_command, None, DEFAULT_TIMEOUT).is_ok_and(|output| output.success()))
 }
 
 #[cfg(test)]

@@ -21,7 +21,7 @@ pub fn observe(reference: &str, docker: bool) -> Difference {
         &["inspect", "--type=image", "--format={{.Id}}", reference],
         DEFAULT_TIMEOUT,
     );
-    if inspected.is_ok_and(|output| output.success) { Difference::None } else { Difference::Missing }
+    if inspected.is_ok_and(|output| output.success()) { Difference::None } else { Difference::Missing }
 }
 
 pub fn apply(reference: &str, archive: Option<&Path>, docker: bool) -> Result<(), Error> {

@@ -46,7 +46,7 @@ pub fn update_lists() -> Result<String, String> {
 fn upgrade_version(name: &str) -> Option<String> {
     let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
     let stdout =
-        command::run("apt-get", &arguments, command::DEFAULT_TIMEOUT).ok().filter(|output| output.success)?.stdout;
+        command::run("apt-get", &arguments, command::DEFAULT_TIMEOUT).ok().filter(|output| output.success())?.stdout;
     parse_upgrade_version(&stdout, name)
 }
 

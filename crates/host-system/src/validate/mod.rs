@@ -83,7 +83,7 @@ fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Opt
     let mut errors = error_lines(new);
     errors.dedup();
     match acceptance {
-        Acceptance::ExitStatus | Acceptance::Prints(_) | Acceptance::NoNewErrors([]) if new.success => None,
+        Acceptance::ExitStatus | Acceptance::Prints(_) | Acceptance::NoNewErrors([]) if new.success() => None,
         Acceptance::ExitStatus => Some(errors),
         Acceptance::Prints(text) => (!new.stderr.contains(text)).then_some(errors),
         // After a syntax error in an included file, MariaDB skips the rest of that file and exits with success.
@@ -112,7 +112,7 @@ fn error_lines(output: &Output) -> Vec<String> {
         "unknown variable 'loose",
         "unknown option '--loose",
     ];
-    let text = if output.stderr.trim().is_empty() && !output.success { &output.stdout } else { &output.stderr };
+    let text = if output.stderr.trim().is_empty() && !output.success() { &output.stdout } else { &output.stderr };
     let lines = text.lines().filter(|line| !line.trim().is_empty() && !NOISE.iter().any(|noise| line.contains(noise)));
     // HAProxy's lines begin with its process ID, which would make the reason differ between hosts.
     lines
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     fn failed(stderr: &str) -> Output {
-        Output { success: false, code: Some(1), stdout: String::new(), stderr: stderr.to_owned() }
+        Output { code: Some(1), stdout: String::new(), stderr: stderr.to_owned() }
     }
 
     #[test]

@@ -40,7 +40,7 @@ struct SshPath {
 
 pub fn require_nft() -> Result<(), Error> {
     match command::run("nft", &["--version"], DEFAULT_TIMEOUT) {
-        Ok(output) if output.success => Ok(()),
+        Ok(output) if output.success() => Ok(()),
         _ => Err(Error::Noted(Note::new("fault-no-nft"))),
     }
 }
