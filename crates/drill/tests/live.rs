@@ -81,7 +81,7 @@ fn the_workload_measures_the_duration_of_a_server_outage() {
     let server = serve(listen(&address.to_string()), Arc::clone(&stop), mute);
     let back = workload.mark("back");
     wait_until("it serves again", || workload.last_success(Capability::Ingress).is_some_and(|at| at > back));
-    let history = workload.stop();
+    let history = workload.stop().unwrap();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
 
@@ -107,7 +107,7 @@ fn a_server_that_hangs_delays_no_other_probe() {
     mute.store(false, Ordering::Relaxed);
     let back = workload.mark("answers");
     wait_until("it serves", || workload.last_success(Capability::Ingress).is_some());
-    let history = workload.stop();
+    let history = workload.stop().unwrap();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
 

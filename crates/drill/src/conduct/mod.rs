@@ -270,7 +270,7 @@ impl Conductor<'_> {
         let active_faults = match injection {
             Ok(active_faults) => active_faults,
             Err(note) => {
-                workload.stop();
+                let _ = workload.stop();
                 let _ = workload_data.clean_up();
                 self.runtime.block_on(run_lock.release());
                 return Err(note);
@@ -292,7 +292,9 @@ impl Conductor<'_> {
             std::thread::sleep(COOL_DOWN);
         }
         let sampled = holders.stop();
-        let history = workload.stop();
+        let stopped = workload.stop();
+        let is_complete = stopped.is_ok();
+        let history = stopped.unwrap_or_else(|incomplete| *incomplete.0);
         let copies = workload_data.read_back();
         leftovers.extend(self.leftovers(&workload_data));
         // Release the lock even if the cluster has not recovered.
@@ -303,6 +305,10 @@ impl Conductor<'_> {
         self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
         self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
+        if !is_complete {
+            let left = if leftovers.is_empty() { "none".to_owned() } else { leftovers.join(", ") };
+            return Err(Note::new("drill-client-panicked").with("left", left));
+        }
         let times = observe::TrialTimes { injected, window_start, reverted: undone };
         let observation = Observation {
             capabilities: observe::capability_observations(&history, &findings, &capabilities, &times),

@@ -38,6 +38,11 @@ pub struct Workload {
     pods_error: Option<Error>,
 }
 
+/// The history of a workload in which a client panicked. It lacks that client's later operations, so it cannot confirm
+/// a prediction.
+#[derive(Debug)]
+pub struct IncompleteHistory(pub Box<History>);
+
 /// The task of a client thread.
 type ClientTask = Box<dyn FnOnce() + Send>;
 
@@ -153,19 +158,33 @@ impl Workload {
     }
 
     /// Stops all clients, waits for the operations in flight, and returns the history.
-    pub fn stop(mut self) -> History {
+    ///
+    /// # Errors
+    /// If a client has panicked. The other clients are stopped regardless.
+    pub fn stop(mut self) -> Result<History, IncompleteHistory> {
         self.recorder.stop();
-        for thread in self.threads.drain(..) {
-            // The operations of a client that panicked are already recorded, and the later ones are missing from the
-            // history.
-            let _ = thread.join();
-        }
-        self.recorder.snapshot()
+        let panicked = self.threads.drain(..).map(JoinHandle::join).filter(Result::is_err).count();
+        let history = self.recorder.snapshot();
+        if panicked == 0 { Ok(history) } else { Err(IncompleteHistory(Box::new(history))) }
     }
 }
 
 impl Drop for Workload {
     fn drop(&mut self) {
         self.recorder.stop();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_client_that_panics_makes_the_history_incomplete() {
+        for panics in [false, true] {
+            let threads = [panics, false].map(|panics| std::thread::spawn(move || assert!(!panics))).into();
+            let workload = Workload { recorder: Arc::new(Recorder::new("d")), threads, pods_error: None };
+            assert_eq!(workload.stop().is_err(), panics);
+        }
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use components::Capability;
 use net::http::{GetRequest, Response};
 use tokio::net::TcpStream;
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::{JoinError, JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep_until};
 
 use super::pace::max_in_flight;
@@ -63,9 +63,9 @@ pub(super) fn any_page_client(
             targets.into_iter().map(|target| async move { request_page(&target, timeout).await }).collect();
         let mut answer = Err(String::new());
         while answer.is_err()
-            && let Some(Ok(next)) = requests.join_next().await
+            && let Some(next) = requests.join_next().await
         {
-            answer = next;
+            answer = propagate_panic(next)?;
         }
         answer
     };
@@ -132,11 +132,19 @@ fn blocking_client(
     let probe = move || {
         let call = Arc::clone(&call);
         async move {
-            let seen = spawn_blocking(move || call()).await.map_err(|error| error.to_string())?;
+            let seen = propagate_panic(spawn_blocking(move || call()).await)?;
             seen.map_err(|note| note.to_string())
         }
     };
     Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, timeout, probe))))
+}
+
+/// Passes a task's panic on to the client's thread. As a failed probe, it would look like an outage of the cluster.
+fn propagate_panic<T>(joined: Result<T, JoinError>) -> Result<T, String> {
+    joined.map_err(|error| match error.try_into_panic() {
+        Ok(payload) => std::panic::resume_unwind(payload),
+        Err(error) => error.to_string(),
+    })
 }
 
 fn runtime() -> Result<tokio::runtime::Runtime, Error> {
@@ -164,7 +172,7 @@ async fn probe_loop<F>(
     while !recorder.stopped() {
         due += recorder.interval(interval);
         sleep_until(due).await;
-        while in_flight.try_join_next().is_some() {}
+        while in_flight.try_join_next().map(propagate_panic).is_some() {}
         let late = micros(due.elapsed());
         let sent = recorder.now();
         if in_flight.len() >= limit {
@@ -189,7 +197,7 @@ async fn probe_loop<F>(
             });
         });
     }
-    while in_flight.join_next().await.is_some() {}
+    while in_flight.join_next().await.map(propagate_panic).is_some() {}
 }
 
 async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
@@ -200,7 +208,7 @@ async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
 async fn request_page(target: &HttpTarget, timeout: Duration) -> Result<Option<String>, String> {
     let HttpTarget { address, host, path, .. } = target.clone();
     let send = move || GetRequest { address, host: &host, path: &path, timeout, max_body: MAX_BODY }.send();
-    let Response { status, body, .. } = match spawn_blocking(send).await.map_err(|error| error.to_string())? {
+    let Response { status, body, .. } = match propagate_panic(spawn_blocking(send).await)? {
         Ok(response) => response,
         // This is not a refusal: `probe_loop` reaches the same deadline, and records the outcome as unknown.
         Err(error) if error.kind() == ErrorKind::TimedOut => return std::future::pending().await,
@@ -218,4 +226,21 @@ async fn request_page(target: &HttpTarget, timeout: Duration) -> Result<Option<S
     let rest = body.split_once(&target.expected).map(|(_, rest)| rest);
     let rest = rest.ok_or_else(|| format!("answered with a page without {:?}", target.expected))?;
     Ok(rest.strip_prefix(' ').and_then(|r| r.split_whitespace().next()).map(str::to_owned))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_panic_in_a_probe_ends_its_client() {
+        let recorder = Arc::new(Recorder::new("d"));
+        let stopper = Arc::clone(&recorder);
+        let call = move || {
+            stopper.stop();
+            panic!("a bug in the probe")
+        };
+        let client = blocking_client(&recorder, ("probe", Capability::Ingress), &Pace::default(), call).unwrap();
+        assert!(std::thread::spawn(client).join().is_err());
+    }
 }

@@ -20,3 +20,7 @@ drill-late-reads = stale reads: { $count }; this was predicted for this database
 drill-gaps = { $capability }: downtime p50 { $p50 }, max { $max } over { counted-trials } in which it was predicted to stay available
 column-fault = FAULT
 column-whole-after = RECOVERY TIME
+note-drill-client-panicked = a test client crashed, so this trial has no verdict. This is a bug in Quorate{ $left ->
+        [none] {""}
+       *[other] . The cleanup is incomplete: { $left }
+    }. Check the cluster with `quorate status`

@@ -20,3 +20,7 @@ drill-late-reads = 读到旧数据：{ $count } 次；对这种数据库已事�
 drill-gaps = { $capability }：在预测可用的 { $trials } 次测试中，服务中断时间 p50 为 { $p50 }，最长 { $max }
 column-fault = 故障
 column-whole-after = 恢复耗时
+note-drill-client-panicked = 测试客户端崩溃，因此本次试验没有结论。这是 Quorate 的缺陷{ $left ->
+        [none] {""}
+       *[other] 。清理未完成：{ $left }
+    }。请用 `quorate status` 检查集群
