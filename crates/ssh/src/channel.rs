@@ -7,10 +7,10 @@ use std::future::Future;
 use std::io;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use bytes::{Buf, Bytes};
+use bytes::Bytes;
 use russh::client::Msg;
 use russh::{Channel, ChannelMsg, ChannelReadHalf, ChannelWriteHalf};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -248,39 +248,52 @@ impl AsyncWrite for Stdin {
 }
 
 pub struct Stdout {
-    queue: mpsc::UnboundedReceiver<Bytes>,
-    chunk: Bytes,
+    chunks: Chunks,
     _control: Control,
+}
+
+/// Output that has not been read yet.
+struct Chunks {
+    /// Precedes the queue: the rest of a partly read chunk.
+    pending: Bytes,
+    queue: mpsc::UnboundedReceiver<Bytes>,
+}
+
+impl Chunks {
+    fn poll_next(&mut self, cx: &mut Context<'_>) -> Poll<Option<Bytes>> {
+        if self.pending.is_empty() {
+            self.queue.poll_recv(cx)
+        } else {
+            Poll::Ready(Some(std::mem::take(&mut self.pending)))
+        }
+    }
 }
 
 impl Stdout {
     fn new(queue: mpsc::UnboundedReceiver<Bytes>, control: Control) -> Self {
-        Self { queue, chunk: Bytes::new(), _control: control }
+        Self { chunks: Chunks { pending: Bytes::new(), queue }, _control: control }
     }
 
     /// Returns the unconsumed part of a chunk from [`Self::next`] to the stream.
     pub(crate) fn unread(&mut self, rest: Bytes) {
-        self.chunk = rest;
+        self.chunks.pending = rest;
     }
 
     /// The next chunk of output, or `None` at EOF. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Option<Bytes> {
-        self.queue.recv().await
+        std::future::poll_fn(|cx| self.chunks.poll_next(cx)).await
     }
 }
 
 impl AsyncRead for Stdout {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        while self.chunk.is_empty() {
-            match self.queue.poll_recv(cx) {
-                Poll::Ready(Some(chunk)) => self.chunk = chunk,
-                Poll::Ready(None) => return Poll::Ready(Ok(())),
-                Poll::Pending => return Poll::Pending,
+        while let Some(mut chunk) = ready!(self.chunks.poll_next(cx)) {
+            if !chunk.is_empty() {
+                buf.put_slice(&chunk.split_to(chunk.len().min(buf.remaining())));
+                self.unread(chunk);
+                break;
             }
         }
-        let n = self.chunk.len().min(buf.remaining());
-        buf.put_slice(self.chunk.get(..n).unwrap_or_default());
-        self.chunk.advance(n);
         Poll::Ready(Ok(()))
     }
 }
@@ -288,4 +301,21 @@ impl AsyncRead for Stdout {
 /// Runs `work` with a timeout; `None` if it expires.
 pub(crate) async fn with_timeout<T>(limit: Duration, work: impl Future<Output = T>) -> Option<T> {
     tokio::time::timeout(limit, work).await.ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unread_bytes_precede_the_queued_output() {
+        let (sender, queue) = mpsc::unbounded_channel();
+        sender.send(Bytes::from("queued")).unwrap();
+        drop(sender);
+        let mut chunks = Chunks { pending: Bytes::from("unread"), queue };
+        let mut cx = Context::from_waker(std::task::Waker::noop());
+        for expected in [Some("unread"), Some("queued"), None] {
+            assert_eq!(chunks.poll_next(&mut cx), Poll::Ready(expected.map(Bytes::from)));
+        }
+    }
 }
