@@ -20,7 +20,7 @@ use crate::execution::vip_transition::names_use_former_addresses;
 use crate::images::selection;
 use crate::observe::facts;
 use crate::state::journal::write_private;
-use crate::state::revision::{BaseRevision, Relation, compare_with_deployed, is_equivalent, newest_by_majority};
+use crate::state::revision::{BaseRevision, Relation, compare_with_deployed, is_equivalent, newest};
 
 pub struct DesiredState {
     pub state: ClusterState,
@@ -65,7 +65,7 @@ pub fn resolve_base(
     facts: &BTreeMap<HostName, Facts>,
     from_generation: Option<u64>,
 ) -> Result<Option<u64>, Error> {
-    save_base_if_current(directory, text, newest_by_majority(facts).as_ref());
+    save_base_if_current(directory, text, newest(facts));
     let replacing = applied(facts.values()).is_some_and(|applied| unfinished_replacements(&applied).next().is_some());
     let states = facts.values().filter_map(|f| f.state.as_ref());
     let before = states
@@ -86,7 +86,7 @@ pub fn resolve_base(
 }
 
 pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<DesiredState, Error> {
-    save_base_if_current(&options.directory, &options.text, newest_by_majority(facts).as_ref());
+    save_base_if_current(&options.directory, &options.text, newest(facts));
     let author = Some(Author { operator: options.holder.clone(), at_ms: facts::now_ms() });
     let base = read_base(&options.directory);
     let relation =

@@ -42,7 +42,7 @@ pub fn compare_with_deployed(
     {
         return Err(Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", other));
     }
-    let Some(state) = newest_by_majority(facts) else {
+    let Some(state) = newest(facts).cloned() else {
         return match facts.iter().find(|(_, f)| f.cluster.is_some()) {
             // An unreachable control host may have the state. Without it, the cluster's certificates are lost too.
             Some((host, _)) => Err(Note::new(code::STATE_MISSING).with("host", host)),
@@ -74,20 +74,11 @@ pub fn is_equivalent(one: &str, other: &str) -> bool {
     one == other
 }
 
-/// The state with the highest version. Ties go to the last host by name.
+/// The state with the highest version. Ties go to the state that most hosts store: a run may store several states with
+/// one version, and its last write may have reached only some hosts.
 pub fn newest(facts: &BTreeMap<HostName, Facts>) -> Option<&ClusterState> {
-    facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
-}
-
-/// The state with the highest version. Ties go to the state that most hosts store.
-pub(crate) fn newest_by_majority(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
-    let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
-    let newest = states.iter().map(|s| s.version()).max()?;
-    states
-        .iter()
-        .filter(|s| s.version() == newest)
-        .max_by_key(|s| states.iter().filter(|o| o == s).count())
-        .map(|s| (*s).clone())
+    let states = || facts.values().filter_map(|f| f.state.as_ref());
+    states().max_by_key(|state| (state.version(), states().filter(|other| other == state).count()))
 }
 
 /// The state hosts, which store the cluster state and the run lock: the control hosts, or all hosts if there are none.
@@ -187,10 +178,17 @@ mod tests {
         let current = ClusterState { token: Some(20), ..state(3, "f") };
         for token in [None, Some(10)] {
             let stale = Some(ClusterState { token, ..state(3, "f") });
-            assert_eq!(
-                newest_by_majority(&facts(&[Some(current.clone()), stale.clone(), stale])).as_ref(),
-                Some(&current)
-            );
+            assert_eq!(newest(&facts(&[Some(current.clone()), stale.clone(), stale])), Some(&current));
+        }
+    }
+
+    #[test]
+    fn the_majority_wins_among_states_of_one_version() {
+        let majority = ClusterState { leaving: vec!["node4".into()], ..state(3, "f") };
+        for position in 0..3 {
+            let mut states = vec![Some(majority.clone()); 2];
+            states.insert(position, Some(ClusterState { left: vec!["node4".into()], ..state(3, "f") }));
+            assert_eq!(newest(&facts(&states)), Some(&majority), "{position}");
         }
     }
 
