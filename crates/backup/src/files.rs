@@ -17,7 +17,8 @@ pub const PREFIX: &str = "files/";
 pub const BEGUN_SUFFIX: &str = "begun";
 pub const ARCHIVE_SUFFIX: &str = "age";
 pub const VERIFIED_SUFFIX: &str = "verified";
-/// File backups are full copies, so their interval is at least a day. One becomes due after half the interval.
+/// File backups are full copies, so a shorter schedule counts as daily. Only the schedule's timer starts one, and it
+/// skips its turn within half this interval of the last. An hourly schedule therefore yields two backups a day.
 const MIN_INTERVAL_S: u64 = 86_400;
 
 pub fn object_name(backup: &Snapshot, kind: &str) -> String {
