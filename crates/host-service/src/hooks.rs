@@ -13,6 +13,7 @@ use wire::Note;
 use wire::service::{Check, spec_file};
 
 use super::instance::{check_ready, read_spec, run_check, runtime_file, spec};
+use super::start_failure::StartFailure;
 
 /// The time for every gateway to notice a change. The agent probes twice a second, and gateways poll it more often.
 const GATEWAY_NOTICE_DELAY: Duration = Duration::from_millis(1200);
@@ -59,6 +60,10 @@ pub fn starting(name: &str) -> Result<(), Error> {
 /// When the server exits, or its start timeout expires.
 pub fn started(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
+    await_healthy(name).inspect_err(|error| StartFailure::record(name, error.note()))
+}
+
+fn await_healthy(name: &str) -> Result<(), Error> {
     let spec = spec(name).ok_or_else(|| missing_error(name))?;
     let main_pid = std::env::var("MAINPID").ok();
     let has_exited = || main_pid.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());

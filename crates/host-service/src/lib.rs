@@ -8,6 +8,7 @@ mod condition;
 pub mod hooks;
 mod instance;
 pub mod singleton;
+mod start_failure;
 
 use net::probes::ProbeResult;
 use wire::service::{Check, SPARE_MARKER, spare_name, spec_file};
@@ -15,6 +16,7 @@ use wire::{Note, code};
 
 pub use instance::{check_refusal, refuses_connections, server_unit_of_controller, temporary_unit};
 use instance::{probe_instance, read_spec, runtime_file};
+pub use start_failure::StartFailure;
 
 pub fn probe(name: &str, is_agent: bool) -> ProbeResult {
     let result = probe_server(name, is_agent);

@@ -5,6 +5,7 @@ pub mod delegated;
 mod facts;
 pub mod faults;
 pub mod helper;
+mod last_start;
 mod logs;
 mod maintenance;
 mod pause;

@@ -11,6 +11,7 @@ use host_system::store::Store;
 use host_system::{Error, command, systemd};
 use wire::{Note, Resource, StepRequest, UnitEffect, code};
 
+use crate::last_start::{note_with_log, note_with_reason};
 use crate::revert::SavedFile;
 use crate::units;
 
@@ -97,19 +98,6 @@ fn is_lock_lost(error: &Error) -> bool {
     error.note().code == code::LOCK_LOST
 }
 
-/// The error's note, with the last log lines of the failed unit.
-fn note_with_log(error: &Error) -> Note {
-    let why = error.note();
-    match why
-        .args
-        .get("unit")
-        .and_then(|unit| last_log_lines(&host_service::server_unit_of_controller(unit).unwrap_or_else(|| unit.clone())))
-    {
-        Some(log) => why.with("log", log),
-        None => why,
-    }
-}
-
 impl<'a> PreviousState<'a> {
     /// Captures the state before the step. Stops a unit in a restart loop, which would continue with its old files.
     fn capture(store: &Store, step: &'a StepRequest) -> Result<Self, Error> {
@@ -153,7 +141,9 @@ impl<'a> PreviousState<'a> {
         }
         Error::Noted(match self.roll_back(store, cluster) {
             Ok(()) => Note::new("rollback-done").with_note("why", &why),
-            Err(error) => Note::new("rollback-failed").with_note("why", &why).with_note("error", &error.note()),
+            Err(error) => {
+                Note::new("rollback-failed").with_note("why", &why).with_note("error", &note_with_reason(&error))
+            }
         })
     }
 
@@ -172,23 +162,4 @@ impl<'a> PreviousState<'a> {
         self.files.iter().try_for_each(SavedFile::restore)?;
         unit::mark_reload_pending()
     }
-}
-
-/// The last log lines of the unit's latest invocation, without systemd's own messages.
-fn last_log_lines(unit: &str) -> Option<String> {
-    let _ = command::run("journalctl", &["--sync"], command::DEFAULT_TIMEOUT);
-    let filter = format!("_SYSTEMD_UNIT={unit}");
-    let read = command::run("journalctl", &[&filter, "-n", "40", "--no-pager", "-o", "json"], command::DEFAULT_TIMEOUT)
-        .ok()?;
-    let entries: Vec<serde_json::Value> =
-        read.stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-    let invocation = &entries.last()?["_SYSTEMD_INVOCATION_ID"];
-    let messages = entries
-        .iter()
-        .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *invocation)
-        .filter_map(|entry| entry["MESSAGE"].as_str());
-    let mut lines: Vec<_> = messages.map(net::sanitize_line).collect();
-    lines.dedup();
-    let lines = &lines[lines.len().saturating_sub(8)..];
-    (!lines.is_empty()).then(|| lines.join("; "))
 }

@@ -1,5 +1,7 @@
 //! All messages for operators, in English and Chinese, from the Fluent catalogues under `locales`.
 
+mod details;
+
 use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::{Arc, LazyLock, OnceLock};
@@ -8,6 +10,8 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use wire::Note;
 use wire::note::{FILE_KEY, INSTEAD_OF_APPLY};
+
+pub use crate::details::Details;
 
 /// Embeds the catalogues of one language, except those of components.
 macro_rules! catalogue {
@@ -242,10 +246,16 @@ impl Texts {
         })
     }
 
-    /// Translates a note (a message code with arguments), including its causes.
+    /// Translates a note (a message code with arguments), including its causes and its [`Details`].
     pub fn note(&self, note: &Note) -> String {
+        format!("{}{}", self.summary(note), self.details(note))
+    }
+
+    /// Like [`Self::note`], without the details.
+    pub fn summary(&self, note: &Note) -> String {
         // An argument may be a nested note, which is translated in place.
         let translate = |name: &str, text| match note.inner(name) {
+            Some(inner) if name == "why" => FluentValue::from(self.summary(&inner)),
             Some(inner) => FluentValue::from(self.note(&inner)),
             None if name == "lines" && str::contains(text, "quorate ") => {
                 FluentValue::from(self.commands(note).join("\n"))
@@ -253,6 +263,14 @@ impl Texts {
             None => self.translate_code(name, text).map_or_else(|| fluent_value(text), FluentValue::from),
         };
         let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), translate(k, v))).collect();
+        // A message quotes its one-line log only if it has neither a reason nor a log block.
+        if let Some(log) = values.get_mut("log") {
+            match note.inner("reason") {
+                Some(reason) => *log = FluentValue::from(self.summary(&reason)),
+                None if note.args.contains_key(details::LOG_LINES) => *log = self.plain("log-follows").into(),
+                None => {}
+            }
+        }
         for (milliseconds, name) in [("at_ms", "at"), ("since_ms", "since")] {
             if let Some(at) = note.args.get(milliseconds).and_then(|ms| ms.parse().ok()) {
                 values.insert(Cow::Borrowed(name), FluentValue::from(format_utc(at)));
@@ -322,7 +340,7 @@ impl Texts {
 
     /// The first clause of a note, without its consequence, remedy or parenthesized error.
     pub fn first_clause(&self, note: &Note) -> String {
-        let text = self.note(note);
+        let text = self.summary(note);
         let end = [" (", "（", ": ", "：", "; ", "；", ". ", "。"].iter().filter_map(|mark| text.find(mark)).min();
         end.and_then(|end| text.get(..end)).unwrap_or(&text).to_owned()
     }

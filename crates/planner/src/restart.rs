@@ -197,7 +197,12 @@ pub fn reword_for_restart(note: &Note) -> Note {
     let reworded = Note { args, ..reworded };
     match note.inner("why").as_ref().map(reword_for_restart) {
         Some(mut why) => {
-            why.args.values_mut().for_each(|text| *text = printable(text).into_owned());
+            for (name, text) in &mut why.args {
+                *text = match name.ends_with("log_lines") {
+                    true => text.lines().map(printable).collect::<Vec<_>>().join("\n"),
+                    false => printable(text).into_owned(),
+                };
+            }
             reworded.with_note("why", &why)
         }
         None => reworded,

@@ -1,6 +1,6 @@
 //! One line of a result, which the CLI and the web console decorate in their own ways.
 
-use messages::Texts;
+use messages::{Details, Texts};
 use wire::Note;
 
 use crate::Tone;
@@ -11,6 +11,8 @@ pub struct Line {
     /// The identifier of the message, or the code of the note.
     pub code: String,
     pub text: String,
+    /// The log and the hint that follow the text.
+    pub details: Details,
     /// The host, step or trial that the line is about.
     pub subject: Option<String>,
     /// Commands that fix the problem.
@@ -19,12 +21,13 @@ pub struct Line {
 
 impl Line {
     pub fn new(tone: Tone, id: &str, arguments: &[(&'static str, String)], texts: &Texts) -> Self {
-        Self { tone, code: id.to_owned(), text: texts.get(id, arguments), subject: None, commands: vec![] }
+        let (text, details) = (texts.get(id, arguments), Details::default());
+        Self { tone, code: id.to_owned(), text, details, subject: None, commands: vec![] }
     }
 
     pub fn from_note(tone: Tone, note: &Note, texts: &Texts) -> Self {
-        let commands = texts.commands(note);
-        Self { tone, code: note.code.clone(), text: texts.note(note), subject: None, commands }
+        let (commands, details) = (texts.commands(note), texts.details(note));
+        Self { tone, code: note.code.clone(), text: texts.summary(note), details, subject: None, commands }
     }
 
     #[must_use]
@@ -35,9 +38,9 @@ impl Line {
 
 impl std::fmt::Display for Line {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match &self.subject {
-            Some(subject) => write!(f, "{subject}: {}", self.text),
-            None => f.write_str(&self.text),
+        if let Some(subject) = &self.subject {
+            write!(f, "{subject}: ")?;
         }
+        write!(f, "{}{}", self.text, self.details)
     }
 }

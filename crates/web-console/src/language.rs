@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use axum::extract::FromRequestParts;
 use axum::http::header;
 use axum::http::request::Parts;
-use messages::Texts;
+use messages::{Details, Texts};
 use wire::Note;
 
 use crate::api::{Message, Named};
@@ -28,11 +28,18 @@ impl<S: Sync> FromRequestParts<S> for Language {
 impl Message {
     pub fn from_note(note: &Note, texts: &Texts) -> Self {
         let commands = texts.commands(note);
-        Self { code: note.code.clone(), text: texts.note(note), host: None, commands }
+        Self { code: note.code.clone(), commands, ..Self::plain(texts.summary(note)) }.with_details(texts.details(note))
+    }
+
+    /// The hint continues the text, and the log stays separate.
+    #[must_use]
+    pub fn with_details(mut self, details: Details) -> Self {
+        self.text.extend(details.hint.map(|hint| format!("\n{hint}")));
+        Self { log: details.log, ..self }
     }
 
     pub fn plain(text: impl Into<String>) -> Self {
-        Self { code: String::new(), text: text.into(), host: None, commands: vec![] }
+        Self { code: String::new(), text: text.into(), host: None, commands: vec![], log: vec![] }
     }
 
     #[must_use]

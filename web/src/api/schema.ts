@@ -715,6 +715,8 @@ export interface components {
             /** @description Commands that fix the problem. */
             commands: string[];
             host?: string | null;
+            /** @description The last log lines of the service that failed. */
+            log?: string[];
             text: string;
         };
         /** @enum {string} */

@@ -24,12 +24,13 @@ export function MessageList({ messages, tone, hideHost }: MessageListProps) {
   if (messages.length === 0) return null;
   return (
     <ul className={classes.messages}>
-      {messages.map(({ code, host, text, commands }, index) => (
+      {messages.map(({ code, host, text, commands, log }, index) => (
         <li key={index} data-code={code || undefined}>
           {tone && <ToneIcon tone={tone} labelled />}
           <div>
             {host && !hideHost && !text.startsWith(host) && <b className={classes.messageHost}>{host}</b>}
             <RichText text={text} />
+            {log && <pre className={classes.log}>{log.join('\n')}</pre>}
             {commands
               .filter((command) => !text.includes(`\`${command}\``))
               .map((command, position) => (

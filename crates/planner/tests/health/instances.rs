@@ -143,9 +143,11 @@ fn a_restart_step_disrupts_and_awaits_only_its_own_service() {
 
 #[test]
 fn restart_failures_are_reworded_and_terminal_escapes_are_sanitized() {
-    let failed = Note::new("rollback-nothing").with_note("why", &Note::new("unit-failed").with("log", "\u{1b}[2J"));
+    let why = Note::new("unit-failed").with("log", "\u{1b}[2J").with("log_lines", "a\n\u{1b}[2J");
+    let failed = Note::new("rollback-nothing").with_note("why", &why);
     let outer = reword_for_restart(&Note::new("rollback-stands-in").with("unit", "spare").with_note("why", &failed));
     let inner = outer.inner("why").unwrap();
     assert_eq!([outer.code.as_str(), inner.code.as_str()], ["restart-spare-serves", "restart-unhealthy"]);
     assert_eq!(inner.inner("why").unwrap().args["log"], "\\u{1b}[2J");
+    assert_eq!(inner.inner("why").unwrap().args["log_lines"], "a\n\\u{1b}[2J");
 }

@@ -20,6 +20,9 @@ pub struct Message {
     pub host: Option<String>,
     /// Commands that fix the problem.
     pub commands: Vec<String>,
+    /// The last log lines of the service that failed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub log: Vec<String>,
 }
 
 /// The body of every error response.

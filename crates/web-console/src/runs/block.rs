@@ -5,8 +5,8 @@ use report::{Line, Tone};
 use crate::api::{self, Block, Message};
 
 impl From<Line> for Message {
-    fn from(Line { code, text, subject, commands, .. }: Line) -> Self {
-        Self { code, text, host: subject, commands }
+    fn from(Line { code, text, details, subject, commands, .. }: Line) -> Self {
+        Self { code, text, host: subject, commands, log: vec![] }.with_details(details)
     }
 }
 
@@ -18,4 +18,22 @@ pub fn block(line: Line) -> Block {
         Tone::Plain => api::Tone::Info,
     };
     Block::Message { tone, message: line.into() }
+}
+
+#[cfg(test)]
+mod tests {
+    use messages::Texts;
+    use wire::Note;
+
+    use super::*;
+
+    #[test]
+    fn the_log_of_a_failed_rollout_is_a_list_of_lines_outside_the_text() {
+        let why = Note::new("unit-failed").with("log", "first; second").with("log_lines", "first\nsecond");
+        let (note, texts) = (Note::new("rollback-done").with_note("why", &why), Texts::choose(Some("en")));
+        let message = Message::from(Line::from_note(Tone::Bad, &note, &texts));
+        assert_eq!(message.log, ["first", "second"]);
+        assert!(message.text.ends_with("`quorate apply`") && !message.text.contains("second"), "{message:?}");
+        assert_eq!(message, Message::from_note(&note, &texts));
+    }
 }

@@ -165,7 +165,8 @@ impl PlanProgress {
                 (StepState::Skipped, Some(texts.note(note)), None)
             }
             Some(Progress::Ended(StepOutcome::Failed(note) | StepOutcome::Blocked(note))) => {
-                (StepState::Failed, Some(texts.note(note)), None)
+                // The log and the hint are in the run's report.
+                (StepState::Failed, Some(texts.summary(note)), None)
             }
             Some(Progress::Ended(StepOutcome::Skipped { needs })) => {
                 (StepState::Skipped, Some(texts.get("step-skipped", &[("needs", needs.clone())])), None)

@@ -160,6 +160,8 @@ fn gateways_proxy_grpc_and_https_and_verify_backend_certificates() {
     let failed = demo.apply().expect(1);
     let output = failed.stdout + &failed.stderr;
     assert!(output.says(msg!("note-rollback-done")), "{output}");
+    let cause = output.lines().find(|line| line.says(msg!("note-rollback-done"))).unwrap();
+    assert!(cause.says(msg!("note-service-tls-failed")), "{output}");
     demo.sh("node2", "journalctl -u quorate-service-kv | grep -q 'not valid for name'");
     demo.sh("node1", &format!("{plain} put key value"));
 

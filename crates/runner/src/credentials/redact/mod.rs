@@ -18,7 +18,7 @@ use crate::connection::link::Link;
 /// The separator with which hosts join log lines in a note.
 const LINE_SEPARATOR: &str = "; ";
 /// The names of the note arguments that quote a unit's journal or a command's output.
-const OUTPUT_ARGUMENTS: [&str; 2] = ["log", "said"];
+const OUTPUT_ARGUMENTS: [&str; 3] = ["log", "log_lines", "said"];
 /// Applies to each of the two requests for a host's private files.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -108,7 +108,8 @@ mod tests {
     }
 
     fn rolled_back(log: &str) -> Note {
-        Note::new("rollback-done").with_note("why", &Note::new(wire::code::UNIT_FAILED).with("log", log))
+        let why = Note::new(wire::code::UNIT_FAILED).with("log", log).with("log_lines", log.replace("; ", "\n"));
+        Note::new("rollback-done").with_note("why", &why)
     }
 
     #[test]
