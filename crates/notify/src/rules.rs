@@ -122,6 +122,37 @@ mod tests {
     }
 
     #[test]
+    fn maintenance_silences_only_the_loss_of_the_hosts_in_maintenance() {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let (set, _) = RuleSet::parse(&cluster, Rule::expression);
+        // One character for each host: its gateway works (+) or has failed (-), or the host is unreachable (x).
+        for (hosts, maintenance, expected) in [
+            ("++x", "node3", &[][..]),
+            ("++-", "node3", &[]),
+            ("+x+", "node3", &["QuorateGatewayReduced"]),
+            ("+-+", "node3", &["QuorateGatewayReduced"]),
+            ("+xx", "node3", &["QuorateGatewayReduced", "QuorateGatewayNoMargin"]),
+            ("++x", "worker1", &["QuorateGatewayReduced"]),
+        ] {
+            let responding = cluster.hosts.iter().zip(hosts.chars()).filter(|(_, state)| *state != 'x');
+            let response = |(host, state): (&model::Host, char)| {
+                let text = format!(
+                    "quorate_agent_info{{host=\"{}\"}} 1\nquorate_maintenance{{host=\"{maintenance}\"}} 1\n\
+                     quorate_probe_ok{{component=\"gateway\"}} {}",
+                    host.name,
+                    u8::from(state == '+')
+                );
+                (host.name.clone(), text)
+            };
+            let mut metrics = Metrics::default();
+            metrics.record(responding.map(response), 0);
+            let firing = set.evaluate(&metrics).filter(|(_, series)| !series.is_empty()).map(|(rule, _)| rule.name());
+            let firing: Vec<_> = firing.filter(|name| name.starts_with("QuorateGateway")).collect();
+            assert_eq!(firing, expected, "{hosts}");
+        }
+    }
+
+    #[test]
     fn an_interruption_restarts_a_hold_timer() {
         let mut timers = HoldTimers::default();
         for (now, holding) in [(1, "ab"), (2, "a"), (3, "ab")] {

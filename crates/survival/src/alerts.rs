@@ -101,9 +101,13 @@ fn unless_in_maintenance(condition: &str, hosts: &[HostName]) -> String {
     if hosts.is_empty() {
         return condition.to_owned();
     }
-    // The console's evaluator has no regular expressions.
-    let series: Vec<_> = hosts.iter().map(|host| format!("quorate_maintenance{{host=\"{host}\"}}")).collect();
-    format!("({condition}) unless on () ({})", series.join(" or "))
+    format!("({condition}) unless on () {}", in_maintenance(hosts))
+}
+
+/// Selects those of `hosts` that are in maintenance. Host names need no escaping.
+fn in_maintenance(hosts: &[HostName]) -> String {
+    let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
+    format!("quorate_maintenance{{host=~\"{}\"}}", names.join("|"))
 }
 
 fn members_with_symptom(cluster: &Cluster, component: &str, alert: &str) -> Vec<HostName> {
@@ -124,9 +128,14 @@ fn prometheus_name(id: &str) -> String {
     name
 }
 
+/// One series for each responding member of a component: 1 if it works, and otherwise 0.
+fn member_states(component: &str) -> String {
+    format!("min by (instance) (quorate_probe_ok{{component=\"{component}\"}})")
+}
+
 /// The PromQL condition that fewer than `below` members of a component work.
 fn fewer_than(component: &str, below: usize) -> String {
-    format!("(sum(min by (instance) (quorate_probe_ok{{component=\"{component}\"}})) or vector(0)) < {below}")
+    format!("(sum({}) or vector(0)) < {below}", member_states(component))
 }
 
 impl Alert {
@@ -174,8 +183,14 @@ impl Alert {
             // Maintenance may stop the only member if clients do not need it, such as the backup host.
             Level::Lost if !self.outage && self.total == 1 => unless_in_maintenance(&fewer, &self.hosts),
             Level::Lost => fewer,
-            Level::Reduced | Level::NoMargin => format!("({fewer}) unless on () quorate_maintenance"),
+            Level::Reduced | Level::NoMargin => format!("({fewer}) unless on () {}", self.only_maintenance()),
         }
+    }
+
+    /// The PromQL condition that every member works or is in maintenance. Probes have no `host` label of their own.
+    fn only_maintenance(&self) -> String {
+        let working = format!("quorate_agent_info and on (instance) {} == 1", member_states(&self.component));
+        format!("count(count by (host) ({} or ({working}))) >= {}", in_maintenance(&self.hosts), self.total)
     }
 }
 
@@ -383,8 +398,9 @@ mod tests {
         ] {
             let alerts = reading_alerts(&model::parse(file).unwrap());
             let expression = alerts.iter().find(|alert| alert.rule.name == name).unwrap().expression();
-            let series: Vec<_> = (1..=members).map(|n| format!("quorate_maintenance{{host=\"node{n}\"}}")).collect();
-            assert!(expression.ends_with(&format!("unless on () ({})", series.join(" or "))), "{expression}");
+            let hosts: Vec<_> = (1..=members).map(|n| format!("node{n}")).collect();
+            let silence = format!("unless on () quorate_maintenance{{host=~\"{}\"}}", hosts.join("|"));
+            assert!(expression.ends_with(&silence), "{expression}");
         }
     }
 

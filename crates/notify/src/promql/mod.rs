@@ -36,7 +36,7 @@ impl Metrics {
         self.responding.clear();
         for (host, text) in responses {
             for (Selector { metric, matchers }, value) in text.lines().filter_map(parse::sample) {
-                let labels = matchers.into_iter().map(|(label, _, value)| (label, value));
+                let labels = matchers.into_iter().map(|matcher| (matcher.label, matcher.value));
                 let labels = labels.chain([(INSTANCE.to_owned(), host.to_string())]).collect();
                 // Older agents export one series for each gateway certificate, all with the same labels.
                 let stored = self.latest.entry(metric).or_default().entry(labels).or_insert(value);
@@ -91,10 +91,7 @@ impl Metrics {
 
     fn select(&self, selector: &Selector) -> Vector {
         let matches = |labels: &Labels| {
-            selector
-                .matchers
-                .iter()
-                .all(|(label, equal, value)| (labels.get(label).map_or("", String::as_str) == value) == *equal)
+            selector.matchers.iter().all(|it| it.matches(labels.get(&it.label).map_or("", String::as_str)))
         };
         let all = self.latest.get(&selector.metric).into_iter().flatten();
         all.filter(|(labels, _)| matches(labels)).map(|(labels, value)| (labels.clone(), *value)).collect()
@@ -182,6 +179,7 @@ mod tests {
             ("2 > a", &[1.0]),
             ("a{k!=\"x\"} - 1 - 1 * 2", &[1.0]),
             ("a < 5 and a * 100 < b * 15", &[1.0]),
+            ("a{k=~\"xx|y\"}", &[4.0]),
             ("a unless b", &[4.0]),
             ("a unless on () b == 10", &[]),
             ("b or a", &[10.0, 4.0]),
@@ -194,7 +192,7 @@ mod tests {
         for (text, expected) in cases {
             assert_eq!(metrics.query(&parse(text).unwrap()).into_values().collect::<Vec<_>>(), *expected, "{text}");
         }
-        for unsupported in ["", "a >", "avg(a)", "a{k=~\"x\"}", "a > bool 1", "rate(c_total[60m])"] {
+        for unsupported in ["", "a >", "avg(a)", "a{k=~\"x.*\"}", "a > bool 1", "rate(c_total[60m])"] {
             assert_eq!(parse(unsupported), None, "{unsupported}");
         }
     }

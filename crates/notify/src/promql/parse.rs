@@ -23,8 +23,32 @@ pub enum Expr {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Selector {
     pub metric: String,
-    /// Label, whether it must be equal, and value.
-    pub matchers: Vec<(String, bool, String)>,
+    pub matchers: Vec<Matcher>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Matcher {
+    pub label: String,
+    pub value: String,
+    comparison: Comparison,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Comparison {
+    Equal,
+    NotEqual,
+    /// A regular expression that only lists names, such as `a|b`.
+    AnyOf,
+}
+
+impl Matcher {
+    pub fn matches(&self, value: &str) -> bool {
+        match self.comparison {
+            Comparison::Equal => value == self.value,
+            Comparison::NotEqual => value != self.value,
+            Comparison::AnyOf => self.value.split('|').any(|name| name == value),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -152,11 +176,17 @@ impl<'t> Parser<'t> {
         let mut matchers = Vec::new();
         if self.accept("{") {
             while !self.accept("}") {
-                let (label, equal) = (self.word()?, !self.accept("!"));
-                self.require("=\"")?;
+                let label = self.word()?.to_owned();
+                let comparisons = [("=~", Comparison::AnyOf), ("=", Comparison::Equal), ("!=", Comparison::NotEqual)];
+                let (_, comparison) = comparisons.into_iter().find(|(token, _)| self.accept(token))?;
+                self.require("\"")?;
                 let (value, rest) = self.rest.split_once('"')?;
+                let lists_names = || value.chars().all(|c| c.is_ascii_alphanumeric() || "-|".contains(c));
+                if comparison == Comparison::AnyOf && !lists_names() {
+                    return None;
+                }
                 self.rest = rest;
-                matchers.push((label.to_owned(), equal, value.to_owned()));
+                matchers.push(Matcher { label, value: value.to_owned(), comparison });
                 self.accept(",");
             }
         }
