@@ -87,7 +87,7 @@ pub use facts::{ClusterFacts, HostFacts};
 pub use failure_model::{FailureModel, unit_failures};
 pub use host_work::HostWork;
 pub use membership::{COPY_TIMEOUT_S, Membership, MembershipPlan, Snapshots, Start};
-pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports};
+pub use monitoring::{AlertImpact, AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports};
 pub use network_check::{NetworkCheck, NetworkCheckResult, ReportByHost};
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};

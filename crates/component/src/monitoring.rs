@@ -132,6 +132,40 @@ pub struct AlertRule {
     pub expression: String,
     /// How long the condition must hold.
     pub hold_s: u64,
-    /// Whether service or data is already lost.
-    pub critical: bool,
+    pub impact: AlertImpact,
+}
+
+/// What the condition of an alert means for the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AlertImpact {
+    /// `status` prints a remark, and still reports a healthy cluster.
+    Advisory,
+    Warning,
+    /// A member or its data is already lost, although others may still serve.
+    Critical,
+    /// Clients are not served.
+    Outage,
+}
+
+impl AlertRule {
+    pub fn advisory(name: &'static str, hold_s: u64, expression: impl Into<String>) -> Self {
+        Self { impact: AlertImpact::Advisory, ..Self::warning(name, hold_s, expression) }
+    }
+
+    pub fn warning(name: &'static str, hold_s: u64, expression: impl Into<String>) -> Self {
+        Self { name, expression: expression.into(), hold_s, impact: AlertImpact::Warning }
+    }
+
+    pub fn critical(name: &'static str, hold_s: u64, expression: impl Into<String>) -> Self {
+        Self { impact: AlertImpact::Critical, ..Self::warning(name, hold_s, expression) }
+    }
+
+    pub fn outage(name: &'static str, hold_s: u64, expression: impl Into<String>) -> Self {
+        Self { impact: AlertImpact::Outage, ..Self::warning(name, hold_s, expression) }
+    }
+
+    /// Whether Prometheus and the console rate it critical.
+    pub fn is_critical(&self) -> bool {
+        self.impact >= AlertImpact::Critical
+    }
 }

@@ -60,10 +60,10 @@ pub use backup::placement::{
 };
 pub use builtin::{add, all};
 pub use component::{
-    Agreement, AlertRule, COPY_TIMEOUT_S, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
-    Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, HostFacts, Losses, Membership,
-    MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots,
-    Start, UpgradePath, VipRoles, declare_component, min_replication_members, quorum, unit_failures,
+    Agreement, AlertImpact, AlertRule, COPY_TIMEOUT_S, Caller, Capability, ClusterFacts, ClusterResources, Component,
+    Deployable, Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, HostFacts, Losses,
+    Membership, MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity,
+    Snapshots, Start, UpgradePath, VipRoles, declare_component, min_replication_members, quorum, unit_failures,
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};

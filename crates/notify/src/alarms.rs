@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::PublishedPort;
+use components::{AlertImpact, PublishedPort};
 use model::{Cluster, HostName, Owner};
 use survival::alerts::{Alert, Level, ReadingAlert, alerts};
 use wire::{Note, code};
@@ -22,12 +22,8 @@ const MAX_LISTED_HOSTS: usize = 20;
 const MAINTENANCE_ALERT: &str = "QuorateHostInMaintenance";
 const PROBE_OK_METRIC: &str = "quorate_probe_ok";
 
-/// Reading alerts that mean that clients are not served.
-const OUTAGES: [&str; 3] = [code::REPLICATION_NO_PRIMARY, "replication-writes-blocked", "service-inactive"];
 /// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY_DAEMON_ALERTS: [&str; 2] = ["notify-down", "watchdog-down"];
-/// Reading alerts for which `status` prints a remark but still reports a healthy cluster.
-const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
 /// Reading alerts that fire whenever their member or its group is down.
 const OUTAGE_SYMPTOMS: [&str; 8] =
     ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
@@ -210,12 +206,24 @@ impl Round<'_> {
     }
 
     fn member_alarm(&self, alert: &Alert) -> Alarm {
-        let mut failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
-        let explained = failed.all(|host| !self.metrics.responds(host) || self.in_maintenance(host.as_str()));
+        let failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
+        let (responding, unreachable): (Vec<&HostName>, Vec<&HostName>) =
+            failed.partition(|host| self.metrics.responds(host));
+        let explained = responding.iter().all(|host| self.in_maintenance(host.as_str()));
         let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), list_argument: None };
         match alert.level {
             _ if alert.outage => {
-                Alarm { severity: Severity::Outage, hold_s: Some(alert.hold_s.max(OUTAGE_HOLD_S)), ..alarm }
+                // Counting members misleads if enough hosts are up, as when replicas wait for the only up-to-date one.
+                let has_enough_hosts = alert.below > 1 && alert.total - unreachable.len() >= alert.below;
+                let hosts: Vec<_> = responding.iter().take(MAX_LISTED_HOSTS).map(|host| host.as_str()).collect();
+                let not_serving =
+                    Note::new("event-not-serving").with("component", &alert.component).with("hosts", hosts.join(", "));
+                Alarm {
+                    severity: Severity::Outage,
+                    hold_s: Some(alert.hold_s.max(OUTAGE_HOLD_S)),
+                    note: Some(if has_enough_hosts { not_serving } else { alert.note() }),
+                    ..alarm
+                }
             }
             _ if !explained => Alarm { hold_s: Some(alert.hold_s.max(REBOOT_HOLD_S)), ..alarm },
             Level::Lost => alarm,
@@ -261,19 +269,13 @@ impl Round<'_> {
 
     fn check_reading(&mut self, alert: &ReadingAlert, firing: &Vector) {
         let (id, watch) = (alert.id(), &alert.rule);
-        let severity = if OUTAGES.contains(&id.as_str()) {
-            Severity::Outage
-        } else if ADVISORIES.contains(&watch.name) {
-            Severity::Advisory
-        } else {
-            Severity::Degraded
+        let severity = match watch.impact {
+            AlertImpact::Advisory => Severity::Advisory,
+            AlertImpact::Warning | AlertImpact::Critical => Severity::Degraded,
+            AlertImpact::Outage => Severity::Outage,
         };
         let deploying = severity == Severity::Outage && self.track(alert.name(), !firing.is_empty());
-        let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage {
-            OUTAGE_HOLD_S
-        } else {
-            REBOOT_HOLD_S
-        });
+        let hold_s = watch.hold_s.max(if watch.is_critical() { OUTAGE_HOLD_S } else { REBOOT_HOLD_S });
         // A daemon that `apply` removes from a host can stop long before the agent there stops probing it.
         let hold_s = (!(self.changing && AUXILIARY_DAEMON_ALERTS.contains(&id.as_str()))).then_some(hold_s);
         let without_line = Alarm { severity, hold_s: None, note: None, list_argument: None };
@@ -281,8 +283,7 @@ impl Round<'_> {
             self.raise(alert.name(), without_line.clone(), deploying);
             let (host, component) =
                 (labels.get(INSTANCE), labels.get("component").map_or(alert.component, String::as_str));
-            let expected =
-                !watch.critical && severity == Severity::Degraded && host.is_some_and(|host| self.in_maintenance(host));
+            let expected = watch.impact == AlertImpact::Warning && host.is_some_and(|host| self.in_maintenance(host));
             if expected && let Some(host) = host {
                 self.raise_maintenance(host);
             }

@@ -205,6 +205,15 @@ fn blocked_writes_on_the_primary_are_notified_as_an_outage() {
 }
 
 #[test]
+fn replicas_that_wait_for_the_up_to_date_host_are_not_reported_as_too_few() {
+    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let waiting = probe("replication", false);
+    let line = |hosts: &[&str]| evaluate(&cluster, hosts)["QuorateReplicationLost"].note.clone().unwrap().to_string();
+    assert_eq!(line(&[&waiting, &waiting]), "event-not-serving component=replication hosts=node1, node2");
+    assert_eq!(line(&[&waiting]), "alert-lost below=2 component=replication total=3");
+}
+
+#[test]
 fn a_platform_port_alerts_only_after_it_has_listened() {
     let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
     let is_reported = |awaited: &[u16]| {

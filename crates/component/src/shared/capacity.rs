@@ -28,22 +28,14 @@ pub fn disk_alerts(component: &str) -> Vec<AlertRule> {
          ({free_inodes} < {LOW_INODES} and {free_inodes} * 100 < {inodes} * {LOW_SPACE_PERCENT})"
     );
     let full = format!("{free} < {MIN_FREE_BYTES} or {free_inodes} < {MIN_FREE_INODES}");
-    vec![
-        AlertRule { name: "disk-filling", expression: nearly_full, hold_s: 300, critical: false },
-        AlertRule { name: "disk-full", expression: full, hold_s: 5, critical: true },
-    ]
+    vec![AlertRule::warning("disk-filling", 300, nearly_full), AlertRule::critical("disk-full", 5, full)]
 }
 
 /// Alerts for nearly exhausted and exhausted connections.
 pub fn connection_alerts() -> Vec<AlertRule> {
     let (used, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
     vec![
-        AlertRule {
-            name: "connections-nearly",
-            expression: format!("{used} * 100 >= {limit} * 90"),
-            hold_s: 60,
-            critical: false,
-        },
-        AlertRule { name: "connections-used-up", expression: format!("{used} >= {limit}"), hold_s: 5, critical: true },
+        AlertRule::warning("connections-nearly", 60, format!("{used} * 100 >= {limit} * 90")),
+        AlertRule::critical("connections-used-up", 5, format!("{used} >= {limit}")),
     ]
 }

@@ -33,7 +33,7 @@ pub fn files(
 
 pub fn alert(seconds_left: &Metric) -> AlertRule {
     let expression = format!("{} < {EXPIRY_WARNING_S}", seconds_left.name);
-    AlertRule { name: "certificate", expression, hold_s: 60, critical: false }
+    AlertRule::advisory("certificate", 60, expression)
 }
 
 /// Adds the date to `remark` if the certificate expires soon. It is only a remark, because no run could renew it.

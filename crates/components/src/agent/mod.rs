@@ -186,14 +186,14 @@ impl Monitoring for Agent {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Any probe warning makes `status` report a degraded cluster. A missing Galera member has alerts of its own.
         let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP_CODE);
-        let mut rules = vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }];
+        let mut rules = vec![AlertRule::warning("warning", 300, expression)];
         if cluster.hosts.len() >= network::MIN_GROUP_SIZE {
             let expression = "quorate_network_impaired == 1".to_owned();
-            rules.push(AlertRule { name: "network-impaired", expression, hold_s: 30, critical: false });
+            rules.push(AlertRule::warning("network-impaired", 30, expression));
         }
         if cluster.database_members().len() > 1 {
             let expression = format!("max({}) == 1", wire::database::pause::METRIC);
-            rules.push(AlertRule { name: "failover-paused", expression, hold_s: 60, critical: false });
+            rules.push(AlertRule::warning("failover-paused", 60, expression));
         }
         rules
     }

@@ -207,7 +207,7 @@ impl Monitoring for Console {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\",name=\"runs\"}} == 0");
-        let rule = AlertRule { name: "down", expression, hold_s: 120, critical: false };
+        let rule = AlertRule::warning("down", 120, expression);
         let expiry = cluster.console_certificate().map(|_| site_certificate::alert(&SITE_EXPIRY_METRIC));
         cluster.console.as_ref().map(|_| rule).into_iter().chain(expiry).collect()
     }

@@ -14,13 +14,9 @@ pub const CORRUPT: Metric = Metric {
 };
 
 pub(super) fn alert_rules() -> [AlertRule; 2] {
-    [("full", FULL), ("corrupt", CORRUPT)].map(|(name, metric)| AlertRule {
-        name,
-        // An alarm applies to the whole cluster, so it is one alert.
-        expression: format!("max({}) == 1", metric.name),
-        hold_s: 5,
-        critical: true,
-    })
+    // An alarm applies to the whole cluster, so it is one alert.
+    [("full", FULL), ("corrupt", CORRUPT)]
+        .map(|(name, metric)| AlertRule::critical(name, 5, format!("max({}) == 1", metric.name)))
 }
 
 /// The note of the first member that reports an alarm.

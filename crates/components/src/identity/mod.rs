@@ -73,7 +73,7 @@ impl Monitoring for Identity {
 
     fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("{} < {EXPIRY_WARNING_S}", EXPIRY_METRIC.name);
-        vec![AlertRule { name: "certificate", expression, hold_s: 60, critical: false }]
+        vec![AlertRule::advisory("certificate", 60, expression)]
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {

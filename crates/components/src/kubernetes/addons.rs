@@ -140,24 +140,9 @@ impl Monitoring for Addons {
         let probe_ok = |name: &str| format!("quorate_probe_ok{{component=\"{ID}\",name=\"{name}\"}}");
         let rules = [
             // A new node needs time to start kube-proxy.
-            AlertRule {
-                name: "service",
-                expression: format!("{} == 0", probe_ok("service")),
-                hold_s: 300,
-                critical: false,
-            },
-            AlertRule {
-                name: "dns",
-                expression: format!("min({}) == 0", probe_ok("dns")),
-                hold_s: 120,
-                critical: false,
-            },
-            AlertRule {
-                name: "network",
-                expression: format!("{} == 0", probe_ok("network")),
-                hold_s: 300,
-                critical: false,
-            },
+            AlertRule::warning("service", 300, format!("{} == 0", probe_ok("service"))),
+            AlertRule::warning("dns", 120, format!("min({}) == 0", probe_ok("dns"))),
+            AlertRule::warning("network", 300, format!("{} == 0", probe_ok("network"))),
         ];
         rules.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

@@ -269,14 +269,10 @@ impl Monitoring for ControlPlaneNodes {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let warning = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
+        let nearly_full = format!("{ETCD_SIZE_METRIC} * 100 >= {ETCD_QUOTA_METRIC} * {ETCD_QUOTA_WARNING_PERCENT}");
         let rules = [
-            warning("certificate", format!("{EXPIRY_METRIC} < {}", 60 * 86_400), 3600),
-            warning(
-                "quota",
-                format!("{ETCD_SIZE_METRIC} * 100 >= {ETCD_QUOTA_METRIC} * {ETCD_QUOTA_WARNING_PERCENT}"),
-                60,
-            ),
+            AlertRule::advisory("certificate", 3600, format!("{EXPIRY_METRIC} < {}", 60 * 86_400)),
+            AlertRule::warning("quota", 60, nearly_full),
         ];
         rules.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

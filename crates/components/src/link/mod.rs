@@ -179,7 +179,7 @@ impl Monitoring for Links {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let down = |network: &Network| format!("quorate_probe_ok{{component=\"{}\"}} == 0", link_leaf(&network.name));
         let expression = service_networks(cluster).map(down).collect::<Vec<_>>().join(" or ");
-        let rule = AlertRule { name: "down", expression, hold_s: 30, critical: false };
+        let rule = AlertRule::warning("down", 30, expression);
         Vec::from_iter((!rule.expression.is_empty()).then_some(rule))
     }
 }

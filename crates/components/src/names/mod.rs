@@ -75,6 +75,6 @@ impl Monitoring for Names {
 
     fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        vec![AlertRule { name: "missing", expression, hold_s: 60, critical: false }]
+        vec![AlertRule::warning("missing", 60, expression)]
     }
 }

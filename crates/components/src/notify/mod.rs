@@ -160,9 +160,9 @@ impl Monitoring for Notify {
         // note is stale.
         let undelivered = format!("min({delivers} unless on (instance) {runs} == 0) == 0");
         vec![
-            AlertRule { name: "down", expression: format!("{runs} == 0"), hold_s: 120, critical: false },
+            AlertRule::warning("down", 120, format!("{runs} == 0")),
             // Long enough for several turns of every notifier: one without outbound access does not block the others.
-            AlertRule { name: "undelivered", expression: undelivered, hold_s: 300, critical: false },
+            AlertRule::warning("undelivered", 300, undelivered),
         ]
     }
 }

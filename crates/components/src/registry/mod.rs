@@ -290,7 +290,7 @@ impl Monitoring for BootstrapPair {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY_METRIC.name);
-        let standby = AlertRule { name: "standby", expression, hold_s: 60, critical: false };
+        let standby = AlertRule::advisory("standby", 60, expression);
         cluster.bootstrap_hosts().get(1).map(|_| standby).into_iter().collect()
     }
 

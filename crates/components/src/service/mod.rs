@@ -377,7 +377,7 @@ impl Monitoring for Services {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Standbys pass their probes, so counting members does not show that none of them serves.
         let expression = "max by (component) (quorate_service_active) == 0".to_owned();
-        let rule = AlertRule { name: "inactive", expression, hold_s: 60, critical: true };
+        let rule = AlertRule::outage("inactive", 60, expression);
         cluster.services.iter().any(Service::is_singleton).then_some(rule).into_iter().collect()
     }
 

@@ -85,7 +85,7 @@ impl Monitoring for Fence {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        let down = AlertRule { name: "down", expression, hold_s: 60, critical: false };
+        let down = AlertRule::warning("down", 60, expression);
         self.hosts(cluster).first().map(|_| down).into_iter().collect()
     }
 

@@ -201,10 +201,10 @@ impl Monitoring for Bricks {
         }
         let any = |metric: &Metric| format!("{} > 0", metric.name);
         let own = [
-            AlertRule { name: "healing", expression: any(&METRICS[0]), hold_s: 600, critical: false },
-            AlertRule { name: "split-brain", expression: any(&METRICS[1]), hold_s: 5, critical: true },
-            AlertRule { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
-            AlertRule { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
+            AlertRule::warning("healing", 600, any(&METRICS[0])),
+            AlertRule::critical("split-brain", 5, any(&METRICS[1])),
+            AlertRule::critical("divergent", 5, any(&METRICS[2])),
+            AlertRule::critical("stale", 60, any(&METRICS[3])),
         ];
         capacity::disk_alerts(ID).into_iter().chain(own).collect()
     }

@@ -193,10 +193,6 @@ impl Monitoring for Mounts {
             return capacity::disk_alerts(ID);
         }
         let expression = format!("{} > 0", UNREACHABLE_BRICKS.name);
-        cluster
-            .glusterfs()
-            .map(|_| AlertRule { name: "brick-unreached", expression, hold_s: 60, critical: false })
-            .into_iter()
-            .collect()
+        cluster.glusterfs().map(|_| AlertRule::warning("brick-unreached", 60, expression)).into_iter().collect()
     }
 }

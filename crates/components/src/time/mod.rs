@@ -217,7 +217,7 @@ impl Monitoring for Time {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN_STRATUM}");
-        let orphan_mode = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
+        let orphan_mode = AlertRule::advisory("alone", 3600, expression);
         (!external_servers(cluster).is_empty()).then_some(orphan_mode).into_iter().collect()
     }
 

@@ -310,13 +310,13 @@ impl Monitoring for Vip {
         let expression = managed.map(|p| is_unreachable(&p)).collect::<Vec<_>>().join(" or ");
         let mut rules = Vec::new();
         if !expression.is_empty() {
-            rules.push(AlertRule { name: "unreached", expression, hold_s: 15, critical: true });
+            rules.push(AlertRule::critical("unreached", 15, expression));
         }
         if cluster.vips().next().is_some() {
             let expression =
                 "quorate_vip_held == 1 and on (address) sum by (address) (quorate_vip_held) > 1".to_owned();
             // A handover overlaps for under a second, and the watchdog needs 30 s at most to resolve a hang.
-            rules.push(AlertRule { name: "several-holders", expression, hold_s: 60, critical: false });
+            rules.push(AlertRule::warning("several-holders", 60, expression));
         }
         rules
     }

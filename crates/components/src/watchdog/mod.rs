@@ -125,7 +125,7 @@ impl Monitoring for Watchdog {
 
     fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        vec![AlertRule { name: "down", expression, hold_s: 120, critical: false }]
+        vec![AlertRule::warning("down", 120, expression)]
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {

@@ -41,7 +41,7 @@ fn metric_rule(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json
     let watch = &alert.rule;
     json!({
         "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
-        "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
+        "labels": { "cluster": cluster, "severity": if watch.is_critical() { "critical" } else { "warning" } },
         "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook_link(&alert.name()) },
     })
 }
@@ -149,6 +149,34 @@ mod tests {
         });
         let files = [("well.json", rules("well")), ("ill.json", rules("ill")), ("tests.json", tests)];
         assert_rule_tests_pass(&files);
+    }
+
+    #[test]
+    fn a_host_that_fails_while_another_is_in_maintenance_fires_an_alert() {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let mut series = Vec::new();
+        // node3 is in maintenance and stopped, and node2 fails after ten minutes.
+        for (host, values) in [("node1", "1+0x20"), ("node2", "1+0x10 stale")] {
+            let target = format!("cluster=\"demo\",instance=\"{host}:9346\"");
+            for selector in [
+                format!("quorate_agent_info{{host=\"{host}\",{target}}}"),
+                format!("quorate_maintenance{{host=\"node3\",{target}}}"),
+                format!("quorate_probe_ok{{component=\"gateway\",{target}}}"),
+            ] {
+                series.push(json!({ "series": selector, "values": values }));
+            }
+        }
+        let at = |time, alert, alerts| json!({ "eval_time": time, "alertname": alert, "exp_alerts": alerts });
+        let fired = json!([{ "exp_labels": { "cluster": "demo", "severity": "warning" } }]);
+        let cases = [at("9m", "QuorateGatewayReduced", json!([])), at("13m", "QuorateGatewayNoMargin", fired)];
+        let tests = json!({
+            "rule_files": ["rules.json"],
+            "tests": [{ "interval": "1m", "input_series": series, "alert_rule_test": cases }],
+        });
+        assert_rule_tests_pass(&[
+            ("rules.json", rules_file(&cluster, &Texts::choose(Some("en")))),
+            ("tests.json", tests),
+        ]);
     }
 
     #[test]

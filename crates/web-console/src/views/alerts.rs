@@ -27,7 +27,7 @@ fn severity(rule: &Rule) -> Severity {
     match rule {
         Rule::Members(Alert { level: Level::Reduced, .. }) => Severity::Info,
         Rule::Members(Alert { level: Level::Lost, .. }) => Severity::Critical,
-        Rule::Reading(alert) if alert.rule.critical => Severity::Critical,
+        Rule::Reading(alert) if alert.rule.is_critical() => Severity::Critical,
         _ => Severity::Warning,
     }
 }

@@ -80,28 +80,30 @@ fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
 /// (`gcs.fc_limit`), which applies to every member except a joiner. A rate needs two samples in its window, and
 /// Prometheus scrapes once a minute.
 pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
-    let warning = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
     let own = vec![
-        warning("size", 60, format!("quorate_galera_cluster_size != {votes}")),
-        warning("not-primary", 15, "quorate_galera_primary == 0".to_owned()),
-        warning("inconsistent", 5, "quorate_galera_inconsistent == 1".to_owned()),
-        warning("diverged", 5, "quorate_galera_diverged == 1".to_owned()),
-        warning("unsafe", 60, "quorate_galera_unsafe == 1".to_owned()),
-        warning("not-ready", 15, "quorate_galera_ready == 0".to_owned()),
-        warning("not-synced", 60, "quorate_galera_local_state != 4".to_owned()),
-        warning("several-clusters", 5, "count(count by (uuid) (quorate_galera_group)) > 1".to_owned()),
-        warning(
+        AlertRule::warning("size", 60, format!("quorate_galera_cluster_size != {votes}")),
+        AlertRule::warning("not-primary", 15, "quorate_galera_primary == 0"),
+        AlertRule::warning("inconsistent", 5, "quorate_galera_inconsistent == 1"),
+        AlertRule::warning("diverged", 5, "quorate_galera_diverged == 1"),
+        AlertRule::warning("unsafe", 60, "quorate_galera_unsafe == 1"),
+        AlertRule::warning("not-ready", 15, "quorate_galera_ready == 0"),
+        AlertRule::warning("not-synced", 60, "quorate_galera_local_state != 4"),
+        AlertRule::warning("several-clusters", 5, "count(count by (uuid) (quorate_galera_group)) > 1"),
+        AlertRule::warning(
             "several-views",
             15,
             "max(quorate_galera_conf_id and quorate_galera_primary == 1) \
-             != min(quorate_galera_conf_id and quorate_galera_primary == 1)"
-                .to_owned(),
+             != min(quorate_galera_conf_id and quorate_galera_primary == 1)",
         ),
-        warning("paused", 60, "rate(quorate_galera_flow_control_paused_nanoseconds_total[5m]) / 1e9 > 0.1".to_owned()),
-        warning("receive-queue", 60, "quorate_galera_receive_queue > 100".to_owned()),
-        warning("canary", 15, "quorate_canary_age_milliseconds > 10000".to_owned()),
+        AlertRule::warning("paused", 60, "rate(quorate_galera_flow_control_paused_nanoseconds_total[5m]) / 1e9 > 0.1"),
+        AlertRule::warning("receive-queue", 60, "quorate_galera_receive_queue > 100"),
+        AlertRule::warning("canary", 15, "quorate_canary_age_milliseconds > 10000"),
         // A missing metric fires no other alert, so require a canary from every member.
-        warning("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
+        AlertRule::warning(
+            "unwatched",
+            30,
+            format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}"),
+        ),
     ];
     [own, capacity::disk_alerts(ids::GALERA), capacity::connection_alerts()].concat()
 }

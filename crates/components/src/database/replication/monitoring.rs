@@ -27,23 +27,20 @@ pub(super) fn cross_member_faults(members: &[&Host], reports: &Reports) -> Vec<(
 /// The replication alerts. Basis of the thresholds: a failover takes under ten seconds with a lease of five, and a
 /// replica that catches up after a restart needs longer than one that is in sync.
 pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
-    let warning =
-        |name, hold_s, expression: &str| AlertRule { name, expression: expression.to_owned(), hold_s, critical: false };
     let own = vec![
-        warning("no-primary", 15, "(sum(quorate_replication_primary) or vector(0)) < 1"),
-        warning("several-primaries", 5, "sum(quorate_replication_primary) > 1"),
-        warning("not-synchronous", 30, "(max(quorate_replication_synchronous) or vector(0)) < 1"),
-        warning("not-following", 60, "quorate_replication_following == 0 and quorate_replication_primary == 0"),
-        warning("diverged", 5, "quorate_replication_diverged == 1"),
-        warning("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
-        warning("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
+        AlertRule::outage("no-primary", 15, "(sum(quorate_replication_primary) or vector(0)) < 1"),
+        AlertRule::warning("several-primaries", 5, "sum(quorate_replication_primary) > 1"),
+        AlertRule::warning("not-synchronous", 30, "(max(quorate_replication_synchronous) or vector(0)) < 1"),
+        AlertRule::warning(
+            "not-following",
+            60,
+            "quorate_replication_following == 0 and quorate_replication_primary == 0",
+        ),
+        AlertRule::warning("diverged", 5, "quorate_replication_diverged == 1"),
+        AlertRule::outage("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
+        AlertRule::warning("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
         // A missing metric fires no other alert.
-        AlertRule {
-            name: "unwatched",
-            expression: format!("(count(quorate_replication_primary) or vector(0)) < {members}"),
-            hold_s: 30,
-            critical: false,
-        },
+        AlertRule::warning("unwatched", 30, format!("(count(quorate_replication_primary) or vector(0)) < {members}")),
     ];
     [own, capacity::disk_alerts(ids::REPLICATION), capacity::connection_alerts()].concat()
 }

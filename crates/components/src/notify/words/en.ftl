@@ -18,6 +18,7 @@ note-event-maintenance = In maintenance: { $hosts }
 note-event-only-maintenance = All other alerts have cleared.
 note-event-alerts = Active alerts: { $alerts }
 note-event-no-margin = No redundancy is left for: { $componentList }
+note-event-not-serving = { $component } is down: enough hosts are up, but its members on { $hosts } are not serving
 note-event-deploying = A change is being applied, and some new components are not running yet.
 note-event-reading = { $component }: { $watch }
 note-event-reading-on = { $component } on { $hosts }: { $watch }

@@ -18,6 +18,7 @@ note-event-maintenance = 处于维护模式：{ $hosts }
 note-event-only-maintenance = 其他告警均已解除。
 note-event-alerts = 当前告警：{ $alerts }
 note-event-no-margin = 以下组件已无冗余：{ $componentList }
+note-event-not-serving = { $component } 已中断：在线主机数量足够，但 { $hosts } 上的成员未提供服务
 note-event-deploying = 正在应用变更，部分新组件尚未运行。
 note-event-reading = { $component }：{ $watch }
 note-event-reading-on = { $component }（{ $hosts }）：{ $watch }

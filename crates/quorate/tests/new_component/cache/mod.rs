@@ -82,6 +82,6 @@ impl Monitoring for Cache {
 
     fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = "quorate_cache_items > 1000000".to_owned();
-        vec![AlertRule { name: "full", expression, hold_s: 60, critical: false }]
+        vec![AlertRule::warning("full", 60, expression)]
     }
 }
