@@ -27,6 +27,9 @@ const MAX_RESULT_AGE: Duration = Duration::from_secs(2);
 
 const MAX_REACH_REPORT_AGE: Duration = Duration::from_secs(3);
 
+/// An older list of connections does not prove that a former writer has none. Less than `election::BALANCER_DELAY`.
+const MAX_DRAIN_STATE_AGE: Duration = Duration::from_secs(1);
+
 /// How long a check may wait for the first verdict after a start. HAProxy gives up after two checks of a second each.
 const FIRST_VERDICT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -84,6 +87,14 @@ pub struct GaleraState {
     pub read_only: bool,
 }
 
+/// The state of a Galera member that is drained for a planned stop.
+#[derive(Clone, Copy, Debug)]
+pub struct DrainState {
+    pub has_clients: bool,
+    /// When the connections were listed.
+    pub at: Duration,
+}
+
 /// The latest results of all probes on this host.
 pub struct Board {
     started: Duration,
@@ -101,6 +112,7 @@ pub struct Board {
     /// The verdicts whose last response passed.
     last_passed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
+    drain: RwLock<Option<DrainState>>,
     pub(crate) links: Links,
     pub(crate) writes: WriteReports,
     pub(crate) network: Network,
@@ -123,6 +135,7 @@ impl Board {
             maintenance: RwLock::default(),
             last_passed: RwLock::default(),
             galera: RwLock::default(),
+            drain: RwLock::default(),
             links: Links::default(),
             writes: WriteReports::default(),
             network: Network::default(),
@@ -264,6 +277,17 @@ impl Board {
 
     pub fn galera(&self) -> GaleraState {
         *self.galera.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn set_drain(&self, state: Option<DrainState>) {
+        *self.drain.write().unwrap_or_else(PoisonError::into_inner) = state;
+    }
+
+    /// Whether HAProxy should hold new connections, and leave this member's sessions open. A member that is no longer
+    /// the writer must have none: otherwise it fails the check, so that HAProxy closes them.
+    pub fn is_draining(&self, is_writer: bool) -> bool {
+        let is_unused = |it: DrainState| !it.has_clients && clock::now().saturating_sub(it.at) <= MAX_DRAIN_STATE_AGE;
+        self.drain.read().unwrap_or_else(PoisonError::into_inner).is_some_and(|it| is_writer || is_unused(it))
     }
 
     /// The hosts with packet loss, an MTU black hole or a flapping link, which may include this host. Always a

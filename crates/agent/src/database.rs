@@ -11,12 +11,12 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Writer as Candidate};
 use host_database::galera::writer::{self, WriterRow};
-use host_database::galera::{Membership, Status, delay_cause, safeguards};
+use host_database::galera::{Membership, Status, delay_cause, drain, safeguards};
 use host_database::mariadb::{Session, SessionError, UNIT};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
-use crate::board::{Board, DATABASE, GaleraState, ProbeRound, UNCONFIRMED_CODE};
+use crate::board::{Board, DATABASE, DrainState, GaleraState, ProbeRound, UNCONFIRMED_CODE};
 use crate::election::{
     Action, Decision, Election, ElectionRow, Fitness, GaleraView, HEARTBEAT_INTERVAL, LATE_HEARTBEAT_AGE, LEASE,
     MemberState, Outcome, Reason,
@@ -102,6 +102,8 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             // Read the clock before the probe, so the result is at least this recent.
             let now = clock::now();
             let reading = connection.with(read_member);
+            let drain_state = || DrainState { at: clock::now(), has_clients: drain::has_clients() };
+            board.set_drain(drain::is_requested().then(drain_state));
             if activity.tolerates_timeout(&reading, clock::now()) {
                 continue;
             }

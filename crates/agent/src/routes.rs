@@ -57,13 +57,28 @@ async fn healthz(State(board): State<Arc<Board>>) -> Response {
     Json(json!({ "version": env!("CARGO_PKG_VERSION"), "host": board.host() })).into_response()
 }
 
-/// 200 if the verdict passes. 503 with the reason if it fails or has no result yet. 404 for an unknown verdict.
-async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
+#[derive(Default, Deserialize)]
+struct VerdictQuery {
+    /// The caller is an HAProxy that treats 404 as a drain (`components::server::DRAIN_CHECK_PATH`).
+    #[serde(default)]
+    drain: bool,
+}
+
+/// 200 if the verdict passes. 503 with the reason if it fails or has no result yet. 404 for an unknown verdict, and on
+/// request for a drained writer.
+async fn verdict(
+    State(board): State<Arc<Board>>,
+    Path(name): Path<String>,
+    Query(query): Query<VerdictQuery>,
+) -> Response {
     // Hold the request after an agent restart: two quick failures would make HAProxy close the writer's sessions.
     while name == DATABASE && board.awaits_first_verdict(&name) {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     match board.health_check(&name) {
+        Some(verdict) if query.drain && name == DATABASE && board.is_draining(verdict.ok) => {
+            (StatusCode::NOT_FOUND, Json(verdict)).into_response()
+        }
         Some(verdict) if verdict.ok => (StatusCode::OK, Json(verdict)).into_response(),
         Some(verdict) => (StatusCode::SERVICE_UNAVAILABLE, Json(verdict)).into_response(),
         None => StatusCode::NOT_FOUND.into_response(),
@@ -72,7 +87,7 @@ async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> R
 
 /// 200 if this host's database is the primary or the writer.
 async fn primary(board: State<Arc<Board>>) -> Response {
-    verdict(board, Path("database".to_owned())).await
+    verdict(board, Path("database".to_owned()), Query(VerdictQuery::default())).await
 }
 
 const DEFAULT_MAX_LAG: Duration = Duration::from_secs(10);

@@ -7,7 +7,7 @@ use std::time::Instant;
 use retry::Retry;
 
 use super::*;
-use crate::board::{Board, ProbeRound};
+use crate::board::{Board, DrainState, ProbeRound};
 use crate::router;
 
 /// Starts a server on a free loopback port. It runs until the returned runtime is dropped.
@@ -57,6 +57,26 @@ fn the_verdict_route_serves_cached_health_check_results() {
     board.publish_at("gateway", ProbeRound { ok: true, ..ProbeRound::default() }, old);
     let stale = get(address, "/verdict/gateway");
     assert!(stale.starts_with("HTTP/1.0 503") && stale.contains("agent-stale"), "{stale}");
+}
+
+#[test]
+fn a_drained_member_keeps_its_sessions_only_while_it_is_the_writer() {
+    let board = Arc::new(Board::new("node1"));
+    let (_runtime, address) = server(&board, 8);
+    let drain = |has_clients, age_s| Some(DrainState { has_clients, at: time_ago(Duration::from_secs(age_s)) });
+    for (is_writer, state, expected, case) in [
+        (true, None, ["200", "200"], "no drain"),
+        (true, drain(true, 0), ["404", "200"], "transactions finish on the writer"),
+        (false, drain(false, 0), ["404", "503"], "new connections wait for the successor"),
+        (false, drain(true, 0), ["503", "503"], "HAProxy must close the sessions of a former writer"),
+        (false, drain(false, 2), ["503", "503"], "a session may have been opened since"),
+        (false, None, ["503", "503"], "the drain has ended"),
+    ] {
+        board.publish("database", ProbeRound { ok: is_writer, ..ProbeRound::default() });
+        board.set_drain(state);
+        let paths = [components::server::DRAIN_CHECK_PATH, "/verdict/database"];
+        assert_eq!(paths.map(|path| get(address, path)[9..12].to_owned()), expected, "{case}");
+    }
 }
 
 #[test]

@@ -150,6 +150,19 @@ pub fn close_connections(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> 
 
 /// Shuts down the matching connections of these processes. Needs Linux 5.6 and `CAP_SYS_PTRACE`.
 pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Socket) -> bool) -> io::Result<()> {
+    shut_down_direction(processes, matches, Shutdown::Both)
+}
+
+/// Like [`shut_down`], but only for reading: a server can still reply to a request that it has received.
+pub fn shut_down_reads(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Socket) -> bool) -> io::Result<()> {
+    shut_down_direction(processes, matches, Shutdown::Read)
+}
+
+fn shut_down_direction(
+    processes: impl IntoIterator<Item = u32>,
+    matches: impl Fn(&Socket) -> bool,
+    direction: Shutdown,
+) -> io::Result<()> {
     let inodes: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(|socket| socket.inode).collect();
     if inodes.is_empty() {
         return Ok(());
@@ -159,7 +172,7 @@ pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Soc
         for (fd, _) in procfs::open_sockets(pid).filter(|(_, inode)| inodes.contains(inode)) {
             let socket =
                 pidfd_open(process, PidfdFlags::empty()).and_then(|it| pidfd_getfd(it, fd, PidfdGetfdFlags::empty()));
-            match socket.and_then(|socket| shutdown(socket, Shutdown::Both)) {
+            match socket.and_then(|socket| shutdown(socket, direction)) {
                 // The connection or its process has already gone.
                 Err(Errno::BADF | Errno::NOTCONN | Errno::SRCH) => {}
                 result => result?,

@@ -33,6 +33,7 @@ pub fn apply(
         if unit.active == "activating" && ignores_stop(name) {
             kill(name)?;
         } else if unit.active != "inactive" && unit.exists {
+            let _drain = galera::drain::before_stop(name);
             mariadb::systemctl("stop", name)?;
         }
         return store.clear_pending_effect(name);
@@ -50,6 +51,7 @@ pub fn apply(
             started => started?,
         }
     } else if let Some(effect) = store.pending_effects()?.get(name) {
+        let _drain = (*effect == UnitEffect::Restart).then(|| galera::drain::before_stop(name));
         reload_or_restart(name, *effect)?;
     }
     store.record_started(name)

@@ -65,6 +65,9 @@ pub(crate) const PACKAGES: &[Package] = &[
     packages::NFTABLES,
 ];
 pub const PORT: u16 = model::DATABASE_PORT;
+/// HAProxy's check of a Galera member. With this query, the agent responds with 404 while the writer is drained. Agents
+/// of earlier releases ignore the query.
+pub const DRAIN_CHECK_PATH: &str = "/verdict/database?drain=true";
 /// Versions before `oldest` refuse to start with `binlog_expire_logs_seconds`.
 pub const ENGINE: Engine = Engine {
     package: "mariadb-server",

@@ -8,6 +8,7 @@ mod blocker;
 mod bootstrap;
 mod divergence;
 mod donors;
+pub mod drain;
 mod isolation;
 mod position;
 mod position_lock;

@@ -46,7 +46,7 @@ pub fn close(session: &mut Session, component: &'static str) -> Result<(), Sessi
 }
 
 /// Parses a client address. The process list prints IPv6 addresses without brackets.
-fn parse_peer(host: &str) -> Option<SocketAddr> {
+pub(crate) fn parse_peer(host: &str) -> Option<SocketAddr> {
     let (address, port) = host.rsplit_once(':')?;
     Some(SocketAddr::new(address.parse().ok()?, port.parse().ok()?))
 }

@@ -78,6 +78,7 @@ impl Component for Balancer {
                     context! {
                         servers, binds, own => host_binds, reads, max_connections, of_server => server_max_connections, agent_port => AGENT_PORT, socket => SOCKET,
                         backend => model::DATABASE, group => credentials::AGENT_ACCOUNT,
+                        drain_check => mode::galera(at.cluster).map(|_| server::DRAIN_CHECK_PATH),
                     },
                 ),
                 vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],

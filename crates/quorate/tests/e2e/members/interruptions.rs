@@ -13,7 +13,7 @@ use crate::changes::kill_walk::{PausePoint, kill_at, pause_apply, retry_when_unl
 use crate::members::{MAX_WRITE_GAP, assert_tolerates_loss};
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, is_full_suite};
-use crate::support::writer::{WriteReport, Writer, connect};
+use crate::support::writer::{WriteReport, Writer, connect, short_session_errors};
 use crate::support::{Demo, HOSTS, eventually};
 
 const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
@@ -243,7 +243,8 @@ fn a_replaced_lost_host_that_rejoins_is_reported_until_ca_rotation() {
     assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
     eventually("it has gone", LIMIT, || demo.galera_uuid_and_size("node1").1 == "3");
-    demo.run(&rotate).expect(0);
+    // The rotation restarts the writer, which must neither abort a transaction nor refuse a connection.
+    assert_eq!(short_session_errors(&demo, || drop(demo.run(&rotate).expect(0))), [""; 0]);
     let remaining = ["node1", "node2", "node4"];
     assert_members(&demo, &remaining);
     assert!(assert_equal_copies(&demo, writer, &remaining).longest_gap < MAX_WRITE_GAP);

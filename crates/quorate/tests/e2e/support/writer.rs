@@ -104,6 +104,29 @@ impl Writer {
     }
 }
 
+/// Runs `action` while a client connects anew for each slow transaction, and returns that client's errors. Needs the
+/// table of a [`Writer`].
+pub fn short_session_errors(demo: &Demo, action: impl FnOnce()) -> Vec<String> {
+    // The value is beyond those of the `Writer`. The rollback leaves the table unchanged.
+    const TRANSACTION: [&str; 4] = ["BEGIN", "INSERT INTO written VALUES (1 << 60)", "DO SLEEP(0.3)", "ROLLBACK"];
+    let (address, password) = (demo.database_vip(), demo.password("platform"));
+    let stop = StopSignal::default();
+    let flag = stop.flag();
+    let client = std::thread::spawn(move || {
+        let mut errors = vec![];
+        while !flag.load(Ordering::Relaxed) {
+            let outcome = connect_with_timeout(&address, &password, Duration::from_secs(10))
+                .and_then(|mut session| TRANSACTION.iter().try_for_each(|statement| session.query_drop(statement)));
+            errors.extend(outcome.err().map(|error| error.to_string()));
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        errors
+    });
+    action();
+    drop(stop);
+    client.join().unwrap()
+}
+
 impl WriteReport {
     fn record_gap(&mut self, gap: Duration) {
         if gap > self.longest_gap {
