@@ -20,12 +20,12 @@ macro_rules! catalogue {
     };
 }
 
-const ENGLISH_CATALOGUES: [(&str, &str); 34] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
-    "drill" "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
+const ENGLISH_CATALOGUES: [(&str, &str); 35] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
+    "drill" "engines" "firewall" "history" "incident" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
     "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
-const CHINESE_CATALOGUES: [(&str, &str); 34] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
-    "drill" "engines" "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
+const CHINESE_CATALOGUES: [(&str, &str); 35] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
+    "drill" "engines" "firewall" "help" "history" "incident" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
     "reach" "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
 

@@ -1,4 +1,4 @@
-//! The history, alerts, backups, certificates and logs.
+//! The history, certificates and logs.
 
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -71,71 +71,6 @@ pub struct HistoryEntry {
     pub component: Option<Named>,
     pub text: String,
     pub incident: Option<i64>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum Severity {
-    Info,
-    Warning,
-    Critical,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum AlertState {
-    Firing,
-    /// The condition holds, but has not lasted long enough.
-    Pending,
-    Inactive,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct AlertsView {
-    /// Every rule of this cluster, firing ones first.
-    pub alerts: Vec<AlertView>,
-    /// Absent if the rules have not been evaluated yet.
-    pub age_ms: Option<u64>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct AlertView {
-    pub name: String,
-    pub severity: Severity,
-    pub state: AlertState,
-    pub since_ms: Option<i64>,
-    pub hosts: Vec<String>,
-    pub summary: String,
-    /// The runbook's entry. Backticks mark commands.
-    pub runbook: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct BackupsView {
-    pub configured: bool,
-    /// Latest first.
-    pub backups: Vec<BackupView>,
-    /// Whether `backups` lists the target. Otherwise it has those that the hosts have reported.
-    pub complete: bool,
-    /// The end of the range of point-in-time recovery.
-    pub recoverable_until_ms: Option<i64>,
-    pub warnings: Vec<Message>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct BackupView {
-    pub id: String,
-    /// `database`, `etcd`, `kubernetes` or `files`.
-    pub kind: Named,
-    pub taken_ms: i64,
-    pub host: Option<String>,
-    pub bytes: Option<u64>,
-    pub verified: Option<bool>,
-    pub schemas: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
