@@ -85,6 +85,7 @@ pub const SECRET_FILE_EMPTY: &str = "secret-file-empty";
 pub const SECRET_FILE_ENCODING: &str = "secret-file-encoding";
 pub const SECRET_FILE_UNREADABLE: &str = "secret-file-unreadable";
 pub const SECRET_UNKNOWN: &str = "secret-unknown";
+pub const SERVICE_STOPPED: &str = "service-stopped";
 pub const SETTINGS_REFUSED: &str = "settings-refused";
 pub const SSH_CONNECTION_REFUSED: &str = "ssh-connection-refused";
 pub const SSH_HANDSHAKE: &str = "ssh-handshake";

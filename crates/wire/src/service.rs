@@ -44,6 +44,11 @@ pub fn spec_file(name: &str) -> PathBuf {
     Path::new(DIRECTORY).join(format!("{name}.json"))
 }
 
+/// Exists on a host from `quorate service stop` until `quorate service start`.
+pub fn stop_marker(name: &str) -> PathBuf {
+    Path::new(crate::STATE_DIR).join(format!("stopped-{name}"))
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Spec {
