@@ -99,6 +99,8 @@ pub struct ReplayRange {
     ended: bool,
     /// Time of the last transaction, in seconds since 1970.
     pub reached_s: Option<i64>,
+    /// Time of the first transaction after the target.
+    pub first_omitted_s: Option<i64>,
     pub transactions: u64,
 }
 
@@ -135,6 +137,7 @@ impl ReplayRange {
             has_passed_limit: false,
             replayed_domains: BTreeSet::new(),
             reached_s: None,
+            first_omitted_s: None,
             transactions: 0,
         })
     }
@@ -162,6 +165,7 @@ impl ReplayRange {
     fn should_apply(&mut self, at_s: i64, gtid: Gtid) -> bool {
         self.ended |= self.target_time_s.is_some_and(|before_s| at_s >= before_s);
         if self.ended {
+            self.first_omitted_s.get_or_insert(at_s);
             return false;
         }
         if self.in_backup.get(&gtid.domain).is_some_and(|has| gtid.number <= *has) {
@@ -179,6 +183,7 @@ impl ReplayRange {
         // A domain that is absent from the target ends as soon as any other domain passes its limit.
         if limit.map_or(self.has_passed_limit, |limit| gtid.number > limit) {
             self.has_passed_limit = true;
+            self.first_omitted_s.get_or_insert(at_s);
             return false;
         }
         self.replayed_domains.insert(gtid.domain);

@@ -244,6 +244,22 @@ fn read_back(
     })
 }
 
+/// The backup with this name, and the one of `keys` that decrypts it.
+fn find_with_key(context: &Context, name: &str, keys: &Secret) -> Result<(Snapshot, Secret), Error> {
+    let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &context.target));
+    let backup =
+        list_stored(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
+    let identity = backup_keys::find_object_key(context, &object_name(&backup, ARCHIVE_SUFFIX), keys)?
+        .ok_or_else(|| note("backup-other-key"))?;
+    Ok((backup, identity))
+}
+
+/// Reads a whole backup, and returns its number of entries and its size. The storage need not be mounted.
+pub(super) fn verify(context: &Context, name: &str, keys: &Secret) -> Result<(u64, u64), Error> {
+    let (backup, identity) = find_with_key(context, name, keys)?;
+    read_back(context, &backup, &identity, &[]).map(|summary| (summary.entries, summary.bytes))
+}
+
 /// Restores a backup into a new directory. Returns that directory, and the number of paths that are missing from the
 /// backup. `paths` are relative to the storage root; empty means all.
 pub(super) fn restore(
@@ -253,12 +269,8 @@ pub(super) fn restore(
     paths: &[String],
     destination: &str,
 ) -> Result<(PathBuf, u64), Error> {
-    let (mount, target) = (readable_mount()?, context.target.to_string());
-    let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &target));
-    let backup =
-        list_stored(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
-    let identity = backup_keys::find_object_key(context, &object_name(&backup, ARCHIVE_SUFFIX), keys)?
-        .ok_or_else(|| note("backup-other-key"))?;
+    let mount = readable_mount()?;
+    let (backup, identity) = find_with_key(context, name, keys)?;
     let path = mount.join(destination);
     if fs::symlink_metadata(&path).is_ok() {
         return Err(Error::Noted(Note::new("files-there").with("path", path.display())));

@@ -130,8 +130,8 @@ fn handle_with_context(
         }
         BackupRequest::CheckRestore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
-            restore::precheck(&context, &table_swap::LoadRequest { backup, until, load }, &identity, will_promote)?;
-            BackupReply::RestoreChecked
+            let request = table_swap::LoadRequest { backup, until, load };
+            BackupReply::RestoreChecked { age: restore::precheck(&context, &request, &identity, will_promote)? }
         }
         BackupRequest::Search { filter, identity } => {
             BackupReply::Searched(search::search(&context, &filter, &identity, is_abandoned)?)
@@ -144,6 +144,11 @@ fn handle_with_context(
         }
         BackupRequest::ListFiles => {
             BackupReply::Files { backups: files::list(&context)?, own_disk: context.target.is_on_local_disk() }
+        }
+        BackupRequest::VerifyFiles { backup, identity } => {
+            let _lock = context::try_lock_files()?;
+            let (entries, bytes) = files::verify(&context, &backup, &identity)?;
+            BackupReply::FilesVerified { entries, bytes }
         }
         BackupRequest::RestoreFiles { backup, identity, paths, under } => {
             let _lock = context::try_lock_files()?;

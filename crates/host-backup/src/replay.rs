@@ -37,8 +37,8 @@ pub(super) fn replay(
     let is_same_host = logs.first().is_some_and(|l| l.host == record.host);
     let begin =
         position.file_position.filter(|(sequence, _)| is_same_host && logs.iter().any(|l| l.sequence == *sequence));
-    let before = || Error::Noted(Note::new("backup-before").with("backup", &record.name).with("ended", &position.gtid));
-    let mut window = ReplayRange::new(&position, begin.is_some(), until).map_err(|_| before())?;
+    let mut window =
+        ReplayRange::new(&position, begin.is_some(), until).map_err(|_| before_backup_error(record, &position))?;
     let (mut applying, mut logs_read): (Option<RelayLog>, _) = (None, 0);
     for log in logs.iter().filter(|l| begin.is_none_or(|(first, _)| l.sequence >= first)) {
         if window.ended() {
@@ -80,20 +80,42 @@ pub(super) fn replay(
 
 /// Verifies logs by reading them, without applying anything. Skips logs that are encrypted with an earlier key.
 pub(super) fn verify_readable(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<(), Error> {
+    logs.iter().try_for_each(|log| scan(context, log, keys, &mut ReplayRange::unbounded()))
+}
+
+/// The time of the first transaction in the logs that a replay would omit.
+pub(super) fn first_omitted_time(
+    context: &Context,
+    (record, logs): (&BackupRecord, &[Binlog]),
+    until: &RecoveryTarget,
+    keys: &Secret,
+) -> Result<Option<i64>, Error> {
+    let position = Position { file_position: None, gtid: record.gtid.clone() };
+    let mut window = ReplayRange::new(&position, false, until).map_err(|_| before_backup_error(record, &position))?;
     for log in logs {
-        let object = log.object_name();
-        let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { continue };
-        let mut window = ReplayRange::unbounded();
-        let mut filter = BinlogFilter::new(ProgressWriter(io::sink()), &mut window, 0);
-        let opened =
-            context.target.read(&object).map(|from| encryption::decrypt(from, &object, &identity, &mut filter));
-        let read = match opened? {
-            Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Other(e.to_string())),
-            Err(error) => Err(encrypted_objects::encryption_error(context, &object, error)),
-        };
-        read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
+        scan(context, log, keys, &mut window)?;
+        if window.first_omitted_s.is_some() {
+            break;
+        }
     }
-    Ok(())
+    Ok(window.first_omitted_s)
+}
+
+/// Advances `window` over a log without applying it. A log that no key decrypts is skipped.
+fn scan(context: &Context, log: &Binlog, keys: &Secret, window: &mut ReplayRange) -> Result<(), Error> {
+    let object = log.object_name();
+    let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { return Ok(()) };
+    let mut filter = BinlogFilter::new(ProgressWriter(io::sink()), window, 0);
+    let opened = context.target.read(&object).map(|from| encryption::decrypt(from, &object, &identity, &mut filter));
+    let read = match opened? {
+        Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Other(e.to_string())),
+        Err(error) => Err(encrypted_objects::encryption_error(context, &object, error)),
+    };
+    read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))
+}
+
+fn before_backup_error(record: &BackupRecord, position: &Position) -> Error {
+    Error::Noted(Note::new("backup-before").with("backup", &record.name).with("ended", &position.gtid))
 }
 
 /// The backup's binary log position, from its data directory or else from its record.

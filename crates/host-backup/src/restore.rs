@@ -7,7 +7,7 @@ use host_database::mariadb::time_zone;
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, Load, RecoveryTarget, RestoreResult};
+use wire::backup::{BackupRecord, DataAge, Load, RecoveryTarget, RestoreResult};
 
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
@@ -51,31 +51,37 @@ pub(super) fn restore(
 }
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
-/// to confirm it.
+/// to confirm it. Returns the age of the data, for that confirmation.
 pub(super) fn precheck(
     context: &Context,
     request: &LoadRequest,
     keys: &Secret,
     will_promote: bool,
-) -> Result<(), Error> {
+) -> Result<Option<DataAge>, Error> {
     let (parsed, listed) = context.find_backup(&request.backup)?;
     backup_keys::find_backup_key(context, &parsed, keys)?;
     load::precheck(&request.load, will_promote)?;
     if load_cleanup::can_be_completed(&mut live_server::session()?, request)? {
-        return Ok(());
+        return Ok(None);
     }
     table_list::require_requested_tables(context, &parsed, &request.until, &request.load, keys)?;
-    let find_gap = || -> Result<Option<UnreachableTarget>, Error> {
-        let binlogs = context.ownership(false).logs_for(&listed.record, context.binlogs()?);
-        Ok(backup::select_binlogs(&listed.record, &request.until, &binlogs).err())
+    let (record, until) = (&listed.record, &request.until);
+    let select = || -> Result<Result<Vec<Binlog>, UnreachableTarget>, Error> {
+        Ok(backup::select_binlogs(record, until, &context.ownership(false).logs_for(record, context.binlogs()?)))
     };
-    if find_gap()?.is_some() {
+    // The names of the archived logs do not show whether they reach a target that is not a time.
+    if matches!(until, RecoveryTarget::Gtid(_) | RecoveryTarget::Latest) || select()?.is_err() {
         ship_current_log(context);
-        if let Some(gap) = find_gap()? {
-            return Err(unreachable_target_error(&listed.record, &request.until, gap));
-        }
     }
-    ScratchServer::check_space(listed.record.raw_bytes).map(drop)
+    let logs = select()?.map_err(|gap| unreachable_target_error(record, until, gap))?;
+    ScratchServer::check_space(record.raw_bytes)?;
+    let end_s = logs.last().map_or(record.ended_s, |log| log.to_s);
+    let as_of_s = match until {
+        RecoveryTarget::Backup | RecoveryTarget::Latest => end_s,
+        RecoveryTarget::Time(at_s) => *at_s,
+        RecoveryTarget::Gtid(_) => replay::first_omitted_time(context, (record, &logs), until, keys)?.unwrap_or(end_s),
+    };
+    Ok(Some(DataAge { as_of_s, age_s: u64::try_from(now_s() - as_of_s).unwrap_or(0) }))
 }
 
 /// The recovery target may be in the live server's current log. If that server is gone, the shipped logs must suffice.

@@ -366,6 +366,11 @@ pub enum BackupRequest {
         identity: Secret,
     },
     ListFiles,
+    /// Decrypt and read a whole backup of the shared files. `identity` holds the keys, one per line.
+    VerifyFiles {
+        backup: String,
+        identity: Secret,
+    },
     /// Unpack a backup of the shared files, or these paths of it, into a new top-level directory of the shared storage.
     RestoreFiles {
         backup: String,
@@ -423,7 +428,10 @@ pub enum BackupReply {
         own_disk: bool,
     },
     Searched(SearchResult),
-    RestoreChecked,
+    RestoreChecked {
+        /// `None` if the request only completes an interrupted restore.
+        age: Option<DataAge>,
+    },
     /// One note for each swap that was completed or rolled back.
     Settled {
         notes: Vec<Note>,
@@ -433,6 +441,10 @@ pub enum BackupReply {
     Files {
         backups: Vec<ListedFiles>,
         own_disk: bool,
+    },
+    FilesVerified {
+        entries: u64,
+        bytes: u64,
     },
     FilesRestored {
         path: PathBuf,
@@ -453,6 +465,16 @@ pub enum BackupReply {
         #[serde(default)]
         total: Option<u64>,
     },
+}
+
+/// How far the data of a restore is behind the live database.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct DataAge {
+    /// Writes after this time are not restored. Seconds since 1970.
+    pub as_of_s: i64,
+    /// The time since then, by the host's clock.
+    pub age_s: u64,
 }
 
 /// Each schema with the users that have privileges on it.
@@ -551,6 +573,12 @@ pub struct FoundStatement {
     pub gtid: String,
     /// Rebuilt from keywords and names, so it contains no comments or values.
     pub statement: String,
+    /// The schemas of the objects that `statement` names.
+    #[serde(default)]
+    pub schemas: Vec<String>,
+    /// The affected tables, in the syntax of `--table`. Empty for other objects, and if `statement` is shortened.
+    #[serde(default)]
+    pub tables: Vec<String>,
     /// The value of `db restore --until` that stops immediately before the statement.
     pub until: String,
     /// The latest backup from which the logs reach that point.

@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use wire::backup::{FoundStatement, ListedBackup, Period, RecoveryTarget, SearchFilter, SearchResult};
 
 use self::events::{Query, Scanner, Transaction};
-use self::statement::{Object, Statement};
+use self::statement::{Object, Scope, Statement};
 use crate::replay_range::{Gtid, GtidPosition, is_past_target, position_text};
 use crate::{Binlog, Ownership, select_binlogs};
 
@@ -37,6 +37,7 @@ struct MatchKey {
 struct Match {
     gtid: Gtid,
     before: GtidPosition,
+    scope: Scope,
 }
 
 /// The latest matches. One more than the limit is kept, to know whether there are earlier ones.
@@ -44,8 +45,8 @@ type Matches = BTreeMap<MatchKey, Match>;
 
 /// Keeps the highest GTID sequence number per domain, because a Galera member's logs are current only for its own local
 /// domain. With a lower number, that member's backups would seem to be later than the statement.
-fn add_match(matches: &mut Matches, key: MatchKey, Match { gtid, before }: Match) {
-    let known = &mut matches.entry(key).or_insert(Match { gtid, before: GtidPosition::new() }).before;
+fn add_match(matches: &mut Matches, key: MatchKey, Match { gtid, before, scope }: Match) {
+    let known = &mut matches.entry(key).or_insert(Match { gtid, before: GtidPosition::new(), scope }).before;
     for (domain, last) in before {
         if known.get(&domain).is_none_or(|known| known.number < last.number) {
             known.insert(domain, last);
@@ -104,8 +105,9 @@ impl<'s> Search<'s> {
             if let Some(statement) = matching_statement(filter, &query) {
                 let Transaction { at_s, gtid } = query.transaction;
                 let cluster = cluster.map(str::to_owned);
+                let (statement, scope) = (statement.text(), statement.scope());
                 let key = MatchKey { at_s, domain: gtid.domain, number: gtid.number, statement, cluster };
-                found.insert(key, Match { gtid, before: query.before.clone() });
+                found.insert(key, Match { gtid, before: query.before.clone(), scope });
                 keep_latest(&mut found, limit);
             }
         });
@@ -126,7 +128,7 @@ impl<'s> Search<'s> {
             self.matches.pop_first();
         }
         let ownership = self.ownership;
-        let found = |(key, Match { gtid, before }): (MatchKey, Match)| {
+        let found = |(key, Match { gtid, before, scope }): (MatchKey, Match)| {
             let until = position_text(&before);
             FoundStatement {
                 at_s: key.at_s,
@@ -135,6 +137,8 @@ impl<'s> Search<'s> {
                 until,
                 of_another: key.cluster.as_deref() != ownership.cluster,
                 statement: key.statement,
+                schemas: scope.schemas,
+                tables: scope.tables,
             }
         };
         let (statements, searched) = (self.matches.into_iter().map(found).collect(), merge_periods(self.searched));
@@ -142,8 +146,8 @@ impl<'s> Search<'s> {
     }
 }
 
-/// The rebuilt statement, with only the objects that the filter selects.
-fn matching_statement(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
+/// The statement, with only the objects that the filter selects.
+fn matching_statement(filter: &SearchFilter, query: &Query<'_>) -> Option<Statement> {
     let at_s = query.transaction.at_s;
     if filter.since_s.is_some_and(|since_s| at_s < since_s) || filter.before_s.is_some_and(|end_s| at_s >= end_s) {
         return None;
@@ -165,7 +169,7 @@ fn matching_statement(filter: &SearchFilter, query: &Query<'_>) -> Option<String
     };
     let mut statement = Statement::parse(query.sql, query.schema, query.quoting)?;
     statement.objects.retain(selected);
-    (!statement.objects.is_empty()).then(|| statement.text())
+    (!statement.objects.is_empty()).then_some(statement)
 }
 
 /// The latest backup of the statement's cluster that precedes it, and whose logs reach it without a gap.

@@ -3,6 +3,7 @@
 //! The original text is never kept: its comments and values may contain secrets. Only logged statements are parsed, so
 //! they are known to be valid.
 
+use std::collections::BTreeSet;
 use std::iter::Peekable;
 
 use wire::sql::quote;
@@ -25,6 +26,12 @@ pub(super) struct Statement {
     pub objects: Vec<Object>,
     /// The destructive clauses of an `ALTER TABLE`.
     clauses: Vec<String>,
+}
+
+/// The data to restore after a statement; see [`wire::backup::FoundStatement`].
+pub(super) struct Scope {
+    pub schemas: Vec<String>,
+    pub tables: Vec<String>,
 }
 
 impl Statement {
@@ -60,6 +67,18 @@ impl Statement {
         };
         let objects = shorten(self.objects.iter().map(qualified));
         format!("{} {objects} {}", self.verb, shorten(self.clauses.iter().cloned())).trim_end().to_owned()
+    }
+
+    pub fn scope(&self) -> Scope {
+        let word = |name: &str| if name.contains(['.', '`']) { quote(name) } else { name.to_owned() };
+        let table = |object: &Object| Some(format!("{}.{}", word(&object.schema), word(object.name.as_ref()?)));
+        // With a partial list, a restore would silently omit tables.
+        let lists_tables = self.verb.ends_with("TABLE") && self.objects.len() <= MAX_SHOWN_ITEMS;
+        let schemas = BTreeSet::from_iter(self.objects.iter().map(|object| &object.schema));
+        Scope {
+            schemas: schemas.into_iter().take(MAX_SHOWN_ITEMS).cloned().collect(),
+            tables: self.objects.iter().filter(|_| lists_tables).filter_map(table).collect(),
+        }
     }
 }
 
@@ -212,6 +231,20 @@ mod tests {
             ("ALTER TABLE t DROP SYSTEM VERSIONING", "ALTER TABLE `app`.`t` DROP SYSTEM VERSIONING"),
         ] {
             assert_eq!(text(sql, Quoting::default()).as_deref(), Some(expected), "{sql}");
+        }
+    }
+
+    #[test]
+    fn the_scope_lists_either_every_affected_table_or_none() {
+        for (sql, schemas, tables) in [
+            ("DROP TABLE t, `a.b`.`c``d`, u", "a.b app", "app.t `a.b`.`c``d` app.u"),
+            ("ALTER TABLE t DROP a", "app", "app.t"),
+            ("DROP DATABASE shop", "shop", ""),
+            ("DROP VIEW v", "app", ""),
+            ("DROP TABLE a, b, c, d, e, f, g, h, i, j, shop.k", "app shop", ""),
+        ] {
+            let scope = Statement::parse(sql, "app", Quoting::default()).unwrap().scope();
+            assert_eq!([scope.schemas.join(" "), scope.tables.join(" ")], [schemas, tables], "{sql}");
         }
     }
 

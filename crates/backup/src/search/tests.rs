@@ -201,3 +201,12 @@ proptest! {
         prop_assert_eq!(chunked.finish(&[], &[]), search(&NO_FILTER, &[(log, example_binlog())], &[]));
     }
 }
+
+#[test]
+fn a_replay_knows_the_time_of_the_first_omitted_transaction() {
+    for (until, expected) in [("0-1-6", Some(170)), ("0-1-10", Some(172)), ("0-1-13", None), ("latest", None)] {
+        let mut range = ReplayRange::new(&Position::default(), false, &parse_until(until).unwrap()).unwrap();
+        BinlogFilter::new(io::sink(), &mut range, 0).write_all(&example_binlog()).unwrap();
+        assert_eq!(range.first_omitted_s, expected, "{until}");
+    }
+}

@@ -7,20 +7,38 @@ note-restore-load-tables-warning =
 note-restore-replace-tables-warning =
     { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema }, with its foreign keys and triggers, then replaces { $under }, which is DROPPED.
     Applications see either the current or the restored table, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
+duration-unit-days = d
+duration-unit-hours = h
+duration-unit-minutes = m
+duration-unit-seconds = s
+note-restore-period = { $minutes ->
+        [one] minute
+       *[other] { $minutes } minutes
+    }{ $hours ->
+        [0] {""}
+        [1] {""}
+       *[other] {" "}(over { $hours } hours)
+    }
+note-restore-discards = This discards the last { $period } of writes to { $what }: every change since { $since }.
+note-restore-lacks = The restored data lacks the last { $period } of writes to { $what }: every change since { $since }. No live data is discarded.
+note-restore-services-in-use = These services use the data: { $services }. If they are running, stop them first: `quorate service stop { $word }`
+note-restore-services-stay-stopped = These services stay stopped: { $services }. Check the data, and then start them: `quorate service start { $word }`
+note-restore-stop-needs-data = a test restore changes no data, so it stops no services. Select schemas or tables to load
+note-restore-schemas-and-tables = select either schemas or tables, not both
 restore-dangling = { $rows } rows of { $table } refer to missing rows in { $refers }: the two tables are now from different points in time
 
 plan-differs = { $key } differs from the cluster file and keeps the application's settings: { $differences }. To change it, set the character set explicitly in the file
 
 note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Check the database with `quorate status`, then rerun this command to complete or restart the restore. Without the backups, it only completes or rolls back the table swap
 note-restore-trial-cut-off = lost the connection to { $host } during the restore. The live database was not changed. Rerun this command
-note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Rerun the same `quorate db restore` to complete or roll back the restore
-note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
-note-restore-left-empty = An interrupted restore left empty staging schemas: { $what }. The next `quorate db restore` that loads data drops them.
-note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
+note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Rerun the same `quorate backup restore db` to complete or roll back the restore
+note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate backup restore db` that loads data.
+note-restore-left-empty = An interrupted restore left empty staging schemas: { $what }. The next `quorate backup restore db` that loads data drops them.
+note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate backup restore db` would start over.
 note-restore-failed = The last restore of { $what } failed: { $error }
 note-host-restoring = cannot drain, stop or remove { $host }: it is restoring { $what }. Retry when the restore has finished
 note-restore-cannot-promote = The backup host must become the primary to load data, but the switchover is not possible.
-note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate db restore` that loads data drops it, after verifying that it is backed up.
+note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate backup restore db` that loads data drops it, after verifying that it is backed up.
 restore-ended = { $schema } is in the live database: completed an earlier restore that was interrupted after loading it
 restore-open-to = accounts with access: { $accounts }
 restore-events-off = these events stay disabled, because the backup does not record whether they were enabled: { $events }. To enable one: ALTER EVENT … ENABLE
@@ -31,21 +49,21 @@ note-switchover-while-loading = a switchover would interrupt the running restore
 backup-stage-lead = waiting to catch up and become the primary
 backup-stage-change = replacing the live tables
 backup-stage-writer = replacing the live tables on the writer
-note-restore-writer-unavailable = tables with triggers must be replaced on the Galera writer, which did not respond. `quorate db restore` must keep running, and must reach the writer over SSH
+note-restore-writer-unavailable = tables with triggers must be replaced on the Galera writer, which did not respond. `quorate backup restore db` must keep running, and must reach the writer over SSH
 note-restore-writer-lost = the writer stopped responding while it replaced the tables
 backup-stage-settle = completing an interrupted restore
 backup-column-reaches = CAN BE RESTORED UP TO
 backup-hole = Point-in-time recovery is not possible between { $from } and { $to }: binary logs are missing.
-note-restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate db backup --list`.
+note-restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate backup list db`.
 backup-stage-search = searching binary logs
-search-restore = restore to just before it: `quorate db restore { $backup } --until { $until }`
-search-no-backup = no backup reaches the point before it (--until { $until }). Check the recoverable ranges with `quorate db backup --list`
+search-restore = restore to just before it: `quorate backup verify db { $backup } --until { $until }`
+search-no-backup = no backup reaches the point before it (--until { $until }). Check the recoverable ranges with `quorate backup list db`
 search-of-another = another cluster of this name
-search-next = These commands only test the restore. Add --table SCHEMA.TABLE or --schema NAME to load the data.
+search-next = These commands only test the restore. To load the data, replace `verify` with `restore`, and add --table SCHEMA.TABLE or --schema NAME.
 search-none = No matching DROP or TRUNCATE statement was found.
 search-limited = There are more matches than the { $count } shown. Narrow the search, or raise --limit.
 search-period = searched the binary logs from { $from } to { $to }
-search-no-logs = No binary log was searched. Check the archived periods with `quorate db backup --list`.
+search-no-logs = No binary log was searched. Check the archived periods with `quorate backup list db`.
 note-search-host-skipped = skipped { $host }, so statements that only its server has logged were not searched: { $error }
 note-search-not-archived = the latest statements were not searched, because the current binary log could not be archived: { $error }
 note-search-unreadable = the search is incomplete: { $count } of the binary logs could not be read. The latest: { $error }

@@ -7,20 +7,35 @@ note-restore-load-tables-warning =
 note-restore-replace-tables-warning =
     { $backup } 将恢复到临时实例（{ $until }），并对全部线上数据重新备份一次。随后，恢复出的 { $schema } 连同外键和触发器取代 { $under }，后者被**删除**。
     在此之前应用看到的是旧表，之后是恢复后的表，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
+duration-unit-days = 天
+duration-unit-hours = 小时
+duration-unit-minutes = 分
+duration-unit-seconds = 秒
+note-restore-period = { $minutes } 分钟{ $hours ->
+        [0] {""}
+        [1] {""}
+       *[other] （超过 { $hours } 小时）
+    }
+note-restore-discards = 此操作将丢弃 { $what } 最近 { $period }的写入，即 { $since } 以来的全部更改。
+note-restore-lacks = 恢复出的数据不含 { $what } 最近 { $period }的写入，即 { $since } 以来的全部更改。线上数据不会被丢弃。
+note-restore-services-in-use = 以下服务使用这些数据：{ $services }。如果它们正在运行，请先停止：`quorate service stop { $word }`
+note-restore-services-stay-stopped = 以下服务仍处于停止状态：{ $services }。请检查数据，然后启动它们：`quorate service start { $word }`
+note-restore-stop-needs-data = 试恢复不更改数据，因此不会停止服务。请选择要导入的库或表
+note-restore-schemas-and-tables = 库和表只能选择其一
 restore-dangling = { $table } 中有 { $rows } 行引用了 { $refers } 中不存在的行：两张表现在处于不同时刻
 
 plan-differs = { $key } 与文件不同，保留应用的设置：{ $differences }。若要更改，请在文件中写明字符集
 
 note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。无法访问备份时，它只完成或回滚表的替换；数据库的状况请查看 `quorate status`
 note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新运行此命令
-note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
-note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
-note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }。下一次导入数据的 `quorate db restore` 会将其删除。
-note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
+note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新执行同一 `quorate backup restore db`：它会完成或撤销这次恢复
+note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate backup restore db`。
+note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }。下一次导入数据的 `quorate backup restore db` 会将其删除。
+note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate backup restore db` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
 note-host-restoring = 无法排空、停止或移除 { $host }：它正在恢复 { $what }。请在恢复结束后重试
 note-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换。
-note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
+note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate backup restore db` 会在证实备份中有这些数据后将其删除。
 restore-ended = { $schema } 已在线上数据库中：此命令上次已导入它但被中断，这次只完成了收尾
 restore-open-to = 以下账号可以使用它：{ $accounts }
 restore-events-off = 备份没有说明以下事件原来是否启用，因此保持停用：{ $events }。如需启用：ALTER EVENT … ENABLE
@@ -30,22 +45,22 @@ restore-kept = 被取代的数据仍在数据库中，名为 { $schema }：无�
 backup-stage-lead = 等待追上进度并成为主库
 backup-stage-change = 正在替换线上的表
 backup-stage-writer = 正在写节点上替换线上的表
-note-restore-writer-unavailable = 带触发器的表必须在 Galera 写节点上替换，但写节点没有响应。`quorate db restore` 必须保持运行，并能通过 SSH 连接写节点
+note-restore-writer-unavailable = 带触发器的表必须在 Galera 写节点上替换，但写节点没有响应。`quorate backup restore db` 必须保持运行，并能通过 SSH 连接写节点
 note-restore-writer-lost = 写节点在替换表的过程中停止响应
 backup-stage-settle = 正在完成被中断的恢复
 backup-column-reaches = 可恢复到
 backup-hole = { $from } 与 { $to } 之间的时间点都无法恢复：缺少那段二进制日志。
 note-switchover-while-loading = 正在把备份中的 { $what } 加载到数据库，切换会中断加载：请等待其结束
-note-restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。
+note-restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate backup list db` 可列出其他备份。
 backup-stage-search = 搜索二进制日志
-search-restore = 恢复到该语句之前：`quorate db restore { $backup } --until { $until }`
-search-no-backup = 没有备份能恢复到该语句之前（--until { $until }）。请用 `quorate db backup --list` 查看可恢复的时段
+search-restore = 恢复到该语句之前：`quorate backup verify db { $backup } --until { $until }`
+search-no-backup = 没有备份能恢复到该语句之前（--until { $until }）。请用 `quorate backup list db` 查看可恢复的时段
 search-of-another = 同名的另一个集群
-search-next = 这些命令只做试恢复。加上 --table SCHEMA.TABLE 或 --schema NAME 才会导入数据。
+search-next = 这些命令只做试恢复。要导入数据，请把 `verify` 换成 `restore`，并加上 --table SCHEMA.TABLE 或 --schema NAME。
 search-none = 没有找到匹配的 DROP 或 TRUNCATE 语句。
 search-limited = 除显示的 { $count } 条外还有其他匹配。请缩小搜索范围，或增大 --limit。
 search-period = 已搜索 { $from } 至 { $to } 的二进制日志
-search-no-logs = 没有搜索任何二进制日志。请用 `quorate db backup --list` 查看已归档的时段。
+search-no-logs = 没有搜索任何二进制日志。请用 `quorate backup list db` 查看已归档的时段。
 note-search-host-skipped = 已跳过 { $host }，只记录在该服务器上的语句未被搜索：{ $error }
 note-search-not-archived = 无法归档当前的二进制日志，因此没有搜索最新的语句：{ $error }
 note-search-unreadable = 搜索不完整：有 { $count } 个二进制日志无法读取。其中最新的一个：{ $error }

@@ -16,7 +16,9 @@ use wire::backup::{BackupReply, BackupRequest, ListedBackup};
 pub use self::client::Listing;
 pub(crate) use self::client::{BackupClient, unexpected_reply};
 pub(crate) use self::restore::RestoreSource;
-pub use self::restore::{RestoreOptions, describe_recovery_target, parse_recovery_target, restore};
+pub use self::restore::{
+    RestoreOptions, describe_recovery_target, parse_recovery_target, restore, restore_stopping, services_stay_stopped,
+};
 pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;
 use crate::cluster_file::ClusterFile;

@@ -1,14 +1,15 @@
 //! Restores a backup into a scratch instance, optionally to a point in time, and loads parts of it into the live database.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use model::HostName;
+use model::{Cluster, HostName};
 use runner::actions::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::{
-    BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, RecoveryTarget, RestoreResult,
+    BackupReply, BackupRequest, DataAge, ListedBackup, Load, LoadScope, LoadTable, RecoveryTarget, RestoreResult,
 };
 
 use super::client::{BackupClient, not_configured, unexpected_reply};
@@ -18,6 +19,7 @@ use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Question};
+use crate::service;
 use crate::session::{Session, boxed};
 
 #[derive(Clone, Debug)]
@@ -34,6 +36,17 @@ pub async fn restore(
     session: &Session,
     file: &ClusterFile,
     options: &RestoreOptions,
+) -> Result<RestoreResult, Failure> {
+    restore_stopping(session, file, options, &[]).await
+}
+
+/// Like [`restore`], and stops `services` for the load. They are stopped only after the checks and the confirmation, so
+/// that a refused restore causes no outage. They stay stopped, whatever the result.
+pub async fn restore_stopping(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RestoreOptions,
+    services: &[String],
 ) -> Result<RestoreResult, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
@@ -53,10 +66,33 @@ pub async fn restore(
     }
     let source = RestoreSource { backup, until, identity };
     let Some(load) = load else { return source.test_restore(&mut client).await };
-    let promoted = source.check(&mut client, &load).await?;
-    let preview = preview(&source.backup, &source.until, &load, promoted.as_ref());
+    let Checked { promoted, age } = source.check(&mut client, &load).await?;
+    let mut preview = preview(&source.backup, &source.until, &load, promoted.as_ref());
+    preview.add_cautions(describe_other_services(&applied.cluster, &load, services));
+    preview.add_cautions(age.map(|age| describe_omitted_writes(&load, age)));
     session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
-    source.load(&mut client, load, promoted).await
+    if services.is_empty() {
+        return source.load(&mut client, load, promoted).await;
+    }
+    boxed(|| service::stop(session, file, services)).await?;
+    let loaded = source.load(&mut client, load, promoted).await;
+    loaded.inspect_err(|_| session.report(Level::Warning, services_stay_stopped(services)))
+}
+
+/// Reminds the operator of the services that were stopped for a restore.
+pub fn services_stay_stopped(services: &[String]) -> Note {
+    name_services(Note::new("restore-services-stay-stopped"), services)
+}
+
+fn name_services(note: Note, services: &[String]) -> Note {
+    note.with("services", services.join(", ")).with("word", services.join(" "))
+}
+
+/// The result of [`RestoreSource::check`].
+pub(crate) struct Checked {
+    /// The host that will restore, if it must be promoted for the load.
+    pub promoted: Option<HostName>,
+    age: Option<DataAge>,
 }
 
 /// The backup and recovery target to restore, with the keys that may decrypt the backup.
@@ -87,8 +123,8 @@ impl RestoreSource {
         )
     }
 
-    /// Validates the request on the host that will restore. Returns that host if it must be promoted for the load.
-    pub async fn check(&self, client: &mut BackupClient<'_>, load: &Load) -> Result<Option<HostName>, Failure> {
+    /// Validates the request on the host that will restore.
+    pub async fn check(&self, client: &mut BackupClient<'_>, load: &Load) -> Result<Checked, Failure> {
         let promoted = promotion::candidate(client).await?;
         let link = match &promoted {
             Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
@@ -98,12 +134,12 @@ impl RestoreSource {
         let request =
             BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead: promoted.is_some() };
         match runner::actions::backup::request_with_progress(&link, request, |_, _, _| ()).await? {
-            BackupReply::RestoreChecked => Ok(promoted),
+            BackupReply::RestoreChecked { age } => Ok(Checked { promoted, age }),
             _ => Err(unexpected_reply(&link.host)),
         }
     }
 
-    /// Restores and loads into the live database. `promoted` is the result of [`Self::check`].
+    /// Restores and loads into the live database. `promoted` comes from [`Self::check`].
     pub async fn load(
         &self,
         client: &mut BackupClient<'_>,
@@ -172,6 +208,25 @@ fn preview(backup: &str, until: &RecoveryTarget, load: &Load, promoted: Option<&
     preview
 }
 
+/// The writes that a replacement discards, or that a copy lacks.
+fn describe_omitted_writes(load: &Load, DataAge { as_of_s, age_s }: DataAge) -> Note {
+    let note = if load.replace { Note::new("restore-discards") } else { Note::new("restore-lacks") };
+    let period = Note::new("restore-period").with("minutes", age_s.div_ceil(60).max(1)).with("hours", age_s / 3600);
+    let note = note.with("what", source_and_target_names(load).0).with_note("period", &period);
+    note.with("since_ms", as_of_s.saturating_mul(1000))
+}
+
+/// Names the services that use the replaced data, unless this restore stops them.
+fn describe_other_services(cluster: &Cluster, load: &Load, stopped: &[String]) -> Option<Note> {
+    let schemas: Vec<_> = match &load.piece {
+        LoadScope::Tables(tables) => tables.iter().map(|table| table.schema.as_str()).collect(),
+        whole => whole.schemas().into_iter().map(|(_, live)| live).collect(),
+    };
+    let users = schemas.into_iter().flat_map(|schema| service::using_schema(cluster, schema)).map(str::to_owned);
+    let others = Vec::from_iter(BTreeSet::from_iter(users.filter(|name| !stopped.contains(name))));
+    (load.replace && !others.is_empty()).then(|| name_services(Note::new("restore-services-in-use"), &others))
+}
+
 /// Parses a time, a GTID or `latest`. The default is the time of the backup.
 pub fn parse_recovery_target(text: Option<&str>) -> Result<RecoveryTarget, Failure> {
     let Some(text) = text else { return Ok(RecoveryTarget::Backup) };
@@ -215,4 +270,44 @@ fn select_backup(name: &str, until: &RecoveryTarget, backups: &[ListedBackup]) -
         ("latest", None) => Note::new("backup-none-yet"),
         _ => Note::new("backup-none-such").with("backup", name),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn table(name: &str, replace: bool) -> Load {
+        let selection = LoadSelection { tables: vec![name.to_owned()], replace, ..LoadSelection::default() };
+        selection::validate(&selection).unwrap().unwrap()
+    }
+
+    #[test]
+    fn the_omitted_minutes_are_rounded_up() {
+        for (replace, age_s, code, minutes) in [
+            (true, 0, "restore-discards", "1"),
+            (true, 661, "restore-discards", "12"),
+            (false, 60, "restore-lacks", "1"),
+        ] {
+            let note = describe_omitted_writes(&table("shop.orders", replace), DataAge { as_of_s: 7, age_s });
+            assert_eq!([&note.code, &note.args["what"], &note.args["since_ms"]], [code, "shop.orders", "7000"]);
+            assert_eq!(note.inner("period").unwrap().args["minutes"], minutes);
+        }
+    }
+
+    #[test]
+    fn a_replacement_names_the_services_that_it_does_not_stop() {
+        let service = "  services:
+    - { name: web, role: control, run: { command: [/bin/web], env: { URL: '{{ database.platform.url }}' } } }
+";
+        let cluster = model::parse(&format!("{}{service}", model::preset(model::Preset::ThreeNode))).unwrap();
+        for (name, replace, stopped, expected) in [
+            ("platform.t", true, vec![], Some("web")),
+            ("platform.t", true, vec!["web".to_owned()], None),
+            ("platform.t", false, vec![], None),
+            ("other.t", true, vec![], None),
+        ] {
+            let note = describe_other_services(&cluster, &table(name, replace), &stopped);
+            assert_eq!(note.as_ref().map(|note| note.args["services"].as_str()), expected, "{name}");
+        }
+    }
 }

@@ -257,7 +257,7 @@ impl DataRestore<'_> {
     async fn check(&mut self, cautions: Vec<Note>) -> Result<Preview, Failure> {
         let (cluster, mut promoted) = (&self.client.file.cluster, None::<HostName>);
         if let Some((source, load)) = self.load_request() {
-            promoted = source.check(&mut self.client, &load).await?;
+            promoted = source.check(&mut self.client, &load).await?.promoted;
         }
         if let Some(saved) = &self.database {
             self.untouched =
@@ -300,7 +300,7 @@ impl DataRestore<'_> {
         if let Some((source, load)) = self.load_request() {
             // A request that only completes an interrupted swap does not restore the accounts.
             while self.restored.database.as_ref().is_none_or(|database| database.ended) {
-                let promoted = source.check(&mut self.client, &load).await?;
+                let promoted = source.check(&mut self.client, &load).await?.promoted;
                 self.restored.database = Some(source.load(&mut self.client, load.clone(), promoted).await?);
             }
         }
