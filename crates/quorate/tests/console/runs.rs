@@ -33,7 +33,7 @@ fn every_operation_has_an_equivalent_cli_command_that_parses() {
         (json!({ "type": "connect" }), "status"),
         (json!({ "type": "apply" }), "apply"),
         (json!({ "type": "handover" }), "handover"),
-        (json!({ "type": "backup" }), "db backup"),
+        (json!({ "type": "backup" }), "backup create db"),
         (json!({ "type": "enterMaintenance", "hosts": ["a", "b"] }), "maintenance enter a,b"),
         (json!({ "type": "exitMaintenance", "hosts": ["a"] }), "maintenance exit a"),
         (json!({ "type": "switchover" }), "db switchover"),
@@ -46,12 +46,17 @@ fn every_operation_has_an_equivalent_cli_command_that_parses() {
             json!({ "type": "replaceHost", "old": "a", "name": "d", "address": "::1", "lost": true }),
             "node replace --lost a d=::1",
         ),
-        (restore(json!({})), "db restore latest"),
+        (restore(json!({})), "backup verify db latest"),
         (
             restore(json!({ "until": "2026-11-20 14:05:00", "schemas": ["a", "b"], "replace": true })),
-            "db restore latest --until '2026-11-20 14:05:00' --schema a --schema b --replace",
+            "backup restore db latest --until '2026-11-20 14:05:00' --schema a --schema b --replace",
         ),
-        (restore(json!({ "schemas": ["a"], "newName": "_b" })), "db restore latest --schema a --as=_b"),
+        (restore(json!({ "schemas": ["a"], "newName": "_b" })), "backup restore db latest --schema a --as=_b"),
+        (restore(json!({ "tables": ["a.b"], "until": "0-1-7" })), "backup restore db latest --until 0-1-7 --table a.b"),
+        (json!({ "type": "search", "table": "a.b" }), "db search --table a.b"),
+        (json!({ "type": "stopServices", "services": ["a", "b"] }), "service stop a b"),
+        (json!({ "type": "startServices", "services": ["a"] }), "service start a"),
+        (json!({ "type": "restartService", "service": "a" }), "service restart a"),
         (json!({ "type": "drill", "faults": [], "expectLoss": true }), "drill --expect-loss"),
         (
             json!({ "type": "drill", "faults": ["it's $HOME", "-x"], "expectLoss": false }),
@@ -61,7 +66,7 @@ fn every_operation_has_an_equivalent_cli_command_that_parses() {
         let command = console.call("POST", "/api/operations/command", operation).expect(200)["command"].clone();
         assert_eq!(command, format!("quorate {expected}"));
         // The error about the missing file proves that the command was parsed.
-        for (argument, file) in [("", "cluster.yaml"), (" 'my shop.yaml'", "my shop.yaml")] {
+        for (argument, file) in [("", "cluster.yaml"), (" --file 'my shop.yaml'", "my shop.yaml")] {
             let mut shell = Command::new("/bin/sh");
             shell.current_dir(directory.path()).env_clear().env("PATH", binaries);
             let output = shell.args(["-c", &format!("quorate {expected}{argument}")]).output().unwrap();

@@ -30,3 +30,39 @@ pub struct BackupView {
     pub verified: Option<bool>,
     pub schemas: Vec<String>,
 }
+
+/// The statements that destroyed data.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SearchView {
+    /// Latest first.
+    pub statements: Vec<StatementView>,
+    /// There are earlier matches.
+    pub limited: bool,
+    pub searched: Vec<SearchedPeriod>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct StatementView {
+    pub at_ms: i64,
+    pub gtid: String,
+    /// Only keywords and names, without comments or values.
+    pub statement: String,
+    pub schemas: Vec<String>,
+    /// Empty if the statement affects other objects, or too many tables to list.
+    pub tables: Vec<String>,
+    /// The recovery target immediately before the statement.
+    pub until: String,
+    /// The latest backup that reaches `until`.
+    pub backup: Option<String>,
+    /// Another cluster with the same name executed it.
+    pub of_another: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SearchedPeriod {
+    pub from_ms: i64,
+    pub to_ms: i64,
+}

@@ -40,8 +40,31 @@ pub enum Operation {
         backup: String,
         until: Option<String>,
         schemas: Vec<String>,
+        /// Each as `SCHEMA.TABLE`. Not together with `schemas`.
+        #[serde(default)]
+        tables: Vec<String>,
         new_name: Option<String>,
         replace: bool,
+        /// The services to stop once the restore is checked and confirmed.
+        #[serde(default)]
+        stop_services: Vec<String>,
+        /// Start those services again if the restore succeeds.
+        #[serde(default)]
+        start_services: bool,
+    },
+    /// Finds the latest statements that destroyed data. Changes nothing.
+    Search {
+        schema: Option<String>,
+        table: Option<String>,
+    },
+    StopServices {
+        services: Vec<String>,
+    },
+    StartServices {
+        services: Vec<String>,
+    },
+    RestartService {
+        service: String,
     },
     /// Without `faults`, all single faults are tried.
     #[serde(rename_all = "camelCase")]
@@ -69,4 +92,14 @@ pub struct OperationChoices {
     pub switchover_targets: Vec<String>,
     pub has_backups: bool,
     pub has_platform: bool,
+    /// The services that Quorate runs.
+    pub services: Vec<ServiceChoice>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ServiceChoice {
+    pub name: String,
+    /// The schemas that its definition refers to.
+    pub schemas: Vec<String>,
 }

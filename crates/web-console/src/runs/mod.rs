@@ -6,6 +6,7 @@ mod frontend;
 mod health;
 mod plan;
 mod request;
+mod restore;
 mod routes;
 mod run;
 mod secrets;

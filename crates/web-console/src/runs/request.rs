@@ -3,13 +3,17 @@
 use std::path::Path;
 
 use model::{Cluster, DatabaseMode, HostName, Role};
-use ops::backup::{LoadSelection, RestoreOptions};
+use ops::backup::{LoadSelection, RestoreOptions, SearchOptions};
 use ops::node::NewHost;
 use ops::{ClusterFile, Failure};
 use report::shell;
 use wire::Note;
 
-use crate::api::{Operation, OperationChoices};
+use super::restore::RestoreRequest;
+use crate::api::{Operation, OperationChoices, ServiceChoice};
+
+/// The default of `db search`.
+const SEARCH_LIMIT: usize = 20;
 
 /// An operation with the options of its workflow.
 pub enum Request {
@@ -22,7 +26,11 @@ pub enum Request {
     AddHost(NewHost, Vec<Role>),
     ReplaceHost { old: HostName, new: NewHost, lost: bool },
     Backup,
-    Restore(RestoreOptions),
+    Restore(RestoreRequest),
+    Search(SearchOptions),
+    StopServices(Vec<String>),
+    StartServices(Vec<String>),
+    RestartService(String),
     Drill { faults: Vec<String>, expect_loss: bool },
 }
 
@@ -33,7 +41,7 @@ pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Fa
         Operation::Connect => args.subcommand_for("status", Request::Connect),
         Operation::Apply => args.subcommand_for("apply", Request::Apply),
         Operation::Handover => args.subcommand_for("handover", Request::Handover),
-        Operation::Backup => args.subcommand_for("db backup", Request::Backup),
+        Operation::Backup => args.subcommand_for("backup create db", Request::Backup),
         Operation::EnterMaintenance { hosts } => {
             Request::EnterMaintenance(args.subcommand("maintenance enter").hosts(hosts)?)
         }
@@ -57,25 +65,57 @@ pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Fa
             args.subcommand("node replace").flag("--lost", *lost).positional(old)?;
             Request::ReplaceHost { old: host_name(old)?, new: args.new_host(name, address)?, lost: *lost }
         }
-        Operation::Restore { backup, until, schemas, new_name, replace } => {
-            let (schemas, new_name) = (schemas.clone(), new_name.clone());
-            let load = LoadSelection { schemas, tables: vec![], new_name, replace: *replace };
-            if load.schemas.is_empty() && (load.replace || load.new_name.is_some()) {
-                return Err(Failure::input(Note::new("console-run-needs-schema")));
+        Operation::Restore { backup, until, schemas, tables, new_name, replace, stop_services, start_services } => {
+            let (schemas, tables, new_name) = (schemas.clone(), tables.clone(), new_name.clone());
+            let load = LoadSelection { schemas, tables, new_name, replace: *replace };
+            let loads_data = check_selection(&load, stop_services).map_err(Failure::input)?;
+            let stops_services = !stop_services.is_empty();
+            if stops_services {
+                args.subcommand("service stop").services(stop_services)?;
             }
-            load.check().map_err(Failure::input)?;
-            args.subcommand("db restore").positional(backup)?.options("--until", until)?;
-            args.options("--schema", &load.schemas)?.options("--as", &load.new_name)?.flag("--replace", *replace);
+            args.subcommand(if loads_data { "backup restore db" } else { "backup verify db" });
+            args.positional(backup)?.options("--until", until)?;
+            args.options("--schema", &load.schemas)?.options("--table", &load.tables)?;
+            args.options("--as", &load.new_name)?.flag("--replace", *replace);
+            if stops_services && *start_services {
+                args.subcommand("service start").services(stop_services)?;
+            }
             let until = ops::backup::parse_recovery_target(until.as_deref())?;
-            Request::Restore(RestoreOptions { backup: backup.clone(), until, load, key_file: None })
+            let options = RestoreOptions { backup: backup.clone(), until, load, key_file: None };
+            Request::Restore(RestoreRequest { options, services: stop_services.clone(), start_again: *start_services })
+        }
+        Operation::Search { schema, table } => {
+            args.subcommand("db search").options("--schema", schema)?.options("--table", table)?;
+            let (schema, table, limit) = (schema.clone(), table.clone(), SEARCH_LIMIT);
+            Request::Search(SearchOptions { schema, table, since_ms: None, until_ms: None, limit, key_file: None })
+        }
+        Operation::StopServices { services } => {
+            Request::StopServices(args.subcommand("service stop").services(services)?)
+        }
+        Operation::StartServices { services } => {
+            Request::StartServices(args.subcommand("service start").services(services)?)
+        }
+        Operation::RestartService { service } => {
+            args.subcommand("service restart").positional(service)?;
+            Request::RestartService(service.clone())
         }
         Operation::Drill { faults, expect_loss } => {
             args.subcommand("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
             Request::Drill { faults: faults.clone(), expect_loss: *expect_loss }
         }
     };
-    let args: Vec<_> = args.0.into_iter().chain(shell::file_argument(path)).map(|word| shell::quote(&word)).collect();
-    Ok((request, format!("quorate {}", args.join(" "))))
+    Ok((request, args.to_shell(path)))
+}
+
+/// Whether the restore loads data.
+fn check_selection(load: &LoadSelection, stop_services: &[String]) -> Result<bool, Note> {
+    match (load.schemas.is_empty(), load.tables.is_empty()) {
+        (false, false) => Err(Note::new("restore-schemas-and-tables")),
+        (true, true) if load.replace || load.new_name.is_some() => Err(Note::new("console-run-needs-schema")),
+        (true, true) if !stop_services.is_empty() => Err(Note::new("restore-stop-needs-data")),
+        (true, true) => Ok(false),
+        _ => load.check().map(|()| true),
+    }
 }
 
 impl Request {
@@ -86,14 +126,18 @@ impl Request {
             Self::Connect | Self::Apply => Ok(()),
             Self::Handover => ops::handover::require_platform(cluster),
             // These refer to the applied file, which may differ from the saved one.
-            Self::EnterMaintenance(_) | Self::ExitMaintenance(_) | Self::Switchover(_) | Self::ReplaceHost { .. } => {
-                Ok(())
-            }
+            Self::EnterMaintenance(_)
+            | Self::ExitMaintenance(_)
+            | Self::Switchover(_)
+            | Self::ReplaceHost { .. }
+            | Self::StopServices(_)
+            | Self::StartServices(_)
+            | Self::RestartService(_) => Ok(()),
             Self::AddHost(host, _) if cluster.host(&host.name).is_some() => {
                 Err(Failure::input(Note::new("node-there-already").with("host", &host.name)))
             }
             Self::AddHost(..) => Ok(()),
-            Self::Backup | Self::Restore(_) => ops::backup::require_configured(cluster),
+            Self::Backup | Self::Restore(_) | Self::Search(_) => ops::backup::require_configured(cluster),
             Self::Drill { faults, .. } => faults.iter().try_for_each(|fault| {
                 let trial = drill::parse(fault, cluster, drill::AllowedMethods::default());
                 trial.map(drop).map_err(|error| Failure::input(error.to_string()))
@@ -112,7 +156,17 @@ pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
         switchover_targets: members.into_iter().flatten().map(|host| host.name.to_string()).collect(),
         has_backups: cluster.is_some_and(|cluster| ops::backup::require_configured(cluster).is_ok()),
         has_platform: cluster.is_some_and(|cluster| ops::handover::require_platform(cluster).is_ok()),
+        services: cluster.map(service_choices).unwrap_or_default(),
     }
+}
+
+fn service_choices(cluster: &Cluster) -> Vec<ServiceChoice> {
+    let choice = |name: &str| {
+        let schemas = cluster.database.iter().flat_map(|database| &database.schemas).map(|schema| &schema.name);
+        let used = schemas.filter(|schema| ops::service::using_schema(cluster, schema).contains(&name));
+        ServiceChoice { name: name.to_owned(), schemas: used.cloned().collect() }
+    };
+    cluster.services.iter().filter(|service| service.run.is_some()).map(|service| choice(&service.name)).collect()
 }
 
 fn is_replicated(cluster: &Cluster) -> bool {
@@ -129,13 +183,28 @@ fn host_name(name: &str) -> Result<HostName, Failure> {
     if is_plain && name.starts_with(char::is_alphanumeric) { Ok(name.into()) } else { Err(invalid_value_error(name)) }
 }
 
-/// The unquoted arguments of a command.
+/// The unquoted arguments of a sequence of commands.
 #[derive(Default)]
-struct CommandArgs(Vec<String>);
+struct CommandArgs {
+    earlier: Vec<Vec<String>>,
+    current: Vec<String>,
+}
 
 impl CommandArgs {
+    /// Each command runs only if the previous one has succeeded.
+    fn to_shell(&self, path: &Path) -> String {
+        let file =
+            shell::file_argument(path).map(|file| format!(" --file {}", shell::quote(&file))).unwrap_or_default();
+        let command = |words: &Vec<String>| {
+            format!("quorate {}{file}", Vec::from_iter(words.iter().map(|word| shell::quote(word))).join(" "))
+        };
+        Vec::from_iter(self.earlier.iter().chain([&self.current]).map(command)).join(" && ")
+    }
+
+    /// Starts the next command.
     fn subcommand(&mut self, command: &str) -> &mut Self {
-        self.0.extend(command.split(' ').map(str::to_owned));
+        let previous = std::mem::replace(&mut self.current, command.split(' ').map(str::to_owned).collect());
+        self.earlier.extend((!previous.is_empty()).then_some(previous));
         self
     }
 
@@ -145,7 +214,7 @@ impl CommandArgs {
     }
 
     fn flag(&mut self, name: &str, is_set: bool) -> &mut Self {
-        self.0.extend(is_set.then(|| name.to_owned()));
+        self.current.extend(is_set.then(|| name.to_owned()));
         self
     }
 
@@ -153,7 +222,7 @@ impl CommandArgs {
         if !value.starts_with(char::is_alphanumeric) || value.contains(char::is_control) {
             return Err(invalid_value_error(value));
         }
-        self.0.push(value.to_owned());
+        self.current.push(value.to_owned());
         Ok(self)
     }
 
@@ -164,8 +233,8 @@ impl CommandArgs {
             }
             // A separate word that starts with a dash would be read as an option.
             match value.starts_with(char::is_alphanumeric) {
-                true => self.0.extend([name.to_owned(), value.clone()]),
-                false => self.0.push(format!("{name}={value}")),
+                true => self.current.extend([name.to_owned(), value.clone()]),
+                false => self.current.push(format!("{name}={value}")),
             }
         }
         Ok(self)
@@ -178,6 +247,14 @@ impl CommandArgs {
         let hosts = names.iter().map(|name| host_name(name)).collect::<Result<_, _>>()?;
         self.positional(&names.join(","))?;
         Ok(hosts)
+    }
+
+    fn services(&mut self, names: &[String]) -> Result<Vec<String>, Failure> {
+        if names.is_empty() {
+            return Err(Failure::input(Note::new("switch-no-names")));
+        }
+        names.iter().try_for_each(|name| self.positional(name).map(drop))?;
+        Ok(names.to_vec())
     }
 
     fn new_host(&mut self, name: &str, address: &str) -> Result<NewHost, Failure> {

@@ -89,11 +89,43 @@ async fn old_runs_are_dropped_and_none_starts_after_the_shutdown() {
 #[test]
 fn the_equivalent_command_ends_with_a_non_default_cluster_file() {
     for (path, expected) in [
-        ("cluster.yaml", "quorate db backup"),
-        ("sites/my shop.yaml", "quorate db backup 'sites/my shop.yaml'"),
-        ("-x.yaml", "quorate db backup ./-x.yaml"),
+        ("cluster.yaml", "quorate backup create db"),
+        ("sites/my shop.yaml", "quorate backup create db --file 'sites/my shop.yaml'"),
+        ("-x.yaml", "quorate backup create db --file ./-x.yaml"),
     ] {
         assert_eq!(request::parse(&Operation::Backup, Path::new(path)).unwrap().1, expected);
+    }
+}
+
+#[test]
+fn the_equivalent_command_of_a_restore_includes_its_services() {
+    use serde_json::json;
+
+    let parse = |mut fields: serde_json::Value| {
+        let defaults = json!({ "type": "restore", "backup": "latest", "schemas": [], "replace": false });
+        for (key, value) in defaults.as_object().unwrap() {
+            fields.as_object_mut().unwrap().entry(key).or_insert(value.clone());
+        }
+        let parsed = request::parse(&serde_json::from_value(fields).unwrap(), Path::new("a.yaml"));
+        parsed.map_or_else(|failure| failure.note().unwrap().code.clone(), |(_, command)| command)
+    };
+    for (fields, expected) in [
+        (json!({ "until": "0-1-7" }), "quorate backup verify db latest --until 0-1-7 --file a.yaml"),
+        (
+            json!({ "tables": ["s.t"], "replace": true, "stopServices": ["a", "b"], "startServices": true }),
+            "quorate service stop a b --file a.yaml && quorate backup restore db latest --table s.t --replace --file \
+             a.yaml && quorate service start a b --file a.yaml",
+        ),
+        (
+            json!({ "schemas": ["s"], "startServices": true }),
+            "quorate backup restore db latest --schema s --file a.yaml",
+        ),
+        (json!({ "schemas": ["s"], "tables": ["s.t"] }), "restore-schemas-and-tables"),
+        (json!({ "stopServices": ["a"] }), "restore-stop-needs-data"),
+        (json!({ "schemas": ["s"], "stopServices": ["--all"] }), "console-run-bad-value"),
+        (json!({ "tables": ["t"] }), "backup-bad-table"),
+    ] {
+        assert_eq!(parse(fields), expected);
     }
 }
 
@@ -156,7 +188,7 @@ fn plan_remarks_list_the_blocked_steps() {
     let plan = planner::Plan { cluster, steps: vec![step], absent, leftovers, differs, remarks };
     let blocks = plan::PlanProgress::new(&plan, 1).blocks(&Texts::choose(Some("en")));
     let [Block::Plan { remarks, .. }] = blocks.as_slice() else { panic!("expected only a plan") };
-    assert_eq!(Vec::from_iter(remarks.iter().map(|it| it.code.as_str())), ["workflow-stopped", "plan-summary"]);
+    assert_eq!(Vec::from_iter(remarks.iter().map(|it| it.message.code.as_str())), ["workflow-stopped", "plan-summary"]);
 }
 
 #[tokio::test]

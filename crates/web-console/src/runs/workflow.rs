@@ -20,6 +20,7 @@ use wire::history::Outcome;
 
 use super::frontend::BrowserFrontend;
 use super::request::Request;
+use super::restore;
 use super::run::Run;
 use super::secrets::SecretCache;
 use crate::api::{Block, HandoverFile, Message, Operation, RunState};
@@ -71,7 +72,7 @@ pub fn spawn(
         } else {
             remembered.distrust()
         }
-        let is_read_only = matches!(run.operation, Operation::Connect | Operation::Handover);
+        let is_read_only = matches!(run.operation, Operation::Connect | Operation::Handover | Operation::Search { .. });
         let is_unchanged = result.is_err() && !is_read_only && !changes.attempted();
         run.write(|transcript| {
             transcript.end(result.err().map(|failure| reword_for_browser(failure, &run)), is_unchanged)
@@ -119,7 +120,7 @@ fn outcome_of_failure(failure: &Failure, run: &Run, changes: &ChangeTracker) -> 
     }
 }
 
-fn is_unanswered(failure: &Failure) -> bool {
+pub fn is_unanswered(failure: &Failure) -> bool {
     failure.note().is_some_and(|note| note.code.ends_with("-declined") || note.code == "secret-prompt-failed")
 }
 
@@ -200,10 +201,11 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
                 .map_or(Outcome::Succeeded, outcome_of_run));
         }
         Request::Backup => drop(ops::backup::take(session, file, Default::default()).await?),
-        Request::Restore(options) => {
-            let restored = ops::backup::restore(session, file, &options).await?;
-            run.write(|transcript| transcript.add_lines(move |texts| restored_lines(&restored, texts)));
-        }
+        Request::Restore(request) => return restore::restore(context, request).await,
+        Request::Search(options) => restore::search(context, &options).await?,
+        Request::StopServices(names) => drop(ops::service::stop(session, file, &names).await?),
+        Request::StartServices(names) => drop(ops::service::start(session, file, &names).await?),
+        Request::RestartService(name) => drop(ops::service::restart(session, file, &name, &[]).await?),
         Request::Drill { faults, expect_loss } => return drill(context, faults, expect_loss, texts).await,
     }
     Ok(Outcome::Succeeded)
@@ -250,14 +252,6 @@ async fn handover(Context { session, file, run }: &Context) -> Result<(), Failur
         });
     });
     Ok(())
-}
-
-fn restored_lines(restored: &wire::backup::RestoreResult, texts: &Texts) -> Vec<Line> {
-    let sizes = restored.schemas.iter().map(|schema| {
-        let arguments = [("tables", schema.tables.to_string()), ("rows", schema.rows.to_string())];
-        Line::new(Tone::Plain, "console-run-schema", &arguments, texts).with_subject(&schema.name)
-    });
-    sizes.chain(report::backup::restore_result(restored, texts)).collect()
 }
 
 async fn drill(context: &Context, faults: Vec<String>, expect_loss: bool, texts: &Texts) -> Result<Outcome, Failure> {
