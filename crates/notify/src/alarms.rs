@@ -6,10 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{AlertImpact, PublishedPort};
 use model::{Cluster, HostName, Owner};
-use survival::alerts::{Alert, Level, ReadingAlert, alerts};
+use survival::alerts::{Alert, HOST_UNREACHABLE_ALERT, Level, ReadingAlert, alerts};
+use survival::inhibition::{Firing, Inhibition, Scope, inhibitions, inhibitor};
 use wire::{Note, code};
 
 use crate::Error;
+use crate::lines::{Line, Section};
 use crate::promql::{INSTANCE, Metrics, Vector};
 use crate::rules::{Rule, RuleSet};
 
@@ -17,16 +19,13 @@ use crate::rules::{Rule, RuleSet};
 const OUTAGE_HOLD_S: u64 = 15;
 /// Seconds before a less severe alarm is reported: longer than a reboot.
 const REBOOT_HOLD_S: u64 = 60;
-/// The maximum number of hosts that one line lists.
-const MAX_LISTED_HOSTS: usize = 20;
-const MAINTENANCE_ALERT: &str = "QuorateHostInMaintenance";
+pub const MAINTENANCE_ALERT: &str = "QuorateHostInMaintenance";
 const PROBE_OK_METRIC: &str = "quorate_probe_ok";
 
 /// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY_DAEMON_ALERTS: [&str; 2] = ["notify-down", "watchdog-down"];
-/// Reading alerts that fire whenever their member or its group is down.
-const OUTAGE_SYMPTOMS: [&str; 8] =
-    ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
+/// The names of reading alerts on a fault of a whole host, and their lines. They explain its failed data members.
+const HOST_FAULTS: [(&str, &str); 2] = [("disk-full", "event-disk-full"), ("network-impaired", "event-network")];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
@@ -42,16 +41,14 @@ pub struct Alarm {
     /// Seconds that the alarm must fire to cause a notification. `None` if the alarm is expected or another one reports
     /// its cause; it then only delays the recovery notification.
     pub hold_s: Option<u64>,
-    /// The alarm's line in a notification, unless another line covers it.
-    note: Option<Note>,
-    /// The name and value of an argument of `note`. Alarms with the same note share a line that lists their values.
-    list_argument: Option<(&'static str, String)>,
+    /// The alarm's lines in a notification, except those that another alarm covers.
+    pub lines: Vec<Line>,
 }
 
 impl Alarm {
     /// Whether the alarm has a line in a notification. That line becomes stale when the alarm clears.
     pub fn has_line(&self) -> bool {
-        self.note.is_some()
+        !self.lines.is_empty()
     }
 }
 
@@ -62,6 +59,8 @@ pub type Alarms = BTreeMap<String, Alarm>;
 pub struct Evaluator<'c> {
     cluster: &'c Cluster,
     rules: RuleSet,
+    /// The inhibitions between the alerts of one host. `Round` knows more about the others than they express.
+    inhibitions: Vec<Inhibition>,
     /// The outage conditions that have been false at least once. While a change is applied, any other condition belongs
     /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
@@ -73,7 +72,9 @@ impl<'c> Evaluator<'c> {
     pub fn new(cluster: &'c Cluster, established: BTreeSet<String>) -> Result<Self, Error> {
         // Use the conditions without maintenance silences, because `Round` handles maintenance for each host.
         let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
-        errors.into_iter().next().map_or(Ok(Self { cluster, rules, established, silenced: BTreeSet::new() }), Err)
+        let inhibitions = inhibitions(cluster).into_iter().filter(|rule| rule.scope == Scope::SameHost).collect();
+        let evaluator = Self { cluster, rules, inhibitions, established, silenced: BTreeSet::new() };
+        errors.into_iter().next().map_or(Ok(evaluator), Err)
     }
 
     /// Silences the members and ports that `next` removes. They can stop long before `apply` restarts this notifier.
@@ -88,22 +89,29 @@ impl<'c> Evaluator<'c> {
     /// Returns the firing alarms. `changing` means that an `apply` is unfinished.
     pub fn alarms(&mut self, metrics: &Metrics, changing: bool) -> Alarms {
         let previous = std::mem::take(&mut self.established);
+        let (mut members, mut readings) = (Vec::new(), Vec::new());
+        for (rule, firing) in self.rules.evaluate(metrics) {
+            match rule {
+                Rule::Members(alert) => members.push((alert, !firing.is_empty())),
+                // `check_members` reports each unreachable host.
+                Rule::Reading(alert) if alert.name() == HOST_UNREACHABLE_ALERT => {}
+                Rule::Reading(alert) => readings.push((alert, firing)),
+            }
+        }
+        let hosts = |firing: &Vector| firing.keys().filter_map(|it| it.get(INSTANCE).cloned()).collect::<BTreeSet<_>>();
+        let host_faults = readings.iter().filter(|(alert, _)| host_fault_code(alert).is_some());
         let mut round = Round {
             cluster: self.cluster,
             metrics,
             changing,
             previously_established: previous,
             established: BTreeSet::new(),
+            inhibitions: &self.inhibitions,
+            firing: readings.iter().map(|(alert, firing)| (alert.name(), hosts(firing))).collect(),
+            faulty_hosts: host_faults.flat_map(|(_, firing)| hosts(firing)).collect(),
             down: BTreeSet::new(),
             alarms: Alarms::new(),
         };
-        let (mut members, mut readings) = (Vec::new(), Vec::new());
-        for (rule, firing) in self.rules.evaluate(metrics) {
-            match rule {
-                Rule::Members(alert) => members.push((alert, !firing.is_empty())),
-                Rule::Reading(alert) => readings.push((alert, firing)),
-            }
-        }
         round.check_members(&members);
         round.check_ports();
         for (alert, firing) in &readings {
@@ -119,6 +127,10 @@ fn port_alarm_name(port: &PublishedPort<'_>) -> String {
     format!("QuorateUnreached:{}", port.address)
 }
 
+fn host_fault_code(alert: &ReadingAlert) -> Option<&'static str> {
+    HOST_FAULTS.into_iter().find(|(name, _)| *name == alert.rule.name).map(|(_, code)| code)
+}
+
 /// One evaluation of all alerts.
 struct Round<'a> {
     cluster: &'a Cluster,
@@ -126,6 +138,11 @@ struct Round<'a> {
     changing: bool,
     previously_established: BTreeSet<String>,
     established: BTreeSet<String>,
+    inhibitions: &'a [Inhibition],
+    /// The hosts of each reading alert.
+    firing: Firing,
+    /// The hosts with one of the [`HOST_FAULTS`].
+    faulty_hosts: BTreeSet<String>,
     /// The components whose `Lost` alert fires.
     down: BTreeSet<String>,
     alarms: Alarms,
@@ -151,9 +168,8 @@ impl Round<'_> {
     fn raise(&mut self, name: String, alarm: Alarm, deploying: bool) {
         if deploying {
             // Use another name, so that the outage is still reported if it outlasts the change.
-            let note = Some(Note::new("event-deploying"));
-            let alarm =
-                Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_HOLD_S), note, list_argument: None };
+            let lines = vec![Line::new(Section::Cause, Note::new("event-deploying"))];
+            let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_HOLD_S), lines };
             self.alarms.insert("QuorateDeploying".to_owned(), alarm);
         } else {
             self.alarms.insert(name, alarm);
@@ -162,8 +178,8 @@ impl Round<'_> {
 
     /// Records that maintenance of this host degrades the cluster, which causes no message by itself.
     fn raise_maintenance(&mut self, host: &str) {
-        let (note, listed) = (Some(Note::new("event-maintenance")), Some(("hosts", host.to_owned())));
-        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note, list_argument: listed };
+        let lines = vec![Line::on_host(Section::Remark, Note::new("event-maintenance"), host)];
+        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, lines };
         self.alarms.insert(format!("{MAINTENANCE_ALERT}:{host}"), alarm);
     }
 
@@ -174,8 +190,9 @@ impl Round<'_> {
             let deploying = alert.outage && self.track(format!("{}<{}", alert.name(), alert.below), fires);
             most_severe.extend(fires.then_some((&alert.component, (alert, deploying))));
         }
+        let lost: Vec<_> = most_severe.values().map(|(alert, _)| *alert).filter(|it| it.level == Level::Lost).collect();
+        self.down.extend(lost.iter().map(|alert| alert.component.clone()));
         for &(alert, deploying) in most_severe.values() {
-            self.down.extend((alert.level == Level::Lost).then(|| alert.component.clone()));
             let failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
             let (planned, unplanned): (Vec<&HostName>, Vec<&HostName>) =
                 failed.partition(|host| self.in_maintenance(host.as_str()));
@@ -183,7 +200,8 @@ impl Round<'_> {
                 self.raise_maintenance(host.as_str());
             }
             if alert.level != Level::Reduced || !unplanned.is_empty() {
-                self.raise(alert.name(), self.member_alarm(alert), deploying);
+                let lacks_data = lost.iter().any(|other| other.is_stateful() && alert.needs.contains(&other.component));
+                self.raise(alert.name(), self.member_alarm(alert, lacks_data), deploying);
             }
         }
         let (cluster, metrics) = (self.cluster, self.metrics);
@@ -195,45 +213,40 @@ impl Round<'_> {
             let holds =
                 most_severe.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
             let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_HOLD_S));
-            let note = Note::new(code::EVENT_SILENT);
-            let listed = Some(("hosts", host.to_string()));
-            self.raise(
-                format!("QuorateHostUnreachable:{host}"),
-                Alarm { severity: Severity::Degraded, hold_s, note: Some(note), list_argument: listed },
-                false,
-            );
+            let lines = vec![Line::on_host(Section::UnreachableHosts, Note::new(code::EVENT_SILENT), host.as_str())];
+            let alarm = Alarm { severity: Severity::Degraded, hold_s, lines };
+            self.raise(format!("{HOST_UNREACHABLE_ALERT}:{host}"), alarm, false);
         }
     }
 
-    fn member_alarm(&self, alert: &Alert) -> Alarm {
+    /// `lacks_data` means that a data store that the component needs is down, which explains its failed members.
+    fn member_alarm(&self, alert: &Alert, lacks_data: bool) -> Alarm {
         let failed = alert.hosts.iter().filter(|host| !self.is_healthy(&alert.component, host));
-        let (responding, unreachable): (Vec<&HostName>, Vec<&HostName>) =
+        let (mut unplanned, unreachable): (Vec<&HostName>, Vec<&HostName>) =
             failed.partition(|host| self.metrics.responds(host));
-        let explained = responding.iter().all(|host| self.in_maintenance(host.as_str()));
-        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), list_argument: None };
-        match alert.level {
-            _ if alert.outage => {
-                // Counting members misleads if enough hosts are up, as when replicas wait for the only up-to-date one.
-                let has_enough_hosts = alert.below > 1 && alert.total - unreachable.len() >= alert.below;
-                let hosts: Vec<_> = responding.iter().take(MAX_LISTED_HOSTS).map(|host| host.as_str()).collect();
-                let not_serving =
-                    Note::new("event-not-serving").with("component", &alert.component).with("hosts", hosts.join(", "));
-                Alarm {
-                    severity: Severity::Outage,
-                    hold_s: Some(alert.hold_s.max(OUTAGE_HOLD_S)),
-                    note: Some(if has_enough_hosts { not_serving } else { alert.note() }),
-                    ..alarm
-                }
+        unplanned.retain(|host| !self.in_maintenance(host.as_str()));
+        let (severity, hold_s) = match alert.outage {
+            true => (Severity::Outage, Some(alert.hold_s.max(OUTAGE_HOLD_S))),
+            false => (Severity::Degraded, (!unplanned.is_empty()).then_some(alert.hold_s.max(REBOOT_HOLD_S))),
+        };
+        // The members of a group without a quorum all fail, although nothing is wrong with them.
+        let lacks_quorum = alert.is_stateful() && alert.outage && alert.total - unreachable.len() < alert.below;
+        let is_explained = |host: &&&HostName| {
+            lacks_data || lacks_quorum || (alert.is_stateful() && self.faulty_hosts.contains(host.as_str()))
+        };
+        let failure = Note::new("event-failed").with("component", &alert.component);
+        let causes = unplanned.iter().filter(|host| !is_explained(host));
+        let mut lines: Vec<_> =
+            causes.map(|host| Line::on_host(Section::Cause, failure.clone(), host.as_str())).collect();
+        lines.extend(match alert.level {
+            _ if alert.outage => Some(Line::of_component(Section::Outage, "event-lost", &alert.component)),
+            Level::Lost => Some(Line::new(Section::Outage, alert.note())),
+            Level::NoMargin => Some(Line::of_component(Section::Redundancy, "event-no-margin", &alert.component)),
+            Level::Reduced => {
+                hold_s.map(|_| Line::of_component(Section::Redundancy, "event-reduced", &alert.component))
             }
-            _ if !explained => Alarm { hold_s: Some(alert.hold_s.max(REBOOT_HOLD_S)), ..alarm },
-            Level::Lost => alarm,
-            Level::NoMargin => Alarm {
-                note: Some(Note::new("event-no-margin")),
-                list_argument: Some(("componentList", alert.component.clone())),
-                ..alarm
-            },
-            Level::Reduced => Alarm { note: None, ..alarm },
-        }
+        });
+        Alarm { severity, hold_s, lines }
     }
 
     fn check_ports(&mut self) {
@@ -256,12 +269,8 @@ impl Round<'_> {
                 let note = Note::new("event-unreached")
                     .with("endpoint", &published.endpoint.name)
                     .with("address", &published.address);
-                let alarm = Alarm {
-                    severity: Severity::Outage,
-                    hold_s: Some(OUTAGE_HOLD_S),
-                    note: Some(note),
-                    list_argument: None,
-                };
+                let lines = vec![Line::new(Section::Outage, note)];
+                let alarm = Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_HOLD_S), lines };
                 self.raise(name, alarm, deploying);
             }
         }
@@ -278,7 +287,7 @@ impl Round<'_> {
         let hold_s = watch.hold_s.max(if watch.is_critical() { OUTAGE_HOLD_S } else { REBOOT_HOLD_S });
         // A daemon that `apply` removes from a host can stop long before the agent there stops probing it.
         let hold_s = (!(self.changing && AUXILIARY_DAEMON_ALERTS.contains(&id.as_str()))).then_some(hold_s);
-        let without_line = Alarm { severity, hold_s: None, note: None, list_argument: None };
+        let without_line = Alarm { severity, hold_s: None, lines: vec![] };
         for labels in firing.keys() {
             self.raise(alert.name(), without_line.clone(), deploying);
             let (host, component) =
@@ -294,10 +303,13 @@ impl Round<'_> {
             // One alarm for each series, so that a second full disk is reported too.
             let part = (component != alert.component).then(|| component.to_owned());
             let name: Vec<_> = [Some(alert.name()), part, host.cloned()].into_iter().flatten().collect();
-            let note = if host.is_some() { Note::new("event-reading-on") } else { Note::new("event-reading") };
-            let note = Some(note.with("component", component).with("watch", &id));
-            let listed = host.map(|host| ("hosts", host.clone()));
-            self.raise(name.join(":"), Alarm { severity, hold_s, note, list_argument: listed }, deploying);
+            let reading = |code| Note::new(code).with("component", component).with("watch", &id);
+            let line = match (host, host_fault_code(alert)) {
+                (Some(host), Some(code)) => Line::on_host(Section::HostFault, Note::new(code), host),
+                (Some(host), None) => Line::on_host(Section::Cause, reading("event-reading-on"), host),
+                (None, _) => Line::new(Section::Cause, reading("event-reading")),
+            };
+            self.raise(name.join(":"), Alarm { severity, hold_s, lines: vec![line] }, deploying);
         }
     }
 
@@ -311,36 +323,9 @@ impl Round<'_> {
                 .any(|host| !self.metrics.responds(&host.name))
         };
         (alert.is_symptom_of_missing_member() && (member_missing() || host_missing()))
-            || (OUTAGE_SYMPTOMS.contains(&alert.rule.name) && (failed_here || self.down.contains(component)))
+            || (alert.is_symptom_of_outage() && (failed_here || self.down.contains(component)))
+            || inhibitor(self.inhibitions, &alert.name(), host.as_slice(), &self.firing).is_some()
     }
-}
-
-/// The lines of a message: unreachable hosts first, as the likely cause, then by severity.
-pub fn message_lines(alarms: &Alarms) -> Vec<Note> {
-    let mut groups: BTreeMap<_, Vec<&(&str, String)>> = BTreeMap::new();
-    for alarm in alarms.values() {
-        let Some(note) = &alarm.note else { continue };
-        groups
-            .entry((note.code != code::EVENT_SILENT, std::cmp::Reverse(alarm.severity), note))
-            .or_default()
-            .extend(&alarm.list_argument);
-    }
-    let mut lines = Vec::new();
-    for ((.., note), listed) in groups {
-        let values = listed.iter().take(MAX_LISTED_HOSTS).map(|(_, value)| value.as_str());
-        let values: Vec<_> = values.chain((listed.len() > MAX_LISTED_HOSTS).then_some("…")).collect();
-        lines.push(listed.first().map_or_else(|| note.clone(), |(name, _)| note.clone().with(name, values.join(", "))));
-    }
-    if lines.is_empty() && !alarms.is_empty() {
-        // Symptoms can outlast the alarm that reported their cause.
-        let names: Vec<_> = alarms.keys().map(String::as_str).collect();
-        lines.push(Note::new("event-alerts").with("alerts", names.join(", ")));
-    }
-    if alarms.keys().any(|name| name.starts_with(MAINTENANCE_ALERT)) && alarms.values().all(|a| a.hold_s.is_none()) {
-        lines.push(Note::new("event-only-maintenance"));
-    }
-    lines.extend((!alarms.is_empty()).then(|| Note::new("event-advice")));
-    lines
 }
 
 #[cfg(test)]

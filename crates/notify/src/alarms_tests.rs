@@ -2,6 +2,7 @@ use survival::alerts::reading_alerts;
 
 use super::*;
 use crate::debounce::Debouncer;
+use crate::lines::message_lines;
 use crate::promql::Expr;
 
 const STORAGE: &str = "  storage: { glusterfs: {} }\n";
@@ -32,6 +33,11 @@ fn evaluate(cluster: &Cluster, hosts: &[&str]) -> Alarms {
 fn with_responding(responding: usize, more: &str) -> Alarms {
     let text = probe("etcd", responding > 1) + &probe("galera", responding > 1) + more;
     evaluate(&cluster(""), &vec![text.as_str(); responding])
+}
+
+/// The lines of a message, without their labels.
+fn lines(alarms: &Alarms) -> Vec<String> {
+    message_lines(alarms).into_iter().map(|note| note.inner("line").unwrap_or(note).to_string()).collect()
 }
 
 fn max_severity(alarms: &Alarms) -> Option<Severity> {
@@ -73,19 +79,59 @@ fn a_failure_and_its_recovery_each_notify_once() {
 #[test]
 fn a_dead_host_is_reported_once_without_its_symptoms() {
     let codes = |responding| {
-        message_lines(&with_responding(responding, "")).into_iter().map(|note| note.code).collect::<Vec<_>>()
+        lines(&with_responding(responding, ""))
+            .iter()
+            .map(|it| it.split(' ').next().unwrap().to_owned())
+            .collect::<Vec<_>>()
     };
-    assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-advice"]);
-    assert_eq!(codes(1), ["event-silent", "alert-lost", "alert-lost", "event-no-margin", "event-advice"]);
+    assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-step-hosts"]);
+    assert_eq!(
+        lines(&with_responding(1, "")),
+        [
+            "event-silent hosts=node2, node3",
+            "event-lost componentList=etcd, galera",
+            "event-step-hosts hosts=node2, node3"
+        ]
+    );
     assert_eq!(codes(3), [""; 0]);
     assert!(with_responding(2, "").contains_key("QuorateGaleraNoMargin"));
 }
 
 #[test]
-fn a_stopped_member_is_reported_in_one_line() {
+fn a_stopped_member_is_reported_as_cause_impact_and_next_step() {
     let stopped = probe("galera", false) + "quorate_galera_ready 0\n";
-    let lines = message_lines(&evaluate(&cluster(""), &["", "", &stopped]));
-    assert_eq!(lines.into_iter().map(|note| note.code).collect::<Vec<_>>(), ["alert-no-margin", "event-advice"]);
+    let alarms = evaluate(&cluster(""), &["", "", &stopped]);
+    let labels: Vec<_> = message_lines(&alarms).into_iter().map(|note| note.code).collect();
+    assert_eq!(labels, ["event-cause", "event-impact", "event-step-logs"]);
+    assert_eq!(
+        lines(&alarms)[..2],
+        ["event-failed component=galera hosts=node3", "event-no-margin componentList=galera"]
+    );
+}
+
+#[test]
+fn a_full_disk_is_the_only_cause_of_its_failed_members() {
+    let disk = |id| {
+        format!("quorate_disk_free_bytes{{component=\"{id}\"}} 0\nquorate_disk_size_bytes{{component=\"{id}\"}} 1e10\n")
+    };
+    let full = ["etcd", "galera"].map(|id| disk(id) + &probe(id, false)).concat();
+    let alarms = evaluate(&cluster(""), &["", &full, ""]);
+    assert_eq!(
+        lines(&alarms),
+        ["event-disk-full hosts=node2", "event-no-margin componentList=etcd, galera", "event-step-disk hosts=node2"]
+    );
+    assert_eq!(notification_times(&[(0, &alarms)]), [15]);
+}
+
+#[test]
+fn a_service_is_a_cause_only_if_its_database_works() {
+    let cluster = cluster(
+        "  services: [{ name: web, role: control, run: { command: [/bin/web], env: { DB: '{{ database.platform.url }}' } } }]\n",
+    );
+    let failing = probe("service/web", false);
+    let is_cause = |hosts: &[&str]| lines(&evaluate(&cluster, hosts)).iter().any(|it| it.starts_with("event-failed"));
+    assert!(is_cause(&[&failing, &failing]));
+    assert!(!is_cause(&[&(failing + &probe("galera", false))]));
 }
 
 #[test]
@@ -94,7 +140,7 @@ fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
         let text = probe("etcd", false) + &format!("quorate_etcd_{alarm}{{component=\"etcd\"}} 1\n");
         let alarms = evaluate(&cluster(""), &[text.as_str(); 3]);
         let cause = format!("event-reading component=etcd watch=etcd-{alarm}");
-        assert!(message_lines(&alarms).iter().any(|line| line.to_string() == cause), "{alarms:?}");
+        assert!(lines(&alarms).contains(&cause), "{alarms:?}");
         assert_eq!(notification_times(&[(100, &alarms)]), [115]);
     }
 }
@@ -123,10 +169,12 @@ fn the_notifier_reports_every_alert_of_every_example() {
         let mut evaluator = Evaluator::new(&redacted, BTreeSet::new()).unwrap();
         assert_eq!(Vec::from_iter(evaluator.rules.rules().cloned()), Vec::from_iter(Rule::all(cluster)));
         let metrics = scrape(cluster, &vec![""; cluster.hosts.len()]);
-        for alert in reading_alerts(cluster).into_iter().filter(|alert| alert.id() != "vip-unreached") {
+        for alert in
+            reading_alerts(cluster).into_iter().filter(|it| !["vip-unreached", "host-unreachable"].contains(&&*it.id()))
+        {
             evaluator.rules.parsed = vec![(Rule::Reading(alert.clone()), Expr::Number(1.0))];
             let alarm = &evaluator.alarms(&metrics, false)[&alert.name()];
-            assert!(alarm.hold_s.is_some() && alarm.note.is_some(), "{alert:?}");
+            assert!(alarm.hold_s.is_some() && alarm.has_line(), "{alert:?}");
         }
     }
 }
@@ -136,10 +184,7 @@ fn each_filling_disk_is_reported_also_during_an_outage() {
     let disk = "quorate_disk_free_bytes{component=\"etcd\"} 1e9\nquorate_disk_size_bytes{component=\"etcd\"} 1e10\n";
     let [one, two] = &[["", disk, ""], ["", disk, disk]].map(|hosts| evaluate(&cluster(""), &hosts));
     assert_eq!(notification_times(&[(0, one), (400, two)]), [300, 700]);
-    assert_eq!(
-        message_lines(two)[0].to_string(),
-        "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling"
-    );
+    assert_eq!(lines(two)[0], "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling");
     assert_eq!(notification_times(&[(0, &with_responding(1, "")), (100, &with_responding(1, disk))]), [15, 400]);
 }
 
@@ -208,9 +253,9 @@ fn blocked_writes_on_the_primary_are_notified_as_an_outage() {
 fn replicas_that_wait_for_the_up_to_date_host_are_not_reported_as_too_few() {
     let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
     let waiting = probe("replication", false);
-    let line = |hosts: &[&str]| evaluate(&cluster, hosts)["QuorateReplicationLost"].note.clone().unwrap().to_string();
-    assert_eq!(line(&[&waiting, &waiting]), "event-not-serving component=replication hosts=node1, node2");
-    assert_eq!(line(&[&waiting]), "alert-lost below=2 component=replication total=3");
+    let is_cause = |hosts: &[&str], line: &str| lines(&evaluate(&cluster, hosts)).iter().any(|it| it.starts_with(line));
+    assert!(is_cause(&[&waiting, &waiting], "event-failed component=replication hosts=node1, node2"));
+    assert!(!is_cause(&[&waiting, &waiting], "alert-lost") && !is_cause(&[&waiting], "event-failed"));
 }
 
 #[test]
@@ -247,7 +292,7 @@ fn a_recovery_during_maintenance_lists_the_host_in_maintenance() {
 
 #[test]
 fn a_symptom_without_a_cause_is_listed_by_its_alert_name() {
-    let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, list_argument: None };
+    let symptom = Alarm { severity: Severity::Degraded, hold_s: None, lines: vec![] };
     let alarms = Alarms::from([("QuorateVipUnreached".to_owned(), symptom)]);
     assert_eq!(message_lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
 }
@@ -337,10 +382,7 @@ fn a_duplicate_vip_is_reported_but_a_brief_handover_is_not() {
     let held = |last: u8, value: u8| format!("quorate_vip_held{{address=\"10.88.0.{last}\"}} {value}\n");
     let [one, two] = &[0, 1].map(|second| evaluate(&cluster(""), &[&held(100, 1), &held(100, second), &held(101, 1)]));
     assert_eq!(one, &Alarms::new());
-    assert_eq!(
-        message_lines(two)[0].to_string(),
-        "event-reading-on component=vip hosts=node1, node2 watch=vip-several-holders"
-    );
+    assert_eq!(lines(two)[0], "event-reading-on component=vip hosts=node1, node2 watch=vip-several-holders");
     assert_eq!(notification_times(&[(100, two), (300, one)]), [160, 330]);
     assert_eq!(notification_times(&[(100, two), (135, one)]), [0; 0]);
 }

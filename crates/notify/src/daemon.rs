@@ -17,9 +17,10 @@ use secret::Secret;
 use serde::Serialize;
 use wire::{AGENT_PORT, Note};
 
-use crate::alarms::{Alarms, Evaluator, Severity, message_lines};
+use crate::alarms::{Alarms, Evaluator, Severity};
 use crate::debounce::Debouncer;
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
+use crate::lines::message_lines;
 use crate::message::Translator;
 use crate::peers::{self, parallel_map};
 use crate::promql::Metrics;

@@ -8,6 +8,7 @@ mod alarms;
 mod daemon;
 mod debounce;
 mod ledger;
+mod lines;
 mod loop_prevention;
 mod message;
 mod peers;

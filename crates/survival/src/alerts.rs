@@ -5,12 +5,20 @@
 //! `quorate_probe_ok`, which every agent exports. The members of a missing agent count as failed, so missing data never
 //! looks healthy.
 
+use std::collections::BTreeSet;
+
 use components::{AlertRule, Component, Losses, Rule, Scope};
 use model::{Capability, Cluster, HostName};
 use serde::Serialize;
 use wire::{Note, ProbeKind};
 
 use crate::margin::margin;
+
+/// Fires for each host whose agent does not respond, with the label `host`.
+pub const HOST_UNREACHABLE_ALERT: &str = "QuorateHostUnreachable";
+/// Reading alerts that fire whenever their member or its group is down.
+const OUTAGE_SYMPTOMS: [&str; 8] =
+    ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -52,6 +60,9 @@ pub struct Alert {
     /// PromQL conditions under which a dependency has no redundancy. Any missing member then fires the alert.
     #[serde(skip)]
     dependencies: Vec<String>,
+    /// The other components that every use of this one also needs.
+    #[serde(skip)]
+    pub needs: BTreeSet<String>,
 }
 
 /// An alert on a reading (a value that a probe reports), with the component that defines it.
@@ -60,7 +71,7 @@ pub struct ReadingAlert {
     pub component: &'static str,
     pub rule: AlertRule,
     /// The hosts whose absence makes the alert fire on the other hosts.
-    members: Vec<HostName>,
+    pub(crate) members: Vec<HostName>,
 }
 
 impl ReadingAlert {
@@ -79,6 +90,11 @@ impl ReadingAlert {
         !self.members.is_empty()
     }
 
+    /// Whether it fires whenever its member or its group is down.
+    pub fn is_symptom_of_outage(&self) -> bool {
+        OUTAGE_SYMPTOMS.contains(&self.rule.name)
+    }
+
     /// The expression of the Prometheus rule.
     pub fn expression(&self) -> String {
         unless_in_maintenance(&self.rule.expression, &self.members)
@@ -94,7 +110,32 @@ pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
         members: members_with_symptom(cluster, component, watch.name),
         rule: watch,
     };
-    rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| alert(component, watch))).collect()
+    let of_components =
+        rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| alert(component, watch)));
+    // It inhibits alerts that fire after 30 s, so it must not take longer.
+    let unreachable = format!("{} unless on (host) quorate_maintenance", absent_agents(&cluster.hosts));
+    of_components.chain([alert("host", AlertRule::warning("unreachable", 30, unreachable))]).collect()
+}
+
+/// One series for each of these hosts that exports no metrics. The operands form a balanced tree, because evaluators
+/// recurse into it.
+fn absent_agents(hosts: &[model::Host]) -> String {
+    match hosts {
+        [] => "quorate_agent_info == 0".to_owned(),
+        [host] => format!("absent(quorate_agent_info{{host=\"{}\"}})", host.name),
+        _ => {
+            let (first, second) = hosts.split_at(hosts.len() / 2);
+            format!("({} or {})", absent_agents(first), absent_agents(second))
+        }
+    }
+}
+
+/// The name in Prometheus of the alert that counts the members of a component, or of a part such as a service.
+pub fn member_alert_name(component: &str, level: Level) -> String {
+    let (component, part) = component.split_once('/').map_or((component, None), |(c, p)| (c, Some(p)));
+    let mut name = prometheus_name(component);
+    name.extend(part.map(|part| format!("_{}_", part.replace(['/', '-'], "_"))));
+    name + level.id()
 }
 
 fn unless_in_maintenance(condition: &str, hosts: &[HostName]) -> String {
@@ -157,10 +198,12 @@ impl Alert {
 
     /// The name in Prometheus.
     pub fn name(&self) -> String {
-        let (component, part) = self.component.split_once('/').map_or((&*self.component, None), |(c, p)| (c, Some(p)));
-        let mut name = prometheus_name(component);
-        name.extend(part.map(|part| format!("_{}_", part.replace(['/', '-'], "_"))));
-        name + self.level.id()
+        member_alert_name(&self.component, self.level)
+    }
+
+    /// Whether the component stores data.
+    pub fn is_stateful(&self) -> bool {
+        components::by_leaf(&self.component).is_some_and(|component| component.data_unit().is_some())
     }
 
     /// The condition in PromQL, regardless of maintenance. Without any series, the sum is zero rather than empty.
@@ -229,8 +272,16 @@ pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
         .iter()
         .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| part_alerts(cluster, *c, part)))
         .collect();
-    for scope in components::scopes(cluster).iter().filter(|scope| scope.subject.service.is_some()) {
+    let scopes = components::scopes(cluster);
+    for scope in scopes.iter().filter(|scope| scope.subject.service.is_some()) {
         add_dependencies(&mut alerts, scope);
+    }
+    let used_together: Vec<BTreeSet<&str>> =
+        scopes.iter().map(|scope| scope.rule.leaves().into_iter().map(|(component, _)| component).collect()).collect();
+    for alert in &mut alerts {
+        let uses = used_together.iter().filter(|used| used.contains(alert.component.as_str()));
+        let always = uses.cloned().reduce(|all, used| &all & &used).unwrap_or_default();
+        alert.needs = always.into_iter().filter(|other| *other != alert.component).map(str::to_owned).collect();
     }
     alerts
 }
@@ -278,6 +329,7 @@ fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (Str
             hosts: hosts.clone(),
             serving,
             dependencies: vec![],
+            needs: BTreeSet::new(),
         }
     };
     let mut alerts = Vec::new();

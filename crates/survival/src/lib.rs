@@ -5,6 +5,7 @@ mod capability_tree;
 pub mod diagram;
 pub mod fault_tree;
 mod formula;
+pub mod inhibition;
 mod loss;
 mod margin;
 pub mod open_psa;

@@ -133,6 +133,19 @@ const MARGIN_SEARCH_DEPTH: usize = 4;
 pub const MAX_NODES: usize = 4_000_000;
 const MAX_RANKED_EVENTS: usize = 10;
 
+/// Like [`survey`], for one subject: a service, or a capability without its services.
+///
+/// # Errors
+/// If a tree exceeds the memory that `Limits` allows.
+pub fn survey_scope(
+    cluster: &Cluster,
+    scope: &components::Scope,
+    options: &SurveyOptions,
+) -> Result<(CapabilitySurvey, Vec<SinglePointOfFailure>), AnalysisError> {
+    let limits = Limits { nodes: MAX_NODES, ..Limits::default() };
+    survey_capability(cluster, scope.subject.capability, &scope.rule, options, limits)
+}
+
 fn survey_capability(
     cluster: &Cluster,
     capability: Capability,

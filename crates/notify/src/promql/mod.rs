@@ -73,6 +73,11 @@ impl Metrics {
             Expr::Select(selector) => self.select(selector),
             Expr::Rate(selector, window_s) => self.rate(selector, *window_s),
             Expr::Vector(operand) => self.query(operand),
+            Expr::Absent(selector) => {
+                let labels = selector.matchers.iter().filter(|it| it.is_equality());
+                let labels = labels.map(|it| (it.label.clone(), it.value.clone())).collect();
+                self.select(selector).is_empty().then_some((labels, 1.0)).into_iter().collect()
+            }
             Expr::Aggregate { function, by, operand } => aggregate(*function, by, &self.query(operand)),
             Expr::Binary { operator, on, left, right } => match (self.evaluate(left), self.evaluate(right)) {
                 (Value::Scalar(a), Value::Scalar(b)) => {
@@ -182,6 +187,8 @@ mod tests {
             ("a{k=~\"xx|y\"}", &[4.0]),
             ("a unless b", &[4.0]),
             ("a unless on () b == 10", &[]),
+            ("absent(a{k=\"x\"})", &[]),
+            ("absent(b{k=\"y\"}) and on (k) a", &[1.0]),
             ("b or a", &[10.0, 4.0]),
             ("(sum(missing) or vector(0)) < 1", &[0.0]),
             ("(sum(a) or vector(0)) < 1", &[]),

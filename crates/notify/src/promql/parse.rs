@@ -7,6 +7,7 @@ pub enum Expr {
     /// The window is in seconds.
     Rate(Selector, u64),
     Vector(Box<Expr>),
+    Absent(Selector),
     Aggregate {
         function: Aggregation,
         by: Vec<String>,
@@ -42,6 +43,10 @@ enum Comparison {
 }
 
 impl Matcher {
+    pub fn is_equality(&self) -> bool {
+        self.comparison == Comparison::Equal
+    }
+
     pub fn matches(&self, value: &str) -> bool {
         match self.comparison {
             Comparison::Equal => value == self.value,
@@ -141,6 +146,10 @@ impl<'t> Parser<'t> {
             Some("max") => Aggregation::Max,
             Some("count") => Aggregation::Count,
             Some("vector") => return Some(Expr::Vector(Box::new(self.parenthesized()?))),
+            Some("absent") => {
+                let Expr::Select(selector) = self.parenthesized()? else { return None };
+                return Some(Expr::Absent(selector));
+            }
             Some("rate") => return self.rate(),
             Some(word) => return word.parse().ok().map(Expr::Number).or_else(|| self.selector(word).map(Expr::Select)),
         };

@@ -1,8 +1,9 @@
-//! Prometheus configuration and a Grafana dashboard for one cluster.
+//! Configuration for Prometheus and Alertmanager, and a Grafana dashboard for one cluster.
 //!
 //! The dashboard depends on the job name and the `host` label of the scrape configuration. It uses Prometheus' own `up`
 //! series to show hosts that export nothing, which would otherwise disappear from a panel.
 
+mod alertmanager;
 mod database;
 mod layout;
 mod overview;
@@ -17,6 +18,7 @@ use model::Cluster;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
+pub use self::alertmanager::alertmanager;
 pub use self::scrape::prometheus;
 
 use self::layout::Layout;

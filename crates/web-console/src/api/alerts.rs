@@ -40,4 +40,6 @@ pub struct AlertView {
     pub summary: String,
     /// The runbook's entry. Backticks mark commands.
     pub runbook: String,
+    /// The active alert of which this one is a symptom.
+    pub inhibited_by: Option<String>,
 }

@@ -10,6 +10,7 @@ use model::{Cluster, HostName};
 use notify::promql::{self, INSTANCE, Labels, Metrics};
 use notify::rules::{HoldTimers, Rule, RuleSet};
 use survival::alerts::{Alert, Level};
+use survival::inhibition::{Firing, inhibitions, inhibitor};
 use tokio::sync::watch;
 
 use super::clock::{DualClockInstant, millis};
@@ -126,7 +127,10 @@ impl Evaluator {
                     since_ms = since_ms.or_else(|| below_threshold_since_ms(alert, &failed, seen));
                     failed.into_iter().map(ToString::to_string).collect()
                 }
-                Rule::Reading(_) => held.iter().filter_map(|(labels, _)| labels.get(INSTANCE).cloned()).collect(),
+                Rule::Reading(_) => {
+                    let hosts = held.iter().filter_map(|(labels, _)| labels.get(INSTANCE).or(labels.get("host")));
+                    hosts.cloned().collect()
+                }
             };
             // A condition of unknown age may have held for days.
             let has_lasted = since_ms
@@ -178,7 +182,7 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
             seen = latest;
         }
         let started = DualClockInstant::now();
-        if let Ok(scraped) = shared.source.metrics().await {
+        if let Ok(scraped) = shared.metrics().await {
             let previous = latest_evaluator.take();
             let evaluated = tokio::task::spawn_blocking(move || {
                 let cluster = &seen.observation.cluster;
@@ -198,10 +202,23 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
 pub(super) fn view(cluster: &Cluster, evaluation: Option<&Evaluation>, texts: &Texts) -> AlertsView {
     // The states belong to the rules that were evaluated, which a new revision may have changed since.
     let cluster = evaluation.map_or(cluster, |evaluation| &*evaluation.cluster);
+    let all_active = evaluation.into_iter().flat_map(|evaluation| &evaluation.active);
+    let sources = |only_firing: bool| -> Firing {
+        let sources = all_active.clone().filter(|(_, it)| !only_firing || it.state == AlertState::Firing);
+        sources.map(|(name, it)| (name.clone(), it.hosts.iter().cloned().collect())).collect()
+    };
+    let (inhibitions, firing, firing_or_pending) = (inhibitions(cluster), sources(true), sources(false));
     let alert = |rule: Rule| {
         let name = rule.name();
         let active = evaluation.and_then(|evaluation| evaluation.active.get(&name));
+        let inhibited_by = active.and_then(|active| {
+            // A pending alert must not hide a firing one.
+            let sources = if active.state == AlertState::Firing { &firing } else { &firing_or_pending };
+            let hosts: Vec<_> = active.hosts.iter().map(String::as_str).collect();
+            inhibitor(&inhibitions, &name, &hosts, sources).map(str::to_owned)
+        });
         AlertView {
+            inhibited_by,
             severity: severity(&rule),
             state: active.map_or(AlertState::Inactive, |active| active.state),
             since_ms: active.and_then(|active| active.since_ms),

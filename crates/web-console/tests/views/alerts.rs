@@ -18,6 +18,8 @@ async fn a_condition_of_unknown_age_fires_without_a_start_time() {
         assert_eq!((no_margin.state, no_margin.since_ms), (state, None));
         assert_eq!(no_margin.hosts, dead);
         assert_eq!(alert("QuorateEtcdLost").state, AlertState::Inactive);
+        assert_eq!(alert("QuorateHostUnreachable").hosts, dead);
+        assert_eq!(no_margin.inhibited_by.as_deref(), dead.first().map(|_| "QuorateHostUnreachable"));
         assert!(view.age_ms.is_some());
     }
 }

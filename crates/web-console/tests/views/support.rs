@@ -110,7 +110,12 @@ impl Source for ScriptedSource {
             format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} {}\n", it.component, it.name, u8::from(it.ok))
         };
         let reports = self.scenario.borrow().observation().reports.into_iter();
-        Box::pin(std::future::ready(Ok(reports.map(|(host, all)| (host, all.iter().map(sample).collect())).collect())))
+        let response = |(host, all): (HostName, Vec<ProbeReport>)| {
+            let text =
+                format!("quorate_agent_info{{host=\"{host}\"}} 1\n") + &all.iter().map(sample).collect::<String>();
+            (host, text)
+        };
+        Box::pin(std::future::ready(Ok(reports.map(response).collect())))
     }
 
     fn history(&self, filter: Filter) -> BoxFuture<'_, Result<Report<Timeline>, Failure>> {

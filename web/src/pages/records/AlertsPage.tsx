@@ -17,8 +17,15 @@ const TONES = { critical: 'bad', warning: 'warning', info: 'info' } as const;
 /** The page polls, and the server may evaluate the rules less often than it observes the cluster. */
 const EVALUATION_GRACE_MS = 30_000;
 
-function ActiveAlert({ alert: { name, severity, state, sinceMs, hosts, summary, runbook } }: { alert: AlertView }) {
+/** The alert at the start of this one's chain of inhibitions. */
+function rootOf(alert: AlertView, all: AlertView[]): AlertView {
+  const source = all.find(({ name }) => name === alert.inhibitedBy);
+  return source ? rootOf(source, all) : alert;
+}
+
+function ActiveAlert({ alert, symptoms }: { alert: AlertView; symptoms: AlertView[] }) {
   const { t } = useTranslation('views');
+  const { name, severity, state, sinceMs, hosts, summary, runbook } = alert;
   return (
     <li data-alert={name} data-state={state}>
       <div className={classes.alertHeading}>
@@ -37,14 +44,22 @@ function ActiveAlert({ alert: { name, severity, state, sinceMs, hosts, summary, 
         <h4>{t('alerts.runbook')}</h4>
         <RichText text={runbook} />
       </div>
+      {symptoms.length > 0 && (
+        <details>
+          <summary>{t('overview.symptoms', { count: symptoms.length })}</summary>
+          {symptoms.map((symptom) => (
+            <Rule key={symptom.name} alert={symptom} />
+          ))}
+        </details>
+      )}
     </li>
   );
 }
 
-function Rule({ alert: { name, severity, summary, runbook } }: { alert: AlertView }) {
+function Rule({ alert: { name, severity, state, summary, runbook } }: { alert: AlertView }) {
   const { t } = useTranslation('views');
   return (
-    <details className={classes.rule} data-alert={name} data-state="inactive">
+    <details className={classes.rule} data-alert={name} data-state={state}>
       <summary>
         <b>{name}</b>
         <RichText text={summary} />
@@ -83,9 +98,15 @@ function ActiveAlerts({ query, stale }: { query: UseQueryResult<AlertsView>; sta
   return (
     <Panel title={t('alerts.active')} actions={<span className="muted">{evaluated}</span>} flush>
       <ul className={classes.alerts}>
-        {active.map((alert, index) => (
-          <ActiveAlert key={`${alert.name} ${index}`} alert={alert} />
-        ))}
+        {active
+          .filter(({ inhibitedBy }) => !inhibitedBy)
+          .map((alert, index) => (
+            <ActiveAlert
+              key={`${alert.name} ${index}`}
+              alert={alert}
+              symptoms={active.filter((other) => other !== alert && rootOf(other, active) === alert)}
+            />
+          ))}
       </ul>
     </Panel>
   );
