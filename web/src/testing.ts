@@ -25,6 +25,8 @@ export function cluster(changes: Partial<ClusterStatus>): ClusterStatus {
     components: [],
     hosts: [],
     endpoints: [],
+    subjects: [],
+    diagnosis: { caveats: [], causes: [], lastResort: [] },
     advice: [],
     remarks: [],
     ...changes,

@@ -35,7 +35,7 @@ async function whenShownUnreachable(page: Page, host: string): Promise<number> {
 }
 
 test('the page outlives its host and the quorum', async ({ page }) => {
-  const down = page.getByRole('list', { name: 'What is down' });
+  const down = page.locator('[data-cause=unreachable]');
   const advice = page.getByRole('group', { name: 'What to do' });
 
   await test.step('sign in', async () => {
@@ -70,16 +70,18 @@ test('the page outlives its host and the quorum', async ({ page }) => {
     await killHost(second);
     await expect.poll(() => servingHost(page)).toBe(survivor);
     await expectCluster(page, 'down');
-    await expect(page.getByRole('heading', { name: /^Outage:.*database/ })).toBeVisible();
+    await expect(page.getByRole('group', { name: 'Impact' })).toContainText(/Outage:.*database/);
     const since = async (host: string) => {
       const row = down.getByRole('listitem').filter({ has: page.getByRole('link', { name: host, exact: true }) });
-      await expect(row).toContainText(/Unreachable\s*since/);
+      await expect(row).toContainText('since');
       return Date.parse((await row.locator('time').getAttribute('datetime'))!);
     };
     expect(await since(first)).toBeLessThan(await since(second));
     expect(Math.abs((await since(second)) - killedAt)).toBeLessThan(15_000);
     await expect(advice).toContainText(`Bring ${[first, second].toSorted().join(', ')} back`);
-    await expect(advice).toContainText(`quorate apply --recover-with ${survivor}`);
+    await expect(advice).not.toContainText('--recover-with');
+    await page.getByText('If a host will never return').click();
+    await expect(page.getByText(`quorate apply --recover-with ${survivor}`).first()).toBeVisible();
     await inspect(page, 'cluster-overview.two-dead');
   });
 

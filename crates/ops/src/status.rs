@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use model::Cluster;
 use planner::health::Health;
 use runner::Fleet;
 pub use runner::maintenance_remarks;
@@ -32,10 +33,11 @@ pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Fai
     Ok(runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await)
 }
 
-/// Like [`health`], with the slower checks of an installed platform.
-pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
+/// Like [`health`], with the slower checks of an installed platform. Also returns the applied cluster.
+pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<(Cluster, Health), Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     let health = runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await;
     let health = health.with_platform(runner::actions::platform::checks(&applied.cluster, &mut fleet).await);
-    Ok(health.with_placement(runner::observe::placement::read(&applied.cluster, &fleet).await))
+    let health = health.with_placement(runner::observe::placement::read(&applied.cluster, &fleet).await);
+    Ok((applied.cluster, health))
 }

@@ -3,11 +3,12 @@
 //! The reports are pure functions of a failure tolerance analysis or a finished drill. CSS and SVG are inline, and
 //! there are no scripts or external resources. maud escapes the names that come from files.
 
-pub mod advice;
 mod architecture;
 pub mod backup;
 pub mod console;
+pub mod diagnosis;
 pub mod drill;
+pub mod duration;
 pub mod end_of_life;
 mod line;
 pub mod monitoring;

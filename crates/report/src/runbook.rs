@@ -4,6 +4,11 @@ use messages::Texts;
 
 const ENGLISH: &str = include_str!("../../../docs/runbook.md");
 const CHINESE: &str = include_str!("../../../docs/zh-CN/runbook.md");
+/// The procedure in the troubleshooting page that follows this heading, in each language.
+const QUORUM_LOSS: [(&str, &str); 2] = [
+    (include_str!("../../../docs/troubleshooting.md"), "\n## Recover from permanent quorum loss\n"),
+    (include_str!("../../../docs/zh-CN/troubleshooting.md"), "\n## 从多数派永久丢失中恢复\n"),
+];
 
 /// The anchor of an alert's entry. All services share their entries, so the `_NAME_` part is omitted.
 pub fn anchor(alert: &str) -> String {
@@ -23,6 +28,15 @@ pub fn entry(alert: &str, texts: &Texts) -> Option<String> {
         Some(without_links(&text, directory).replace("**", ""))
     });
     Some(paragraphs.collect::<Vec<_>>().join("\n\n"))
+}
+
+/// The procedure for a majority of hosts that never returns, formatted like an [`entry`].
+pub fn quorum_loss(texts: &Texts) -> Option<String> {
+    let ((page, heading), directory) =
+        if texts.is_english() { (QUORUM_LOSS[0], "docs") } else { (QUORUM_LOSS[1], "docs/zh-CN") };
+    let section = page.split_once(heading)?.1.split("\n## ").next()?;
+    let text = section.replace("\n\n   ```sh\n   ", " `").replace("\n   ```\n\n", "`\n");
+    Some(without_links(text.trim(), directory).replace("**", ""))
 }
 
 fn is_list_of_alerts(block: &str) -> bool {
@@ -50,4 +64,18 @@ fn without_links(mut text: &str, directory: &str) -> String {
         text = after;
     }
     plain + text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_quorum_loss_procedure_is_plain_text_in_both_languages() {
+        for language in ["en", "zh-CN"] {
+            let text = quorum_loss(&Texts::choose(Some(language))).unwrap();
+            assert!(text.contains("`quorate apply --recover-with node1`"), "{text}");
+            assert!(["```", "](", "**", "\n#"].iter().all(|markup| !text.contains(markup)), "{text}");
+        }
+    }
 }

@@ -64,11 +64,14 @@ export function clusterConsole(host?: string): string {
   return `https://${address}:${CONSOLE_PORT}`;
 }
 
-/** Verifies each host's certificate with the root CA, and returns the hashes of the public keys. */
-export function verifiedConsoleKeys(): Promise<string[]> {
+/** Verifies the certificate of each running host with the root CA, and returns the hashes of the public keys. */
+export async function verifiedConsoleKeys(): Promise<string[]> {
   const ca = readFileSync(rootCaFile());
+  const { hosts } = clusterFile().spec;
+  const probes = await Promise.allSettled(hosts.map(({ name }) => onHost(name, 'true')));
+  const running = hosts.filter((_, index) => probes[index]?.status === 'fulfilled');
   return Promise.all(
-    clusterFile().spec.hosts.map(async ({ address }) => {
+    running.map(async ({ address }) => {
       const socket = connect({ host: address, port: CONSOLE_PORT, ca });
       await once(socket, 'secureConnect');
       const { publicKey } = new X509Certificate(socket.getPeerCertificate().raw);

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use messages::Texts;
 use planner::health::{ComponentHealth, Health, State};
+use report::diagnosis::{Diagnosis, subjects};
 use report::status::{
     component_state, is_unknown, maintenance_remarks, merge_similar, possibly_lost, unreachable_members,
 };
@@ -47,23 +48,22 @@ fn print_table(rows: Vec<(Option<State>, Vec<String>)>) {
     }
 }
 
-/// Prints the capabilities and their remaining failure tolerance.
-fn capability_table(health: &Health, texts: &Texts) {
+/// Prints the capabilities and their remaining failure tolerance. Each note appears once, unless it is in `reported`.
+fn capability_table(health: &Health, reported: &BTreeSet<&Note>, texts: &Texts) {
     let mut rows = vec![(
         None,
         ["column-capability", "column-state", "column-margin", "column-message"].map(|c| texts.plain(c)).to_vec(),
     )];
-    for c in
-        health.capabilities.iter().flat_map(|c| if c.parts.is_empty() { std::slice::from_ref(c) } else { &c.parts })
-    {
+    let mut shown = reported.clone();
+    for (subject, c) in subjects(health) {
         let margin = match (c.margin, c.full_margin) {
             _ if c.external => texts.plain("margin-external"),
             (Some(now), Some(full)) if now == full => now.to_string(),
             (Some(now), Some(full)) => texts.get("margin-of", &[("now", now.to_string()), ("full", full.to_string())]),
             _ => "-".to_owned(),
         };
-        let notes: Vec<_> = c.notes.iter().map(|n| texts.note(n)).collect();
-        let name = texts.subject(&components::Subject { capability: c.capability, service: c.service.clone() }.id());
+        let notes: Vec<_> = c.notes.iter().filter(|note| shown.insert(*note)).map(|n| texts.note(n)).collect();
+        let name = texts.subject(&subject.id());
         rows.push((
             Some(c.state),
             vec![
@@ -77,7 +77,7 @@ fn capability_table(health: &Health, texts: &Texts) {
     print_table(rows);
     // Several capabilities may depend on one address.
     let with_commands: BTreeSet<&Note> = health.capabilities.iter().flat_map(|c| &c.notes).collect();
-    for note in with_commands.into_iter().filter(|note| note.args.contains_key("lines")) {
+    for note in with_commands.difference(reported).filter(|note| note.args.contains_key("lines")) {
         let holder = note.args.get("holder").cloned().unwrap_or_default();
         println!("\n{}", texts.get("commands-for", &[("host", holder)]));
         super::print_commands(note);
@@ -85,19 +85,24 @@ fn capability_table(health: &Health, texts: &Texts) {
 }
 
 /// Why a component is not healthy. Notes that differ only in their host are merged.
-fn reasons(component: &ComponentHealth, health: &Health, texts: &Texts) -> String {
-    let notes =
-        merge_similar(&component.notes, health, texts).into_iter().map(|(host, _, text)| format!("{host}: {text}"));
+fn reasons(component: &ComponentHealth, health: &Health, reported: &BTreeSet<&Note>, texts: &Texts) -> String {
+    let notes = component.notes.iter().filter(|(_, note)| !reported.contains(note));
+    let notes = merge_similar(notes, health, texts).into_iter().map(|(host, _, text)| format!("{host}: {text}"));
     let shown = unreachable_members(component, health, texts).into_iter().chain(notes);
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
-fn component_table<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, health: &Health, texts: &Texts) {
+fn component_table<'c>(
+    components: impl IntoIterator<Item = &'c ComponentHealth>,
+    health: &Health,
+    reported: &BTreeSet<&Note>,
+    texts: &Texts,
+) {
     let mut rows =
         vec![(None, ["column-service", "column-healthy", "column-message"].map(|c| texts.plain(c)).to_vec())];
     let mut commands = Vec::new();
     for c in components {
-        commands.extend(c.notes.iter().filter(|(_, n)| n.args.contains_key("lines")));
+        commands.extend(c.notes.iter().filter(|(_, n)| n.args.contains_key("lines") && !reported.contains(n)));
         rows.push((
             Some(component_state(c)),
             vec![
@@ -107,7 +112,7 @@ fn component_table<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>
                     texts.plain(&format!("component-{}", c.component))
                 },
                 format!("{}/{}", c.healthy, c.total),
-                reasons(c, health, texts),
+                reasons(c, health, reported, texts),
             ],
         ));
     }
@@ -119,7 +124,7 @@ fn component_table<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>
 }
 
 /// The checks of an installed platform. Each note has its own line, because it contains instructions.
-fn platform(health: &Health, texts: &Texts) {
+fn platform(health: &Health, reported: &BTreeSet<&Note>, texts: &Texts) {
     let mut rows = vec![(None, ["column-platform", "column-healthy"].map(|c| texts.plain(c)).to_vec())];
     for check in &health.platform {
         let state = if check.notes.is_empty() { State::Healthy } else { State::Degraded };
@@ -129,7 +134,8 @@ fn platform(health: &Health, texts: &Texts) {
         rows.push((Some(state), vec![name, count]));
     }
     print_table(rows);
-    let notes: Vec<_> = health.platform.iter().flat_map(|check| &check.notes).collect();
+    let notes: Vec<_> =
+        health.platform.iter().flat_map(|check| &check.notes).filter(|(_, note)| !reported.contains(note)).collect();
     for (index, (_, note)) in
         notes.iter().enumerate().filter(|(index, (_, note))| notes[..*index].iter().all(|(_, n)| n != note))
     {
@@ -143,12 +149,12 @@ fn platform(health: &Health, texts: &Texts) {
 /// The status at the end of a run: the capabilities, and the unhealthy components with their causes. Components in
 /// `explained` were already reported, and are omitted.
 pub fn brief(health: &Health, explained: &BTreeSet<&str>, texts: &Texts) {
-    capability_table(health, texts);
+    capability_table(health, &BTreeSet::new(), texts);
     let unhealthy = health.components.iter().filter(|c| component_state(c) != State::Healthy);
     let unhealthy: Vec<_> = unhealthy.filter(|c| !explained.contains(c.component.as_str())).collect();
     if !unhealthy.is_empty() {
         println!();
-        component_table(unhealthy, health, texts);
+        component_table(unhealthy, health, &BTreeSet::new(), texts);
     }
     remarks(health, texts);
 }
@@ -160,7 +166,7 @@ fn remarks(health: &Health, texts: &Texts) {
 }
 
 pub fn show(health: &Health, texts: &Texts) {
-    show_with(health, Detail::default(), texts);
+    show_with(health, None, Detail::default(), texts);
 }
 
 /// The lists to print in full.
@@ -170,28 +176,32 @@ pub struct Detail {
     pub all_hosts: bool,
 }
 
-pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, texts: &Texts) {
+pub fn show_with(
+    health: &Health,
+    diagnosis: Option<&Diagnosis>,
+    Detail { all_workloads, all_hosts }: Detail,
+    texts: &Texts,
+) {
     let s = style(health.state);
     println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, state_label_or_unknown(health.state, health, texts));
-    for note in &health.owed {
-        println!("{WARN}!{WARN:#} {}", texts.note(note));
+    // Every check fails on a cluster that is not deployed.
+    let is_deployed = health.owed.iter().all(|note| note.code != ops::status::NOT_DEPLOYED);
+    match diagnosis.filter(|_| is_deployed) {
+        Some(diagnosis) => super::diagnosis::show(diagnosis, texts),
+        None => pending_changes_and_unreachable_hosts(health, texts),
     }
-    for h in health.hosts.iter().filter(|h| !h.reached) {
-        for note in &h.notes {
-            println!("{WARN}!{WARN:#} {}: {}", h.host, texts.note(note));
-        }
-    }
-    // The cluster is not deployed, so every check would fail.
-    if health.owed.iter().any(|note| note.code == ops::status::NOT_DEPLOYED) {
+    if !is_deployed {
         return;
     }
+    let causes = diagnosis.into_iter().flat_map(|diagnosis| &diagnosis.causes);
+    let reported: &BTreeSet<&Note> = &causes.flat_map(|cause| &cause.reported).collect();
     println!();
-    capability_table(health, texts);
+    capability_table(health, reported, texts);
     println!();
-    component_table(&health.components, health, texts);
+    component_table(&health.components, health, reported, texts);
     println!();
     if !health.platform.is_empty() {
-        platform(health, texts);
+        platform(health, reported, texts);
     }
     if let Some(placement) = &health.placement {
         super::placement::show(placement, all_workloads, texts);
@@ -221,8 +231,21 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
     }
     if let Some(host) = possibly_lost(health) {
         println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", host.to_string())]));
+    } else if diagnosis.is_some_and(|diagnosis| !diagnosis.last_resort.is_empty()) {
+        println!("{DIM}{}{DIM:#}", texts.plain("diagnosis-last-resort"));
     }
     remarks(health, texts);
+}
+
+fn pending_changes_and_unreachable_hosts(health: &Health, texts: &Texts) {
+    for note in &health.owed {
+        println!("{WARN}!{WARN:#} {}", texts.note(note));
+    }
+    for h in health.hosts.iter().filter(|h| !h.reached) {
+        for note in &h.notes {
+            println!("{WARN}!{WARN:#} {}: {}", h.host, texts.note(note));
+        }
+    }
 }
 
 /// The hosts with their active roles.
@@ -334,7 +357,11 @@ mod tests {
                 failed: vec![failed.into()],
                 notes: vec![],
             };
-            assert_eq!(reasons(&component, &health, &texts), expected, "{healthy} healthy, {failed} failed");
+            assert_eq!(
+                reasons(&component, &health, &BTreeSet::new(), &texts),
+                expected,
+                "{healthy} healthy, {failed} failed"
+            );
         }
     }
 

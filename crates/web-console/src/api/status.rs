@@ -58,11 +58,45 @@ pub struct ClusterStatus {
     pub hosts: Vec<HostStatus>,
     pub endpoints: Vec<EndpointStatus>,
     pub database: Option<DatabaseStatus>,
-    /// What to do, most urgent first.
+    /// The rows of `quorate status`: one for each service, and one for the rest of each capability.
+    pub subjects: Vec<CapabilityStatus>,
+    pub diagnosis: DiagnosisView,
+    /// The caveats, actions and last resorts of `diagnosis` in one list, most urgent first.
     pub advice: Vec<Message>,
     /// Remarks and unapplied changes.
     pub remarks: Vec<Message>,
     pub after_stop: Option<AfterStop>,
+}
+
+/// What is wrong, its impact, and what to do.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiagnosisView {
+    /// Reasons to distrust the rest.
+    pub caveats: Vec<Message>,
+    /// The most fundamental one comes first.
+    pub causes: Vec<CauseView>,
+    /// Absent while the cluster is healthy.
+    pub impact: Option<Message>,
+    /// The remedies for hosts that never return. They discard data.
+    pub last_resort: Vec<Message>,
+    /// The manual's procedure for a lost quorum, if that is the last resort.
+    pub procedure: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct CauseView {
+    /// As in `quorate status --json`, such as `unreachable`, `disk-full` or `failed`.
+    pub kind: String,
+    pub summary: String,
+    pub hosts: Vec<String>,
+    pub component: Option<Named>,
+    /// Starts with the first step.
+    pub actions: Vec<Message>,
+    pub symptoms: Vec<Message>,
+    /// The runbook's entry. Backticks mark commands.
+    pub runbook: Option<String>,
 }
 
 /// The outlook for hosts in maintenance that are still running.

@@ -6,11 +6,11 @@ use history::read::FailedItem;
 use messages::Texts;
 use model::{Endpoint, EndpointKind, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth, Health, HostHealth, State};
-use report::advice::{Advice, advice, is_caveat};
+use report::diagnosis::{Diagnosis, is_caveat, subjects};
 use wire::{Note, ProbeReport};
 
 use super::down_since::{self, DownSince};
-use super::{FILE_INVALID, database, maintenance, non_empty};
+use super::{FILE_INVALID, database, diagnosis, maintenance, non_empty};
 use crate::api::{
     CapabilityStatus, ClusterStatus, ComponentStatus, Condition, EndpointStatus, HostStatus, MemberStatus, Message,
     Named, PlannedEndpoint, ProbeQuery, ProbeResult,
@@ -38,10 +38,10 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
         .iter()
         .flat_map(|parent| [parent].into_iter().chain(parent.parts.iter().filter(|part| part.service.is_some())));
     let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
-    let message = |Advice { host, note, text }| Message {
-        host: host.map(|host| host.0),
-        text,
-        ..Message::from_note(&note, texts)
+    let diagnosis = diagnosis::view(&Diagnosis::new(cluster, health, texts), texts);
+    let row = |(subject, row): (components::Subject, _)| CapabilityStatus {
+        title: texts.subject(&subject.id()),
+        ..mapping.capability(row)
     };
     let remarks = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| localize_file_error(it, texts));
     let remarks: Vec<_> = remarks.chain(health.placement.iter().flat_map(report::placement::summary)).collect();
@@ -54,7 +54,9 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
         database: database::view(observation, &components, texts),
         components,
         after_stop: maintenance::after_stop(cluster, health),
-        advice: advice(cluster, health, texts).into_iter().map(message).collect(),
+        subjects: subjects(health).map(row).collect(),
+        advice: diagnosis::advice(&diagnosis),
+        diagnosis,
         remarks: mapping.messages(&remarks),
     }
 }

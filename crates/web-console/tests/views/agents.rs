@@ -145,8 +145,9 @@ fn the_first_advice_is_to_restart_the_stopped_agent() {
     for (second, hosts) in [(Peer::Working, "node3"), (Peer::Stopped, "node2, node3")] {
         for language in ["en", "zh-CN"] {
             let health = console_health([second, Peer::Stopped], Fault::Nothing);
-            let advice = report::advice::advice(&cluster(), &health, &messages::Texts::choose(Some(language)));
-            let first = &advice[0];
+            let texts = messages::Texts::choose(Some(language));
+            let diagnosis = report::diagnosis::Diagnosis::new(&cluster(), &health, &texts);
+            let first = diagnosis.advice().next().unwrap();
             assert_eq!(first.note.code, "console-start-agent");
             assert!(first.text.contains(hosts) && !first.text.contains("console-start-agent"), "{}", first.text);
             assert!(first.note.args["lines"].contains("systemctl restart quorate-agent"));

@@ -120,7 +120,7 @@ async fn certificate_expiry_warnings_use_the_alert_threshold() {
 }
 
 #[tokio::test]
-async fn advice_announces_a_writer_takeover_only_with_a_quorum() {
+async fn the_diagnosis_announces_a_writer_takeover_only_with_a_quorum() {
     for (dead, is_promised) in [(vec!["node1"], true), (vec!["node1", "node2"], false)] {
         let mut scene = Scenario::new(GALERA, &dead);
         scene.adjust = Some(|_, report| {
@@ -128,7 +128,8 @@ async fn advice_announces_a_writer_takeover_only_with_a_quorum() {
                 (report.ok, report.note) = (false, Some(Note::new("agent-no-writer")));
             }
         });
-        let advice = status(scene, "en").await.advice;
-        assert_eq!(advice.iter().any(|it| it.code == "agent-no-writer"), is_promised, "{advice:#?}");
+        let diagnosis = status(scene, "en").await.diagnosis;
+        let mut shown = diagnosis.causes.iter().flat_map(|cause| cause.actions.iter().chain(&cause.symptoms));
+        assert_eq!(shown.any(|it| it.code == "agent-no-writer"), is_promised, "{diagnosis:#?}");
     }
 }

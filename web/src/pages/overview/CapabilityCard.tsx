@@ -1,8 +1,8 @@
 import { Trans, useTranslation } from 'react-i18next';
 
 import type { CapabilityStatus } from '../../api/types';
-import { Limited, MessageList, StateBadge } from '../../components';
-import { bySeverity, shownState, STATE_TONES } from '../../live/state';
+import { StateBadge } from '../../components';
+import { shownState, STATE_TONES } from '../../live/state';
 import { formatTolerance } from '../../survey/tolerance';
 import { ToleranceMeter } from '../../survey/ToleranceMeter';
 import { Since } from '../common/Since';
@@ -10,37 +10,12 @@ import classes from './overview.module.css';
 
 interface CapabilityCardProps {
   capability: CapabilityStatus;
-  services: CapabilityStatus[];
   stale: boolean;
 }
 
-function Services({ services, stale }: Omit<CapabilityCardProps, 'capability'>) {
+export function CapabilityCard({ capability, stale }: CapabilityCardProps) {
   const { t } = useTranslation('views');
-  return (
-    <div className={classes.cardDetails}>
-      <Limited items={services.toSorted(bySeverity)} limit={4}>
-        {(shown) => (
-          <ul className={classes.services}>
-            {shown.map(({ id, title, state, tolerance, messages }) => (
-              <li key={id} data-capability={id} data-state={shownState(state, stale)}>
-                <span>{title}</span>
-                {tolerance != null && (
-                  <span className="muted">{t('tolerance.short', { value: formatTolerance(tolerance) })}</span>
-                )}
-                <StateBadge state={state} stale={stale} />
-                <MessageList messages={messages} />
-              </li>
-            ))}
-          </ul>
-        )}
-      </Limited>
-    </div>
-  );
-}
-
-export function CapabilityCard({ capability, services, stale }: CapabilityCardProps) {
-  const { t } = useTranslation('views');
-  const { id, title, tolerance, plannedTolerance, external, downSinceMs, messages } = capability;
+  const { id, title, tolerance, plannedTolerance, external, downSinceMs } = capability;
   const state = shownState(capability.state, stale);
   // A tolerance of zero is not good news, even if it was planned.
   const isNeutral = stale ? state !== 'down' : state === 'healthy' && tolerance === 0;
@@ -83,14 +58,6 @@ export function CapabilityCard({ capability, services, stale }: CapabilityCardPr
           {t('tolerance.planned', { value: formatTolerance(planned) })}
         </div>
       )}
-      {messages.length > 0 && (
-        <div className={classes.cardDetails}>
-          <Limited items={messages} limit={2}>
-            {(shown) => <MessageList messages={shown} />}
-          </Limited>
-        </div>
-      )}
-      {services.length > 0 && <Services services={services} stale={stale} />}
     </li>
   );
 }

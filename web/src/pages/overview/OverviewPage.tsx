@@ -6,6 +6,7 @@ import { Link } from 'react-router';
 import { useHistory } from '../../api/records';
 import type { ClusterStatus } from '../../api/types';
 import { EmptyState, Limited, MessageList, PageHeader, Panel } from '../../components';
+import { bySeverity } from '../../live/state';
 import { useLive } from '../../live/useLive';
 import { TopologyDiagram } from '../../topology/TopologyDiagram';
 import { ComponentsTable } from '../components/ComponentsPage';
@@ -21,6 +22,7 @@ import { MaintenanceNotice, Summary } from './Summary';
 
 /** Larger clusters would push everything else off the screen. */
 const MAX_DRAWN_HOSTS = 100;
+const MAX_CARDS = 12;
 const RECENT_MS = 7 * 86_400_000;
 
 function RecentIncidents() {
@@ -53,9 +55,8 @@ function RecentIncidents() {
 function Overview({ cluster }: { cluster: ClusterStatus }) {
   const { t } = useTranslation(['views', 'shell']);
   const { stale } = useLive();
-  const { capabilities, hosts, components, remarks } = cluster;
+  const { subjects, hosts, components, remarks } = cluster;
   const hostCount = useHostCount(hosts);
-  const ids = new Set(capabilities.map(({ id }) => id));
   const actions = (
     <>
       <Button
@@ -84,18 +85,15 @@ function Overview({ cluster }: { cluster: ClusterStatus }) {
           <Title order={2} fz="sm" mb={8}>
             {t('tolerance.title')}
           </Title>
-          <ul className={classes.cards}>
-            {capabilities
-              .filter(({ parent }) => !parent || !ids.has(parent))
-              .map((capability) => (
-                <CapabilityCard
-                  key={capability.id}
-                  capability={capability}
-                  services={capabilities.filter(({ parent }) => parent === capability.id)}
-                  stale={stale}
-                />
-              ))}
-          </ul>
+          <Limited items={subjects.length > MAX_CARDS ? subjects.toSorted(bySeverity) : subjects} limit={MAX_CARDS}>
+            {(shown) => (
+              <ul className={classes.cards}>
+                {shown.map((capability) => (
+                  <CapabilityCard key={capability.id} capability={capability} stale={stale} />
+                ))}
+              </ul>
+            )}
+          </Limited>
         </section>
         {remarks.length > 0 && (
           <Panel title={t('overview.remarks')}>

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 
 import type { Condition } from '../../api/types';
 import { cluster, host } from '../../testing';
-import { isOnlyMaintenance, listFailures, weakest } from './failures';
+import { downSince, isOnlyMaintenance, weakest } from './failures';
 
 const capability = (id: string, state: Condition, tolerance: number | null) => ({
   id,
@@ -13,34 +13,27 @@ const capability = (id: string, state: Condition, tolerance: number | null) => (
   messages: [],
 });
 
-test('an unreachable host is listed once, and a failed member instead of its host', () => {
-  const members = ['a', 'b'].map((name) => ({ host: name, state: 'down' as const, messages: [] }));
-  const failures = listFailures(
-    cluster({
-      capabilities: [capability('database', 'down', null), capability('ingress', 'degraded', 0)],
-      hosts: [host('a', { state: 'down', reachable: false }), host('b', { state: 'degraded' }), host('c')],
-      components: [{ id: 'etcd', title: 'etcd', state: 'down', healthy: 1, total: 3, members }],
-    }),
-  );
-  expect(failures.map(({ key, state }) => `${key}: ${state}`)).toEqual([
-    'capability database: down',
-    'host a: unreachable',
-    'member etcd b: down',
-  ]);
+test('a failure dates from its member if it has one, and otherwise from its host', () => {
+  const members = [{ host: 'b', state: 'down' as const, downSinceMs: 2, messages: [] }];
+  const status = cluster({
+    hosts: [host('a', { state: 'down', reachable: false, downSinceMs: 1 }), host('b', { state: 'degraded' })],
+    components: [{ id: 'etcd', title: 'etcd', state: 'down', healthy: 1, total: 3, members }],
+  });
+  expect([downSince(status, 'a'), downSince(status, 'b', 'etcd'), downSince(status, 'b')]).toEqual([1, 2, undefined]);
 });
 
+const failed = { kind: 'failed', summary: '', hosts: ['a'], actions: [], symptoms: [] };
+
 test.each([
-  ['maintenance-yields', true, [], true],
-  ['host-unreachable', false, ['host a'], true],
-  ['unit-inactive', true, ['member vip a'], false],
-])('a host in maintenance that reports %s', (code, reachable, keys, isPlanned) => {
-  const messages = [{ code, text: '', commands: [] }];
-  const members = [{ host: 'a', state: 'degraded' as const, messages }];
+  ['yields its roles', true, [], true],
+  ['is stopped', false, [], true],
+  ['has a failed member', true, [failed], false],
+])('a host in maintenance that %s', (_, reachable, causes, isPlanned) => {
   const status = cluster({
-    hosts: [host('a', { state: 'degraded', maintenance: true, reachable, messages })],
-    components: [{ id: 'vip', title: 'vip', state: 'degraded', healthy: 0, total: 1, members }],
+    state: 'degraded',
+    hosts: [host('a', { state: 'degraded', maintenance: true, reachable })],
+    diagnosis: { caveats: [], causes, lastResort: [] },
   });
-  expect(listFailures(status).map(({ key }) => key)).toEqual(keys);
   expect(isOnlyMaintenance(status)).toBe(isPlanned);
 });
 

@@ -4,20 +4,25 @@ use std::process::Command;
 
 use crate::support::{Demo, HOSTS};
 
-const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
+pub(super) const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 const BACKUP: &str = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
 
 /// Runs one Playwright file. Its output appears if it fails.
 fn run_playwright(demo: &Demo, spec: &str) {
+    run_playwright_with(demo, &[spec]);
+}
+
+pub(super) fn run_playwright_with(demo: &Demo, arguments: &[&str]) {
     let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/web"))
-        .args(["test", spec])
+        .arg("test")
+        .args(arguments)
         .env("QUORATE_PROGRAM", &demo.binary)
         .env("CONSOLE_LAB", demo.lab.name())
         .env("CONSOLE_CLUSTER_FILE", demo.file())
         .env("CONSOLE_STATE_HOME", demo.state())
         .status()
         .unwrap();
-    assert!(status.success(), "{spec} failed");
+    assert!(status.success(), "{arguments:?} failed");
 }
 
 fn with_console(name: &str) -> Demo {
@@ -52,4 +57,22 @@ fn every_page_passes_accessibility_checks_while_healthy_and_failing() {
 #[test]
 fn operations_obey_the_quorum_guard_and_are_recorded() {
     run_playwright(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
+}
+
+#[test]
+fn a_dropped_table_is_found_and_restored_in_any_time_zone() {
+    const SERVICE: &str = "  services:
+    - name: shop
+      hosts: [node2, node3]
+      run: { command: [/bin/sleep, infinity], env: { DATABASE_URL: '{{ database.platform.url }}' } }
+";
+    let demo = Demo::with("browser-restore", &format!("{REPLICATION}{SERVICE}"), HOSTS.len());
+    run_playwright(&with_backups(demo), "restore.spec");
+}
+
+#[test]
+fn a_failed_run_shows_its_cause_and_marks_its_revision() {
+    let demo = with_console("browser-runs");
+    demo.add_backups("    schemas:\n", BACKUP);
+    run_playwright(&demo, "runs.spec");
 }

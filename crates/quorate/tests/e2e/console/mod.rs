@@ -2,4 +2,5 @@
 
 mod browser;
 pub mod cluster;
+mod incidents;
 mod runs;
