@@ -55,8 +55,9 @@ pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{
     backup_hosts as backup_access_hosts, backup_hosts_down_error as backup_hosts_unreachable_error,
-    control_plane_backup_hosts as backup_control_plane_nodes, kubernetes_not_backed_up as kubernetes_backup_warning,
-    local_backup_dir as local_backup_directory, no_backup_hosts_error as backups_unavailable_error,
+    control_plane_backup_hosts as backup_control_plane_nodes, database_not_backed_up as database_backup_warning,
+    kubernetes_not_backed_up as kubernetes_backup_warning, local_backup_dir as local_backup_directory,
+    no_backup_hosts_error as backups_unavailable_error,
 };
 pub use builtin::{add, all};
 pub use component::{
@@ -111,7 +112,7 @@ pub use platform::{inspection, installer_account, placement, release};
 pub use reach::export::Balancer;
 pub use reach::{PublishedPort, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
-pub use service::{service_packages, unit as service_unit, unreachable_routes, uploads};
+pub use service::{service_packages, stopped as stopped_service, unit as service_unit, unreachable_routes, uploads};
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
 pub use shared::ids::{FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf};

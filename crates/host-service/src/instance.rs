@@ -55,7 +55,11 @@ pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), No
         Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, unit_name)),
         Check::Runs => unit_name.map(unit::probe_active),
     };
-    result.and_then(|result| result.note).map_or(Ok(()), Err)
+    match result.and_then(|result| result.note) {
+        // The unit's own note gives advice, and so does the note that quotes this one.
+        Some(note) if note.code == "unit-not-active" => Err(Note::new("service-not-running")),
+        note => note.map_or(Ok(()), Err),
+    }
 }
 
 /// A failure quotes the command's output, or its exit status if it printed nothing.

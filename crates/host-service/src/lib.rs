@@ -9,6 +9,7 @@ pub mod hooks;
 mod instance;
 pub mod singleton;
 mod start_failure;
+mod stopped;
 
 use net::probes::ProbeResult;
 use wire::service::{Check, SPARE_MARKER, spare_name, spec_file};
@@ -19,7 +20,7 @@ use instance::{probe_instance, read_spec, runtime_file};
 pub use start_failure::StartFailure;
 
 pub fn probe(name: &str, is_agent: bool) -> ProbeResult {
-    let result = probe_server(name, is_agent);
+    let result = stopped::probe(name).unwrap_or_else(|| probe_server(name, is_agent));
     // Only `status` compares accounts; the agent would read them twice a second.
     match (!is_agent).then(|| host_system::accounts::users().remove(&wire::service::account(name))).flatten() {
         Some(id) => result.with_reading(wire::service::ACCOUNT, id),

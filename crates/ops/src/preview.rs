@@ -5,9 +5,10 @@ use model::{Cluster, HostName};
 use planner::Plan;
 use runner::connection::fleet::comma_separated;
 use serde::Serialize;
-use survival::survey::{Survey, survey};
+use survival::survey::{Survey, SurveyOptions, survey};
 use wire::Note;
 
+use crate::config::FileChange;
 use crate::failure::Failure;
 
 /// How prominently a message is shown. The CLI prints the first three to standard output.
@@ -44,10 +45,26 @@ pub struct Tolerance {
 
 impl Tolerance {
     pub fn calculate(before: Option<&Cluster>, after: &Cluster) -> Result<Self, Failure> {
-        let survey_of =
-            |cluster| survey(cluster, &Default::default()).map_err(|error| Failure::failed(error.to_string()));
-        Ok(Self { after: survey_of(after)?, before: before.map(survey_of).transpose()? })
+        Ok(Self { after: survey_without(after, &[])?, before: before.map(|it| survey_without(it, &[])).transpose()? })
     }
+
+    /// The current tolerance, and that after the hosts have been removed. Unreachable hosts count as failed.
+    pub(crate) fn of_removal(
+        (before, after): (&Cluster, &Cluster),
+        removed: &[HostName],
+        mut unreachable: Vec<HostName>,
+    ) -> Result<Self, Failure> {
+        let before = Some(survey_without(before, &unreachable)?);
+        // A successor may have the name of the host that it replaces.
+        unreachable.retain(|host| !removed.contains(host));
+        Ok(Self { before, after: survey_without(after, &unreachable)? })
+    }
+}
+
+fn survey_without(cluster: &Cluster, failed: &[HostName]) -> Result<Survey, Failure> {
+    let failed_hosts = failed.iter().filter(|host| cluster.host(host).is_some()).cloned().collect();
+    let options = SurveyOptions { failed_hosts, ..SurveyOptions::default() };
+    survey(cluster, &options).map_err(|error| Failure::failed(error.to_string()))
 }
 
 #[derive(Debug, Serialize)]
@@ -57,6 +74,7 @@ pub enum Section {
     Message(Message),
     /// Ends a group of sections.
     Separator,
+    FileChange(FileChange),
     /// `hosts` is the size of the cluster.
     Plan {
         plan: Box<Plan>,
@@ -91,6 +109,10 @@ impl Preview {
         notes.into_iter().for_each(|note| self.add(Level::Caution, note));
     }
 
+    pub(crate) fn add_file_change(&mut self, before: &str, after: &str) {
+        self.sections.extend(FileChange::between(before, after).map(Section::FileChange));
+    }
+
     pub(crate) fn add_plan(&mut self, cluster: &Cluster, plan: Plan) {
         self.sections.push(Section::Plan { plan: Box::new(plan), hosts: cluster.hosts.len() });
     }
@@ -107,6 +129,9 @@ pub enum Question {
     Reboot(Vec<HostName>),
     /// Restart the instances of this service.
     RestartService(String),
+    /// Stop these comma-separated services on all their hosts.
+    StopServices(String),
+    StartServices(String),
     /// Proceed although the preview announces an outage.
     AcceptOutage,
     /// Force a failover, discard a replica's data, or start, complete or abort an import.
@@ -131,6 +156,8 @@ impl Question {
             Self::ExecutePlan | Self::Proceed => ("apply-question", vec![]),
             Self::Reboot(hosts) => ("reboot-question", vec![("hosts", comma_separated(hosts))]),
             Self::RestartService(service) => ("restart-question", vec![("service", service.clone())]),
+            Self::StopServices(services) => ("service-stop-question", vec![("services", services.clone())]),
+            Self::StartServices(services) => ("service-start-question", vec![("services", services.clone())]),
             Self::AcceptOutage => ("outage-question", vec![]),
             Self::ChangeDatabase | Self::UpdateRegions => ("db-go-on", vec![]),
             Self::LoadBackup => ("restore-question", vec![]),
@@ -149,4 +176,21 @@ pub struct ImportCheck {
     pub source: String,
     #[serde(flatten)]
     pub check: wire::database::import::Check,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tolerance_of_a_replacement_counts_unreachable_hosts_as_failed() {
+        let text = model::preset(model::Preset::ThreeNode);
+        let [before, after] = [text, &text.replace("node3", "node4")].map(|text| model::parse(text).unwrap());
+        for (unreachable, expected) in [(None, [1, 1]), (Some("node3"), [0, 1]), (Some("node2"), [0, 0])] {
+            let unreachable = unreachable.into_iter().map(HostName::from).collect();
+            let tolerance = Tolerance::of_removal((&before, &after), &["node3".into()], unreachable).unwrap();
+            let margin = |survey: Survey| survey.capabilities.iter().filter_map(|it| it.margin).min().unwrap();
+            assert_eq!([tolerance.before.unwrap(), tolerance.after].map(margin), expected);
+        }
+    }
 }

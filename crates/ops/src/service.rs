@@ -1,9 +1,12 @@
 //! Lists and restarts the instances of the user's services in the last applied cluster file.
 
+mod start_stop;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use model::{Cluster, HostName, Service};
+use planner::Plan;
 use planner::health::ClusterReports;
 use planner::instances::Instance;
 use planner::restart::{self, Restart};
@@ -14,8 +17,9 @@ use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use wire::state::ClusterSecrets;
 use wire::text::printable;
-use wire::{Note, code};
+use wire::{ClusterState, Facts, Note, code};
 
+pub use self::start_stop::{Switched, start, stop, using_schema};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::RequiredHosts;
 use crate::failure::Failure;
@@ -109,10 +113,7 @@ impl Request<'_> {
                 return Err(failure);
             }
         };
-        let (sender, receiver) = unbounded_channel();
-        let execution = run.execute(cluster, &restart.plan, secrets, sender, session.cancellation.clone());
-        let execution = async { tokio::join!(execution, forward_events(session, receiver)).0 };
-        let (outcomes, mut fleet) = session.phase(Phase::Execute { steps: restart.plan.steps.len() }, execution).await;
+        let (outcomes, mut fleet) = execute(session, cluster, run, std::slice::from_ref(&restart.plan), secrets).await;
         self.require_complete(&restart, &outcomes)?;
         let mut instances = listing(cluster, &mut fleet).await.instances;
         instances.retain(|instance| instance.service == self.service.name);
@@ -143,12 +144,7 @@ impl Request<'_> {
     async fn plan(&self, fleet: &mut Fleet) -> Result<PlannedRestart, Failure> {
         let cluster = &self.applied.cluster;
         let observed = observe(cluster, fleet, FACTS_TIMEOUT).await;
-        let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.missing_state_error())?;
-        // Another run may have finished between connecting and taking the lock.
-        if state.file != self.applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == cluster.services)
-        {
-            return Err(Failure::failed(Note::new("restart-outdated")));
-        }
+        let state = locked_state(self.applied, &observed.facts, fleet)?;
         let reports = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, overlap: None };
         let restart = restart::plan(reports, self.service, &observed.instances, self.hosts)?;
 
@@ -179,6 +175,33 @@ impl Request<'_> {
         let note = note.with("service", &self.service.name).with("host", &first.host);
         Err(Failure::incomplete(cancelled, note.with("hosts", as_argument(unfinished.iter().map(|step| &step.host)))))
     }
+}
+
+/// The stored state, once the lock is held. Another run may have finished between connecting and taking the lock.
+fn locked_state<'f>(
+    applied: &ClusterFile,
+    facts: &'f BTreeMap<HostName, Facts>,
+    fleet: &Fleet,
+) -> Result<&'f ClusterState, Failure> {
+    let state = runner::state::revision::newest(facts).ok_or_else(|| fleet.missing_state_error())?;
+    if state.file != applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == applied.cluster.services)
+    {
+        return Err(Failure::failed(Note::new("restart-outdated")));
+    }
+    Ok(state)
+}
+
+async fn execute(
+    session: &Session,
+    cluster: &Cluster,
+    run: LockedRun,
+    plans: &[Plan],
+    secrets: ClusterSecrets,
+) -> (BTreeMap<String, StepOutcome>, Fleet) {
+    let (sender, receiver) = unbounded_channel();
+    let execution = run.execute(cluster, plans, secrets, sender, session.cancellation.clone());
+    let execution = async { tokio::join!(execution, forward_events(session, receiver)).0 };
+    session.phase(Phase::Execute { steps: plans.iter().map(|plan| plan.steps.len()).sum() }, execution).await
 }
 
 /// Reports a changed order. The current order is used, because the guard may refuse the previewed one after a change in

@@ -176,8 +176,15 @@ impl Health {
         let paused = |c: &CapabilityHealth| c.notes.iter().any(|note| note.code == wire::database::pause::NOTE);
         let works =
             |c: &CapabilityHealth| c.state == State::Healthy || ((yielding || paused(c)) && c.state == State::Degraded);
+        let is_stopped = |part: &CapabilityHealth| {
+            let mut notes = self.components.iter().flat_map(|c| &c.notes);
+            notes.any(|(_, it)| it.code == code::SERVICE_STOPPED && it.args.get("service") == part.service.as_ref())
+        };
+        let works_unless_stopped = |c: &CapabilityHealth| {
+            works(c) || (c.parts.iter().any(is_stopped) && c.parts.iter().all(|part| works(part) || is_stopped(part)))
+        };
         self.hosts.iter().all(|h| h.reached)
-            && self.capabilities.iter().all(works)
+            && self.capabilities.iter().all(works_unless_stopped)
             && self.components.iter().all(|c| works_or_yields(c) || is_not_awaited(c))
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{service_leaf, service_unit};
+use components::{service_leaf, service_unit, stopped_service};
 use model::{Cluster, HostName, Program, Service};
 use serde::Serialize;
 use wire::maintenance::Maintenance;
@@ -65,6 +65,8 @@ pub struct Instance {
     pub restarts: Option<u32>,
     /// Whether the host is in maintenance. A drained host is not.
     pub maintenance: bool,
+    /// Whether `service stop` keeps it stopped.
+    pub stopped: bool,
     /// Why the instance is unhealthy, or else a note that its singleton has no active instance.
     pub note: Option<Note>,
 }
@@ -132,6 +134,7 @@ pub fn instances(
             since_ms: status.and_then(|status| status.since_ms),
             restarts: status.and_then(|status| status.restarts).filter(|_| !service.is_singleton()),
             maintenance: maintenance_hosts.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
+            stopped: facts.is_some_and(|facts| stopped_service::is_marked(facts, service)),
             note,
         }
     };

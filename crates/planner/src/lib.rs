@@ -32,6 +32,7 @@ pub mod restart;
 pub mod select;
 pub mod serving;
 pub mod slow_hosts;
+pub mod start_stop;
 pub mod steps;
 pub mod tolerance;
 pub mod vip_change;

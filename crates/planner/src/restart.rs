@@ -43,6 +43,9 @@ pub fn plan(
 ) -> Result<Restart, Note> {
     let units = units(seen.cluster, service).ok_or_else(|| unmanaged_error(service))?;
     let instances: Vec<_> = instances.iter().filter(|instance| instance.service == service.name).collect();
+    if instances.iter().all(|instance| instance.stopped) {
+        return Err(stopped_note(&service.name));
+    }
     let (mut targets, mut skipped) = (Vec::new(), Vec::new());
     for instance in instances.iter().copied() {
         let is_selected = selected.contains(&instance.host);
@@ -73,23 +76,30 @@ pub fn plan(
         steps.push(Step { needs, ..step(seen, service, &units.enabled_unit, &instance.host) });
     }
     Ok(Restart {
-        plan: Plan {
-            cluster: seen.cluster.name.clone(),
-            steps,
-            absent: seen.absent.clone(),
-            leftovers: BTreeMap::new(),
-            differs: vec![],
-            remarks: vec![],
-        },
+        plan: plan_of(seen, steps),
         unhealthy: targets.iter().filter(|it| !is_healthy(it)).map(|it| it.host.clone()).collect(),
         skipped,
         outage: targets.iter().find_map(|instance| outage(seen, service, instance)),
     })
 }
 
+pub(crate) fn plan_of(seen: ClusterReports<'_>, steps: Vec<Step>) -> Plan {
+    let (cluster, absent) = (seen.cluster.name.clone(), seen.absent.clone());
+    Plan { cluster, steps, absent, leftovers: BTreeMap::new(), differs: vec![], remarks: vec![] }
+}
+
+/// The time for one instance to stop and start.
+pub(crate) fn time_limit_s(service: &Service) -> u64 {
+    service.run.as_ref().map_or(0, |run| u64::from(run.start_s) + u64::from(run.drain_s)) + OVERHEAD_S
+}
+
 /// The error for a service that Quorate does not start.
 pub fn unmanaged_error(service: &Service) -> Note {
     Note::new("restart-unmanaged").with("service", &service.name)
+}
+
+fn stopped_note(service: &str) -> Note {
+    Note::new(wire::code::SERVICE_STOPPED).with("service", service)
 }
 
 fn is_healthy(instance: &Instance) -> bool {
@@ -100,6 +110,7 @@ fn skip_reason(instance: &Instance, is_selected: bool) -> Option<Note> {
     match instance.state {
         UnitState::Unknown => Some(instance.note.clone().unwrap_or_else(|| Note::new("restart-state-unknown"))),
         UnitState::NotDeployed => Some(Note::new("service-missing").with("service", &instance.service)),
+        _ if instance.stopped => Some(stopped_note(&instance.service)),
         // Its operator may have stopped it on purpose.
         _ if instance.maintenance && !is_selected => {
             Some(Note::new("restart-in-maintenance").with("host", &instance.host))
@@ -164,7 +175,6 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
     }
     let leaf = service_leaf(&service.name);
     let all_probes = seen.cluster.host(host).map(|host| probes(seen.cluster, host)).unwrap_or_default();
-    let one_start = service.run.as_ref().map_or(0, |run| u64::from(run.start_s) + u64::from(run.drain_s)) + OVERHEAD_S;
     Step {
         id: format!("{SERVICE}/{host}/restart"),
         number: components::component_number(SERVICE),
@@ -177,7 +187,7 @@ fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName
         awaits: all_probes.into_iter().filter(|probe| probe.component == leaf).collect(),
         disturbs: true,
         blocked: None,
-        limit_s: one_start * if service.spare_port().is_some() { 2 } else { 1 },
+        limit_s: time_limit_s(service) * if service.spare_port().is_some() { 2 } else { 1 },
     }
 }
 

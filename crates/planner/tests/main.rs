@@ -18,4 +18,5 @@ mod replication;
 mod scale_out;
 mod simulation;
 mod steps;
+mod stopped_services;
 mod tolerance;

@@ -9,6 +9,7 @@ pub(crate) mod image;
 mod paths;
 mod prerequisites;
 mod server;
+pub mod stopped;
 mod time_zone;
 pub mod uploads;
 pub(crate) mod values;
@@ -181,6 +182,7 @@ impl Component for Services {
     fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
         let mut agreement = accounts::agreement(view);
         agreement.warnings.extend(view.cluster.services.iter().filter_map(|service| time_zone::warning(view, service)));
+        stopped::preserve(view, &mut agreement);
         agreement
     }
 

@@ -1,4 +1,4 @@
-//! `quorate service`: lists and restarts service instances.
+//! `quorate service`: lists, restarts, stops and starts service instances.
 
 use std::process::ExitCode;
 
@@ -6,7 +6,8 @@ use clap::{Args, Subcommand};
 use clap_complete::engine::ArgValueCandidates;
 use messages::Texts;
 use model::HostName;
-use ops::{Failure, comma_separated};
+use ops::service::Switched;
+use ops::{ClusterFile, Failure, Session, comma_separated};
 use planner::instances::InstanceHealth;
 use wire::text::printable;
 
@@ -21,6 +22,10 @@ pub enum Action {
     List(ListArgs),
     /// Rolling restart: drain and restart one instance at a time, waiting for each to be healthy
     Restart(RestartArgs),
+    /// Stop services on all their hosts, and keep them stopped until `service start`
+    Stop(SwitchArgs),
+    /// Start stopped services, and wait until they are healthy
+    Start(SwitchArgs),
     #[command(flatten)]
     Hook(linux::ServiceHook),
 }
@@ -45,14 +50,48 @@ pub struct RestartArgs {
     /// Skip the confirmation prompt, even if the restart causes an outage
     #[arg(long, short)]
     yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
     #[command(flatten)]
     file: FileArgs,
+}
+
+// clap allows a positional argument after a list only behind `--`.
+#[derive(Debug, Args)]
+#[command(mut_arg("file", |file| file.last(true)))]
+pub struct SwitchArgs {
+    /// The services
+    #[arg(required = true, value_name = "NAME", value_delimiter = ',', add = ArgValueCandidates::new(complete::services))]
+    names: Vec<String>,
+    /// Skip the confirmation prompt
+    #[arg(long, short)]
+    yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    file: FileArgs,
+}
+
+impl SwitchArgs {
+    /// As in other commands, the last argument can be the cluster file. No service has a dot or a slash in its name.
+    fn open(&self, texts: &Texts) -> Result<(Session, ClusterFile, &[String]), Failure> {
+        let (file, names) = match self.names.split_last() {
+            Some((last, names)) if last.contains(['.', '/']) => (FileArgs { file: last.into(), ..self.file }, names),
+            _ => (self.file.clone(), &self.names[..]),
+        };
+        let (session, file) = terminal::open(&file, View { yes: self.yes, ..View::json(self.json) }, texts)?;
+        Ok((session, file, names))
+    }
 }
 
 pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
         Action::List(args) => block_on(list(args, texts)),
         Action::Restart(args) => block_on(restart(args, texts)),
+        Action::Stop(args) => block_on(stop(args, texts)),
+        Action::Start(args) => block_on(start(args, texts)),
         Action::Hook(hook) => linux::run_service_hook(hook),
     }
 }
@@ -74,9 +113,13 @@ async fn list(args: &ListArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 async fn restart(args: &RestartArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let hosts: Vec<_> = args.host.iter().flat_map(|hosts| &hosts.0).cloned().map(HostName).collect();
-    let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
+    let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;
     let done = ops::service::restart(&session, &file, &args.name, &hosts).await?;
-    render::instances::show(&done.instances, texts);
+    if args.json {
+        render::status::json(&done, texts);
+    } else {
+        render::instances::show(&done.instances, texts);
+    }
     let line = |id, hosts: &[HostName]| {
         println!("{}", texts.get(id, &[("service", args.name.clone()), ("hosts", comma_separated(hosts))]));
     };
@@ -86,4 +129,31 @@ async fn restart(args: &RestartArgs, texts: &Texts) -> Result<ExitCode, Failure>
     }
     let healthy = done.instances.iter().all(|instance| instance.health == InstanceHealth::Healthy);
     Ok(ExitCode::from(if healthy && done.skipped.is_empty() { exit::DONE } else { exit::DEGRADED }))
+}
+
+async fn stop(args: &SwitchArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file, names) = args.open(texts)?;
+    let done = ops::service::stop(&session, &file, names).await?;
+    if args.json {
+        render::status::json(&done, texts);
+    }
+    println!("{}", summary("service-stop-done", &done, texts));
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn start(args: &SwitchArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file, names) = args.open(texts)?;
+    let done = ops::service::start(&session, &file, names).await?;
+    if args.json {
+        render::status::json(&done, texts);
+    } else {
+        render::instances::show(&done.instances, texts);
+    }
+    println!("{}", summary("service-start-done", &done, texts));
+    let healthy = done.instances.iter().all(|instance| instance.health == InstanceHealth::Healthy);
+    Ok(ExitCode::from(if healthy { exit::DONE } else { exit::DEGRADED }))
+}
+
+fn summary(id: &str, done: &Switched, texts: &Texts) -> String {
+    texts.get(id, &[("services", done.services.join(", ")), ("names", done.services.join(" "))])
 }

@@ -1,4 +1,4 @@
-//! Observes the instances of the user's services, and executes their restart under the run lock.
+//! Observes the instances of the user's services, and executes their restart, stop or start under the run lock.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -116,11 +116,11 @@ impl LockedRun {
         self.lock.release().await;
     }
 
-    /// Executes the plan and releases the lock. `secrets` are removed from the logs that a failure quotes.
+    /// Executes the plans in order, and releases the lock. `secrets` are removed from the logs that a failure quotes.
     pub async fn execute(
         self,
         cluster: &Cluster,
-        plan: &Plan,
+        plans: &[Plan],
         secrets: ClusterSecrets,
         events: UnboundedSender<Event>,
         stop: CancellationToken,
@@ -139,7 +139,11 @@ impl LockedRun {
             events,
             stop,
         };
-        let outcomes = execute(Arc::new(run), plan).await;
+        let (run, mut outcomes) = (Arc::new(run), BTreeMap::new());
+        for plan in plans {
+            outcomes.extend(execute(Arc::clone(&run), plan).await);
+        }
+        drop(run);
         lock::release(&fleet.links, token).await;
         (outcomes, fleet)
     }

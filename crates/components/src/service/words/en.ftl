@@ -1,8 +1,12 @@
 component-service = services
-note-service-unwell = { $service } is unhealthy on this host: { $why }. The gateways send it no traffic{ $unit ->
+note-service-unwell = { $service } is unhealthy on this host: { $why }{ $unit ->
         [none] {""}
-       *[other] . Check `journalctl -u { $unit }`
+       *[other] . Check `quorate logs { $service }`
     }
+note-service-not-running = it is not running
+note-service-stopped = { $service } was stopped on purpose. Start it with `quorate service start { $service }`
+note-service-stopping = { $service } is being stopped, but still has processes on this host. If this persists, run `quorate service stop { $service }` again, or `quorate service start { $service }`
+note-plan-service-stopped = { $service } stays stopped on { $hosts }. Changes to it take effect at `quorate service start { $service }`, without a rollback
 note-service-port-silent = nothing is listening on { $address }
 note-service-command-fails = `{ $command }` failed: { $said }
 note-service-out = it is starting or being drained
@@ -41,7 +45,7 @@ note-once-runs-on = { $service } runs on { $host }
 note-once-nowhere = { $service } is not healthy on any host
 note-once-no-standby = this host does not count as a standby: { $service } has been down on all hosts for 30 s
 note-once-no-etcd = { $service } cannot run on this host because etcd is not responding ({ $error })
-note-once-failed = { $service } failed on this host, which yields it to the other hosts for now. Check `journalctl -u { $unit }`
+note-once-failed = { $service } failed on this host, which yields it to the other hosts for now. Check `quorate logs { $service }`
 note-once-fencing = this host holds the lease of { $service } and will start it once the previous host is fenced. Waiting for { $bricks }: check `journalctl -u quorate-fence` there
 note-once-keeper-silent = the lease controller of { $service } has stopped reporting. Check `journalctl -u { $unit }`
 note-once-address-fails = cannot assign the virtual IP of { $service } to this host ({ $error }), so clients cannot reach it. Move the service by running `quorate node drain` for this host

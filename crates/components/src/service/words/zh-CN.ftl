@@ -1,8 +1,12 @@
 component-service = 服务
-note-service-unwell = { $service } 在此主机上不可用：{ $why }。网关不会向其转发流量{ $unit ->
+note-service-unwell = { $service } 在此主机上不可用：{ $why }{ $unit ->
         [none] {""}
-       *[other] ；见 `journalctl -u { $unit }`
+       *[other] 。请查看 `quorate logs { $service }`
     }
+note-service-not-running = 它没有运行
+note-service-stopped = { $service } 已被手动停止。请用 `quorate service start { $service }` 启动
+note-service-stopping = { $service } 正在停止，但在此主机上仍有进程。如果持续如此，请再次运行 `quorate service stop { $service }`，或运行 `quorate service start { $service }`
+note-plan-service-stopped = { $service } 在 { $hosts } 上保持停止。对它的变更在运行 `quorate service start { $service }` 时生效，且不会自动回滚
 note-service-port-silent = { $address } 上没有程序监听
 note-service-command-fails = `{ $command }` 失败：{ $said }
 note-service-out = 它正在启动或排空连接
@@ -41,7 +45,7 @@ note-once-runs-on = { $service } 运行在 { $host } 上
 note-once-nowhere = { $service } 没有在任何主机上正常运行
 note-once-no-standby = 此主机不能算作备机：{ $service } 已有半分钟没有在任何主机上正常运行
 note-once-no-etcd = { $service } 无法在此主机上运行，因为 etcd 无响应（{ $error }）
-note-once-failed = { $service } 在此主机上运行失败，暂时交给其他主机：见 `journalctl -u { $unit }`
+note-once-failed = { $service } 在此主机上运行失败，暂时交给其他主机：见 `quorate logs { $service }`
 note-once-fencing = 此主机持有 { $service } 的租约，待原主机被隔离后才会启动它。正在等待 { $bricks }：见那里的 `journalctl -u quorate-fence`
 note-once-keeper-silent = { $service } 的租约控制器已停止响应：见 `journalctl -u { $unit }`
 note-once-address-fails = { $service } 无法在此主机上绑定虚拟 IP（{ $error }），客户端因此无法访问。对此主机运行 `quorate node drain` 可将它移走

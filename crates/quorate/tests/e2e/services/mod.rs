@@ -3,6 +3,7 @@
 mod external_balancer;
 mod service_inputs;
 mod spare_port;
+mod stop;
 pub mod vip;
 mod watchdog;
 
