@@ -1,7 +1,7 @@
 //! The files of a support bundle and its manifest. Every file is redacted here, so no collector can omit that.
 
-use std::fs::{File, OpenOptions};
-use std::io;
+use std::fs::OpenOptions;
+use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
@@ -31,6 +31,12 @@ pub struct Manifest {
     pub truncated: Vec<String>,
     /// Why the bundle may still contain a secret.
     pub warnings: Vec<Note>,
+}
+
+impl Manifest {
+    pub fn truncation_warning(&self) -> Option<Note> {
+        (!self.truncated.is_empty()).then(|| Note::new("support-truncated").with("files", self.truncated.len()))
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -130,17 +136,27 @@ impl<'a> Archive<'a> {
     pub fn write(self, path: &Path) -> Result<(Manifest, u64), Failure> {
         let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
         let file = file.map_err(|error| Failure::failed(unwritable(path, &error)))?;
-        let bytes = self.pack(file).map_err(|error| {
+        let written = self.pack(file).and_then(|file| file.sync_all().and_then(|()| file.metadata()));
+        let metadata = written.map_err(|error| {
             let _ = std::fs::remove_file(path);
             Failure::failed(unwritable(path, &error))
         })?;
+        Ok((self.manifest, metadata.len()))
+    }
+
+    pub fn into_bytes(self) -> Result<(Manifest, Vec<u8>), Failure> {
+        let bytes = self.pack(Vec::new()).map_err(|error| Failure::failed(error.to_string()))?;
         Ok((self.manifest, bytes))
     }
 
-    fn pack(&self, file: File) -> io::Result<u64> {
-        let manifest = format!("{:#}\n", self.redacted(&self.manifest));
+    fn pack<W: Write>(&self, output: W) -> io::Result<W> {
+        let mut manifest = self.redacted(&self.manifest);
+        // These must name the archive's members, whose paths are public.
+        manifest["files"] = self.manifest.files.clone().into();
+        manifest["truncated"] = self.manifest.truncated.clone().into();
+        let manifest = format!("{manifest:#}\n");
         let files = self.manifest.files.iter().map(String::as_str).zip(&self.contents);
-        let mut tar = tar::Builder::new(GzEncoder::new(file, Compression::default()));
+        let mut tar = tar::Builder::new(GzEncoder::new(output, Compression::default()));
         for (path, content) in std::iter::once(("manifest.json", &manifest)).chain(files) {
             let mut header = tar::Header::new_gnu();
             header.set_size(content.len() as u64);
@@ -150,9 +166,7 @@ impl<'a> Archive<'a> {
             header.set_mtime(u64::try_from(self.manifest.created_at_ms / 1000).unwrap_or(0));
             tar.append_data(&mut header, Path::new(&self.name).join(path), content.as_bytes())?;
         }
-        let file = tar.into_inner()?.finish()?;
-        file.sync_all()?;
-        Ok(file.metadata()?.len())
+        tar.into_inner()?.finish()
     }
 }
 
@@ -181,6 +195,7 @@ fn unwritable(path: &Path, error: &io::Error) -> Note {
 
 #[cfg(test)]
 mod tests {
+    use std::fs::File;
     use std::io::Read;
     use std::os::unix::fs::PermissionsExt;
 
@@ -218,6 +233,17 @@ mod tests {
             names.push(entry.path().unwrap().display().to_string());
         }
         assert_eq!(names, ["top/manifest.json", "top/a.log", "top/b.json", "top/c.jsonl"]);
+    }
+
+    #[test]
+    fn the_manifest_lists_the_real_paths() {
+        let mut archive = archive();
+        archive.redactor.add("console");
+        archive.add_text("logs/console.log", "");
+        let bytes = archive.into_bytes().unwrap().1;
+        let mut tar = tar::Archive::new(flate2::read::GzDecoder::new(bytes.as_slice()));
+        let manifest: Value = serde_json::from_reader(tar.entries().unwrap().next().unwrap().unwrap()).unwrap();
+        assert_eq!(manifest["files"][0], "logs/console.log");
     }
 
     #[test]

@@ -13,7 +13,7 @@ use runner::connection::link::Link;
 use runner::credentials::redact::files;
 use secret::Secret;
 use serde_json::json;
-use wire::logs::LogEntry;
+use wire::logs::{LogEntry, Search};
 use wire::query::{self, Output, Query, Versions};
 use wire::{ClusterState, FactQuery, Facts, Note};
 
@@ -39,7 +39,7 @@ const COMMANDS: [(&str, &str); 7] = [
 ];
 
 pub(super) struct Inspection {
-    facts: Facts,
+    pub facts: Facts,
     /// The contents of the files from which the host's daemons read their secrets.
     pub secret_files: Vec<Secret>,
     /// How many copies of private sources are missing from `secret_files`, wholly or in part.
@@ -196,7 +196,10 @@ async fn read_logs<'a>(link: &'a Link, sources: &'a [LogSource], window: Window)
     for (index, (source, units)) in host_sources.iter().enumerate() {
         let bytes = remaining / (host_sources.len() - index);
         let mut tail = match &disconnect_error {
-            None => tail::read(link, units.iter().cloned().collect(), Window { bytes, ..window }).await,
+            // Never a search: it would match secrets before they are redacted, and so reveal them.
+            None => {
+                tail::read(link, units.iter().cloned().collect(), Window { bytes, ..window }, Search::default()).await
+            }
             Some(_) => Tail { error: disconnect_error.clone(), ..Tail::default() },
         };
         let surplus = excess_entry_count(&tail.entries, bytes);

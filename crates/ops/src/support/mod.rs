@@ -11,11 +11,13 @@ mod secrets;
 
 use std::path::PathBuf;
 
+use runner::observe::facts::now_ms;
 use serde::Serialize;
 use wire::Note;
 
 use self::archive::Archive;
 pub use self::archive::{Manifest, Omission};
+pub(crate) use self::secrets::cluster_file_redactor;
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
 use crate::failure::Failure;
@@ -26,6 +28,7 @@ use crate::settings::QUICK_LIMITS;
 use crate::status::PROBE_TIMEOUT;
 use crate::{config, history, logs};
 
+pub const DEFAULT_LINES: usize = 20_000;
 /// The limit for the logs of all hosts together, before compression.
 const LOG_BYTES: usize = 128 << 20;
 const HISTORY_EVENTS: usize = 10_000;
@@ -62,13 +65,41 @@ pub async fn create(
     options: &BundleOptions,
     describe: &(dyn Fn(&Note) -> String + Sync),
 ) -> Result<Bundle, Failure> {
-    logs::check_limits(Some(options.since_ms), options.until_ms, Some(options.lines))?;
-    let now_ms = runner::observe::facts::now_ms();
-    let stamp = backup::format_time(now_ms / 1000).replace(['-', ':'], "").replace(' ', "T");
+    let (name, path) = names(file, options);
+    archive::check_destination(&path)?;
+    let (manifest, bytes) = collect(session, file, name, options, describe).await?.write(&path)?;
+    Ok(Bundle { path, bytes, manifest })
+}
+
+/// Like [`create`], but returns the archive instead of writing it.
+pub(crate) async fn create_in_memory(
+    session: &Session,
+    file: &ClusterFile,
+    options: &BundleOptions,
+    describe: &(dyn Fn(&Note) -> String + Sync),
+) -> Result<(Bundle, Vec<u8>), Failure> {
+    let (name, path) = names(file, options);
+    let (manifest, archive) = collect(session, file, name, options, describe).await?.into_bytes()?;
+    Ok((Bundle { path, bytes: archive.len() as u64, manifest }, archive))
+}
+
+/// The name of the archive's directory, and the path of its file.
+fn names(file: &ClusterFile, options: &BundleOptions) -> (String, PathBuf) {
+    let stamp = backup::format_time(now_ms() / 1000).replace(['-', ':'], "").replace(' ', "T");
     let name = format!("quorate-support-{}-{stamp}Z", file.cluster.name);
     let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
-    archive::check_destination(&path)?;
+    (name, path)
+}
 
+async fn collect<'a>(
+    session: &Session,
+    file: &ClusterFile,
+    name: String,
+    options: &BundleOptions,
+    describe: &'a (dyn Fn(&Note) -> String + Sync),
+) -> Result<Archive<'a>, Failure> {
+    logs::check_limits(Some(options.since_ms), options.until_ms, Some(options.lines))?;
+    let now_ms = now_ms();
     let (applied, mut fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let cluster = &applied.cluster;
     session.report(Level::Progress, Note::new("support-collecting").with("hosts", fleet.links.len()));
@@ -116,8 +147,7 @@ pub async fn create(
     };
     hosts::add_logs(&mut archive, cluster, &fleet, &inspections, !states.is_empty(), window).await;
     session.check_cancelled()?;
-    let (manifest, bytes) = archive.write(&path)?;
-    Ok(Bundle { path, bytes, manifest })
+    Ok(archive)
 }
 
 /// The time of the last `secret rotate` among these events since `since_ms`. Even a failed one may have replaced a

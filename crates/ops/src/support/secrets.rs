@@ -1,8 +1,8 @@
 //! Gathers the values that must not appear in a support bundle.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use model::{Health, HostName, Part, Program, Template};
+use model::{Cluster, Health, HostName, Part, Program, Role, Template};
 use runner::credentials::redact::Collector;
 use secret::Redactor;
 use ssh::{Auth, Sudo};
@@ -37,10 +37,31 @@ pub(super) fn gather(
         }
     }
     let mut collector = Collector::new(redactor, files.map(|file| &file.cluster));
+    collector.own_names = own_names(&files[1].cluster);
+    collector.own_names.extend(inspections.values().flatten().flat_map(|it| it.facts.owned.iter().cloned()));
     revisions.iter().for_each(|text| collect_from_cluster_file(&mut collector, text));
     let on_hosts = inspections.values().flatten().flat_map(|inspection| &inspection.secret_files);
     on_hosts.for_each(|content| collector.add_file(content.expose()));
     collector.redactor
+}
+
+/// Redacts the secrets that these cluster files contain.
+pub(crate) fn cluster_file_redactor(texts: &[&str]) -> Redactor {
+    let clusters: Vec<_> = texts.iter().filter_map(|text| model::parse(text).ok()).collect();
+    let mut collector = Collector::new(Redactor::default(), &clusters);
+    collector.own_names = clusters.iter().flat_map(own_names).collect();
+    texts.iter().for_each(|text| collect_from_cluster_file(&mut collector, text));
+    collector.redactor
+}
+
+/// The names of components, capabilities, roles, states and units, and Quorate's main paths.
+fn own_names(cluster: &Cluster) -> BTreeSet<String> {
+    let ids = components::all().iter().map(|component| component.id());
+    let capabilities = components::capabilities(cluster).into_iter().map(|(capability, _)| capability.id());
+    let others = ["healthy", "degraded", "primary", wire::PROGRAM, wire::STATE_DIR];
+    let fixed = ids.chain(capabilities).chain(Role::ALL.map(Role::as_str)).chain(others).map(str::to_owned);
+    let sources = components::logs::sources(cluster).into_iter();
+    fixed.chain(sources.flat_map(|source| source.units.into_values().flatten().chain([source.name]))).collect()
 }
 
 fn collect_from_cluster_file(collector: &mut Collector, text: &str) {
@@ -115,6 +136,17 @@ mod tests {
         assert!(document.contains("WEB_TOKEN") && document.contains("PLAIN"), "{document}");
         assert_eq!(document.matches("planted").count(), 1, "only the command is left to the redactor: {document}");
         assert!(!document.contains("4711") && !document.contains("p3"), "{document}");
+    }
+
+    #[test]
+    fn own_names_and_paths_are_redacted_only_under_a_sensitive_name() {
+        let file =
+            "licence = planted5\n            MODE = console\n            DIR = /var/lib\n            UNIT = keepalived
+            LEVEL = healthy\n            password = galera";
+        let text = model::preset(model::Preset::ThreeNode).to_owned() + &SERVICES.replace("licence = planted5", file);
+        let own = "hosts/node1/logs/console.log /var/lib/quorate keepalived.service healthy";
+        let redacted = cluster_file_redactor(&[&text]).redact(&format!("{own} galera planted5"));
+        assert_eq!(redacted.replace(secret::REDACTED, "#"), format!("{own} # #"));
     }
 
     #[test]

@@ -7,8 +7,8 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::connection::call;
-use wire::AGENT_PORT;
 use wire::backup::BackupRequest;
+use wire::{AGENT_PORT, Note};
 
 use crate::backup::{self, BackupClient, Listing};
 use crate::cluster_file::ClusterFile;
@@ -16,6 +16,7 @@ use crate::failure::Failure;
 use crate::history::{Filter, Report, Timeline};
 use crate::logs::{self, LogFilter, Logs};
 use crate::session::Session;
+use crate::support::{self, Bundle, BundleOptions};
 
 const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -24,7 +25,7 @@ const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
 pub struct Hosts {
     pub(super) session: Session,
     pub(super) applied: ClusterFile,
-    pub(super) fleet: Fleet,
+    pub(crate) fleet: Fleet,
 }
 
 impl Hosts {
@@ -50,6 +51,15 @@ impl Hosts {
         logs::check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
         let units = logs::select_units(&self.applied, filter)?;
         logs::read_units(&self.fleet, &units, filter).await
+    }
+
+    /// A support bundle and its archive. It opens connections of its own, so that it delays no other read.
+    pub async fn support_bundle(
+        &self,
+        options: &BundleOptions,
+        describe: &(dyn Fn(&Note) -> String + Sync),
+    ) -> Result<(Bundle, Vec<u8>), Failure> {
+        support::create_in_memory(&self.session, &self.applied, options, describe).await
     }
 
     /// Every kind of backup that the cluster is configured to take.

@@ -31,6 +31,10 @@ const HARMLESS_VALUES: [&str; 6] = ["yes", "no", "true", "false", "null", "none"
 /// anchor's name.
 const SECRET_PREFIXES: [&str; 6] =
     ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-", "unknown anchor "];
+/// What follows the password in a DSN of Go's MySQL driver.
+const DSN_NETWORKS: [&str; 4] = ["@tcp(", "@tcp4(", "@tcp6(", "@unix("];
+/// The names of programs that take a password as `-pPASSWORD` begin with one of these.
+const DATABASE_CLIENTS: [&str; 3] = ["mysql", "mariadb", "mariabackup"];
 /// The line count of the largest RSA keys, with room for interleaved log lines.
 const MAX_KEY_LINES: usize = 400;
 
@@ -49,6 +53,9 @@ pub fn is_sensitive_name(name: &str) -> bool {
 pub(super) fn find(line: &str) -> Vec<Range<usize>> {
     let mut found = assignments(line);
     found.extend(line.match_indices("://").filter_map(|(at, _)| userinfo(line, at + 3)));
+    let networks = DSN_NETWORKS.iter().flat_map(|network| line.match_indices(network));
+    found.extend(networks.filter_map(|(at, _)| dsn_password(line, at)));
+    found.extend(client_passwords(line));
     let lower = line.to_ascii_lowercase();
     for prefix in SECRET_PREFIXES {
         let starts = lower.match_indices(prefix).map(|(at, _)| at + prefix.len());
@@ -145,6 +152,33 @@ fn userinfo(line: &str, start: usize) -> Option<Range<usize>> {
     let has_port = password.split_once('/').is_some_and(|(port, _)| port.parse::<u16>().is_ok());
     let end = start + credentials.len();
     (!user.contains('/') && !has_port && !host.starts_with("sha256:")).then(|| end - password.len()..end)
+}
+
+/// The password in `user:password@tcp(host)/schema`, which ends at `end`.
+fn dsn_password(line: &str, end: usize) -> Option<Range<usize>> {
+    let word = line[..end].rsplit(char::is_whitespace).next()?;
+    // A quote usually begins the DSN, but may also be a part of the password.
+    [word.rsplit(['"', '\'']).next()?, word].into_iter().find_map(|dsn| {
+        let follows_user = |at: &usize| dsn[..*at].ends_with(is_name_char) && !dsn[*at..].starts_with("://");
+        let colon = dsn.match_indices(':').map(|(at, _)| at).find(follows_user)?;
+        Some(end - dsn.len() + colon + 1..end)
+    })
+}
+
+/// The passwords in `mysql -pPASSWORD` and `["mysql", "-pPASSWORD"]`. Other programs use `-p` for harmless values.
+fn client_passwords(line: &str) -> Vec<Range<usize>> {
+    let is_client = |word: &str| {
+        DATABASE_CLIENTS.iter().any(|name| word.starts_with(name))
+            && !word.contains('.')
+            && !["mysqld", "mariadbd"].contains(&word)
+    };
+    let follows_client = |at: usize| line[..at].split(|c| !is_name_char(c)).any(is_client);
+    let password = |at: usize| match line[..at].chars().next_back()? {
+        quote @ ('"' | '\'') => Some(range_until(line, at + 2, |c| c == quote)),
+        ' ' | '\t' => Some(value_range(line, at + 2, char::is_whitespace)),
+        _ => None,
+    };
+    line.match_indices("-p").filter_map(|(at, _)| password(at).filter(|_| follows_client(at))).collect()
 }
 
 /// Finds private keys in consecutive lines, each of which may have a log prefix.

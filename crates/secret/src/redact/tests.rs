@@ -81,6 +81,12 @@ fn patterns_redact_secrets_without_known_values() {
             ("GET /send?key=a1&to=b HTTP/1.1", "GET /send?key=#&to=b HTTP/1.1"),
             ("mysql://root:a@b/c@db:3306/x", "mysql://root:#@db:3306/x"),
             ("https://ghp1@example.com/", "https://#@example.com/"),
+            ("open root:a@b:/c@tcp(db:3306)/x failed", "open root:#@tcp(db:3306)/x failed"),
+            (r#"{"at":"1:2","dsn":"root:a1@unix(/s)/x"}"#, r##"{"at":"1:2","dsn":"root:#@unix(/s)/x"}"##),
+            ("DSN=root:a'b@tcp(db)/x", "DSN=root:#@tcp(db)/x"),
+            ("+ /usr/bin/mysql -uroot -pa1 -P3306 shop", "+ /usr/bin/mysql -uroot -p# -P3306 shop"),
+            ("mariadb-dump -p'a b' shop", "mariadb-dump -p'#' shop"),
+            (r#"["mysqladmin", "-pa b", "ping"]"#, r##"["mysqladmin", "-p#", "ping"]"##),
             ("CREATE USER a IDENTIFIED BY 'b c';", "CREATE USER a IDENTIFIED BY '#';"),
             ("got eyJhbGci.eyJzdWIi.c2ln.", "got #"),
             ("密码：a1 好", "密码：# 好"),
@@ -96,6 +102,8 @@ fn ordinary_log_lines_are_kept() {
         "password_file=/etc/a passed=3 author: li host::token::renew",
         "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
         "主库 password",
+        "12:00 root@tcp(db:3306)/x mysql -p shop --port=1 read-pool",
+        "mariadb.service[7]: mariadbd ran cp -pr a b",
     ] {
         assert_eq!(Redactor::default().redact(line), line);
     }

@@ -15,11 +15,15 @@ const MIN_KEY_LENGTH: usize = 12;
 pub struct Collector {
     pub redactor: Redactor,
     public_names: BTreeSet<String>,
+    /// Quorate's own names and paths, if they appear in the text to redact. A value that is a part of one, such as
+    /// `console` or `/var/lib`, is redacted only under a sensitive name: replacing it there would reveal it anyway.
+    pub own_names: BTreeSet<String>,
 }
 
 impl Collector {
     pub fn new<'c>(redactor: Redactor, clusters: impl IntoIterator<Item = &'c Cluster>) -> Self {
-        Self { redactor, public_names: clusters.into_iter().flat_map(public_names).collect() }
+        let public_names = clusters.into_iter().flat_map(public_names).collect();
+        Self { redactor, public_names, own_names: BTreeSet::new() }
     }
 
     /// Also adds the forms in which hosts quote the value: tabs become spaces, and a [`LINE_SEPARATOR`] splits it.
@@ -43,8 +47,8 @@ impl Collector {
     /// was added.
     fn add_plain_value(&mut self, value: &str) -> bool {
         let value = value.trim();
-        let should_add =
-            value.len() >= MIN_PLAIN_LENGTH && !self.public_names.contains(value) && !value.ends_with("://");
+        let is_public = || self.public_names.contains(value) || self.own_names.iter().any(|it| it.contains(value));
+        let should_add = value.len() >= MIN_PLAIN_LENGTH && !value.ends_with("://") && !is_public();
         if should_add {
             self.add_secret(value);
         }
