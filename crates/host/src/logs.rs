@@ -2,6 +2,7 @@
 //!
 //! The limit and the time range are applied here. `journalctl` combines `--lines`, `--since` and cursors differently in
 //! each version, and before version 255 `--after-cursor` skips an entry if the one at the cursor has been deleted.
+//! The text is also searched here: `--grep` needs PCRE, reports no progress, and would put the text in a command line.
 
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
@@ -33,7 +34,9 @@ pub fn read(request: &LogRequest) -> Result<LogPage, Error> {
     let deadline = Instant::now() + Duration::from_secs(PAGE_SECONDS);
     let mut builder = PageBuilder::new(request);
     loop {
-        match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
+        // `recv_timeout` never times out while lines are queued, and a search may reject all of them.
+        let remaining = deadline.checked_duration_since(Instant::now()).ok_or(RecvTimeoutError::Timeout);
+        match remaining.and_then(|remaining| lines.recv_timeout(remaining)) {
             Ok(line) => {
                 if parse(&line, &request.units).is_some_and(|(cursor, entry)| !builder.push(cursor, entry)) {
                     return Ok(builder.page);
@@ -58,6 +61,7 @@ fn arguments(request: &LogRequest) -> Vec<String> {
     let mut arguments = ["--quiet", "--no-pager", "--all", "--output=json"].map(str::to_owned).to_vec();
     arguments.push(format!("--output-fields=MESSAGE,PRIORITY,_PID,{}", UNIT_FIELDS.join(",")));
     arguments.extend(request.units.iter().map(|unit| format!("--unit={unit}")));
+    arguments.extend(request.search.priority.map(|level| format!("--priority={level}")));
     let start = match request.direction {
         Direction::OldestFirst => request.since_ms.map(|ms| format!("--since=@{}", (ms / 1000).max(1))),
         Direction::NewestFirst => {
@@ -108,15 +112,26 @@ fn is_same_entry(one: &str, other: &str) -> bool {
     one.split_once(";b=").map_or(one, |(_, rest)| rest) == other.split_once(";b=").map_or(other, |(_, rest)| rest)
 }
 
+/// Unlike in `str::to_lowercase`, a letter's form does not depend on its position in a word.
+fn lowercase(text: &str) -> String {
+    text.chars().flat_map(char::to_lowercase).collect()
+}
+
 struct PageBuilder<'r> {
     request: &'r LogRequest,
+    lowercase_text: Option<String>,
     page: LogPage,
     bytes: usize,
 }
 
 impl<'r> PageBuilder<'r> {
     fn new(request: &'r LogRequest) -> Self {
-        Self { request, page: LogPage::default(), bytes: 0 }
+        Self {
+            request,
+            lowercase_text: request.search.text.as_deref().map(lowercase),
+            page: LogPage::default(),
+            bytes: 0,
+        }
     }
 
     /// Returns whether the page can accept more entries.
@@ -133,15 +148,18 @@ impl<'r> PageBuilder<'r> {
         if if request.direction == Direction::NewestFirst { too_old } else { too_new } {
             return false;
         }
+        let at_ms = entry.at_ms;
         if !too_old && !too_new {
             page.more = page.entries.len() >= request.limit.min(PAGE_ENTRIES) || self.bytes >= PAGE_BYTES;
             if page.more {
                 return false;
             }
-            self.bytes += entry.size();
-            page.entries.push(entry);
+            if self.lowercase_text.as_ref().is_none_or(|text| lowercase(&entry.message).contains(text)) {
+                self.bytes += entry.size();
+                page.entries.push(entry);
+            }
         }
-        page.next = Some(cursor);
+        (page.next, page.reached_ms) = (Some(cursor), Some(at_ms));
         true
     }
 
@@ -154,12 +172,14 @@ impl<'r> PageBuilder<'r> {
 #[cfg(test)]
 mod tests {
     use Direction::{NewestFirst, OldestFirst};
+    use wire::logs::Search;
 
     use super::*;
 
     fn request(direction: Direction, cursor: Option<i64>, limit: usize) -> LogRequest {
         let cursor = cursor.map(|at| format!("s=memory;i=9;b={at}"));
-        LogRequest { units: vec!["a.service".into()], since_ms: Some(2), until_ms: Some(5), direction, cursor, limit }
+        let (units, search) = (vec!["a.service".into()], Search::default());
+        LogRequest { units, since_ms: Some(2), until_ms: Some(5), search, direction, cursor, limit }
     }
 
     fn page(request: &LogRequest, times: &[i64], message: &str) -> LogPage {
@@ -196,6 +216,21 @@ mod tests {
         assert_eq!((empty.entries.len(), empty.first.as_deref()), (0, Some("s=disk;i=1;b=4")));
         let large = page(&request(NewestFirst, None, usize::MAX), &[3; 100], &"x".repeat(MESSAGE_BYTES));
         assert_eq!((large.entries.len(), large.more), (PAGE_BYTES / MESSAGE_BYTES, true));
+    }
+
+    #[test]
+    fn a_search_is_literal_ignores_case_and_advances_past_other_entries() {
+        for (text, message, count) in
+            [("NOT f", "git not Found", 2), ("ÉCHEC 库", "un échec 库", 2), ("a.*[", "a.*[", 2), ("a.c", "abc", 0)]
+        {
+            let search = Search { text: Some(text.into()), priority: Some(3) };
+            let request = LogRequest { search, ..request(NewestFirst, None, 9) };
+            let page = page(&request, &[4, 3], message);
+            assert_eq!((page.entries.len(), page.reached_ms), (count, Some(3)), "{text}");
+            assert_eq!(page.next.as_deref(), Some("s=disk;i=1;b=3"));
+            let arguments = arguments(&request).join(" ");
+            assert!(arguments.contains("--priority=3") && !arguments.contains(text), "{arguments}");
+        }
     }
 
     #[test]

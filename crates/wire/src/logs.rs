@@ -19,10 +19,21 @@ pub struct LogRequest {
     /// Inclusive bounds in Unix milliseconds, by the host's clock.
     pub since_ms: Option<i64>,
     pub until_ms: Option<i64>,
+    pub search: Search,
     pub direction: Direction,
     /// Continue after this entry, in that direction.
     pub cursor: Option<String>,
     pub limit: usize,
+}
+
+/// Selects entries on the host, before any limit applies. The default selects all.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Search {
+    /// The message contains this text, ignoring case.
+    pub text: Option<String>,
+    /// The syslog level is this one or a more severe one.
+    pub priority: Option<u8>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +52,9 @@ pub struct LogPage {
     pub first: Option<String>,
     /// The cursor for the next page. `None` if the position has not changed.
     pub next: Option<String>,
-    /// Whether a limit ended the page before the last selected entry.
+    /// The time of the entry at `next`.
+    pub reached_ms: Option<i64>,
+    /// Whether a limit ended the page before the end of the period.
     pub more: bool,
 }
 

@@ -12,6 +12,8 @@ note-logs-not-on-hosts = the selected units run only on { $hosts }. Change or om
 note-logs-empty-range = --since is later than --until. Give an earlier --since; a duration such as 1h means that long ago
 note-logs-too-many-lines = --lines must be at most { $limit }. To read more, divide the period with --since and --until
 note-logs-truncated = older entries were omitted because the output reached its limit. Select a component, a host or a shorter period
+note-logs-search-incomplete = the search reached its time limit, and covers only the entries after { $at }. To search earlier entries, add --until @{ $second }, or select a component
+note-logs-bad-priority = unknown priority. Use a number from 0 to 7, or one of: { $names }
 note-logs-no-host = cannot read the logs of any selected host. Restore SSH access, then retry
 note-logs-timeout = journalctl returned no entry within { $seconds } s. Check the host's load and disk
 

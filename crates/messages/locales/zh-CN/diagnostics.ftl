@@ -12,6 +12,8 @@ note-logs-not-on-hosts = 所选单元只在 { $hosts } 上运行。请修改或�
 note-logs-empty-range = --since 晚于 --until。请指定更早的 --since；1h 这样的时长表示多久以前
 note-logs-too-many-lines = --lines 最大为 { $limit }。如需更多，请用 --since 和 --until 分段读取
 note-logs-truncated = 输出已达上限，较早的日志被省略。请指定组件、主机或更短的时间范围
+note-logs-search-incomplete = 搜索已达时间上限，只覆盖了 { $at } 之后的日志。如需搜索更早的日志，请加上 --until @{ $second }，或指定组件
+note-logs-bad-priority = 未知的级别。请使用 0 到 7 的数字，或以下之一：{ $names }
 note-logs-no-host = 无法读取任何所选主机的日志。请恢复 SSH 访问后重试
 note-logs-timeout = journalctl 在 { $seconds } 秒内没有返回日志。请检查主机的负载和磁盘
 
@@ -71,12 +73,16 @@ help-logs-after =
     示例：
       # 查看所有单元最近十分钟的日志
       quorate logs --since 10m
+      # 在所有主机上搜索最近一天的日志
+      quorate logs --since 1d --grep 'connection refused'
       # 持续查看某个服务在两台主机上的日志
       quorate logs service/shop --follow --host node1,node2
 help-logs--component = 组件（例如 etcd）、服务或单元；默认为集群的所有单元
 help-logs--since = 起始时间，例如 1h、'2 hours ago'、yesterday 或 '2026-11-20 14:05'（UTC）
 help-logs--until = 结束时间
 help-logs--host = 只读取这些主机，例如 node1,node2；可多次使用
+help-logs--grep = 只显示包含此文本的消息，不区分大小写；不是正则表达式
+help-logs--priority = 只显示此 syslog 级别及更严重的级别，例如 err、warning 或 0 到 7 的数字
 help-logs--follow = 持续输出新日志，直到被中断
 help-logs--lines = 显示最新的 N 条；默认 100 条，指定 --since 时默认为上限 100000 条
 help-logs--json = 输出 JSON；与 --follow 合用时每行一个对象

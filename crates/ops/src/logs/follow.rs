@@ -58,6 +58,7 @@ pub async fn follow(
     if logs.truncated {
         session.report(Level::Notice, Note::new("logs-truncated"));
     }
+    logs.incomplete_search().into_iter().for_each(|note| session.report(Level::Notice, note));
     // A host that responds later starts at the same point in time as the others.
     let complete_since_ms = filter.since_ms.filter(|_| filter.lines.is_none() && !logs.truncated);
     let oldest_ms = complete_since_ms.or(logs.entries.first().map(|line| line.entry.at_ms.min(started_ms)));
@@ -72,6 +73,7 @@ pub async fn follow(
             units: units.into_iter().collect(),
             since_ms: if cursor.is_some() { filter.since_ms } else { late_since_ms },
             until_ms: None,
+            search: filter.search.clone(),
             direction: Direction::OldestFirst,
             cursor: cursor.flatten(),
             limit: PAGE_ENTRIES,

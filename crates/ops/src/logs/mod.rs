@@ -12,7 +12,7 @@ use model::HostName;
 use runner::Fleet;
 use serde::Serialize;
 use wire::Note;
-use wire::logs::LogEntry;
+use wire::logs::{LogEntry, Search};
 
 pub use self::follow::{Update, follow};
 use self::tail::Window;
@@ -28,6 +28,19 @@ pub const MAX_LINES: usize = 100_000;
 const DEFAULT_LINES: usize = 100;
 /// The memory limit for the entries of all hosts.
 const MAX_BYTES: usize = 256 << 20;
+/// The names of the syslog levels, by number.
+pub const PRIORITIES: [&str; 8] = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"];
+
+/// Parses a syslog level's name or number.
+pub fn parse_priority(text: &str) -> Result<u8, Note> {
+    let name = match text.to_ascii_lowercase().as_str() {
+        "error" => "err".to_owned(),
+        "warn" => "warning".to_owned(),
+        other => other.to_owned(),
+    };
+    let found = (0u8..).zip(PRIORITIES).find(|(level, known)| name == *known || name == level.to_string());
+    found.map(|(level, _)| level).ok_or_else(|| Note::new("logs-bad-priority").with("names", PRIORITIES.join(", ")))
+}
 
 #[derive(Clone, Debug, Default)]
 pub struct LogFilter {
@@ -37,6 +50,7 @@ pub struct LogFilter {
     pub hosts: Vec<HostName>,
     pub since_ms: Option<i64>,
     pub until_ms: Option<i64>,
+    pub search: Search,
     /// How many of the newest entries to return, for all hosts together.
     pub lines: Option<usize>,
 }
@@ -56,6 +70,17 @@ pub struct Logs {
     pub unreachable: BTreeMap<HostName, Note>,
     /// Whether older entries were omitted because of a built-in limit rather than the filter.
     pub truncated: bool,
+    /// Set if the search ran out of time: matches up to this time may be missing.
+    pub searched_since_ms: Option<i64>,
+}
+
+impl Logs {
+    /// The warning that the search did not cover the whole period.
+    pub fn incomplete_search(&self) -> Option<Note> {
+        // Round up, so that a search that ends at this second leaves no gap.
+        let second = self.searched_since_ms? / 1000 + 1;
+        Some(Note::new("logs-search-incomplete").with("at_ms", second * 1000).with("second", second))
+    }
 }
 
 /// Returns the newest entries that match. Fails if no selected host could be read.
@@ -121,12 +146,14 @@ async fn read_newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs,
     };
     let reads = units.iter().filter_map(|(host, units)| {
         let link = fleet.links.get(host)?;
-        Some(async move { (host.clone(), tail::read(link, units.iter().cloned().collect(), window).await) })
+        let read = tail::read(link, units.iter().cloned().collect(), window, filter.search.clone());
+        Some(async move { (host.clone(), read.await) })
     });
     let (mut logs, mut cursors, mut entries) = (Logs::default(), Cursors::new(), BTreeMap::new());
     logs.unreachable.extend(units.keys().filter_map(|host| Some((host.clone(), fleet.absent.get(host)?.clone()))));
     for (host, tail) in join_all(reads).await {
         logs.truncated |= tail.has_older && (has_implicit_limit || tail.entries.len() < window.lines);
+        logs.searched_since_ms = logs.searched_since_ms.max(tail.searched_since_ms);
         if tail.error.is_none() || tail.newest_cursor.is_some() {
             cursors.insert(host.clone(), tail.newest_cursor);
         }
@@ -137,5 +164,19 @@ async fn read_newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs,
     let surplus = logs.entries.len().saturating_sub(window.lines);
     logs.entries.drain(..surplus);
     logs.truncated |= has_implicit_limit && surplus > 0;
+    // Older matches do not matter if newer ones have filled the result.
+    let oldest_ms = logs.entries.first().filter(|_| logs.entries.len() == window.lines).map(|line| line.entry.at_ms);
+    logs.searched_since_ms = logs.searched_since_ms.filter(|since| oldest_ms.is_none_or(|oldest| oldest <= *since));
     (logs, cursors)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn priorities_are_parsed_by_name_or_number() {
+        let parsed = ["emerg", "err", "ERROR", "warn", "7", "8", "", "3..4"].map(|text| parse_priority(text).ok());
+        assert_eq!(parsed, [Some(0), Some(3), Some(3), Some(4), Some(7), None, None, None]);
+    }
 }

@@ -13,6 +13,8 @@ use super::{CommaList, FileArgs};
 pub const LOGS_EXAMPLES: &str = "Examples:
   # Show what all units logged in the last ten minutes
   quorate logs --since 10m
+  # Search the last day on all hosts
+  quorate logs --since 1d --grep 'connection refused'
   # Follow a service on two hosts
   quorate logs service/shop --follow --host node1,node2";
 
@@ -38,6 +40,12 @@ pub struct LogsArgs {
     /// Read only these hosts, such as node1,node2; may be repeated
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub host: Vec<CommaList>,
+    /// Show only messages that contain this text, ignoring case; not a regular expression
+    #[arg(long, short, value_name = "TEXT", allow_hyphen_values = true)]
+    pub grep: Option<String>,
+    /// Show only this syslog level and more severe ones, such as err, warning or a number from 0 to 7
+    #[arg(long, short, value_name = "LEVEL", add = ArgValueCandidates::new(priorities))]
+    pub priority: Option<String>,
     /// Print new entries until interrupted
     #[arg(long, short, conflicts_with = "until")]
     pub follow: bool,
@@ -47,6 +55,10 @@ pub struct LogsArgs {
     /// Print JSON; with --follow, one object per line
     #[arg(long)]
     pub json: bool,
+}
+
+fn priorities() -> Vec<CompletionCandidate> {
+    ops::logs::PRIORITIES.map(CompletionCandidate::new).into()
 }
 
 fn log_sources() -> Vec<CompletionCandidate> {
@@ -134,7 +146,7 @@ pub struct SupportBundleArgs {
     #[arg(long, value_name = "TIME", value_parser = parse_time, allow_hyphen_values = true)]
     pub until: Option<i64>,
     /// The most log entries for each component on each host
-    #[arg(long, short = 'n', value_name = "N", default_value_t = 20_000)]
+    #[arg(long, short = 'n', value_name = "N", default_value_t = ops::support::DEFAULT_LINES)]
     pub lines: usize,
     /// Print JSON
     #[arg(long)]

@@ -13,17 +13,21 @@ use wire::Note;
 use wire::text::printable;
 
 use super::time::format_time;
-use super::{BAD, BOLD, DIM, GOOD, WARN};
+use super::{BAD, BOLD, DIM, GOOD, WARN, note_json};
 
 pub fn logs(logs: &Logs, json: bool, texts: &Texts) {
     if json {
         let entries: Vec<_> = logs.entries.iter().map(entry_json).collect();
         let unreachable = unreachable_json(&logs.unreachable, texts);
-        return print_json(&json!({ "entries": entries, "unreachable": unreachable, "truncated": logs.truncated }));
+        let mut document = json!({ "entries": entries, "unreachable": unreachable, "truncated": logs.truncated });
+        if let Some(since_ms) = logs.searched_since_ms {
+            document["searchedSinceMs"] = since_ms.into();
+        }
+        return print_json(&document);
     }
     logs.entries.iter().for_each(|line| print!("{}", entry_text(line)));
-    if logs.truncated {
-        super::warning(&Note::new("logs-truncated"), texts);
+    if let Some(note) = logs.incomplete_search().or_else(|| logs.truncated.then(|| Note::new("logs-truncated"))) {
+        super::warning(&note, texts);
     } else if logs.entries.is_empty() {
         eprintln!("{}", texts.plain("logs-empty"));
     }
@@ -31,7 +35,7 @@ pub fn logs(logs: &Logs, json: bool, texts: &Texts) {
 }
 
 pub fn update(update: &Update, json: bool, texts: &Texts) {
-    let print_line = |value: Value| println!("{}", escape_json(&value.to_string()));
+    let print_line = |value: Value| crate::output::document(escape_json(&value.to_string()));
     match (update, json) {
         (Update::Entries(lines), true) => lines.iter().map(entry_json).for_each(print_line),
         (Update::Entries(lines), false) => lines.iter().for_each(|line| print!("{}", entry_text(line))),
@@ -85,9 +89,7 @@ pub fn bundle(bundle: &Bundle, json: bool, texts: &Texts) {
     for omission in &manifest.missing {
         warn(&omission.item, &Note::new("support-missing").with_note("error", &omission.reason), texts);
     }
-    if !manifest.truncated.is_empty() {
-        super::warning(&Note::new("support-truncated").with("files", manifest.truncated.len()), texts);
-    }
+    manifest.truncation_warning().iter().for_each(|warning| super::warning(warning, texts));
     let arguments = [("path", bundle.path.display().to_string()), ("kib", bundle.bytes.div_ceil(1024).to_string())];
     println!("{GOOD}✔{GOOD:#} {}", texts.get("support-written", &arguments));
     println!("{}", texts.plain("support-review"));
@@ -106,12 +108,8 @@ fn warn(subject: &str, note: &Note, texts: &Texts) {
     eprintln!("{WARN}{}{WARN:#} {subject}: {}", texts.plain("label-warning"), printable(&text));
 }
 
-fn note_json(note: &Note, texts: &Texts) -> Value {
-    json!({ "code": note.code, "args": note.args, "message": texts.note(note) })
-}
-
 pub fn print_json(value: &Value) {
-    println!("{}", escape_json(&format!("{value:#}")));
+    crate::output::document(escape_json(&format!("{value:#}")));
 }
 
 /// Also escapes the control characters that JSON permits but terminals interpret, such as C1 and bidi controls.

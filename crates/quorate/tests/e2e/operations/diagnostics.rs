@@ -28,6 +28,7 @@ const TICKER: &str = r#"  services:
         files:
           /opt/ticker.sh: |
             printf 'hostile \033]0;title\007\n'
+            echo '<3>Disk [a.*] failed'; echo '<4>disk is slow'
             run=$(date +%s%N); n=0
             while :; do
               n=$((n + 1)); echo "tick $run $n"
@@ -39,8 +40,9 @@ const TICKER: &str = r#"  services:
 struct Follower(Child, Arc<Mutex<Vec<Value>>>);
 
 impl Follower {
-    fn start(demo: &Demo) -> Self {
-        let mut child = demo.spawn(&["logs", "service/ticker", "--follow", "--json", "--since", "1h"]);
+    fn start(demo: &Demo, options: &[&str]) -> Self {
+        let args = [&["logs", "service/ticker", "--follow", "--json", "--since", "1h"], options].concat();
+        let mut child = demo.spawn(&args);
         let (output, lines) = (BufReader::new(child.stdout.take().unwrap()), Arc::<Mutex<Vec<Value>>>::default());
         let received = Arc::clone(&lines);
         std::thread::spawn(move || {
@@ -106,9 +108,32 @@ fn logs_are_merged_and_followed_while_hosts_fail() {
     let unknown = demo.run(&["logs", "tickr"]).expect(2).stderr;
     assert!(unknown.says(msg!("note-logs-unknown-component", names = "*service/ticker*")), "{unknown}");
 
+    // The matches are older than a page of other entries, so the search must precede the limit.
+    let search = |options: &[&str]| {
+        let found = demo.run(&[&["logs", "ticker", "-n", "9", "--json"], options].concat()).expect(0).json();
+        let entries = found["entries"].as_array().unwrap().iter();
+        let mut levels: Vec<_> = entries.map(|entry| entry["priority"].as_u64().unwrap()).collect();
+        levels.sort_unstable();
+        levels
+    };
+    assert_eq!(search(&["--grep", "DISK [A.*]"]), [3; 3]);
+    assert_eq!(search(&["--priority", "warning"]), [3, 3, 3, 4, 4, 4]);
+    assert!(search(&["--priority", "err", "--grep", "slow"]).is_empty());
+    demo.run(&["logs", "--priority", "loud"]).expect(2);
+    let filtered = Follower::start(&demo, &["--grep", "disk", "--priority", "3"]);
+    eventually("the first matches", LIMIT, || filtered.count("node1", None) == 1);
+    for (level, text) in [(4, "disk"), (3, "other"), (3, "last disk")] {
+        let fields =
+            format!("OBJECT_SYSTEMD_UNIT=quorate-service-ticker.service\\nPRIORITY={level}\\nMESSAGE={text}\\n");
+        demo.sh("node1", &format!("printf '{fields}' | logger --journald"));
+    }
+    eventually("the new match", LIMIT, || filtered.1.lock().unwrap().iter().any(|it| it["message"] == "last disk"));
+    assert_eq!(filtered.count("node1", None), 2);
+    drop(filtered);
+
     // node3 hangs from the start, and node2 dies later. etcd and the database have no quorum meanwhile.
     demo.lab.pause("node3").unwrap();
-    let follower = Follower::start(&demo);
+    let follower = Follower::start(&demo, &[]);
     follower.await_event("node3", "unreachable");
     follower.await_entries("node2");
     demo.lab.kill("node2").unwrap();
@@ -200,12 +225,14 @@ const LEAKER: &str = r#"  services:
         env: { A: "{{ secret.given }}", B: "{{ secret.made }}", C: "{{ database.platform.password }}", D: planted-plain }
         files:
           /etc/leaker/licence: planted-file
+          /etc/leaker/mode: "MODE = galera\nDIR = /var/lib"
           /opt/leak.sh: |
             for value in "$A" "$B" "$C" "$D" "$(cat /etc/leaker/licence)"; do
               printf 'leak:%s\n' "$value" "$(printf %s "$value" | base64)"
             done
             python3 -c 'import json, os, urllib.parse as u; a = os.environ["A"]; print(json.dumps(a), u.quote_plus(a))'
             p=planted; echo "token=$p-pattern"; echo "https://u:$p-url@example.com/"
+            echo "root:$p-dsn@tcp(db:3306)/x"; echo "mysql -uroot -p$p-option"
             cat /etc/leaked.key
             exec sleep infinity
 "#;
@@ -256,6 +283,7 @@ fn a_support_bundle_of_a_broken_cluster_has_all_secrets_redacted() {
     assert!(extract("*/hosts/node2/logs/etcd.log").contains("etcd.service["));
     let json = |pattern: &str| serde_json::from_str::<Value>(&extract(pattern)).unwrap();
     assert_eq!(json("*/status.json")["state"], "lost");
+    assert!(extract("*/status.json").contains("\"galera\"") && everything.contains("/var/lib/quorate"));
     assert!(extract("*/history.jsonl").contains("quorate apply"));
     assert_eq!(json("*/config/revision-2.json")["spec"]["services"][0]["run"]["env"]["D"], "[redacted]");
     assert_eq!(json("*/config/revision-1.json")["metadata"]["name"], "demo");
