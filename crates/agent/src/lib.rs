@@ -27,6 +27,7 @@ mod quarantine;
 mod reach;
 pub mod recover;
 pub mod replication;
+mod resources;
 mod routes;
 mod server;
 mod split_brain;

@@ -1,7 +1,7 @@
 //! Renders the cached health check results as Prometheus metrics.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
+use std::fmt::{Display, Write};
 
 use components::Gauge;
 use components::agent_config::Metric;
@@ -89,6 +89,10 @@ pub fn render(board: &Board) -> String {
         let Some(value) = fresh.iter().find_map(|round| round.gauges.get(metric)) else { continue };
         write_header(&mut text, metric, help, kind);
         write_sample(&mut text, metric, &[], *value);
+    }
+    for (metric, help, value) in crate::resources::gauges() {
+        write_header(&mut text, metric, help, "gauge");
+        write_sample(&mut text, metric, &[], value);
     }
     write_warnings_and_singletons(&mut text, &reports);
     write_galera_group(&mut text, &reports);
@@ -197,7 +201,7 @@ fn write_header(text: &mut String, metric: &str, help: &str, kind: &str) {
     let _ = writeln!(text, "# HELP {metric} {help}\n# TYPE {metric} {kind}");
 }
 
-fn write_sample(text: &mut String, metric: &str, labels: &[(&str, &str)], value: u64) {
+fn write_sample(text: &mut String, metric: &str, labels: &[(&str, &str)], value: impl Display) {
     let labels: Vec<_> = labels.iter().map(|(name, value)| format!("{name}=\"{}\"", escape(value))).collect();
     let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
     let _ = writeln!(text, "{metric}{labels} {value}");

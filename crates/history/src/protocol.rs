@@ -60,7 +60,7 @@ pub struct Status {
 }
 
 /// One agent's state, as a console requests it.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Overview {
     /// Cluster time.

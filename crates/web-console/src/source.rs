@@ -10,7 +10,7 @@ use ops::Failure;
 use ops::backup::Listing;
 use ops::history::Report;
 use planner::health::Health;
-use wire::ProbeReport;
+use wire::{Note, ProbeReport};
 
 /// A snapshot of the cluster's state.
 pub struct Observation {
@@ -29,6 +29,18 @@ pub enum ObserveError {
     NotConnected(Failure),
     NotDeployed,
     Failed(Failure),
+}
+
+impl From<ObserveError> for Failure {
+    fn from(why: ObserveError) -> Self {
+        match why {
+            ObserveError::NoFile(None) => Self::failed(Note::new("console-no-file")),
+            ObserveError::NotDeployed => Self::failed(Note::new("not-deployed")),
+            ObserveError::NoFile(Some(failure))
+            | ObserveError::NotConnected(failure)
+            | ObserveError::Failed(failure) => failure,
+        }
+    }
 }
 
 /// Each method returns within a bounded time, whichever hosts are down. They may be called concurrently.

@@ -36,6 +36,9 @@ pub struct Incident {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub planned: bool,
     pub outages: Vec<Outage>,
+    /// The hosts of its entries, including those that a filter or limit omits.
+    #[serde(skip)]
+    pub hosts: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -347,6 +350,7 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
         during: during.cloned(),
         planned: first.in_maintenance && !has_unplanned_failure(&Vec::from_iter(members())),
         outages,
+        hosts: members().filter_map(|entry| entry.host.clone()).collect(),
     })
 }
 

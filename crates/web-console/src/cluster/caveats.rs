@@ -3,7 +3,7 @@
 use history::protocol::hosts_digest;
 use model::{Cluster, HostName, Role};
 use planner::health::{Health, State, probes};
-use report::advice::{ISOLATED_CODE, OUTDATED_CODE};
+use report::diagnosis::{ISOLATED_CODE, OUTDATED_CODE};
 use wire::{Note, Probe, ProbeKind};
 
 use super::agents::PollResults;

@@ -148,8 +148,8 @@ mod tests {
             cluster.hosts.iter().map(|host| (host.name.clone(), healthy_agent(&cluster, host))).collect();
         adjust(&mut contacts);
         let health = observation(Arc::clone(&cluster), &"node1".into(), &contacts).unwrap().health;
-        let advice = report::advice::advice(&cluster, &health, &messages::Texts::choose(Some("en")));
-        let advice = advice.into_iter().map(|it| it.note.code).collect();
+        let diagnosis = report::diagnosis::Diagnosis::new(&cluster, &health, &messages::Texts::choose(Some("en")));
+        let advice = diagnosis.advice().map(|it| it.note.code.clone()).collect();
         (health.state, advice, health.remarks.into_iter().map(|note| note.code).collect())
     }
 
@@ -169,14 +169,14 @@ mod tests {
             revise(contacts, 3);
             contacts.insert("node3".into(), PollResult::Unreachable);
         });
-        assert_eq!(advice[0], report::advice::OUTDATED_CODE);
+        assert_eq!(advice[0], report::diagnosis::OUTDATED_CODE);
         assert!(!advice.contains(&"advice-replace".to_owned()), "{advice:?}");
     }
 
     #[test]
     fn a_console_without_a_majority_reports_its_own_isolation_first() {
         for (dead, first) in
-            [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED_CODE)]
+            [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::diagnosis::ISOLATED_CODE)]
         {
             let cut = |contacts: &mut PollResults| {
                 contacts.extend(dead.iter().map(|host| (HostName::from(*host), PollResult::Unreachable)))

@@ -6,6 +6,7 @@ mod health;
 mod records;
 mod source;
 mod tls;
+mod vip_claims;
 
 pub use agents::{PollResult, PollResults};
 pub use health::observation;

@@ -25,6 +25,7 @@ use super::agents::{Agents, PollResult};
 use super::health;
 use super::records::HistoryCache;
 use super::tls::AgentTlsConnector;
+use super::vip_claims::VipClaims;
 use crate::source::{Observation, ObserveError, Source};
 
 const PARALLEL_REQUESTS: usize = 16;
@@ -38,12 +39,13 @@ pub struct AgentSource {
     agents: Arc<Agents>,
     /// The lock also serializes history queries, which bounds their memory use.
     history: Arc<Mutex<HistoryCache>>,
+    vip_claims: Mutex<VipClaims>,
 }
 
 impl AgentSource {
     pub fn start(cluster: Cluster, host: HostName, connector: AgentTlsConnector) -> Self {
         let agents = Agents::start(&cluster, connector);
-        Self { cluster: Arc::new(cluster), host, agents, history: Arc::default() }
+        Self { cluster: Arc::new(cluster), host, agents, history: Arc::default(), vip_claims: Mutex::default() }
     }
 
     fn no_agent_error(&self) -> Failure {
@@ -116,8 +118,9 @@ impl Source for AgentSource {
 
     fn observe(&self) -> BoxFuture<'_, Result<Observation, ObserveError>> {
         Box::pin(async {
-            let (cluster, host, contacts) =
+            let (cluster, host, mut contacts) =
                 (Arc::clone(&self.cluster), self.host.clone(), self.agents.poll_results().await);
+            self.vip_claims.lock().await.discard_superseded(&mut contacts);
             let observation = spawn_blocking(move || health::observation(cluster, &host, &contacts)).await;
             let observation = observation.map_err(|error| ObserveError::Failed(Failure::failed(error.to_string())))?;
             observation.ok_or_else(|| ObserveError::Failed(self.no_agent_error()))

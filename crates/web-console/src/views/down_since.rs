@@ -120,7 +120,7 @@ impl Tracker {
     /// The remark about the hosts that a network partition has cut off.
     pub fn partition_remark(&self) -> Option<Note> {
         let hosts: Vec<_> = self.partitioned.iter().map(String::as_str).collect();
-        (!hosts.is_empty()).then(|| Note::new(report::advice::PARTITIONED_CODE).with("hosts", hosts.join(", ")))
+        (!hosts.is_empty()).then(|| Note::new(report::diagnosis::PARTITIONED_CODE).with("hosts", hosts.join(", ")))
     }
 
     fn forget_recovered_hosts(&mut self) {

@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Query, State};
+use axum::extract::{Path, Query, State};
 use axum::response::Response;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::Monitor;
-use crate::api::{AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult};
+use crate::api::{
+    AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult, ResourcesView,
+};
 use crate::error::ApiResult;
 use crate::language::Language;
 
@@ -18,6 +20,7 @@ pub fn routes() -> OpenApiRouter<Arc<Monitor>> {
         .routes(routes!(read_status))
         .routes(routes!(follow_status))
         .routes(routes!(list_probes))
+        .routes(routes!(read_resources))
         .routes(routes!(read_history))
         .routes(routes!(list_alerts))
         .routes(routes!(list_backups))
@@ -48,6 +51,21 @@ async fn list_probes(
     Query(query): Query<ProbeQuery>,
 ) -> ApiResult<Vec<ProbeResult>> {
     Ok(Json(monitor.probes(query, &texts).await?))
+}
+
+/// A host's load, memory and disk use, or null if its agent has not reported them recently.
+#[utoipa::path(
+    get,
+    path = "/api/hosts/{host}/resources",
+    params(("host" = String, Path)),
+    responses((status = OK, body = Option<ResourcesView>))
+)]
+async fn read_resources(
+    State(monitor): State<Arc<Monitor>>,
+    Language(texts): Language,
+    Path(host): Path<String>,
+) -> Json<Option<ResourcesView>> {
+    Json(monitor.resources(&model::HostName(host), &texts))
 }
 
 /// The timeline and its incidents, latest first.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::Stream;
 use messages::Texts;
-use model::Cluster;
+use model::{Cluster, HostName};
 use ops::Failure;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -17,7 +17,8 @@ use super::clock::millis;
 use super::observer::{self, Shared, State, TimedObservation};
 use super::{backups, certificates, status, timeline};
 use crate::api::{
-    AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult, Stage,
+    AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult, ResourcesView,
+    Stage,
 };
 use crate::events::HEARTBEAT;
 use crate::source::Source;
@@ -128,6 +129,12 @@ impl Monitor {
 
     pub async fn probes(&self, query: ProbeQuery, texts: &Texts) -> Result<Vec<ProbeResult>, Failure> {
         Ok(status::probes(&self.fresh_observation().await?.observation, query, texts))
+    }
+
+    pub fn resources(&self, host: &HostName, texts: &Texts) -> Option<ResourcesView> {
+        let is_observed = self.state().stage == Stage::Observed;
+        // Metrics are read less often than the status.
+        self.shared.resources.borrow().as_ref().filter(|_| is_observed)?.view(host, 2 * self.stale_after(), texts)
     }
 
     pub async fn certificates(&self, texts: &Texts) -> Result<Vec<CertificateView>, Failure> {

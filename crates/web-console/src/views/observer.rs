@@ -1,11 +1,12 @@
 //! The one observation loop that all clients share.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use history::read::{Filter, Timeline};
 use messages::Texts;
-use model::Cluster;
+use model::{Cluster, HostName};
 use ops::history::Report;
 use ops::{Failure, Reason};
 use planner::health::{Health, State as Verdict};
@@ -15,6 +16,7 @@ use wire::Note;
 
 use super::clock::{DualClockInstant, local_ms, millis};
 use super::down_since::{DownSince, Tracker};
+use super::resources::Samples;
 use super::{run_exclusively, status};
 use crate::api::{ClusterStatus, Stage};
 use crate::source::{Observation, ObserveError, Source};
@@ -29,6 +31,7 @@ pub(super) struct Shared {
     pub source: Arc<dyn Source>,
     pub state: watch::Sender<State>,
     pub last_request: watch::Sender<Instant>,
+    pub resources: watch::Sender<Option<Samples>>,
     /// One read of the history at a time bounds the memory that clients can demand.
     history_semaphore: Arc<Semaphore>,
 }
@@ -75,7 +78,15 @@ impl Shared {
     pub fn new(source: Arc<dyn Source>) -> Self {
         let state = State { stage: Stage::Connecting, failure: None, revision: 0, latest: None, cluster: None };
         let (state, demand) = (watch::Sender::new(state), watch::Sender::new(Instant::now()));
-        Self { source, state, last_request: demand, history_semaphore: Arc::new(Semaphore::new(1)) }
+        let resources = watch::Sender::new(None);
+        Self { source, state, last_request: demand, resources, history_semaphore: Arc::new(Semaphore::new(1)) }
+    }
+
+    /// Reads the agents' metrics, and keeps the hosts' resources, which then cost no request of their own.
+    pub async fn metrics(&self) -> Result<BTreeMap<HostName, String>, Failure> {
+        let scraped = self.source.metrics().await;
+        self.resources.send_replace(scraped.as_ref().ok().map(Samples::new));
+        scraped
     }
 
     pub fn history(&self, filter: Filter) -> impl Future<Output = Result<Report<Timeline>, Failure>> + Send + use<> {

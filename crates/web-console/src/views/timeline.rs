@@ -27,14 +27,15 @@ pub(super) fn view(report: &Report<Timeline>, limit: Option<usize>, texts: &Text
     let is_incomplete = report.content.truncated && limit.is_none_or(|limit| report.content.events.len() < limit);
     let unreachable = report.unreachable.iter().map(|(host, why)| unreachable_warning(host, why));
     let warnings = unreachable.chain(is_incomplete.then(|| Note::new("console-history-incomplete")));
+    let lacks_hosts = !report.unreachable.is_empty();
     HistoryView {
-        incidents: report.content.incidents.iter().rev().map(|it| incident(it, texts)).collect(),
+        incidents: report.content.incidents.iter().rev().map(|it| incident(it, lacks_hosts, texts)).collect(),
         entries: report.content.events.iter().rev().map(|it| entry(it, texts)).collect(),
         warnings: warnings.map(|note| Message::from_note(&note, texts)).collect(),
     }
 }
 
-fn incident(incident: &Incident, texts: &Texts) -> IncidentView {
+fn incident(incident: &Incident, lacks_hosts: bool, texts: &Texts) -> IncidentView {
     let outage = |outage: &Outage| OutageView {
         capability: Named { id: outage.component.clone(), title: texts.subject(&outage.component) },
         started_ms: outage.started_ms,
@@ -48,6 +49,9 @@ fn incident(incident: &Incident, texts: &Texts) -> IncidentView {
         during: incident.during.as_ref().map(|command| timeline::entry(command, texts)),
         planned: incident.planned,
         outages: incident.outages.iter().map(outage).collect(),
+        hosts: incident.hosts.iter().cloned().collect(),
+        // The hosts have copied each other's records of earlier incidents.
+        partial: lacks_hosts && incident.ended_ms.is_none(),
     }
 }
 
