@@ -38,7 +38,6 @@ export default {
     title: 'Failure tolerance',
     remaining_one: '<n>{{value}}</n> more host can fail',
     remaining_other: '<n>{{value}}</n> more hosts can fail',
-    short: 'Tolerance: {{value}}',
     planned: 'Planned: {{value}}',
     asPlanned: 'As planned',
     reduced: 'Reduced redundancy',

@@ -38,7 +38,6 @@ export default {
   tolerance: {
     title: '可容忍故障数',
     remaining_other: '还可容忍 <n>{{value}}</n> 台主机故障',
-    short: '可容忍 {{value}} 台',
     planned: '规划值：{{value}}',
     asPlanned: '符合规划',
     reduced: '冗余已减少',
