@@ -4,6 +4,7 @@
 //! The decisions are in modules without I/O: [`crate::trial`], [`crate::prediction`], [`crate::verdict`] and
 //! [`crate::checker`]. This module contains the timing and the effects on hosts.
 
+mod health_wait;
 mod inject;
 mod observe;
 mod recovery;
@@ -48,6 +49,11 @@ pub enum ProgressEvent {
         number: usize,
         of: usize,
         name: String,
+    },
+    /// The trial waits up to `seconds` for these hosts, capabilities or components to become healthy.
+    AwaitingHealth {
+        what: String,
+        seconds: u64,
     },
     /// All capabilities serve, and the fault is about to be injected.
     Steady,
@@ -335,16 +341,15 @@ impl Conductor<'_> {
 
     fn await_healthy(&self, fleet: &mut Fleet) -> Result<Health, Note> {
         let deadline = Instant::now() + STEADY_TIMEOUT;
-        loop {
+        let check = || {
             let health = self.runtime.block_on(runner::observe::health::status(self.cluster, fleet, REQUEST_TIMEOUT));
-            if health.state == State::Healthy {
-                return Ok(health);
-            }
-            if Instant::now() >= deadline || self.is_stopped() {
-                return Err(Note::new("drill-not-steady").with("what", unhealthy_summary(&health)));
-            }
-            std::thread::sleep(Duration::from_secs(1));
-        }
+            if health.state == State::Healthy { Ok(health) } else { Err(unhealthy_summary(&health)) }
+        };
+        let gives_up = || Instant::now() >= deadline || self.is_stopped();
+        let announce =
+            |what| (self.on_progress)(ProgressEvent::AwaitingHealth { what, seconds: STEADY_TIMEOUT.as_secs() });
+        health_wait::poll(check, gives_up, announce, Duration::from_secs(1))
+            .map_err(|what| Note::new("drill-not-steady").with("what", what))
     }
 
     /// Waits until every capability has served for [`MIN_STEADY_DURATION`].

@@ -8,6 +8,10 @@ drill-loses-held = { $capability } is predicted to go down if { $address } is he
 drill-question = This injects faults into the running cluster, one after another, and clears each of them. Start? [y/N]
 drill-stopping = Stopping after the current fault is cleared. Press Ctrl-C again to exit immediately; the hosts then clear the fault automatically.
 drill-begins = { $number }/{ $of }  { $name }
+drill-awaiting-health = the cluster is not healthy{ $what ->
+        [none] {""}
+       *[other] {" "}({ $what })
+    }; waiting up to { $seconds } s for it to recover
 drill-steady = everything is available; injecting the fault
 drill-broken = fault injected; observing
 drill-undone = fault cleared; waiting for the cluster to recover

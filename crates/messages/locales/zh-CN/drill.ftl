@@ -8,6 +8,10 @@ drill-loses-held = 若 { $address } 由 { $hosts } 持有，预测{ $capability 
 drill-question = 这会向运行中的集群逐一注入故障，并逐一清除。开始吗？[y/N]
 drill-stopping = 正在停止：先清除当前故障。再按一次 Ctrl-C 立即退出；主机会自动清除故障。
 drill-begins = { $number }/{ $of }  { $name }
+drill-awaiting-health = 集群不健康{ $what ->
+        [none] {""}
+       *[other] （{ $what }）
+    }；最多等待 { $seconds } 秒，待其恢复
 drill-steady = 全部可用；开始注入故障
 drill-broken = 故障已注入；观察中
 drill-undone = 故障已清除；等待集群恢复正常

@@ -50,6 +50,10 @@ pub fn progress_line(event: &ProgressEvent, texts: &Texts) -> Line {
             let arguments = [("number", number.to_string()), ("of", of.to_string()), ("name", name.clone())];
             Line::new(Tone::Plain, "drill-begins", &arguments, texts)
         }
+        ProgressEvent::AwaitingHealth { what, seconds } => {
+            let arguments = [("what", what.clone()), ("seconds", seconds.to_string())];
+            Line::new(Tone::Warning, "drill-awaiting-health", &arguments, texts)
+        }
         ProgressEvent::Steady => plain("drill-steady"),
         ProgressEvent::Broken => plain("drill-broken"),
         ProgressEvent::Undone => plain("drill-undone"),
