@@ -22,7 +22,7 @@ use wire::database::replication::{AgentRequest, MemberState, Status};
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::connect::RequiredHosts;
 use crate::failure::Failure;
-use crate::frontend::Event;
+use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
@@ -160,10 +160,13 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
         is_abandoned.store(has_given_up, Ordering::Relaxed);
         has_given_up || copied(now)
     };
-    let change = tokio::select! {
-        change = await_role(&cluster, &fleet, &host, REINIT_TIMEOUT, has_ended) => change?,
-        never = report_transfers(session, &cluster, &fleet, &host) => match never {},
+    let clone = async {
+        tokio::select! {
+            change = await_role(&cluster, &fleet, &host, REINIT_TIMEOUT, has_ended) => change,
+            never = report_transfers(session, &cluster, &fleet, &host) => match never {},
+        }
     };
+    let change = watch_clone(session, &host, clone).await??;
     if is_abandoned.into_inner() {
         return Err(Note::new("db-reinit-abandoned").with("host", &host).into());
     }
@@ -172,6 +175,12 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
         warn_unless_synchronous(session, &cluster, &fleet, &HostName::from(record.primary.as_str())).await;
     }
     Ok(change)
+}
+
+/// The agent completes a clone by itself, so cancellation ends only the wait.
+async fn watch_clone<F: Future>(session: &Session, host: &HostName, clone: F) -> Result<F::Output, Failure> {
+    let ended = session.phase(Phase::WatchClone, session.cancellable(clone)).await;
+    ended.map_err(|_| Failure::cancelled(Note::new("db-reinit-continues").with("host", host)))
 }
 
 fn is_being_cloned(status: &wire::database::replication::Status) -> bool {
@@ -229,5 +238,19 @@ async fn await_role(
 pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {
     if !runner::actions::database::wait_for_sync_replica(cluster, fleet).await {
         session.report(Level::Progress, Note::new("db-switched-alone").with("host", primary));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn cancellation_ends_the_wait_for_a_clone() {
+        let session = crate::session::tests::unattended();
+        session.cancellation.cancel();
+        let failure = watch_clone(&session, &"node2".into(), std::future::pending::<()>()).await.unwrap_err();
+        assert!(matches!(failure.kind, crate::Kind::Cancelled));
+        assert_eq!(failure.note().unwrap().code, "db-reinit-continues");
     }
 }

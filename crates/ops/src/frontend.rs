@@ -85,6 +85,8 @@ pub enum Phase {
     },
     /// A worker on the writer imports a database. Cancellation only ends the wait for it.
     WatchImport,
+    /// A replica clones the primary. Cancellation only ends the wait for it.
+    WatchClone,
     /// The rows of a dump are sent to the writer. Cancellation rolls the import back.
     LoadDump,
     /// etcd's data is replaced. Cancellation takes effect afterwards.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use planner::Plan;
-use runner::execution::apply::Planned;
+use runner::execution::apply::{Planned, PreparedRun};
 pub use runner::execution::context::{PauseLocation, PausePoint};
 use runner::{ApplyOptions, Fleet};
 pub use runner::{Event as StepEvent, Report, StepOutcome};
@@ -92,7 +92,7 @@ async fn run_locked(
             return Err(Failure::input(refusal));
         }
     };
-    let approved = approve(session, file, plan, announcement, mode).await && !session.is_cancelled();
+    let approved = approve(session, file, &prepared, announcement, mode).await && !session.is_cancelled();
     if approved && !options.no_backup {
         match boxed(|| back_up(session, file, plan, upgrade.is_some())).await {
             Err(why) if !session.is_cancelled() => {
@@ -124,11 +124,14 @@ async fn back_up(session: &Session, file: &ClusterFile, plan: &Plan, upgrades_pl
     Ok(())
 }
 
-async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, remark: Option<Note>, mode: &Mode) -> bool {
+async fn approve(session: &Session, file: &ClusterFile, run: &PreparedRun, remark: Option<Note>, mode: &Mode) -> bool {
     if mode.approval == Approval::Given {
         return true;
     }
-    let (mut preview, mut plan) = (Preview::default(), plan.clone());
+    let (mut preview, mut plan) = (Preview::default(), run.plan().clone());
+    if let Some(applied) = run.applied_file() {
+        preview.add_file_change(applied, &file.text);
+    }
     plan.remarks.extend(remark);
     preview.add_plan(&file.cluster, plan);
     if mode.defers_kubernetes {

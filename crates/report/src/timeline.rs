@@ -1,6 +1,6 @@
 //! The wording of the history's entries, in the terminal and in the web console. Text from hosts is escaped.
 
-use history::read::{Entry, Incident, Kind, duration_text};
+use history::read::{Entry, Incident, Kind};
 use messages::Texts;
 use wire::Note;
 use wire::text::printable;
@@ -47,7 +47,7 @@ pub fn event(note: &Note, texts: &Texts) -> String {
 
 /// Appends the entry's duration to the text of its note.
 pub fn with_duration(mut message: String, entry: &Entry, texts: &Texts) -> String {
-    match (entry.kind, entry.duration_ms.map(duration_text)) {
+    match (entry.kind, entry.duration_ms.map(|ms| crate::duration::text(ms, texts))) {
         (Kind::Failover, Some(duration)) => message += &texts.get("history-downtime", &[("duration", duration)]),
         (_, Some(duration)) => message.extend([" (", &duration, ")"]),
         (_, None) => {}

@@ -80,7 +80,7 @@ pub struct Revision {
 pub struct Author {
     /// Such as `root@operator (pid 4711)`.
     pub operator: String,
-    /// Milliseconds since 1970 by the operator's clock.
+    /// When the confirmed run stored the revision, in milliseconds since 1970 by the hosts' clocks.
     pub at_ms: i64,
 }
 

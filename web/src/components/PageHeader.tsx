@@ -11,12 +11,14 @@ interface PageHeaderProps {
   description?: ReactNode;
   badge?: ReactNode;
   actions?: ReactNode;
+  /** A word that starts the document's title. */
+  attention?: string;
   parent?: { to: string; title: string };
 }
 
 /** The page's `h1`. It also sets the document's title. */
-export function PageHeader({ title, description, badge, actions, parent }: PageHeaderProps) {
-  usePageTitle(title);
+export function PageHeader({ title, description, badge, actions, attention, parent }: PageHeaderProps) {
+  usePageTitle(title, attention);
   return (
     <div className={classes.pageHeader}>
       <div>

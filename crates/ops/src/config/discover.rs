@@ -13,7 +13,7 @@ use runner::connection::call;
 use ssh::{OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
-use super::{Revisions, STATE_TIMEOUT, collect, hints, newest, states};
+use super::{Revisions, STATE_TIMEOUT, Scope, collect_scope, hints, newest, states};
 use crate::connect::RequiredHosts;
 use crate::failure::{Failure, Kind};
 use crate::session::Session;
@@ -33,8 +33,8 @@ pub struct Login {
 }
 
 /// Reads the revisions of the cluster to which a host belongs. New host keys are pinned in that cluster's directory.
-pub async fn read_via_host(session: &Session, login: &Login) -> Result<Revisions, Failure> {
-    let mut result = discover(session, login).await;
+pub async fn read_via_host(session: &Session, login: &Login, scope: Scope) -> Result<Revisions, Failure> {
+    let mut result = discover(session, login, scope).await;
     match &mut result {
         Ok(revisions) => revisions.unreachable.values_mut().for_each(hints::use_cli_hints),
         Err(failure) => hints::use_cli_hints_in(failure),
@@ -42,7 +42,7 @@ pub async fn read_via_host(session: &Session, login: &Login) -> Result<Revisions
     result
 }
 
-async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
+async fn discover(session: &Session, login: &Login, scope: Scope) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
     let staging = StagingDirectory(session.settings.state_directory.join(runner::unique::name(".first-contact")));
     let (trust_directory, mut fleet) = connect_first_host(session, &entry, &staging).await?;
@@ -60,7 +60,7 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     }
     // A file from a newer Quorate release may not parse, but can still be shown.
     let Some(cluster) = newest(&states).and_then(|state| model::parse(&state.file).ok()) else {
-        return collect(&mut fleet, &states).await;
+        return collect_scope(session, fleet, &states, scope).await;
     };
     let state_hosts = runner::state::revision::state_hosts(&cluster);
     let targets = cluster.hosts.iter().filter(|host| state_hosts.contains(&host.name)).map(|host| {
@@ -74,7 +74,7 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
         state_hosts.links.extend(fleet.links);
         current.extend(states);
     }
-    collect(&mut state_hosts, &current).await
+    collect_scope(session, state_hosts, &current, scope).await
 }
 
 async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {

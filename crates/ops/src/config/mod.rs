@@ -3,8 +3,10 @@
 //! Reading never records a revision as the base of the operator's next edit. The local file may be older than the
 //! viewed revision, and `apply` must still refuse it.
 
+mod change;
 mod discover;
 mod hints;
+mod outcomes;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,9 +15,11 @@ use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::connection::call;
 use serde::Serialize;
+use wire::history::Outcome;
 use wire::state::{Author, Revision};
 use wire::{ClusterState, Note, code};
 
+pub use self::change::FileChange;
 pub use self::discover::{Login, read_via_host};
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
@@ -35,6 +39,15 @@ pub struct Revisions {
     pub earlier: Vec<Revision>,
     /// The control hosts that did not respond. They may have revisions that the others lack.
     pub unreachable: BTreeMap<HostName, Note>,
+    /// By generation. Filled only for [`Scope::FilesAndOutcomes`].
+    pub outcomes: BTreeMap<u64, Outcome>,
+}
+
+/// What to read. The outcomes need the history, which takes longer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope {
+    Files,
+    FilesAndOutcomes,
 }
 
 /// A revision without its text.
@@ -44,6 +57,9 @@ pub struct Summary {
     pub generation: u64,
     pub current: bool,
     pub author: Option<Author>,
+    /// The result of the command that stored it, if known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<Outcome>,
 }
 
 impl Revisions {
@@ -54,7 +70,8 @@ impl Revisions {
 
     pub fn summary(&self, revision: &Revision) -> Summary {
         let Revision { generation, author, .. } = revision;
-        Summary { generation: *generation, current: *generation == self.current.generation, author: author.clone() }
+        let (current, outcome) = (*generation == self.current.generation, self.outcomes.get(generation).copied());
+        Summary { generation: *generation, current, author: author.clone(), outcome }
     }
 
     /// `None` selects the current revision.
@@ -69,14 +86,27 @@ impl Revisions {
 }
 
 /// Reads the revisions from the cluster that `file` describes.
-pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Failure> {
+pub async fn read(session: &Session, file: &ClusterFile, scope: Scope) -> Result<Revisions, Failure> {
     let (_, mut fleet) = session.find_applied(file, RequiredHosts::AnyHost, QUICK_LIMITS, false).await?;
     let states = states(&mut fleet).await;
     if let Some((host, other)) = states.iter().find(|(_, state)| state.cluster != file.cluster.name) {
         let note = Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", &other.cluster);
         return Err(Failure::input(note));
     }
-    collect(&mut fleet, &states).await
+    collect_scope(session, fleet, &states, scope).await
+}
+
+async fn collect_scope(
+    session: &Session,
+    mut fleet: Fleet,
+    states: &BTreeMap<HostName, ClusterState>,
+    scope: Scope,
+) -> Result<Revisions, Failure> {
+    let mut revisions = collect(&mut fleet, states).await?;
+    if scope == Scope::FilesAndOutcomes {
+        revisions.outcomes = outcomes::read(session, &revisions, fleet).await;
+    }
+    Ok(revisions)
 }
 
 /// Each host's copy of the cluster state. A host that cannot read its copy is marked as absent.
@@ -115,7 +145,13 @@ pub(crate) async fn collect(
         unreachable.retain(|host, _| state_hosts.contains(host));
     }
     let earlier = earlier(found, state.generation);
-    Ok(Revisions { cluster: state.cluster.clone(), current: state.revision(), earlier, unreachable })
+    Ok(Revisions {
+        cluster: state.cluster.clone(),
+        current: state.revision(),
+        earlier,
+        unreachable,
+        outcomes: BTreeMap::new(),
+    })
 }
 
 /// One revision of each generation before the current one, newest first.
@@ -160,7 +196,8 @@ mod tests {
         assert_eq!(earlier, [revision(3, Some(7), "committed"), revision(1, None, "released")]);
 
         let current = revision(4, Some(9), "current");
-        let revisions = Revisions { cluster: "demo".into(), current, earlier, unreachable: BTreeMap::new() };
+        let (unreachable, outcomes) = Default::default();
+        let revisions = Revisions { cluster: "demo".into(), current, earlier, unreachable, outcomes };
         assert_eq!([None, Some(1)].map(|number| revisions.get(number).unwrap().generation), [4, 1]);
         assert_eq!(revisions.get(Some(2)).unwrap_err().note().unwrap().args["stored"], "4, 3, 1");
     }

@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 
 pub use history::read::{Availability, Entry, Filter, Incident, Kind, Timeline, duration_text};
 use history::read::{Follower, timeline};
-use model::HostName;
+use model::{Cluster, HostName};
 use runner::Fleet;
 use serde::Serialize;
 use wire::Note;
-use wire::history::{DAY_MS, day_of};
+use wire::history::{DAY_MS, Event, Record, day_of};
 
 use self::reader::Reader;
 use crate::cluster_file::ClusterFile;
@@ -55,9 +55,23 @@ pub(crate) async fn read_connected(
     fleet: Fleet,
     filter: &Filter,
 ) -> Result<Report<Timeline>, Failure> {
-    let mut reader = Reader::new(applied, fleet);
+    let mut reader = Reader::new(applied.cluster, fleet);
     let timeline = select(session, &mut reader, filter).await?;
     Ok(reader.report(timeline))
+}
+
+/// The starts and ends of the operators' commands since the day before `since_ms`, in no order and with duplicates.
+pub(crate) async fn action_records(
+    session: &Session,
+    cluster: Cluster,
+    fleet: Fleet,
+    since_ms: i64,
+) -> Result<Vec<Record>, Failure> {
+    let (mut reader, first_day) = (Reader::new(cluster, fleet), day_of(since_ms) - 1);
+    reader.fetch_indexes(session, first_day).await?;
+    reader.load(first_day).await;
+    let is_action = |record: &Record| matches!(record.event, Event::ActionStarted(_) | Event::ActionEnded { .. });
+    Ok(reader.into_records().filter(is_action).collect())
 }
 
 async fn select(session: &Session, reader: &mut Reader, filter: &Filter) -> Result<Timeline, Failure> {

@@ -31,7 +31,7 @@ const NOTABLE_SKEW_MS: u64 = 60_000;
 type DayVersion = (i64, Digest);
 
 pub(super) struct Reader {
-    applied: ClusterFile,
+    cluster: Cluster,
     fleet: Fleet,
     indexes: BTreeMap<HostName, Index>,
     loaded: BTreeMap<DayVersion, Vec<(u64, Record)>>,
@@ -42,22 +42,22 @@ pub(super) struct Reader {
 impl Reader {
     pub async fn connect(session: &Session, file: &ClusterFile) -> Result<Self, Failure> {
         let (applied, fleet) = crate::status::connect_quietly(session, file).await?;
-        Ok(Self::new(applied, fleet))
+        Ok(Self::new(applied.cluster, fleet))
     }
 
-    pub fn new(applied: ClusterFile, fleet: Fleet) -> Self {
-        Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 }
+    pub fn new(cluster: Cluster, fleet: Fleet) -> Self {
+        Self { cluster, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 }
     }
 
     /// If reconnecting fails, the current connections are kept.
     pub async fn reconnect(&mut self, session: &Session, file: &ClusterFile) {
-        if let Ok(connected) = crate::status::connect_quietly(session, file).await {
-            (self.applied, self.fleet) = connected;
+        if let Ok((applied, fleet)) = crate::status::connect_quietly(session, file).await {
+            (self.cluster, self.fleet) = (applied.cluster, fleet);
         }
     }
 
     pub fn cluster(&self) -> &Cluster {
-        &self.applied.cluster
+        &self.cluster
     }
 
     pub fn unreachable(&self) -> BTreeMap<HostName, Note> {
@@ -151,6 +151,11 @@ impl Reader {
             }
             failed.into_iter().for_each(|(host, error)| self.mark_unreachable(host, error));
         }
+    }
+
+    /// The loaded records in no order, with duplicates.
+    pub fn into_records(self) -> impl Iterator<Item = Record> {
+        self.loaded.into_values().flatten().map(|(_, record)| record)
     }
 
     pub fn records(&self) -> Records<'_> {

@@ -17,6 +17,7 @@ pub(super) async fn build(removal: &CheckedRemoval<'_>) -> Result<Preview, Failu
     let (before, after) = (&removal.applied.cluster, &next.cluster);
     let last_run = forecast::check(removal).await?;
     let (mut preview, mut warnings) = (Preview::default(), Vec::new());
+    preview.add_file_change(&removal.applied.text, &next.text);
     if let Some(transition) = &removal.transition {
         let plan = run::plan(session, transition, &options.run, &run::Mode::default()).await?.plan;
         for (former, new) in hosts.iter().filter_map(|former| Some((former, transition.cluster.successor(former)?))) {
@@ -46,7 +47,8 @@ pub(super) async fn build(removal: &CheckedRemoval<'_>) -> Result<Preview, Failu
     if !options.skip_ca_rotation {
         describe_rotation(removal, &mut preview);
     }
-    preview.sections.push(Section::Tolerance(Box::new(Tolerance::calculate(Some(before), after)?)));
+    let tolerance = Tolerance::of_removal((before, after), hosts, removal.fleet.absent.keys().cloned().collect())?;
+    preview.sections.push(Section::Tolerance(Box::new(tolerance)));
     Ok(preview)
 }
 

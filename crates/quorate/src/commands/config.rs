@@ -5,10 +5,11 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use model::{Bastion, SecretSource, Ssh, SshAuth, Sudo};
-use ops::config::{Login, Revisions};
+use ops::config::{Login, Revisions, Scope, Summary};
 use ops::{Failure, Session};
 use serde_json::json;
 use wire::Note;
+use wire::history::Outcome;
 use wire::text::printable;
 
 use crate::args::{ConfigAction, ConfigSource, parse_destination};
@@ -28,14 +29,18 @@ pub async fn run(action: &ConfigAction, texts: &Texts) -> Result<ExitCode, Failu
 
 /// Reads the revisions. Also returns the text of the cluster file if it was read, because standard input can be read
 /// only once.
-async fn read(source: &ConfigSource, texts: &Texts) -> Result<(Session, Revisions, Option<String>), Failure> {
+async fn read(
+    source: &ConfigSource,
+    scope: Scope,
+    texts: &Texts,
+) -> Result<(Session, Revisions, Option<String>), Failure> {
     // Standard output may be redirected to a cluster file, so messages go to standard error as with `--json`.
     let view = View::json(true);
     let (session, revisions, text) = match &source.ssh {
         Some(destination) => {
             let login = login(destination, source, texts)?;
             let session = terminal::session(source.file.accept_new_host_keys, view, texts);
-            let revisions = ops::config::read_via_host(&session, &login).await?;
+            let revisions = ops::config::read_via_host(&session, &login, scope).await?;
             (session, revisions, None)
         }
         None => {
@@ -45,7 +50,7 @@ async fn read(source: &ConfigSource, texts: &Texts) -> Result<(Session, Revision
                 return Err(Failure::input(Note::new("config-needs-source").with("path", path.display())));
             }
             let (session, file) = terminal::open(&source.file, view, texts)?;
-            let revisions = ops::config::read(&session, &file).await?;
+            let revisions = ops::config::read(&session, &file, scope).await?;
             (session, revisions, Some(file.text))
         }
     };
@@ -90,7 +95,7 @@ fn login(destination: &str, source: &ConfigSource, texts: &Texts) -> Result<Logi
 }
 
 async fn show(generation: Option<u64>, source: &ConfigSource, texts: &Texts) -> Result<(), Failure> {
-    let (session, revisions, _) = read(source, texts).await?;
+    let (session, revisions, _) = read(source, Scope::Files, texts).await?;
     let revision = revisions.get(generation)?;
     if source.json {
         print_json(&json!({
@@ -111,7 +116,7 @@ async fn show(generation: Option<u64>, source: &ConfigSource, texts: &Texts) -> 
 async fn diff(from: Option<u64>, to: Option<u64>, source: &ConfigSource, texts: &Texts) -> Result<(), Failure> {
     let path = &source.file.file;
     let local = (to.is_none() && source.ssh.is_some()).then(|| ops::files::read_cluster_file(path)).transpose()?;
-    let (_, revisions, loaded) = read(source, texts).await?;
+    let (_, revisions, loaded) = read(source, Scope::Files, texts).await?;
     let label = |generation: u64| texts.get("config-revision", &[("generation", generation.to_string())]);
     let old = revisions.get(from)?;
     let (new_label, new) = match to {
@@ -149,30 +154,46 @@ fn unified_diff(old: &str, new: &str, old_label: &str, new_label: &str) -> Strin
 }
 
 async fn list(source: &ConfigSource, texts: &Texts) -> Result<(), Failure> {
-    let (_, revisions, _) = read(source, texts).await?;
+    let (_, revisions, _) = read(source, Scope::FilesAndOutcomes, texts).await?;
     let summaries: Vec<_> = revisions.all().map(|revision| revisions.summary(revision)).collect();
     if source.json {
         let unreachable = unreachable_json(&revisions.unreachable, texts);
         print_json(&json!({ "cluster": revisions.cluster, "revisions": summaries, "unreachable": unreachable }));
         return Ok(());
     }
-    let heading = ["config-column-revision", "config-column-time", "config-column-operator"];
+    let heading = ["config-column-revision", "config-column-time", "config-column-operator", "config-column-result"];
     let mut rows = vec![heading.map(|id| texts.plain(id)).to_vec()];
-    for summary in summaries {
-        let (time, operator) = match &summary.author {
-            Some(author) => (format_time(author.at_ms), printable(&author.operator).into_owned()),
-            None => ("-".to_owned(), "-".to_owned()),
-        };
-        let current = if summary.current { texts.plain("config-current") } else { String::new() };
-        rows.push(vec![summary.generation.to_string(), time, operator, current]);
-    }
+    rows.extend(summaries.iter().map(|summary| row(summary, texts)));
     render::table(&rows).iter().for_each(|line| println!("{line}"));
     Ok(())
+}
+
+fn row(summary: &Summary, texts: &Texts) -> Vec<String> {
+    let (time, operator) = match &summary.author {
+        Some(author) => (format_time(author.at_ms), printable(&author.operator).into_owned()),
+        None => ("-".to_owned(), "-".to_owned()),
+    };
+    let result = match summary.outcome {
+        Some(Outcome::Succeeded) => texts.plain("config-result-succeeded"),
+        Some(Outcome::Degraded | Outcome::Down) => texts.plain("config-result-unhealthy"),
+        Some(Outcome::Failed) => texts.plain("config-result-failed"),
+        Some(Outcome::Interrupted) => texts.plain("config-result-interrupted"),
+        None => "-".to_owned(),
+    };
+    let current = if summary.current { texts.plain("config-current") } else { String::new() };
+    vec![summary.generation.to_string(), time, operator, result, current]
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_failed_revision_is_marked() {
+        let texts = Texts::choose(Some("en"));
+        let result = |outcome| row(&Summary { generation: 2, current: true, author: None, outcome }, &texts).remove(3);
+        assert_eq!([Some(Outcome::Failed), None].map(result), [texts.plain("config-result-failed"), "-".to_owned()]);
+    }
 
     #[test]
     fn the_diff_ignores_crlf_line_endings() {

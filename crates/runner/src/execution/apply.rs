@@ -26,7 +26,7 @@ pub use crate::execution::admission::validate_plan;
 use crate::execution::admission::{
     check_feasible, fault_warnings, require_reachable, require_ready, rollout_warnings, start_early_preflight,
 };
-use crate::execution::commit::{DesiredState, commit, desired_state};
+use crate::execution::commit::{DesiredState, commit, date_new_revision, desired_state};
 use crate::execution::context::Run;
 pub use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::execution::passes::{Passes, select_steps};
@@ -43,7 +43,7 @@ use crate::state::lock::{
     Renewer, explain, fence, next_token, release, release_partial_grants, require_free, require_majority,
 };
 use crate::state::progress::{RunProgress, finished_hosts, hosts_with_vip_assignment, take_untouched};
-use crate::state::revision::state_hosts;
+use crate::state::revision::{newest, state_hosts};
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
@@ -287,6 +287,11 @@ impl PreparedRun {
         &self.reviewed.plan
     }
 
+    /// The cluster file that this run replaces; `None` for a new cluster.
+    pub fn applied_file(&self) -> Option<&str> {
+        newest(&self.fleet_facts.facts).map(|state| state.file.as_str())
+    }
+
     /// Commits the file, executes the plan, verifies the cluster and releases the lock.
     pub async fn execute(self) -> Result<Report, Error> {
         self.finish(false).await
@@ -365,7 +370,7 @@ async fn run_locked(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut facts::FleetFacts,
-    LockedRun { state, root, token, state_hosts, renewer }: LockedRun,
+    LockedRun { mut state, root, token, state_hosts, renewer }: LockedRun,
     ReviewedPlan { plan, partial_hosts, leftovers, image_copies }: ReviewedPlan,
     journal: &Arc<Journal>,
     declined: bool,
@@ -397,6 +402,7 @@ async fn run_locked(
         for copy in image_copies {
             copy.run(&options.directory, &options.stop).await?;
         }
+        date_new_revision(&mut state, fleet_facts, facts::now_ms());
         // Commit even if the plan is empty: the cluster file may have changed in a way that affects no host.
         commit(options, fleet, fleet_facts, &state, root, &state_hosts, token).await?;
         emit_notes(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);

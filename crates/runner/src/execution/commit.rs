@@ -172,6 +172,17 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
     Ok(DesiredState { state, is_new: new, root, notes })
 }
 
+/// Replaces the time of planning in a revision that is about to be committed. It uses the hosts' clocks, as the history
+/// does, so that the revision can be matched with its command.
+pub fn date_new_revision(state: &mut ClusterState, fleet_facts: &facts::FleetFacts, now_ms: i64) {
+    let is_new = newest(&fleet_facts.facts).is_none_or(|stored| stored.generation < state.generation);
+    let mut skews: Vec<i64> = fleet_facts.skew_ms.values().copied().collect();
+    skews.sort_unstable();
+    if let Some(author) = state.author.as_mut().filter(|_| is_new) {
+        author.at_ms = now_ms + skews.get(skews.len() / 2).unwrap_or(&0);
+    }
+}
+
 /// Commits the cluster file and the secrets to the state hosts, and records the generation on this machine.
 pub async fn commit(
     options: &ApplyOptions,

@@ -174,6 +174,18 @@ mod tests {
     }
 
     #[test]
+    fn only_a_new_revision_gets_the_time_of_its_commit_by_the_hosts_clocks() {
+        let skew_ms = [("node1", 40), ("node2", -9000), ("node3", 50)].map(|(host, ms)| (host.into(), ms)).into();
+        let seen = crate::observe::facts::FleetFacts { facts: facts(&[Some(state(3, "f"))]), skew_ms };
+        for (generation, expected) in [(3, 1000), (4, 37_040)] {
+            let author = Some(wire::state::Author { operator: "li@desk".into(), at_ms: 1000 });
+            let mut planned = ClusterState { author, ..state(generation, "f") };
+            crate::execution::commit::date_new_revision(&mut planned, &seen, 37_000);
+            assert_eq!(planned.author.unwrap().at_ms, expected);
+        }
+    }
+
+    #[test]
     fn the_highest_fencing_token_wins_among_states_of_one_generation() {
         let current = ClusterState { token: Some(20), ..state(3, "f") };
         for token in [None, Some(10)] {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{Message, Named, Operation, Tone};
+use super::{Message, Named, Operation, SearchView, Tone};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
@@ -41,6 +41,8 @@ pub struct RunView {
     pub phases: Vec<Named>,
     /// In the order in which they are to be read.
     pub blocks: Vec<Block>,
+    /// The indexes of the messages in `blocks` that explain the question, or why the run has not succeeded.
+    pub reasons: Vec<usize>,
     pub question: Option<QuestionView>,
     pub errors: Vec<Message>,
 }
@@ -55,10 +57,14 @@ pub enum Block {
         tone: Tone,
         message: Message,
     },
+    /// A unified diff from the applied cluster file to the new one, without secrets.
+    FileDiff {
+        diff: String,
+    },
     /// Its steps show their progress once it runs.
     Plan {
         steps: Vec<StepView>,
-        remarks: Vec<Message>,
+        remarks: Vec<PlanRemark>,
     },
     Tolerance {
         capabilities: Vec<ToleranceChange>,
@@ -74,11 +80,22 @@ pub enum Block {
         bytes: u64,
         total: Option<u64>,
     },
+    /// The result of a search for destructive statements.
+    Search {
+        result: SearchView,
+    },
     /// The files may contain passwords.
     Handover {
         steps: Vec<Message>,
         files: Vec<HandoverFile>,
     },
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+pub struct PlanRemark {
+    pub tone: Tone,
+    #[serde(flatten)]
+    pub message: Message,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -95,6 +112,8 @@ pub enum StepState {
 #[serde(rename_all = "camelCase")]
 pub struct StepView {
     pub id: String,
+    /// What it does, such as "Restart etcd".
+    pub name: String,
     pub component: Named,
     pub host: String,
     pub disruptive: bool,

@@ -2,7 +2,7 @@
 
 use report::{Line, Tone};
 
-use crate::api::{self, Block, Message};
+use crate::api::{self, Block, Message, PlanRemark};
 
 impl From<Line> for Message {
     fn from(Line { code, text, details, subject, commands, .. }: Line) -> Self {
@@ -10,14 +10,23 @@ impl From<Line> for Message {
     }
 }
 
+impl From<Line> for PlanRemark {
+    fn from(line: Line) -> Self {
+        Self { tone: tone(line.tone), message: line.into() }
+    }
+}
+
 pub fn block(line: Line) -> Block {
-    let tone = match line.tone {
+    Block::Message { tone: tone(line.tone), message: line.into() }
+}
+
+fn tone(tone: Tone) -> api::Tone {
+    match tone {
         Tone::Good => api::Tone::Good,
         Tone::Warning => api::Tone::Warning,
         Tone::Bad => api::Tone::Bad,
         Tone::Plain => api::Tone::Info,
-    };
-    Block::Message { tone, message: line.into() }
+    }
 }
 
 #[cfg(test)]

@@ -17,23 +17,30 @@ fn describe(state: State, texts: &Texts) -> Line {
     }
 }
 
-/// Renders the capabilities, and the problems of components that are not in `explained`.
-pub fn health_renderer(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -> Vec<Block> + use<> {
+/// Renders the state of the cluster and of its capabilities.
+pub fn capabilities_renderer(health: &Health) -> impl Fn(&Texts) -> Vec<Block> + use<> {
+    let (state, capabilities) = (health.state, health.capabilities.clone());
+    move |texts| {
+        let text = texts.get("console-run-health", &[("state", describe(state, texts).text)]);
+        let subjects =
+            capabilities.iter().flat_map(|c| if c.parts.is_empty() { std::slice::from_ref(c) } else { &c.parts });
+        let lines = subjects.flat_map(|subject| capability_lines(subject, texts));
+        std::iter::once(Block::Title { text }).chain(lines.map(block)).collect()
+    }
+}
+
+/// Renders the problems of hosts, and of components that are not in `explained`.
+pub fn problems_renderer(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -> Vec<Line> + use<> {
     let mut health = health.clone();
     // An unreachable host is reported once, not for each of its components.
     health.components.retain(|it| {
         !explained.contains(it.component.as_str()) && (it.healthy + it.unreachable < it.total || !it.notes.is_empty())
     });
-    move |texts| {
-        let text = texts.get("console-run-health", &[("state", describe(health.state, texts).text)]);
-        std::iter::once(Block::Title { text }).chain(lines(&health, texts).into_iter().map(block)).collect()
-    }
+    move |texts| problem_lines(&health, texts)
 }
 
-fn lines(health: &Health, texts: &Texts) -> Vec<Line> {
-    let subjects =
-        health.capabilities.iter().flat_map(|c| if c.parts.is_empty() { std::slice::from_ref(c) } else { &c.parts });
-    let mut lines: Vec<_> = subjects.flat_map(|subject| capability_lines(subject, texts)).collect();
+fn problem_lines(health: &Health, texts: &Texts) -> Vec<Line> {
+    let mut lines = Vec::new();
     for host in health.hosts.iter().filter(|host| !host.reached) {
         lines
             .extend(host.notes.iter().map(|note| Line::from_note(Tone::Warning, note, texts).with_subject(&host.host)));

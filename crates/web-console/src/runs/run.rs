@@ -235,11 +235,14 @@ impl Run {
         let status = self.status.borrow().clone();
         let transcript = self.transcript.borrow().clone();
         texts.set_service_names(&self.cluster);
+        let summary = self.summary_at(&status);
+        let (blocks, reasons) = transcript.render(summary.state, texts);
         RunView {
-            summary: self.summary_at(&status),
+            summary,
             stopping: status.end.is_none() && self.cancellation.is_cancelled(),
             phases: transcript.phases(texts),
-            blocks: transcript.blocks(texts),
+            blocks,
+            reasons,
             question: status.question.map(|(id, prompt)| prompt.view(id, texts)),
             errors: transcript.errors(texts),
         }

@@ -1,11 +1,13 @@
 //! The output of a run so far. It is kept untranslated, and is cheap to clone.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use messages::Texts;
 use model::Cluster;
 use ops::{Event, Failure, Level, Phase, Preview, Reason, Section, Tolerance};
 use planner::Plan;
+use planner::health::Health;
 use report::{Line, Tone};
 use wire::Note;
 
@@ -13,10 +15,12 @@ use super::block::block;
 use super::drill::DrillProgress;
 use super::plan::PlanProgress;
 use super::{health, plan};
-use crate::api::{self, Block, Message, Named, ToleranceChange};
+use crate::api::{self, Block, Message, Named, RunState, ToleranceChange};
 
 /// The size of a typical entry without diffs.
 const ENTRY_BYTES: usize = 1024;
+/// More reasons than this would make their box cover the page.
+const MAX_REASONS: usize = 3;
 /// Notes that ask the operator to back up a key. They arrive as progress, but are shown as warnings.
 const KEY_NOTES: [&str; 3] = ["key-made-root", "key-made-backup", "secret-backup-key-rotated"];
 
@@ -37,6 +41,10 @@ pub struct Transcript {
     executing: Option<usize>,
     /// The index of the first entry that reports the result of the latest plan or drill.
     result_start: Option<usize>,
+    /// The indexes of the entries that list failed steps and unhealthy members.
+    causes: Vec<usize>,
+    /// The index of the caution with which the latest preview ends.
+    caution: Option<usize>,
     pub phases: Vec<Phase>,
     /// The transfer in progress, which the next report replaces.
     current_transfer: Option<Renderer>,
@@ -65,6 +73,16 @@ impl Transcript {
             Level::Caution | Level::Notice | Level::Warning => Tone::Warning,
         };
         self.add_lines(move |texts| vec![Line::from_note(tone, &note, texts)]);
+    }
+
+    fn add_causes(&mut self, lines: impl Fn(&Texts) -> Vec<Line> + Send + Sync + 'static) {
+        self.causes.push(self.entries.len());
+        self.add_lines(lines);
+    }
+
+    fn add_health(&mut self, health: &Health, explained: &BTreeSet<&str>) {
+        self.add(health::capabilities_renderer(health));
+        self.add_causes(health::problems_renderer(health, explained));
     }
 
     pub fn add_warnings(&mut self, cluster: Cluster) {
@@ -102,6 +120,10 @@ impl Transcript {
                     self.add(move |texts| vec![Block::Title { text: texts.note(&note) }]);
                 }
                 Section::Message(message) => self.add_note(message.level, message.note.clone()),
+                Section::FileChange(change) => {
+                    let diff = plan::file_diff(change);
+                    self.add(move |_| vec![Block::FileDiff { diff: diff.clone() }]);
+                }
                 Section::Plan { plan, hosts } => self.add_plan(plan, *hosts),
                 Section::Tolerance(tolerance) => self.add_tolerance(tolerance),
                 Section::Trials { predictions, not_tested } => {
@@ -111,6 +133,8 @@ impl Transcript {
                 Section::Separator | Section::Content(_) | Section::ImportCheck(_) => {}
             }
         }
+        let is_caution = matches!(preview.sections.last(), Some(Section::Message(it)) if it.level == Level::Caution);
+        self.caution = is_caution.then(|| self.entries.len() - 1);
     }
 
     pub fn record(&mut self, event: Event<'_>) {
@@ -135,7 +159,7 @@ impl Transcript {
                     revised.map(|message| Block::Message { tone: api::Tone::Bad, message }).collect()
                 });
             }
-            Event::Unhealthy(health) => self.add(health::health_renderer(health, &Default::default())),
+            Event::Unhealthy(health) => self.add_health(health, &BTreeSet::new()),
             Event::Executing(plan) => self.begin_execution(plan),
             Event::Step(event) => self.record_step(event),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
@@ -143,8 +167,8 @@ impl Transcript {
                     report.outcomes.iter().for_each(|(step, outcome)| plan.end_step(step, outcome.clone()));
                 }
                 (self.executing, self.result_start) = (None, Some(self.entries.len()));
-                self.add_lines(plan::incomplete_work_renderer(report, announced));
-                self.add(health::health_renderer(&report.health, &report::run::explained_components(report, deferred)));
+                self.add_causes(plan::incomplete_work_renderer(report, announced));
+                self.add_health(&report.health, &report::run::explained_components(report, deferred));
                 let conclusion = report::run::Conclusion::of(report, explains_resumption);
                 self.add_lines(move |texts| vec![conclusion.line(texts)]);
             }
@@ -170,7 +194,7 @@ impl Transcript {
 
     /// Selects the previewed plan for progress updates. A later phase's plan has no preview, so it is added.
     fn begin_execution(&mut self, plan: &Plan) {
-        self.result_start = None;
+        (self.result_start, self.caution) = (None, None);
         let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
         self.executing = self.entries.iter().rposition(is_shown);
         if self.executing.is_none() {
@@ -239,13 +263,38 @@ impl Transcript {
         self.entries.iter().map(|entry| if let Entry::Plan(plan) = entry { plan.size() } else { ENTRY_BYTES }).sum()
     }
 
-    pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
-        let entries = self.entries.iter().flat_map(|entry| match entry {
-            Entry::Fixed(render) => render(texts),
-            Entry::Plan(plan) => plan.blocks(texts),
-            Entry::Drill(drill) => vec![drill.block(texts)],
+    /// The blocks, and the indexes of those that explain the state.
+    pub fn render(&self, state: RunState, texts: &Texts) -> (Vec<Block>, Vec<usize>) {
+        let (mut blocks, mut problems) = (Vec::new(), Vec::new());
+        for (index, entry) in self.entries.iter().enumerate() {
+            let rendered = match entry {
+                Entry::Fixed(render) => render(texts),
+                Entry::Plan(plan) => plan.blocks(texts),
+                Entry::Drill(drill) => vec![drill.block(texts)],
+            };
+            for block in rendered {
+                if matches!(block, Block::Message { tone: api::Tone::Warning | api::Tone::Bad, .. }) {
+                    problems.push((index, blocks.len()));
+                }
+                blocks.push(block);
+            }
+        }
+        blocks.extend(self.current_transfer.iter().flat_map(|render| render(texts)));
+        (blocks, self.reasons(state, problems))
+    }
+
+    /// Selects among the warnings and errors, each given as the index of its entry and of its block.
+    fn reasons(&self, state: RunState, mut problems: Vec<(usize, usize)>) -> Vec<usize> {
+        problems.retain(|(entry, _)| match state {
+            RunState::Waiting => self.caution == Some(*entry),
+            RunState::Degraded | RunState::Failed => self.result_start.is_some_and(|start| *entry >= start),
+            RunState::Running | RunState::Succeeded | RunState::Cancelled => false,
         });
-        entries.chain(self.current_transfer.iter().flat_map(|render| render(texts))).collect()
+        // The states of the capabilities are symptoms, unless no step and no member explains them.
+        if problems.iter().any(|(entry, _)| self.causes.contains(entry)) {
+            problems.retain(|(entry, _)| self.causes.contains(entry));
+        }
+        problems.into_iter().map(|(_, block)| block).take(MAX_REASONS).collect()
     }
 
     pub fn phases(&self, texts: &Texts) -> Vec<Named> {
@@ -298,10 +347,50 @@ fn phase_title(phase: &Phase, texts: &Texts) -> Named {
         Phase::Backup { host } => ("backup", Some(host)),
         Phase::RestoreAsPrimary { host } => ("restore-as-primary", Some(host)),
         Phase::WatchImport | Phase::LoadDump => ("import", None),
+        Phase::WatchClone => ("clone", None),
         Phase::RestoreEtcd => ("restore-etcd", None),
         Phase::Push => ("push", None),
         Phase::Drill => ("drill", None),
     };
     let arguments = Vec::from_iter(host.map(|host| ("host", host.to_string())));
     Named { id: id.to_owned(), title: texts.get(&format!("console-phase-{id}"), &arguments) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn reasons(transcript: &Transcript, state: RunState) -> Vec<String> {
+        let (blocks, reasons) = transcript.render(state, &Texts::choose(Some("en")));
+        let code = |index: usize| match &blocks[index] {
+            Block::Message { message, .. } => message.code.clone(),
+            other => panic!("{other:?}"),
+        };
+        reasons.into_iter().map(code).collect()
+    }
+
+    #[test]
+    fn the_causes_of_the_latest_result_explain_it_before_its_symptoms() {
+        let mut transcript = Transcript::default();
+        let cause = |id| move |texts: &Texts| vec![Line::new(Tone::Bad, id, &[], texts)];
+        transcript.add_causes(cause("state-lost"));
+        transcript.result_start = Some(1);
+        transcript.add_text(Tone::Good, "state-healthy", vec![]);
+        transcript.add_text(Tone::Warning, "state-degraded", vec![]);
+        assert_eq!(reasons(&transcript, RunState::Degraded), ["state-degraded"]);
+        (0..=MAX_REASONS).for_each(|_| transcript.add_causes(cause("hosts-not-ready")));
+        assert_eq!(reasons(&transcript, RunState::Failed), ["hosts-not-ready"; MAX_REASONS]);
+        assert!(reasons(&transcript, RunState::Running).is_empty());
+    }
+
+    #[test]
+    fn the_final_caution_of_a_preview_explains_its_question() {
+        let mut transcript = Transcript::default();
+        for (level, expected) in [(Level::Caution, vec!["authority-hand-out"]), (Level::Info, vec![])] {
+            let note = Note::new("authority-hand-out").with("path", "root-ca.crt");
+            let sections = vec![Section::Separator, Section::Message(ops::Message { level, note })];
+            transcript.add_preview(&Preview { sections });
+            assert_eq!(reasons(&transcript, RunState::Waiting), expected);
+        }
+    }
 }

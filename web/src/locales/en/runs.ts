@@ -42,6 +42,8 @@ export default {
     edit: 'Edit the cluster file',
     overview: 'Open the overview',
     handover: 'Continue with the handover',
+    connect: 'Connect an application',
+    waiting: 'Waiting',
     title: 'Run',
   },
   outcome: {
@@ -105,6 +107,8 @@ export default {
     byHost: 'By host',
     filter: 'Filter steps',
     noMatch: 'No step matches the filter.',
+    fileDiff: 'Changes to the cluster file',
+    file: 'the cluster file',
     diff: 'Show the diff',
     diffOf: 'Diff of {{resource}}',
   },

@@ -43,6 +43,8 @@ export default {
     edit: '编辑集群文件',
     overview: '打开概览',
     handover: '继续平台交接',
+    connect: '连接应用',
+    waiting: '等待确认',
     title: '运行',
   },
   outcome: {
@@ -102,6 +104,8 @@ export default {
     byHost: '按主机',
     filter: '筛选步骤',
     noMatch: '没有符合筛选条件的步骤。',
+    fileDiff: '集群文件的变更',
+    file: '集群文件',
     diff: '查看差异',
     diffOf: '{{resource}} 的差异',
   },

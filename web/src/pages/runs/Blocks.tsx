@@ -6,9 +6,12 @@ import { useTranslation } from 'react-i18next';
 import type { Block, ToleranceChange } from '../../api/types';
 import { DataTable, MessageList, Panel, ToneIcon } from '../../components';
 import { formatBytes } from '../../format';
+import { SearchResults } from '../operate/SearchResults';
+import { Addresses } from './Addresses';
 import { Handover } from './Handover';
 import { Plan } from './Plan';
 import classes from './runs.module.css';
+import { Diff } from './Step';
 import { Trials } from './Trials';
 
 function Tolerance({ capabilities }: { capabilities: ToleranceChange[] }) {
@@ -34,6 +37,15 @@ function Tolerance({ capabilities }: { capabilities: ToleranceChange[] }) {
   );
 }
 
+function FileDiff({ diff }: { diff: string }) {
+  const { t } = useTranslation('operate');
+  return (
+    <Panel title={t('plan.fileDiff')}>
+      <Diff resource={t('plan.file')} diff={diff} />
+    </Panel>
+  );
+}
+
 function Transfer({ text, bytes, total }: Extract<Block, { type: 'transfer' }>) {
   return (
     <div>
@@ -53,9 +65,18 @@ function BlockView({ block }: { block: Block }) {
     case 'message':
       return (
         <div className={classes.message}>
-          <MessageList messages={[block.message]} tone={block.tone} />
+          {/* Other messages may quote a host or a log, whose addresses must stay text. */}
+          {block.message.code === 'console-deployed' ? (
+            <Addresses text={block.message.text} />
+          ) : (
+            <MessageList messages={[block.message]} tone={block.tone} />
+          )}
         </div>
       );
+    case 'fileDiff':
+      return <FileDiff diff={block.diff} />;
+    case 'search':
+      return <SearchResults result={block.result} />;
     case 'plan':
       return <Plan steps={block.steps} remarks={block.remarks} />;
     case 'tolerance':
@@ -69,6 +90,6 @@ function BlockView({ block }: { block: Block }) {
   }
 }
 
-export function Blocks({ blocks }: { blocks: Block[] }) {
-  return blocks.map((block, index) => <BlockView key={index} block={block} />);
+export function Blocks({ blocks, omitted = [] }: { blocks: Block[]; omitted?: number[] }) {
+  return blocks.map((block, index) => !omitted.includes(index) && <BlockView key={index} block={block} />);
 }

@@ -5,7 +5,7 @@ import { Search } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 
-import type { Message, StepState, StepView } from '../../api/types';
+import type { Block, StepState, StepView } from '../../api/types';
 import { MessageList, Panel, RichText } from '../../components';
 import { StepBadge } from './badges';
 import { Disclosure, Paged } from './lists';
@@ -24,8 +24,8 @@ function groupState(steps: StepView[]): StepState {
 
 function grouped(steps: StepView[], byHost: boolean, filter: string): [string, StepView[]][] {
   const word = filter.trim().toLowerCase();
-  const matches = ({ host, component, changes }: StepView) =>
-    [host, component.title, ...changes.map((change) => change.resource)].some((text) =>
+  const matches = ({ host, component, name, changes }: StepView) =>
+    [host, component.title, name, ...changes.map((change) => change.resource)].some((text) =>
       text.toLowerCase().includes(word),
     );
   const groups = new Map<string, StepView[]>();
@@ -85,7 +85,7 @@ function Summary({ steps, hasStarted }: { steps: StepView[]; hasStarted: boolean
   );
 }
 
-export function Plan({ steps, remarks }: { steps: StepView[]; remarks: Message[] }) {
+export function Plan({ steps, remarks }: Pick<Extract<Block, { type: 'plan' }>, 'steps' | 'remarks'>) {
   const { t } = useTranslation('operate');
   const [grouping, setGrouping] = useState('component');
   const [filter, setFilter] = useState('');
@@ -155,7 +155,9 @@ export function Plan({ steps, remarks }: { steps: StepView[]; remarks: Message[]
     <Panel title={t('plan.title')} actions={!isFolded && controls} flush>
       <Stack gap="sm" p="md">
         {steps.length === 0 ? <Text>{t('plan.empty')}</Text> : <Summary steps={steps} hasStarted={hasStarted} />}
-        <MessageList messages={remarks} tone="info" />
+        {remarks.map((remark, index) => (
+          <MessageList key={index} messages={[remark]} tone={remark.tone} />
+        ))}
         {steps.length > 0 && groups.length === 0 && <Text c="dimmed">{t('plan.noMatch')}</Text>}
       </Stack>
       {isFolded ? (

@@ -2,7 +2,7 @@
 
 import { Button, Checkbox, Group, Stack, Text, TextInput, Title } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { useEffect, useRef, useState, type FormEvent } from 'react';
+import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
 
 import { api, unwrap } from '../../api/client';
@@ -36,7 +36,13 @@ function HostKeys({ keys }: { keys: HostKeyView[] }) {
   );
 }
 
-export function Question({ run, question: { id, kind, text, hostKeys } }: { run: number; question: QuestionView }) {
+interface QuestionProps {
+  run: number;
+  question: QuestionView;
+  reasons: ReactNode;
+}
+
+export function Question({ run, question: { id, kind, text, hostKeys }, reasons }: QuestionProps) {
   const { t } = useTranslation('operate');
   const form = useRef<HTMLFormElement>(null);
   const [secret, setSecret] = useState('');
@@ -82,9 +88,10 @@ export function Question({ run, question: { id, kind, text, hostKeys } }: { run:
             {t(`question.${kind}`)}
           </Title>
         </Group>
-        <div id="question-text">
+        <Stack gap="xs" id="question-text">
+          {reasons}
           <RichText text={text} />
-        </div>
+        </Stack>
         {kind === 'hostKeys' && <HostKeys keys={hostKeys} />}
         {kind === 'secret' && (
           <TextInput

@@ -16,7 +16,7 @@ import { ConfirmDialog } from '../operate/Dialog';
 import { RunBadge, RunDuration } from './badges';
 import { Blocks } from './Blocks';
 import { Outcome } from './Outcome';
-import { isActive } from './queries';
+import { isActive, useIsWaiting } from './queries';
 import { Question } from './Question';
 import classes from './runs.module.css';
 import { Stages } from './Stages';
@@ -30,6 +30,7 @@ function Run({ id }: { id: number | null }) {
   const { t } = useTranslation('operate');
   const client = useQueryClient();
   const [run, setRun] = useState<RunView>();
+  const attention = useIsWaiting(id) ? t('run.waiting') : undefined;
   const [isAsking, asking] = useDisclosure();
   const stop = useMutation({
     mutationFn: (target: number) => unwrap(api.POST('/api/runs/{id}/stop', { params: { path: { id: target } } })),
@@ -67,6 +68,8 @@ function Run({ id }: { id: number | null }) {
   const isPinned = question
     ? question.kind !== 'hostKeys'
     : summary.state !== 'succeeded' || summary.operation.type === 'apply' || summary.operation.type === 'addHost';
+  // The footer may cover the page, so the messages that explain it move into it.
+  const reasons = <Blocks blocks={run.blocks.filter((_, index) => run.reasons.includes(index))} />;
   const badge = (
     <span role="status" data-run-state={summary.state}>
       <RunBadge state={summary.state} />
@@ -89,15 +92,15 @@ function Run({ id }: { id: number | null }) {
       <PageHeader
         title={t(`${summary.operation.type}.title`)}
         description={<Command command={summary.command} />}
-        {...{ parent, badge, actions }}
+        {...{ parent, badge, actions, attention }}
       />
       <Stack>
         {interruption}
         {stop.error && <ErrorState error={stop.error} />}
         {summary.operation.type === 'apply' && <Stages run={run} />}
-        <Blocks blocks={run.blocks} />
+        <Blocks blocks={run.blocks} omitted={run.reasons} />
         <div className={classes.footer} data-pinned={isPinned || undefined}>
-          {question && <Question key={question.id} run={summary.id} question={question} />}
+          {question && <Question key={question.id} run={summary.id} question={question} reasons={reasons} />}
           {!question && isActive(summary) && (
             <Group gap="xs" className={classes.activity}>
               <Loader size="xs" aria-hidden />
@@ -109,7 +112,7 @@ function Run({ id }: { id: number | null }) {
               </Text>
             </Group>
           )}
-          {!isActive(summary) && <Outcome run={run} />}
+          {!isActive(summary) && <Outcome run={run} reasons={reasons} />}
         </div>
       </Stack>
       <ConfirmDialog

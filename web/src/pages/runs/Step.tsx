@@ -29,7 +29,7 @@ export function Marks({ disruptive, drift }: { disruptive?: boolean; drift?: boo
   );
 }
 
-function Diff({ resource, diff }: { resource: string; diff: string }) {
+export function Diff({ resource, diff }: { resource: string; diff: string }) {
   const { t } = useTranslation('operate');
   return (
     <pre className={classes.text} role="region" tabIndex={0} aria-label={t('plan.diffOf', { resource })}>
@@ -79,7 +79,9 @@ export function Step({ step, title, hasStarted, startsOpen }: StepProps) {
   const { t } = useTranslation('operate');
   const summary = (
     <>
-      {title}
+      <span>
+        {title} · {step.name}
+      </span>
       <span className="muted">{t('plan.changes', { count: step.changes.length })}</span>
       <Marks disruptive={step.disruptive} drift={hasDrift(step)} />
       <span className={classes.trailing}>

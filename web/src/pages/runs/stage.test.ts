@@ -8,7 +8,7 @@ const message = (code: string) => ({ code, text: code, commands: [] });
 const plan = (state: StepState): Block => ({
   type: 'plan',
   remarks: [],
-  steps: [{ id: 'a', component: named('etcd'), host: 'node1', disruptive: false, state, changes: [] }],
+  steps: [{ id: 'a', name: 'a', component: named('etcd'), host: 'node1', disruptive: false, state, changes: [] }],
 });
 
 test.each<[string, RunState, Partial<RunView>]>([
@@ -23,5 +23,7 @@ test.each<[string, RunState, Partial<RunView>]>([
   ['handover', 'succeeded', { blocks: [plan('done')] }],
 ])('the stage is %s in a %s run', (stage, state, parts) => {
   const summary = { id: 1, operation: { type: 'apply' as const }, command: 'quorate apply', state, startedMs: 0 };
-  expect(currentStage({ summary, stopping: false, phases: [], blocks: [], errors: [], ...parts })).toBe(stage);
+  expect(currentStage({ summary, stopping: false, phases: [], blocks: [], reasons: [], errors: [], ...parts })).toBe(
+    stage,
+  );
 });
